@@ -9,35 +9,52 @@ stages: [test, release]
 
 .tests:
   stage: test
-  image: rust:1-bookworm
+  image: rust:1.95-bookworm  # a newer clippy finds more, so it is taken up on purpose
   interruptible: true
+  timeout: 60m
   rules:
     - if: $CI_COMMIT_TAG == null
-  before_script:
-    - apt-get update && apt-get install --yes --no-install-recommends python3-venv python3-pip
 
-quick-tests:
+# Each stage of .ci/run is a job. Those with network namespaces and mounts need a privileged runner.
+ci:
   extends: .tests
-  timeout: 30m
+  parallel:
+    matrix:
+      - STAGE: [check, demo, cluster-faults, all-tests, carriers, outages, faults, audit, packages, quick-tests, coverage]
+  variables:
+    OSV: https://api.osv.dev
   script:
-    - rustup component add clippy rustfmt
-    - make check test
-
-# Tests that need network namespaces are skipped unless the runner is privileged.
-all-tests:
-  extends: .tests
-  timeout: 60m
-  script:
-    - make tools
-    - make test-all
+    - .ci/run $STAGE
 
 site:
   extends: .tests
-  timeout: 10m
   script:
-    - make site
+    - .ci/run site
   artifacts:
     paths: [build/site/]
+
+newest-python:
+  extends: .tests
+  image: python:3.14-trixie
+  variables:
+    PYTHON: python3.14
+  script:
+    - apt-get update && apt-get install --yes --no-install-recommends rustup
+    - rustup toolchain install stable --profile minimal && rustup default stable
+    - .ci/run quick-tests
+
+# Tries the newest Python dependencies, beyond the bounds in pyproject.toml. It needs a pipeline schedule in the project.
+newest-libraries:
+  extends: .tests
+  rules:
+    - if: $CI_PIPELINE_SOURCE == "schedule"
+  variables:
+    PYTEST_ADDOPTS: --ignore=tests/project/test_requirements.py  # it expects the pinned versions
+  script:
+    - apt-get update && apt-get install --yes --no-install-recommends python3-venv python3-pip
+    - make tools install
+    - .venv/bin/python scripts/install_newest.py
+    - make test-all
 
 # Builds the files of a release and attaches them, when a tag from `make release` is pushed to GitLab.
 # The container image is among them if the runner is privileged.

@@ -1,4 +1,4 @@
-# The targets of this repository. `make` without arguments lists them.
+# The targets of this repository. `make` without arguments lists those with a description, in the groups that `##@` begins.
 SHELL := /bin/bash
 .DEFAULT_GOAL := help
 .DELETE_ON_ERROR:
@@ -11,7 +11,6 @@ PYTHON ?= $(shell for python in python3 python3.14 python3.13 python3.12 python3
 ENGINE_SOURCES := engine/Cargo.toml engine/Cargo.lock engine/xdp/Cargo.toml $(shell find engine/src engine/xdp/src -name '*.rs')
 CARGO := cargo --config net.retry=5
 IN_ENGINE := cd engine && cargo
-IN_BENCHES := cd engine/benches && cargo
 # Tests and benchmarks start Python hundreds of times: without cached bytecode each would compile all modules again.
 unexport PYTHONDONTWRITEBYTECODE
 LOAD := bench/load/target/release/load
@@ -20,15 +19,36 @@ IN_LOAD := cd bench/load && cargo
 SITE_VENV := .cache/site-tools
 SITE_TOOLS := $(SITE_VENV)/.installed
 
-.PHONY: help install run carriers cluster demo test-carriers dist release test-packages test-git-install test-upgrade test-rolling-upgrade image test-image test test-all build-tests test-python test-engine test-load check lint lint-engine lint-benches lint-load lint-python types bench performance browser tools screenshots measure faults cluster-faults secondaries fuzz fuzz-api docs site requirements audit clean
+.PHONY: help install run carriers cluster demo test-carriers outages dist release test-packages test-git-install test-upgrade test-rolling-upgrade image test-image test test-all build-tests test-python test-engine test-load check lint lint-engine lint-load lint-python types bench performance browser tools screenshots measure faults cluster-faults secondaries coverage fuzz fuzz-api docs site requirements audit clean
 
-help: ## list the targets
-	@grep -hE '^[a-z-]+:.*## ' Makefile | sed -E 's/:[^#]*## /\t/' | expand -t 20
+help:
+	@sed -nE 's/^##@ (.*)/\n\1/p; s/^([a-z-]+):[^#]*## /  \1\t/p' Makefile | expand -t 24 | tail -n +2
 
-install: $(INSTALLED) ## create .venv with trunkline, its engine and the development tools
+##@ Everyday
 
 run: install ## start the tutorial: three HTTP servers and one node, DNS on 127.0.0.1:5300, HTTP on 127.0.0.1:8300, the console on 127.0.0.1:8301
 	@$(BIN)/trunkline demo --state .trunkline
+
+# Tests spend much of their time waiting, the slow ones most of it, so two cores can run more than two processes.
+test: WORKERS ?= 3
+test: install ## run the quick tests, Python's in WORKERS processes and the engine's; they need no other programs
+	@$(MAKE) --no-print-directory --jobs 2 test-python test-engine WORKERS=$(WORKERS) MARKERS="not slow"
+
+check: lint types ## check format, lint rules, types and layers
+
+docs: install ## write docs/reference and examples/scenarios from the code
+	$(BIN)/python scripts/write_line_names.py
+	$(BIN)/python scripts/write_reference.py
+	$(BIN)/python scripts/write_scenarios.py
+
+install: $(INSTALLED) ## create .venv with trunkline, its engine and the development tools
+
+clean: ## remove generated files: the environment, builds, caches, the state of `make run`
+	rm -rf $(VENV) .trunkline .cache .pytest_cache .mypy_cache .ruff_cache .hypothesis build dist
+	rm -rf engine/target engine/fuzz/target bench/load/target src/trunkline/*.so
+	find . -name __pycache__ -prune -exec rm -rf {} +
+
+##@ Examples
 
 demo: install ## run the tutorial on free ports: failures, recovery, disable, enable; fails if any answer is wrong
 	@$(BIN)/python examples/carrier-failover/demo.py
@@ -39,34 +59,7 @@ carriers: install ## start three carriers' networks on this machine, and see who
 cluster: install ## start three nodes that share their documents in etcd, with the tutorial's example
 	@$(BIN)/python examples/cluster/run.py
 
-dist: ## build the files of a release in dist/: source, wheels, Debian and RPM packages, container image, Helm chart; URL= the repository's web address, ARCHITECTURES=x86_64 only this one
-	@$(MAKE) --no-print-directory --file packaging/Makefile dist
-
-release: ## commit and tag VERSION with the notes from CHANGELOG.md, and build its files in dist/; uploads nothing
-	@MAKE=$(MAKE) ARCHITECTURES="$(or $(ARCHITECTURES),x86_64 aarch64)" $(PYTHON) packaging/release.py $(VERSION)
-
-test-packages: install ## install a wheel and a Debian package on new systems, and run the tutorial there and in the container image (needs root, and Debian)
-	@$(MAKE) --no-print-directory --file packaging/Makefile test
-
-test-git-install: ## install the last commit with pip from its git URL, which builds the engine, and run `trunkline demo` (needs root, and Debian)
-	@packaging/test/git.sh
-
-test-upgrade: install ## upgrade the wheel, the Debian and the RPM package of an older commit, or of FROM=, while the node answers (needs root, and Debian)
-	@$(MAKE) --no-print-directory --file packaging/Makefile test-upgrade
-
-test-rolling-upgrade: install ## upgrade three nodes of the program OLD= one at a time, under queries and writes, with a primary and over etcd
-	$(BIN)/python -m tests.rolling_upgrade $(OLD)
-
-image: ## build the container image in dist/ (needs root, and Debian); VARIANT=node: without console and alerts
-	@$(MAKE) --no-print-directory --file packaging/Makefile image
-
-test-image: image ## run the tutorial in the container image
-	@packaging/container/test.sh dist/trunkline-image$(if $(VARIANT),-$(VARIANT)).tar
-
-# Tests spend much of their time waiting, the slow ones most of it, so two cores can run more than two processes.
-test: WORKERS ?= 3
-test: install ## run the quick tests, Python's in WORKERS processes and the engine's; they need no other programs
-	@$(MAKE) --no-print-directory --jobs 2 test-python test-engine WORKERS=$(WORKERS) MARKERS="not slow"
+##@ More tests
 
 test-all: WORKERS ?= 6
 test-all: install $(SITE_TOOLS) ## run the quick tests and the slow ones: browser, stories, guides, other servers; `make tools` installs what they need
@@ -87,36 +80,20 @@ test-engine: install
 test-load: install
 	$(IN_LOAD) test --locked --quiet
 
-SHORT ?=
-faults: install ## test a node with failures of the disk, store, clock, network and others (needs root); SHORT=1: for two minutes
-	$(BIN)/python -m tests.faults $(if $(SHORT),--short)
+tools: browser ## install the programs that some tests need: Chromium, dig, BIND, Knot DNS, NSD, PowerDNS, dnsdist, readers of dnstap, logrotate, Unbound, systemd-analyze, libfaketime, Prometheus, nginx, Redis, Exim, mmdebstrap, rpm, Zsh, Fish, Helm, an identity provider
+	PYTHONPATH=bench python3 -c "from compare.servers.debian import install; install(['bind9-dnsutils', 'bind9-utils', 'bind9', 'knot', 'nsd', 'pdns-server', 'pdns-recursor', 'unbound', 'pdns-backend-sqlite3', 'dnsdist', 'golang-github-dnstap-golang-dnstap-cli', 'fstrm-bin', 'logrotate', 'sqlite3', 'systemd', 'libfaketime', 'iproute2', 'etcd-server', 'prometheus', 'nginx', 'redis-server', 'exim4-daemon-light', 'mmdebstrap', 'rpm', 'zsh', 'fish'])"
+	@packaging/helm/install.sh
+	@tests/support/install_identity_provider.sh
 
-SECONDS_LONG ?= 3600
-SEED ?= 0
-cluster-faults: install ## test a primary with replicas, and three nodes over etcd with random failures for SECONDS_LONG (needs root); SHORT=1: for two minutes, SEED=: those of one run again
-	$(BIN)/python -m tests.faults.primary --seed $(SEED) & primary=$$!; \
-	$(BIN)/python -m tests.faults.cluster --seed $(SEED) $(if $(SHORT),,--seconds $(SECONDS_LONG)); \
-	equal=$$?; wait $$primary && exit $$equal
+browser: ## install Chromium and a Chinese font from Debian, for the console's tests and screenshots
+	@command -v chromium >/dev/null && command -v chromium-headless-shell >/dev/null || { apt-get update -qq && \
+		apt-get install -y -qq --no-install-recommends chromium chromium-headless-shell fonts-noto-cjk >/dev/null; }
 
-SAMPLES ?= 50
-test-carriers: install ## test health by line with real packets, in SAMPLES random combinations of broken paths; SEED=: those of one run again
-	PYTHONPATH=examples/carriers $(BIN)/python -m tests.carriers --samples $(SAMPLES) --seed $(SEED)
-
-CHANGES ?= 300
-secondaries: install ## compare BIND, Knot DNS, NSD and PowerDNS with a node that they copy zones from, through CHANGES random changes; SEED=: those of one run again
-	$(BIN)/python -m tests.secondaries --seed $(SEED) --changes $(CHANGES)
-
-check: lint types ## check format, lint rules, types and layers
-
-lint: lint-engine lint-benches lint-load lint-python ## check format and lint rules of Python and Rust, and the word list
+lint: lint-engine lint-load lint-python ## check format and lint rules of Python and Rust, and the word list
 
 lint-engine: install
 	$(IN_ENGINE) fmt --all --check
 	$(IN_ENGINE) clippy --locked --quiet --all-targets --features python -- -D warnings
-
-lint-benches: install
-	$(IN_BENCHES) fmt --check
-	$(IN_BENCHES) clippy --locked --quiet --all-targets -- -D warnings
 
 lint-load: install
 	$(IN_LOAD) fmt --check
@@ -132,18 +109,37 @@ types: install
 	$(BIN)/mypy octodns-trunkline/octodns_trunkline
 	$(BIN)/lint-imports --no-cache
 
-NAMES ?= 1000
-ROUNDS ?= 5
-bench: install $(LOAD) ## compare trunkline with gdnsd and Knot DNS on NAMES names in ROUNDS rounds: correct answers, speed, memory, changes; its ALIAS with that of PowerDNS; and spill-over on and off
-	$(BIN)/python bench/benchmarks.py compare --names $(NAMES) --rounds $(ROUNDS)
-	$(BIN)/python bench/benchmarks.py alias --rounds $(ROUNDS)
-	$(BIN)/python bench/benchmarks.py spill --rounds $(ROUNDS)
+coverage: install ## measure which branches of the decision packages the quick tests reach, in one process
+	$(BIN)/python -m coverage erase
+	$(BIN)/python -m coverage run -m pytest -m "not slow"
+	$(BIN)/python -m coverage combine --quiet
+	$(BIN)/python -m coverage report
 
-performance: install ## measure all figures of docs/performance.md, and write it (needs root, and an idle machine); ONLY="sizing logs": only these again, ONLY=none: only write it
-	PYTHONPATH=bench $(BIN)/python -m performance $(if $(ONLY),--only $(ONLY))
+SAMPLES ?= 50
+test-carriers: install ## test health by line with real packets, in SAMPLES random combinations of broken paths; SEED=: those of one run again
+	PYTHONPATH=examples/carriers $(BIN)/python -m tests.carriers --samples $(SAMPLES) --seed $(SEED)
 
-measure: install ## list the other benchmarks, or run one: BENCH=zone OPTIONS="--records 1000"
-	@$(BIN)/python bench/benchmarks.py $(BENCH) $(OPTIONS)
+OUTAGES_OPTIONS = $(if $(WITHIN),--within $(WITHIN)) $(if $(SEEDS),--seeds $(SEEDS)) $(if $(ROWS),--rows $(ROWS)) \
+	$(if $(NETWORKS),--networks $(NETWORKS)) $(if $(PROGRAM),--program $(PROGRAM)) $(if $(PARTS),--parts $(PARTS)) \
+	$(if $(SAME_TIMING),--same-timing) $(if $(SAVE),--save)
+SHORT_OUTAGES := --within 10s --rows 502 site-primary path-primary --networks 3 --excuse-slow-machine
+outages: install ## measure users' seconds without service in each kind of failure, behind real resolvers; WITHIN=10s, SEEDS="1 2 3", ROWS=, PROGRAM=gdnsd; SHORT=1: three rows
+	@PYTHONPATH=examples/carriers:bench $(BIN)/python -m tests.outages $(if $(SHORT),$(SHORT_OUTAGES)) $(OUTAGES_OPTIONS)
+
+SHORT ?=
+faults: install ## test a node with failures of the disk, store, clock, network and others (needs root); SHORT=1: for two minutes
+	$(BIN)/python -m tests.faults $(if $(SHORT),--short)
+
+SECONDS_LONG ?= 3600
+SEED ?= 0
+cluster-faults: install ## test a primary with replicas, and three nodes over etcd with random failures for SECONDS_LONG (needs root); SHORT=1: for two minutes, SEED=: those of one run again
+	$(BIN)/python -m tests.faults.primary --seed $(SEED) & primary=$$!; \
+	$(BIN)/python -m tests.faults.cluster --seed $(SEED) $(if $(SHORT),,--seconds $(SECONDS_LONG)); \
+	equal=$$?; wait $$primary && exit $$equal
+
+CHANGES ?= 300
+secondaries: install ## compare BIND, Knot DNS, NSD and PowerDNS with a node that they copy zones from, through CHANGES random changes; SEED=: those of one run again
+	$(BIN)/python -m tests.secondaries --seed $(SEED) --changes $(CHANGES)
 
 FUZZ_SECONDS ?= 60
 fuzz: install ## run each fuzz target for FUZZ_SECONDS: arbitrary bytes, and random configurations compared with models (nightly toolchain, cargo-fuzz)
@@ -158,27 +154,56 @@ FUZZ_EXAMPLES ?= 200
 fuzz-api: install ## send FUZZ_EXAMPLES random requests to each route of the API
 	TRUNKLINE_FUZZ=$(FUZZ_EXAMPLES) $(BIN)/pytest tests/api/test_schema_fuzz.py
 
-browser: ## install Chromium and a Chinese font from Debian, for the console's tests and screenshots
-	@command -v chromium >/dev/null && command -v chromium-headless-shell >/dev/null || { apt-get update -qq && \
-		apt-get install -y -qq --no-install-recommends chromium chromium-headless-shell fonts-noto-cjk >/dev/null; }
+##@ Manual
 
-tools: browser ## install the programs that some tests need: Chromium, dig, BIND, Knot DNS, NSD, PowerDNS, dnsdist, readers of dnstap, logrotate, Unbound, systemd-analyze, libfaketime, Prometheus, nginx, Redis, Exim, mmdebstrap, rpm, Zsh, Fish, Helm, an identity provider
-	PYTHONPATH=bench python3 -c "from compare.servers.debian import install; install(['bind9-dnsutils', 'bind9-utils', 'bind9', 'knot', 'nsd', 'pdns-server', 'pdns-recursor', 'unbound', 'pdns-backend-sqlite3', 'dnsdist', 'golang-github-dnstap-golang-dnstap-cli', 'fstrm-bin', 'logrotate', 'sqlite3', 'systemd', 'libfaketime', 'iproute2', 'etcd-server', 'prometheus', 'nginx', 'redis-server', 'exim4-daemon-light', 'mmdebstrap', 'rpm', 'zsh', 'fish'])"
-	@packaging/helm/install.sh
-	@tests/support/install_identity_provider.sh
+site: $(SITE_TOOLS) ## build the manual as a static site with search, in English and Chinese, in build/site
+	@rm -rf build/site
+	@PYTHONPATH=scripts $(SITE_VENV)/bin/python -m manual build/site
 
 screenshots: install browser ## take screenshots of every page of the console: light and dark, English and Chinese, laptop and phone
 	@command -v pngquant >/dev/null || apt-get install -y -qq pngquant >/dev/null
 	$(BIN)/python scripts/take_screenshots.py
 
-docs: install ## write docs/reference and examples/scenarios from the code
-	$(BIN)/python scripts/write_line_names.py
-	$(BIN)/python scripts/write_reference.py
-	$(BIN)/python scripts/write_scenarios.py
+##@ Benchmarks
 
-site: $(SITE_TOOLS) ## build the manual as a static site with search, in English and Chinese, in build/site
-	@rm -rf build/site
-	@PYTHONPATH=scripts $(SITE_VENV)/bin/python -m manual build/site
+NAMES ?= 1000
+ROUNDS ?= 5
+bench: install $(LOAD) ## compare trunkline with gdnsd and Knot DNS on NAMES names in ROUNDS rounds: correct answers, speed, memory, changes; its ALIAS with that of PowerDNS; and spill-over on and off
+	$(BIN)/python bench/benchmarks.py compare --names $(NAMES) --rounds $(ROUNDS)
+	$(BIN)/python bench/benchmarks.py alias --rounds $(ROUNDS)
+	$(BIN)/python bench/benchmarks.py spill --rounds $(ROUNDS)
+
+performance: install ## measure all figures of docs/performance.md, and write it (needs root, and an idle machine); ONLY="sizing logs": only these again, ONLY=none: only write it
+	PYTHONPATH=bench $(BIN)/python -m performance $(if $(ONLY),--only $(ONLY))
+
+measure: install ## list the other benchmarks, or run one: BENCH=zone OPTIONS="--records 1000"
+	@$(BIN)/python bench/benchmarks.py $(BENCH) $(OPTIONS)
+
+##@ Packages and releases
+
+dist: ## build the files of a release in dist/: source, wheels, Debian and RPM packages, container image, Helm chart; URL= the repository's web address, ARCHITECTURES=x86_64 only this one
+	@$(MAKE) --no-print-directory --file packaging/Makefile dist
+
+image: ## build the container image in dist/ (needs root, and Debian); VARIANT=node: without console and alerts
+	@$(MAKE) --no-print-directory --file packaging/Makefile image
+
+release: ## commit and tag VERSION with the notes from CHANGELOG.md, and build its files in dist/; uploads nothing
+	@MAKE=$(MAKE) ARCHITECTURES="$(or $(ARCHITECTURES),x86_64 aarch64)" $(PYTHON) packaging/release.py $(VERSION)
+
+test-packages: install ## install a wheel and a Debian package on new systems, and run the tutorial there and in the container image (needs root, and Debian)
+	@$(MAKE) --no-print-directory --file packaging/Makefile test
+
+test-image: image ## run the tutorial in the container image
+	@packaging/container/test.sh dist/trunkline-image$(if $(VARIANT),-$(VARIANT)).tar
+
+test-git-install: ## install the last commit with pip from its git URL, which builds the engine, and run `trunkline demo` (needs root, and Debian)
+	@packaging/test/git.sh
+
+test-upgrade: install ## upgrade the wheel, the Debian and the RPM package of an older commit, or of FROM=, while the node answers (needs root, and Debian)
+	@$(MAKE) --no-print-directory --file packaging/Makefile test-upgrade
+
+test-rolling-upgrade: install ## upgrade three nodes of the program OLD= one at a time, under queries and writes, with a primary and over etcd
+	$(BIN)/python -m tests.rolling_upgrade $(OLD)
 
 requirements: install ## write the hashed lists of Python packages in packaging/; UPGRADE=1: with the newest versions
 	@$(BIN)/uv --version >/dev/null 2>&1 || $(BIN)/pip install --quiet uv
@@ -186,11 +211,6 @@ requirements: install ## write the hashed lists of Python packages in packaging/
 
 audit: install ## look up known vulnerabilities of all Python and Rust packages; fails if the database cannot be reached; OSV= another one
 	@$(BIN)/python scripts/audit.py $(OSV)
-
-clean: ## remove generated files: the environment, builds, caches, the state of `make run`
-	rm -rf $(VENV) .trunkline .cache .pytest_cache .mypy_cache .ruff_cache .hypothesis build dist
-	rm -rf engine/target engine/benches/target engine/fuzz/target bench/load/target src/trunkline/*.so
-	find . -name __pycache__ -prune -exec rm -rf {} +
 
 # The load generator, for benchmarks.
 $(LOAD): $(LOAD_SOURCES)

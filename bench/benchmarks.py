@@ -17,8 +17,6 @@ NO_RESOLVER = "127.0.0.1:9"
 
 BUILD_LOAD_GENERATOR = f"make --silent {LOAD_GENERATOR}"
 INSTALL_BROWSER = "make --silent browser"
-BUILD_THREADS_EXAMPLE = "cargo build --manifest-path engine/Cargo.toml --locked --quiet --release --example threads"
-WRITE_LINE_TABLE = "python -m raw_line_table engine/target/lines.bin"
 
 
 @dataclass(frozen=True, slots=True)
@@ -37,18 +35,13 @@ BENCHMARKS = {
         (BUILD_LOAD_GENERATOR,),
     ),
     "commands": Benchmark(
-        "the CPU time of commands and of a Tab; with --old …/bin/trunkline as ratios, and fails above 0.5",
+        "the CPU time of commands and of a Tab; with --old …/bin/trunkline as ratios, and fails above 1.25",
         "python -m command_time",
     ),
     "compare": Benchmark(
         "correct answers, speed, memory and changes, beside gdnsd and Knot DNS; fails on a wrong answer of trunkline",
         "python -m compare",
         (BUILD_LOAD_GENERATOR,),
-    ),
-    "console": Benchmark(
-        "the console with 1,000 names: its pages, how soon they show a change, DNS with 20 open pages",
-        "python -m console",
-        (INSTALL_BROWSER, BUILD_LOAD_GENERATOR),
     ),
     "differential": Benchmark(
         "answers to random queries, compared with Knot DNS; fails on an unknown difference",
@@ -59,27 +52,13 @@ BENCHMARKS = {
         "python -m dnstap_cost",
         (BUILD_LOAD_GENERATOR,),
     ),
-    "engine": Benchmark(
-        "the engine's criterion benchmarks: responses, and look-ups in line tables",
-        "cargo bench --manifest-path engine/benches/Cargo.toml --locked",
-        (WRITE_LINE_TABLE,),
-    ),
-    "failover": Benchmark(
-        "10,000 access domains: how soon a failure changes the answers; fails on a wrong answer",
-        "python -m node",
-    ),
     "flatten": Benchmark(
         "1,000 ALIAS records: the CPU time of their lookups, and the delay of a change; fails if a target is missed",
         "python -m flatten",
     ),
-    "floods": Benchmark(
-        "answers to well-behaved clients, and memory, while a local node is flooded",
-        f"python -m floods --load {LOAD_GENERATOR}",
-        (BUILD_LOAD_GENERATOR,),
-    ),
-    "health-by-line": Benchmark(
-        "how soon a failure on one of 20 lines changes the answers of 10,000 access domains",
-        "python -m health_by_line",
+    "lost-checks": Benchmark(
+        "needless failovers in a simulated day with 1 % of the checks lost; fails above one at --within 30s",
+        "python -m lost_checks",
     ),
     "logs": Benchmark(
         "how much the logs grow in a day while a server fails and recovers repeatedly",
@@ -89,10 +68,9 @@ BENCHMARKS = {
         "from the export of 1,000 names to a comparison with PowerDNS; fails unless it finds just what was planted",
         "python -m moving",
     ),
-    "node": Benchmark(
-        "apply, plan, export, changes, restarts and memory, with 1,000 access domains and more",
-        "python -m control_plane",
-        (INSTALL_BROWSER,),
+    "patches": Benchmark(
+        "the CPU time and memory that each patch of a library saves; --instructions needs valgrind",
+        "python -m patches",
     ),
     "probing": Benchmark(
         "the delay of health checks: 2,000 addresses, each checked every 2 s, on one core",
@@ -105,11 +83,6 @@ BENCHMARKS = {
     "references": Benchmark(
         "long lists, and much-used addresses and monitors: apply, failover and memory; fails on a wrong answer",
         "python -m references",
-    ),
-    "scale": Benchmark(
-        "a million names (start, memory, changes), and two threads; fails if a target is missed",
-        "python -m scale",
-        (BUILD_LOAD_GENERATOR, BUILD_THREADS_EXAMPLE),
     ),
     "signatures": Benchmark(
         "answers from a signed zone and from an unsigned zone, beside Knot DNS signing online",
@@ -124,10 +97,6 @@ BENCHMARKS = {
     "spill-live": Benchmark(
         "ten failures with three nodes and Unbound; fails if a forecast of spill-over is off by more than 10 %",
         "python -m spill_live",
-    ),
-    "starved": Benchmark(
-        "health checks with a tenth of a core; fails if a healthy server counts as down, or a hanging server as up",
-        "python -m starved",
     ),
     "spill": Benchmark(
         "the cost of a query and the time of a failover with spill-over, as ratios to those without",

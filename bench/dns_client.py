@@ -2,12 +2,9 @@
 
 from __future__ import annotations
 
-import random
 import socket
 import struct
-import threading
-import time
-from collections.abc import Iterable, Iterator, Mapping
+from collections.abc import Iterable, Mapping
 from ipaddress import ip_address
 from types import TracebackType
 from typing import Self
@@ -86,25 +83,3 @@ class DnsClient:
     def _take(self, under_way: dict[int, Question], addresses: dict[Question, str]) -> None:
         number, address = decode(self._socket.recv(4096))
         addresses[under_way.pop(number)] = address
-
-    def answers_in(self, messages: list[bytes], until: threading.Event) -> Iterator[tuple[float, float]]:
-        """Sends these queries repeatedly. After every 500 responses: the time of the last one, and the longest latency
-        in seconds."""
-        sent = [0.0] * MAX_OUTSTANDING
-        for slot in range(MAX_OUTSTANDING):
-            self._send(random.choice(messages), slot, sent)
-        count = 0
-        longest = 0.0
-        while not until.is_set():
-            slot = int.from_bytes(self._socket.recv(4096)[:2], "big")
-            now = time.perf_counter()
-            longest = max(longest, now - sent[slot])
-            self._send(random.choice(messages), slot, sent)
-            count += 1
-            if count % 500 == 0:
-                yield now, longest
-                longest = 0.0
-
-    def _send(self, message: bytes, slot: int, sent: list[float]) -> None:
-        sent[slot] = time.perf_counter()
-        self._socket.send(slot.to_bytes(2, "big") + message[2:])

@@ -30,13 +30,13 @@ from trunkline.health.address_status import Verdicts
 from trunkline.health.observation import Task
 from trunkline.health.tally import Verdict
 from trunkline.lines.embedded import embedded
-from trunkline.node.event_log import EventLog
+from trunkline.node.events.log import EventLog
 from trunkline.node.publisher import Publisher
 from trunkline.reasons.reason import text
 from trunkline.results.checks import TaskState
 from trunkline.results.logs import DeliveryResult
 from trunkline.store.contract import LogEntry
-from trunkline.store.sqlite import SqliteStore
+from trunkline.store.sqlite.store import SqliteStore
 
 DOMAINS = 100
 POOLS = 10

@@ -18,8 +18,8 @@ from pathlib import Path
 import uvloop
 from probing_node import ADDRESSES, INTERVAL, checked_addresses, running_node, running_servers, two_cores
 
+from trunkline.checks.local_cause import raise_descriptor_limit
 from trunkline.node.node import Node
-from trunkline.probes.local_cause import raise_descriptor_limit
 from trunkline.results.checks import TaskState
 
 MEASURED_SECONDS = float(sys.argv[1]) if len(sys.argv) > 1 else 30.0

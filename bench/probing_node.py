@@ -11,27 +11,29 @@ from collections.abc import AsyncIterator, Iterable, Iterator
 from contextlib import asynccontextmanager, contextmanager
 from pathlib import Path
 
+from trunkline.checks.prober import NetworkProber
 from trunkline.documents.document import Document
 from trunkline.documents.monitors.monitor import Monitor
 from trunkline.documents.pool import Address
 from trunkline.engine import Engine
 from trunkline.line_tables.tables import LineTables
+from trunkline.node.network import Network
 from trunkline.node.node import Node
-from trunkline.probes.prober import NetworkProber
+from trunkline.runtime.destinations import DEFAULT
 from trunkline.store.contract import Store
 from trunkline.store.document_codec import edit_of
-from trunkline.store.sqlite import SqliteStore
+from trunkline.store.sqlite.store import SqliteStore
 
 ADDRESSES = 2000
 INTERVAL = 2.0
 """Seconds from one check of an address to the next."""
 
 
-def checked_addresses(port: int, count: int = ADDRESSES, interval: float = INTERVAL) -> Iterator[Document]:
+def checked_addresses(port: int) -> Iterator[Document]:
     """An HTTP monitor, and the addresses that it checks on that port."""
-    web = {"name": "web", "protocol": "http", "port": port, "interval": interval, "timeout": interval}
+    web = {"name": "web", "protocol": "http", "port": port, "interval": INTERVAL, "timeout": INTERVAL}
     yield Monitor.model_validate(web)
-    for number in range(count):
+    for number in range(ADDRESSES):
         endpoint = f"127.20.{number // 250}.{1 + number % 250}"
         yield Address.model_validate({"name": f"server-{number}", "endpoint": endpoint, "monitors": ["web"]})
 
@@ -45,7 +47,8 @@ async def running_node(folder: Path, documents: Iterable[Document]) -> AsyncIter
         return store
 
     await store.write([edit_of(document) for document in documents], by="the bench", why="", at=time.time())
-    node = Node(open_store, Engine(), LineTables(folder / "lines"), NetworkProber(), folder / "snapshot.bin")
+    line_tables = LineTables(folder / "lines")
+    node = Node(open_store, Engine(), line_tables, NetworkProber(), folder / "snapshot.bin", Network(DEFAULT))
     running = asyncio.create_task(node.run())
     while not node.ready or node.stale:  # noqa: ASYNC110 - there is no event for it
         await asyncio.sleep(0.05)

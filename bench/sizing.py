@@ -11,7 +11,7 @@ import statistics
 import subprocess
 import tempfile
 import time
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from contextlib import ExitStack, contextmanager, suppress
 from dataclasses import asdict, astuple, dataclass
 from ipaddress import IPv4Address
@@ -19,11 +19,11 @@ from pathlib import Path
 from typing import Any
 
 from compare.columns import columns
-from console.setup import log_in, opened, start_browser, start_console
 from dns_client import DnsClient
 from documents import CARRIERS, CLIENTS, ZONE, name_of
 from figures import record
-from node import Node, await_answer, count_requests, memory_of, set_down, wait_for, web_server
+from node import TRUNKLINE, Node, await_answer, count_requests, memory_of, set_down, wait_for, web_server
+from open_console import log_in, opened, start_browser, start_console
 
 from trunkline.errors import TrunklineError
 from trunkline.results.status import AddressStatus
@@ -108,8 +108,8 @@ def main() -> None:
 
 def measure(size: Size) -> Cost:
     """Applies the configuration to a new node, lets it check the servers, fails one, and restarts the node."""
-    with _new_node() as node, web_server() as (web, port):
-        apply = _apply(node, size, port)
+    with new_node() as node, web_server() as (web, port):
+        apply = apply_size(node, size, port)
         checks_per_second, cores = _cost_of_checks(node, web, size)
         _require_answers(node, size)
         failover = statistics.median(_time_failover(node, web) for _ in range(FAILURES))
@@ -120,8 +120,8 @@ def measure(size: Size) -> Cost:
 
 def measure_console() -> float:
     """The peak memory of the console's process in MiB, with some pages open in a browser."""
-    with _new_node() as node, web_server() as (_, port), ExitStack() as stack:
-        _apply(node, CONSOLE_SIZE, port)
+    with new_node() as node, web_server() as (_, port), ExitStack() as stack:
+        apply_size(node, CONSOLE_SIZE, port)
         console, url = start_console(stack, node)
         browser = log_in(start_browser(stack, node.state.parent), url, node)
         for path in CONSOLE_PAGES:
@@ -130,9 +130,10 @@ def measure_console() -> float:
 
 
 @contextmanager
-def _new_node() -> Iterator[Node]:
+def new_node(command: Sequence[str] = TRUNKLINE) -> Iterator[Node]:
+    """An empty node that is ready. `command` runs trunkline."""
     with tempfile.TemporaryDirectory() as folder:
-        node = Node(Path(folder) / "state")
+        node = Node(Path(folder) / "state", command)
         try:
             node.start()
             wait_for(lambda: _is_ready(node), "ready node")
@@ -141,7 +142,7 @@ def _new_node() -> Iterator[Node]:
             node.stop()
 
 
-def _apply(node: Node, size: Size, port: int) -> float:
+def apply_size(node: Node, size: Size, port: int) -> float:
     """Applies the configuration, and returns the seconds that the commands took."""
     return sum(node.run("apply", str(part)) for part in _write_files(size, port, node.state.parent))
 

@@ -10,31 +10,33 @@ import random
 import sys
 import time
 from collections.abc import Callable, Iterator
+from dataclasses import replace
 
 from node import print_row
 
-from trunkline.control.diagnostics.assumed_checks import AssumedChecks
-from trunkline.control.weak_points.created import Side, warn_of_weak_points
-from trunkline.control.weak_points.report import report
-from trunkline.control.weak_points.search import Search
 from trunkline.documents.config import Config
 from trunkline.documents.document import Document
 from trunkline.documents.kinds import SECTIONS
-from trunkline.health.availability import Availability
+from trunkline.health.assignment import expected_of
 from trunkline.health.demand import NO_DEMAND, Demand
 from trunkline.health.health_state import HealthState
 from trunkline.health.observation import Report, Task
+from trunkline.impact.counted import Counted
+from trunkline.impact.forecast import Transition
+from trunkline.impact.present import Present
+from trunkline.impact.traffic import divide
+from trunkline.impact.weak_points.created import warn_of_weak_points
+from trunkline.impact.weak_points.report import report
+from trunkline.impact.weak_points.search import Search
 from trunkline.lines.embedded import with_provinces
 from trunkline.lines.table import LineTable
-from trunkline.node.engine_state import EngineState
-from trunkline.node.query_rates import Counted
-from trunkline.probes.assignment import expected_of
 from trunkline.reasons.reason import Reason
 from trunkline.results.checks import TaskState
 from trunkline.results.weak_points import DEFAULT_ROWS, FAILURE_KINDS
 from trunkline.runtime.memory import ignore_present_objects
-from trunkline.snapshot.compile import Compiler, steered_key
-from trunkline.snapshot.traffic import divide
+from trunkline.snapshot.advance import advance
+from trunkline.snapshot.compile import steered_key
+from trunkline.snapshot.state import EngineState
 
 DOMAINS = 10_000
 MAX_SECONDS = 10.0
@@ -99,17 +101,15 @@ def documents(names: Names) -> Iterator[Document]:
         yield from names(f"n{number}.example.com", chance)
 
 
-def healthy(config: Config, table: LineTable, demand: Demand = NO_DEMAND) -> Side:
+def healthy(config: Config, table: LineTable, demand: Demand = NO_DEMAND) -> Present:
     """The answers and the checks while all locations reach all sites."""
     health = HealthState()
     health.expect(expected_of(config, SITES[0]), 0)
     reason = Reason("connected", milliseconds=1)
     tasks = [Task(site, "web", 80) for site in SITES]
     health.add_reports((Report(task, location, TaskState.OK, reason, 0, 1) for task in tasks for location in SITES), 0)
-    availability = Availability.of(config, health.verdicts)
-    compiler = Compiler(table)
-    state = EngineState(compiler, availability, compiler.compile(config, availability, demand))
-    return Side(state, AssumedChecks(config, availability.resolutions, SITES[0], health.verdicts, health.reports, 0))
+    state = advance(EngineState.empty(table), config=config, verdicts=health.verdicts, demand=demand).state
+    return Present(state, health, SITES[0])
 
 
 def measure(names: Names, table: LineTable, *, spill_over: bool = False) -> float:
@@ -124,12 +124,12 @@ def measure(names: Names, table: LineTable, *, spill_over: bool = False) -> floa
     config = config.changed([*addresses, make("settings", by_line=True, spill_over=spill_over)], (), 2)
 
     began = time.process_time()
-    side = healthy(config, table, Demand(counted.rates) if spill_over else NO_DEMAND)
+    present = replace(healthy(config, table, Demand(counted.rates) if spill_over else NO_DEMAND), counted=counted)
     compile_seconds = time.process_time() - began
     ignore_present_objects()  # as a node does after it has published
 
     began = time.process_time()
-    search = Search(*side, counted)
+    search = Search(present)
     for _ in search.steps(config.access_domains, FAILURE_KINDS):
         pass
     result = report(search, DEFAULT_ROWS, is_complete=True)
@@ -138,7 +138,7 @@ def measure(names: Names, table: LineTable, *, spill_over: bool = False) -> floa
         sys.exit("no overload was found")
 
     began = time.process_time()
-    warnings = warn_of_weak_points(side, side, config.access_domains, counted)
+    warnings = warn_of_weak_points(Transition(present, present, config.access_domains), time.thread_time)
     plan_seconds = time.process_time() - began
 
     title = names.__name__.replace("_", " ") + (", spill-over" if spill_over else "")

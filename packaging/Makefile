@@ -86,13 +86,13 @@ test-image:
 		packaging/container/build.sh $(TEST)/*.whl $(TEST)/image.tar && packaging/container/test.sh $(TEST)/image.tar; \
 		else echo "NOT TESTED: the container image: $$reason"; fi
 
-# The packages of an older commit are built once, by its own scripts; its engine without optimization, which is faster.
+# The packages of an older commit are built once, by its own scripts.
 FROM ?= b4b0bc73
 OLD := build/old-$(FROM)
 $(OLD)/.built: | $(INSTALLED)
 	rm -rf $(OLD) && mkdir -p $(OLD)/dist
 	git archive $(FROM) | tar --extract --directory $(OLD)
-	cd $(OLD) && maturin build --profile dev --compatibility linux --out dist
+	cd $(OLD) && maturin build --release --compatibility linux --out dist
 	cd $(OLD) && MAKEFLAGS= COMPRESSION=gzip packaging/native/build.sh $(MACHINE) dist/*.whl dist deb rpm
 	@touch $@
 

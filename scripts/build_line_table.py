@@ -25,8 +25,8 @@ from datetime import UTC, datetime
 from pathlib import Path
 from typing import Any
 
-from trunkline.imports.format import ImportOptions
-from trunkline.imports.mmdb import FORMAT
+from trunkline.line_tables.formats.format import ImportOptions
+from trunkline.line_tables.formats.mmdb import FORMAT
 from trunkline.lines.catalogue import Category, find_line
 from trunkline.lines.compose import ASN, COUNTRY, compose
 from trunkline.lines.embedded import embedded, embedded_layers, listed_networks, provinces, special, supernets

@@ -17,20 +17,17 @@ from pydantic.fields import FieldInfo
 from reference_limits import bounds, limits, number, span
 
 from trunkline import __main__
-from trunkline.api.app import create_app
+from trunkline.api.app import create_bare_app
 from trunkline.cli.errors import EXIT_CODES
 from trunkline.cli.help_text import SHARED_OPTIONS, is_shared, meaning_of, own_parameters, title_of
 from trunkline.cli.session import shared_options
 from trunkline.documents.kinds import SECTIONS
 from trunkline.documents.monitors.monitor import PROTOCOLS, Monitor
+from trunkline.importers import providers
+from trunkline.importers.settings import ANY_VALUE
 from trunkline.lines.catalogue import ALIASES, DEFAULT, Category, Line, catalogue
 from trunkline.lines.embedded import embedded
-from trunkline.providers import providers
-from trunkline.providers.settings import ANY_VALUE
-from trunkline.reasons.english import TEMPLATES
-from trunkline.reasons.english_errors import ERRORS
-from trunkline.reasons.english_file_problems import FILE_PROBLEMS
-from trunkline.reasons.english_problems import PROBLEMS
+from trunkline.reasons.catalogue import TOPICS
 from trunkline.reasons.reason import REMEDY, Reason, steps
 
 REFERENCE = Path(__file__).parent.parent / "docs" / "reference"
@@ -55,6 +52,23 @@ the order of this page, and within a category the narrowest line. The built-in l
 the lines that are marked as built-in, for some of them only a part; the others match no client until you
 import data. In the built-in table a cloud server whose network is announced by a carrier matches the line
 of the carrier."""
+FIRST_TOPICS = (
+    *("delegation", "hosts", "sign_in", "spill", "traffic", "utilisation", "xdp", "dnstap", "zones", "moves", "alerts"),
+    *("problem_list", "harm", "weak_points", "teams", "general", "answers", "health", "checks", "node", "line_tables"),
+)
+"""The modules of `reasons.texts` with which the table of reasons begins. Others follow in alphabetical order."""
+ERROR_TOPICS = (
+    "problems",
+    "file_problems",
+    "warnings",
+    "requests",
+    "tokens",
+    "store",
+    "replication",
+    "line_table_jobs",
+    "line_files",
+)
+"""The modules of `reasons.texts` that are in the table of problems and errors instead."""
 ABOUT_PROBLEMS = """An error of the API has `reasons`: one for each of its `problems`, in the same order, or one for its
 `message`. Plans and results have `warning_reasons` for their `warnings`. A parameter `remedy` is a reason too; it takes
 the place of the remedy in the table."""
@@ -193,7 +207,7 @@ def api() -> Iterator[str]:
     yield API_EXAMPLES.read_text()
     yield "## Routes\n"
     yield "| method | path | what | who |\n|---|---|---|---|"
-    for path, methods in create_app(None).openapi()["paths"].items():  # type: ignore[arg-type]
+    for path, methods in create_bare_app().openapi()["paths"].items():
         for method, route in methods.items():
             description = _cell(". ".join(filter(None, (route["summary"], route.get("description")))))
             roles = ", ".join(route.get("x-roles", ["all"]))
@@ -275,15 +289,19 @@ def reasons() -> Iterator[str]:
     yield f"```json\n{json.dumps(EXAMPLE.as_json())}\n```\n\nThat is: {EXAMPLE}\n"
     yield "`code` is one of these. The names in braces are its parameters; those in square brackets can be missing.\n"
     yield "| code | sentence |\n|---|---|"
-    about_input = PROBLEMS | FILE_PROBLEMS | ERRORS
-    yield from (
-        f"| `{code}` | {_sentence(template)} |" for code, template in TEMPLATES.items() if code not in about_input
-    )
+    other_topics = [topic for topic in TOPICS if topic not in FIRST_TOPICS + ERROR_TOPICS]
+    for code, template in _templates([*FIRST_TOPICS, *other_topics]).items():
+        yield f"| `{code}` | {_sentence(template)} |"
     yield f"\n## Problems and errors\n\n{ABOUT_PROBLEMS}\n"
     yield "| code | message | remedy |\n|---|---|---|"
-    for code, template in about_input.items():
+    for code, template in _templates(ERROR_TOPICS).items():
         message, _, remedy = template.replace(f"[{REMEDY}", f"{REMEDY}[").partition(REMEDY)
         yield f"| `{code}` | {_sentence(message)} | {_sentence(remedy) or '-'} |"
+
+
+def _templates(topics: Iterable[str]) -> dict[str, str]:
+    """The English templates of these topics, by code."""
+    return {code: text.en for topic in topics for code, text in TOPICS[topic].items()}
 
 
 def _sentence(template: str) -> str:

@@ -5,7 +5,7 @@ from __future__ import annotations
 from pathlib import Path
 from typing import Any
 
-from trunkline.cli.export import sections_to_yaml
+from trunkline.cli.commands.export import sections_to_yaml
 from trunkline.client import sections_of
 from trunkline.scenarios.presets import SCENARIOS, read_scenario
 from trunkline.scenarios.scenario import Custom

@@ -8,19 +8,22 @@ import os
 import sys
 import threading
 from collections.abc import Iterator
+from pathlib import Path
 
 import pytest
 import structlog
 from hypothesis import settings
 
+from tests.support import cpu_time
 from tests.support.forked_worker import fork_workers
+from tests.support.memory_folder import keep_files_in_memory
 from tests.support.normal_priority import keep_priority
 from trunkline.runtime import supervise
 
 SLOW_FOLDERS = ("guides", "stories", "secondaries", "bench")
 """All tests of these folders have the marker `slow`."""
 
-FIRST_FOLDERS = ("console", *SLOW_FOLDERS, "cli", "api", "replication", "line_tables", "node", "imports", "providers")
+FIRST_FOLDERS = ("console", *SLOW_FOLDERS, "cli", "api", "replication", "line_tables", "node", "importers")
 """The folders with the longest files start first, so that no process is left alone with such a file at the end."""
 
 gc.disable()  # until the tests are collected: what their modules load stays in use
@@ -31,17 +34,43 @@ settings.register_profile("trunkline", deadline=None, derandomize=True)  # the s
 settings.load_profile("trunkline")
 
 
+def pytest_addoption(parser: pytest.Parser) -> None:
+    parser.addoption("--cpu-time", choices=cpu_time.GROUPS, help="print the CPU time of each folder, file or test")
+
+
+def pytest_configure(config: pytest.Config) -> None:
+    if _is_quick_run(config):
+        keep_files_in_memory(config)
+    if group := config.getoption("--cpu-time", None):
+        config.pluginmanager.register(cpu_time.CpuTime(group))
+
+
+def pytest_ignore_collect(collection_path: Path, config: pytest.Config) -> bool | None:
+    """A quick run does not load the folders that have only slow tests."""
+    is_slow = collection_path.name in SLOW_FOLDERS and collection_path.parent == Path(__file__).parent
+    return True if is_slow and _is_quick_run(config) else None
+
+
+def _is_quick_run(config: pytest.Config) -> bool:
+    return config.option.markexpr == "not slow"
+
+
+def top_folder(item: pytest.Item) -> str:
+    """The folder in `tests` that contains a test, also in a subfolder."""
+    return item.path.relative_to(item.config.rootpath / "tests").parts[0]
+
+
 def pytest_itemcollected(item: pytest.Function) -> None:
     """Marks the tests of slow folders, and tests that start the browser or a console, or need root."""
     uses_console = "launched_browser" in item.fixturenames or "shared_console" in item.fixturenames
-    if item.path.parent.name in SLOW_FOLDERS or uses_console or item.get_closest_marker("needs_root"):
+    if top_folder(item) in SLOW_FOLDERS or uses_console or item.get_closest_marker("needs_root"):
         item.add_marker("slow")
 
 
 def pytest_collection_modifyitems(items: list[pytest.Item]) -> None:
     """Sorts the tests by folder. The processes keep this order because the Makefile passes `--no-loadscope-reorder`."""
     positions = {folder: position for position, folder in enumerate(FIRST_FOLDERS)}
-    items.sort(key=lambda item: positions.get(item.path.parent.name, len(FIRST_FOLDERS)))
+    items.sort(key=lambda item: positions.get(top_folder(item), len(FIRST_FOLDERS)))
 
 
 def pytest_collection_finish() -> None:

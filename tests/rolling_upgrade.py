@@ -191,13 +191,15 @@ def _upgrade_under_load(nodes: Sequence[Node], records: int) -> None:
         client.apply([_zone(records)])
     for node in nodes:
         eventually(lambda node=node: node.answers(f"h1.{ZONE}"))
+    old_build_refuses = bool(_refusal_of_new_settings(first))
     with _running([node.keep_querying for node in nodes]):
         with _running([node.keep_writing for node in nodes]):
             # In this order, a new replica follows an old primary, and then an old replica follows a new primary.
             for node in (second, first, third):
                 node.upgrade()
                 _wait_for_writes(nodes)
-                assert _refuses_new_settings(node) == (node is not third), node.name
+                waits_for_others = "upgrade all nodes first" in _refusal_of_new_settings(node)
+                assert waits_for_others == (old_build_refuses and node is not third), node.name
         with second.client() as client:
             client.apply([NEW_SETTINGS])
         for node in nodes:
@@ -233,13 +235,14 @@ def _wait_for_writes(nodes: Sequence[Node]) -> None:
         eventually(lambda names=names, wanted=wanted: len(names) >= wanted)
 
 
-def _refuses_new_settings(node: Node) -> bool:
+def _refusal_of_new_settings(node: Node) -> str:
+    """The node's error; empty if it accepts them."""
     with node.client() as client:
         try:
             client.plan([NEW_SETTINGS])
         except DocumentError as error:
-            return "upgrade all nodes first" in str(error)
-    return False
+            return str(error)
+    return ""
 
 
 def _require_all_writes(node: Node, writers: Sequence[Node]) -> None:

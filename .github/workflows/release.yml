@@ -18,7 +18,7 @@ jobs:
       image: rust:1-bookworm
       options: --privileged  # to build the container image
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v6
         with:
           persist-credentials: false
       - name: Build
@@ -27,7 +27,7 @@ jobs:
           apt-get update && apt-get install --yes --no-install-recommends python3-venv gh
           rustup target add x86_64-unknown-linux-gnu aarch64-unknown-linux-gnu
           make dist URL="$GITHUB_SERVER_URL/$GITHUB_REPOSITORY"
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v6
         with:
           name: dist
           path: dist/

@@ -1,4 +1,4 @@
-# Runs checks and tests, and builds the site, for each pull request and each push to a branch.
+# Runs each stage of .ci/run as a job, for each pull request and each push to a branch.
 name: test
 
 on:
@@ -14,49 +14,46 @@ concurrency:
   cancel-in-progress: true
 
 jobs:
-  quick-tests:
-    runs-on: ubuntu-latest
-    timeout-minutes: 30
-    container:
-      image: rust:1-bookworm
-      options: --init
-    steps:
-      - uses: actions/checkout@v4
-        with:
-          persist-credentials: false
-      - name: Install Python and the linters of Rust
-        run: |
-          git config --global --add safe.directory "$PWD"
-          apt-get update && apt-get install --yes --no-install-recommends python3-venv
-          rustup component add clippy rustfmt
-      - run: make check test
-
-  all-tests:
+  stage:
+    name: ${{ matrix.stage }}
+    strategy:
+      fail-fast: false
+      matrix:
+        stage: [check, demo, cluster-faults, all-tests, carriers, outages, faults, audit, packages, quick-tests, coverage, site]
     runs-on: ubuntu-latest
     timeout-minutes: 60
     container:
-      image: rust:1-bookworm
+      image: rust:1.95-bookworm  # a newer clippy finds more, so it is taken up on purpose
       options: --init --privileged  # for network namespaces, mounts and AF_XDP
+    env:
+      OSV: https://api.osv.dev
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v6
         with:
           persist-credentials: false
-      - name: Install Python, the browser and the other servers
-        run: |
-          git config --global --add safe.directory "$PWD"
-          apt-get update && apt-get install --yes --no-install-recommends python3-venv python3-pip
-          make tools
-      - run: make test-all
-
-  site:
-    runs-on: ubuntu-latest
-    timeout-minutes: 10
-    steps:
-      - uses: actions/checkout@v4
-        with:
-          persist-credentials: false
-      - run: make site
-      - uses: actions/upload-artifact@v4
+      - run: git config --global --add safe.directory "$PWD"
+      - run: .ci/run ${{ matrix.stage }}
+      - if: matrix.stage == 'site'
+        uses: actions/upload-artifact@v6
         with:
           name: site
           path: build/site/
+
+  newest-python:
+    runs-on: ubuntu-latest
+    timeout-minutes: 30
+    container:
+      image: python:3.14-trixie
+      options: --init
+    env:
+      PYTHON: python3.14
+    steps:
+      - uses: actions/checkout@v6
+        with:
+          persist-credentials: false
+      - name: Install Rust
+        run: |
+          git config --global --add safe.directory "$PWD"
+          apt-get update && apt-get install --yes --no-install-recommends rustup
+          rustup toolchain install stable --profile minimal && rustup default stable
+      - run: .ci/run quick-tests

@@ -17,13 +17,13 @@ from trunkline.documents.config import Config
 from trunkline.documents.document import Document
 from trunkline.documents.kinds import SECTIONS
 from trunkline.engine import Engine
+from trunkline.health.assignment import expected_of
 from trunkline.health.demand import Demand
 from trunkline.health.health_state import HealthState
 from trunkline.health.observation import Report, Task
 from trunkline.lines.catalogue import DEFAULT
 from trunkline.lines.table import LineTable
 from trunkline.node.publisher import Publisher
-from trunkline.probes.assignment import expected_of
 from trunkline.reasons.reason import Reason
 from trunkline.results.checks import TaskState
 from trunkline.snapshot.compile import steered_key

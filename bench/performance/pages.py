@@ -10,13 +10,16 @@ from typing import Any
 import jinja2
 from benchmarks import ROOT
 
-from performance.runs import Run
+from performance.runs import OUTAGES_FILE, Run, load_runs
 
 PAGES = {"page.md": ROOT / "docs/performance.md", "page.zh-CN.md": ROOT / "docs/zh-CN/performance.md"}
 """The file that each template writes."""
 
 SECTIONS = {"readme.md": ROOT / "README.md", "readme.zh-CN.md": ROOT / "README.zh-CN.md"}
 """The file in which each template replaces the section with the same heading."""
+
+OUTAGE_SERVERS = {"trunkline", "gdnsd", "powerdns"}
+"""The pages show users' time without service once `make outages` has saved it for all of these."""
 
 
 def pages(runs: Mapping[str, Run]) -> dict[Path, str]:
@@ -28,6 +31,7 @@ def pages(runs: Mapping[str, Run]) -> dict[Path, str]:
         trim_blocks=True,
     )
     templates.filters["digits"] = digits
+    templates.filters["figures_in"] = lambda row, run, within: run.figures[f"{row} {within}"]
     variables = _variables(runs)
     texts = {path: templates.get_template(name).render(variables) for name, path in PAGES.items()}
     for name, path in SECTIONS.items():
@@ -52,6 +56,8 @@ def _variables(runs: Mapping[str, Run]) -> dict[str, Any]:
     variables["commits"] = sorted({f"`{run.versions['commit']}`" for run in runs.values()})
     variables["machine"] = runs["compare"].machine
     variables["versions"] = runs["compare"].versions
+    outages = load_runs(OUTAGES_FILE)
+    variables["outages"] = outages if outages.keys() >= OUTAGE_SERVERS else None
     return variables
 
 

@@ -21,6 +21,9 @@ from trunkline import __version__
 RUNS_FILE = Path(__file__).with_name("figures.json")
 """It is committed, so that the text of the page can change without a new measurement."""
 
+OUTAGES_FILE = Path(__file__).with_name("outages.json")
+"""The runs of `make outages SAVE=1`, by name server. They measure timers, so they may be from another machine."""
+
 
 @dataclass(frozen=True, slots=True)
 class Part:
@@ -89,8 +92,13 @@ def measure(part: Part) -> Run:
         file = Path(folder) / "figures.json"
         run_benchmark(part.benchmark, part.options.split(), {FILE_VARIABLE: str(file)})
         figures = recorded(file)
+    return run_of(part.command, figures)
+
+
+def run_of(command: str, figures: Figures) -> Run:
+    """Figures that were measured just now, on this machine."""
     today = datetime.now(UTC).date().isoformat()
-    return Run(part.command, today, machine(), _versions(), figures)
+    return Run(command, today, machine(), _versions(), figures)
 
 
 def machine() -> str:

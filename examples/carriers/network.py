@@ -7,27 +7,23 @@ users and agent on China Unicom  ──┘  with nodes  └── server-unicom
 
 from __future__ import annotations
 
-import ctypes
-import os
-import shutil
 import socket
 import subprocess
 import sys
 import time
 from collections import Counter
 from collections.abc import Callable, Collection, Iterator, Sequence
-from concurrent.futures import ThreadPoolExecutor
 from contextlib import ExitStack, contextmanager, suppress
 from itertools import cycle
 from pathlib import Path
 from tempfile import TemporaryDirectory
-from threading import Event, Thread, get_native_id
-from typing import Any
+from threading import Event, Thread
 
 import dns.edns
 import dns.exception
 import dns.message
 import dns.query
+from namespaces import Host, ip, leave_network
 
 from trunkline.client import Client
 from trunkline.demo.processes import DEMO_FOLDER, START_TIMEOUT
@@ -56,59 +52,6 @@ CAPACITIES = {"mobile": 200, "telecom": 165, "unicom": 200}
 
 NetworkPath = tuple[str, str]
 """From the users of a carrier to the server of a carrier."""
-
-NEW_USER = 0x10000000
-NEW_NETWORK = 0x40000000
-IP = shutil.which("ip", path=f"{os.environ.get('PATH', '')}:/usr/sbin:/sbin")
-
-
-class NoNamespacesError(Exception):
-    """This machine cannot run the network."""
-
-
-def _unshare(flags: int) -> None:
-    if ctypes.CDLL(None, use_errno=True).unshare(flags):
-        raise OSError(ctypes.get_errno(), os.strerror(ctypes.get_errno()))
-
-
-def _ip(*commands: str) -> None:
-    subprocess.run([str(IP), "-batch", "-"], input="\n".join(commands) + "\n", text=True, check=True)
-
-
-def leave_network() -> None:
-    """Moves this process, which must have no other threads, to a new network: the backbone."""
-    if IP is None:
-        raise NoNamespacesError("the program `ip` is missing: install iproute2")
-    user = os.getuid()
-    group = os.getgid()
-    try:
-        _unshare(NEW_NETWORK | (NEW_USER if user else 0))
-        if user:
-            Path("/proc/self/setgroups").write_text("deny")
-            Path("/proc/self/uid_map").write_text(f"0 {user} 1")
-            Path("/proc/self/gid_map").write_text(f"0 {group} 1")
-        Path("/proc/sys/net/ipv4/ip_forward").write_text("1")
-    except OSError as error:
-        remedy = "a container needs --privileged" if not user else "run it with sudo"
-        raise NoNamespacesError(f"network namespaces cannot be created ({error.strerror}): {remedy}") from None
-    _ip("link set lo up", *(f"address add {node}/32 dev lo" for node in NODES))
-
-
-class Host:
-    """A machine at the backbone. It is a thread with its own network, in which `run` calls functions."""
-
-    def __init__(self, name: str, address: str) -> None:
-        self._thread = ThreadPoolExecutor(1, name, _unshare, (NEW_NETWORK,))
-        _ip(
-            f"link add {name} up type veth peer name eth0 netns {self.run(get_native_id)}",
-            f"address add {NODES[0]} peer {address} dev {name}",
-        )
-        routes = f"address add {address} peer {NODES[0]} dev eth0", f"route add default via {NODES[0]}"
-        self.run(lambda: _ip("link set lo up", "link set eth0 up", *routes))
-
-    def run(self, work: Callable[[], Any]) -> Any:
-        """The result of a function whose sockets and processes are on this machine."""
-        return self._thread.submit(work).result()
 
 
 class Traffic:
@@ -191,7 +134,7 @@ class Network:
         """Drops all packets on these paths, and on no others."""
         wanted = frozenset(paths)
         rules = {path: f"from {USERS[path[0]]} to {SERVERS[path[1]]} blackhole" for path in wanted ^ self.broken}
-        _ip(*(f"rule {'add' if path in wanted else 'delete'} {rule}" for path, rule in rules.items()))
+        ip(*(f"rule {'add' if path in wanted else 'delete'} {rule}" for path, rule in rules.items()))
         self.broken = wanted
 
     def set_spill_over(self, *, is_on: bool) -> None:
@@ -204,9 +147,9 @@ class Network:
     def silenced(self, carrier: str) -> Iterator[None]:
         """The agent on that carrier reaches no node, while the users still do."""
         rules = [f"to {node} ipproto tcp blackhole" for node in NODES]
-        self._users[carrier].run(lambda: _ip(*(f"rule add {rule}" for rule in rules)))
+        self._users[carrier].run(lambda: ip(*(f"rule add {rule}" for rule in rules)))
         yield
-        self._users[carrier].run(lambda: _ip(*(f"rule delete {rule}" for rule in rules)))
+        self._users[carrier].run(lambda: ip(*(f"rule delete {rule}" for rule in rules)))
 
     def answer(self, carrier: str, node: str = NODES[0]) -> frozenset[str]:
         """The servers that a user on that carrier gets from a node."""
@@ -258,8 +201,6 @@ class Network:
 def running(nodes: int = 1) -> Iterator[Network]:
     """The network with one or two nodes, when all users get their own server. Raises NoNamespacesError."""
     leave_network()
-    for name in list(os.environ):
-        if name.startswith("TRUNKLINE_") or name.lower().endswith("_proxy"):
-            del os.environ[name]
+    ip(*(f"address add {node}/32 dev lo" for node in NODES))
     with TemporaryDirectory(prefix="trunkline-carriers-") as folder, ExitStack() as stack:
         yield Network(Path(folder), stack, NODES[:nodes])

@@ -12,7 +12,8 @@ from collections.abc import Iterator
 from contextlib import contextmanager, suppress
 from itertools import product
 
-from network import NAME, SERVERS, USERS, Network, NoNamespacesError, running
+from namespaces import NoNamespacesError
+from network import NAME, SERVERS, USERS, Network, running
 from rich.console import Console, Group
 from rich.live import Live
 from rich.table import Table

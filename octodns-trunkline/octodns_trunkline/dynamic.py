@@ -1,1 +1,1 @@
-../../src/trunkline/providers/octodns/dynamic.py
+../../src/trunkline/importers/octodns/dynamic.py

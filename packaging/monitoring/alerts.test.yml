@@ -75,17 +75,17 @@ tests:
         exp_samples:
           - {labels: '{alertname="TrunklineNotReady", instance="ns1"}', value: 1}
 
-  - name: a full disk
+  - name: a full disk at a node that does not state severities
     interval: 1m
     input_series:
       - {series: 'trunkline_problem{job="trunkline", instance="ns1", code="store"}', values: 1x10}
     promql_expr_test:
       - eval_time: 2m
-        expr: max by (alertname, instance, address, pool, node, code) (ALERTS{alertstate="firing"})
+        expr: max by (alertname, instance, address, pool, node, code, severity) (ALERTS{alertstate="firing"})
         exp_samples:
-          - {labels: '{alertname="TrunklineProblem", code="store", instance="ns1"}', value: 1}
+          - {labels: '{alertname="TrunklineProblem", code="store", instance="ns1", severity="warning"}', value: 1}
 
-  - name: a store that cannot be read
+  - name: a start that does not end
     interval: 1m
     input_series:
       - {series: 'trunkline_stale{job="trunkline", instance="ns1"}', values: 1x10}
@@ -201,11 +201,13 @@ tests:
       - {series: 'trunkline_node_revision{job="trunkline", instance="ns1", node="ns2"}', values: 8x20}
       - {series: 'trunkline_node_answers{job="trunkline", instance="ns1", node="ns1"}', values: 77x20}
       - {series: 'trunkline_node_answers{job="trunkline", instance="ns1", node="ns2"}', values: 78x20}
+      - {series: 'trunkline_problem{job="trunkline", instance="ns1", code="node_unreachable"}', values: 1x20}
+      - {series: 'trunkline_problem_info{job="trunkline", instance="ns1", code="node_unreachable", kind="node", severity="critical", shared="false"}', values: 1x20}
     promql_expr_test:
       - eval_time: 10m
-        expr: max by (alertname, instance, address, pool, node, code) (ALERTS{alertstate="firing"})
+        expr: max by (alertname, instance, address, pool, node, code, severity) (ALERTS{alertstate="firing"})
         exp_samples:
-          - {labels: '{alertname="TrunklineNodeUnreachable", node="ns2"}', value: 1}
+          - {labels: '{alertname="TrunklineNodeUnreachable", node="ns2", code="node_unreachable", severity="critical"}', value: 1}
 
   - name: a node that does not follow
     interval: 1m
@@ -216,11 +218,13 @@ tests:
       - {series: 'trunkline_node_revision{job="trunkline", instance="ns1", node="ns2"}', values: 8x20}
       - {series: 'trunkline_node_answers{job="trunkline", instance="ns1", node="ns1"}', values: 77x20}
       - {series: 'trunkline_node_answers{job="trunkline", instance="ns1", node="ns2"}', values: 78x20}
+      - {series: 'trunkline_problem{job="trunkline", instance="ns1", code="node_lags"}', values: 1x20}
+      - {series: 'trunkline_problem_info{job="trunkline", instance="ns1", code="node_lags", kind="node", severity="critical", shared="false"}', values: 1x20}
     promql_expr_test:
       - eval_time: 10m
-        expr: max by (alertname, instance, address, pool, node, code) (ALERTS{alertstate="firing"})
+        expr: max by (alertname, instance, address, pool, node, code, severity) (ALERTS{alertstate="firing"})
         exp_samples:
-          - {labels: '{alertname="TrunklineNodeBehind", node="ns2"}', value: 1}
+          - {labels: '{alertname="TrunklineNodeBehind", node="ns2", code="node_lags", severity="critical"}', value: 1}
 
   - name: nodes that answer differently
     interval: 1m
@@ -231,22 +235,26 @@ tests:
       - {series: 'trunkline_node_revision{job="trunkline", instance="ns1", node="ns2"}', values: 9x20}
       - {series: 'trunkline_node_answers{job="trunkline", instance="ns1", node="ns1"}', values: 77x20}
       - {series: 'trunkline_node_answers{job="trunkline", instance="ns1", node="ns2"}', values: 78x20}
+      - {series: 'trunkline_problem{job="trunkline", instance="ns1", code="node_differs"}', values: 1x20}
+      - {series: 'trunkline_problem_info{job="trunkline", instance="ns1", code="node_differs", kind="node", severity="critical", shared="false"}', values: 1x20}
     promql_expr_test:
       - eval_time: 10m
-        expr: max by (alertname, instance, address, pool, node, code) (ALERTS{alertstate="firing"})
+        expr: max by (alertname, instance, address, pool, node, code, severity) (ALERTS{alertstate="firing"})
         exp_samples:
-          - {labels: '{alertname="TrunklineNodesDiffer"}', value: 1}
+          - {labels: '{alertname="TrunklineNodesDiffer", code="node_differs", severity="critical"}', value: 1}
 
   - name: two primaries that cannot reach each other
     interval: 1m
     input_series:
       - {series: 'trunkline_node_info{job="trunkline", instance="ns1", node="ns1", role="primary", version="1"}', values: 1x10}
       - {series: 'trunkline_node_info{job="trunkline", instance="ns1", node="ns2", role="primary", version="1"}', values: 1x10}
+      - {series: 'trunkline_problem{job="trunkline", instance="ns1", code="second_primary"}', values: 1x20}
+      - {series: 'trunkline_problem_info{job="trunkline", instance="ns1", code="second_primary", kind="node", severity="critical", shared="false"}', values: 1x20}
     promql_expr_test:
       - eval_time: 2m
-        expr: max by (alertname, instance, address, pool, node, code) (ALERTS{alertstate="firing"})
+        expr: max by (alertname, instance, address, pool, node, code, severity) (ALERTS{alertstate="firing"})
         exp_samples:
-          - {labels: '{alertname="TrunklineSeveralPrimaries"}', value: 1}
+          - {labels: '{alertname="TrunklineSeveralPrimaries", code="second_primary", severity="critical"}', value: 1}
 
   - name: names that are down for one line, and a flapping server
     interval: 1m
@@ -262,3 +270,59 @@ tests:
         exp_samples:
           - {labels: '{alertname="TrunklineNamesDown"}', value: 1}
           - {labels: '{alertname="TrunklineServerProblem", kind="flapping"}', value: 1}
+
+  - name: a store that cannot be read, and so makes the node stale
+    interval: 1m
+    input_series:
+      - {series: 'trunkline_problem{job="trunkline", instance="ns1", code="store"}', values: 1x20}
+      - {series: 'trunkline_problem_info{job="trunkline", instance="ns1", code="store", kind="node", severity="critical", shared="false"}', values: 1x20}
+      - {series: 'trunkline_problems{job="trunkline", instance="ns1", kind="node", severity="critical"}', values: 1x20}
+      - {series: 'trunkline_stale{job="trunkline", instance="ns1"}', values: 1x20}
+    promql_expr_test:
+      - eval_time: 10m
+        expr: max by (alertname, instance, code, kind, severity) (ALERTS{alertstate="firing"})
+        exp_samples:
+          - {labels: '{alertname="TrunklineProblem", instance="ns1", code="store", kind="node", severity="critical"}', value: 1}
+
+  - name: a held rollout, which two nodes report, and which leaves one of them behind
+    interval: 1m
+    input_series:
+      - {series: 'trunkline_problem{job="trunkline", instance="ns1", code="rollout"}', values: 1x20}
+      - {series: 'trunkline_problem_info{job="trunkline", instance="ns1", code="rollout", kind="node", severity="critical", shared="true"}', values: 1x20}
+      - {series: 'trunkline_problem{job="trunkline", instance="ns2", code="rollout"}', values: 1x20}
+      - {series: 'trunkline_problem_info{job="trunkline", instance="ns2", code="rollout", kind="node", severity="critical", shared="true"}', values: 1x20}
+      - {series: 'trunkline_revision{job="trunkline", instance="ns2"}', values: 8x20}
+      - {series: 'trunkline_store_revision{job="trunkline", instance="ns2"}', values: 9x20}
+      - {series: 'trunkline_node_reachable{job="trunkline", instance="ns1", node="ns2"}', values: 1x20}
+      - {series: 'trunkline_node_revision{job="trunkline", instance="ns1", node="ns1"}', values: 9x20}
+      - {series: 'trunkline_node_revision{job="trunkline", instance="ns1", node="ns2"}', values: 8x20}
+    promql_expr_test:
+      - eval_time: 10m
+        expr: max by (alertname, instance, code, kind, severity) (ALERTS{alertstate="firing"})
+        exp_samples:
+          - {labels: '{alertname="TrunklineProblem", code="rollout", kind="node", severity="critical"}', value: 1}
+
+  - name: users get a failing server, and another one is flapping
+    interval: 1m
+    input_series:
+      - {series: 'trunkline_problems{job="trunkline", instance="ns1", kind="failing_server", severity="critical"}', values: 1x20}
+      - {series: 'trunkline_problems{job="trunkline", instance="ns1", kind="flapping", severity="warning"}', values: 1x20}
+    promql_expr_test:
+      - eval_time: 10m
+        expr: max by (alertname, instance, code, kind, severity) (ALERTS{alertstate="firing"})
+        exp_samples:
+          - {labels: '{alertname="TrunklineServerProblem", kind="failing_server", severity="critical"}', value: 1}
+          - {labels: '{alertname="TrunklineServerProblem", kind="flapping", severity="warning"}', value: 1}
+
+  - name: a brake that holds, beside a node problem that is a warning
+    interval: 1m
+    input_series:
+      - {series: 'trunkline_problems{job="trunkline", instance="ns1", kind="node", severity="critical"}', values: 1x20}
+      - {series: 'trunkline_problem{job="trunkline", instance="ns1", code="dnstap"}', values: 1x20}
+      - {series: 'trunkline_problem_info{job="trunkline", instance="ns1", code="dnstap", kind="dnstap", severity="warning", shared="false"}', values: 1x20}
+    promql_expr_test:
+      - eval_time: 10m
+        expr: max by (alertname, instance, code, kind, severity) (ALERTS{alertstate="firing"})
+        exp_samples:
+          - {labels: '{alertname="TrunklineBrakeHolds", severity="critical"}', value: 1}
+          - {labels: '{alertname="TrunklineProblem", instance="ns1", code="dnstap", kind="dnstap", severity="warning"}', value: 1}

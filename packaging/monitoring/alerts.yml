@@ -21,26 +21,36 @@ groups:
           summary: "{{ $labels.instance }} does not answer DNS queries"
           description: GET /readyz returns the reason.
 
+      # One alert for each node problem, with the severity that `trunkline status` shows. Nodes that share a problem
+      # cause one alert. The problems of nodes without `trunkline_problem_info` are warnings.
+      # TrunklineNamesDown reports disabled names, and a rule with the label `code` reports the problem with that code.
       - alert: TrunklineProblem
-        expr: trunkline_problem == 1
+        expr: |
+          (
+            trunkline_problem_info{shared="false", code!="disabled_names"}
+              or max by (job, code, kind, severity) (trunkline_problem_info{shared="true"})
+              or (trunkline_problem == 1 unless on (job, instance, code) trunkline_problem_info)
+          ) unless on (job, code) ALERTS{alertname=~"Trunkline.+", alertname!="TrunklineProblem"}
         for: 1m
-        labels: {severity: warning}
+        labels: {severity: '{{ or $labels.severity "warning" }}'}
         annotations:
           runbook: docs/troubleshooting.md#what-is-wrong-now
-          summary: "A part of {{ $labels.instance }} does not work: {{ $labels.code }}"
+          summary: "A part of {{ or $labels.instance $labels.job }} does not work: {{ $labels.code }}"
           description: "`trunkline show` returns the cause, and what still works."
 
       - alert: TrunklineStale
-        expr: trunkline_stale == 1
+        expr: trunkline_stale == 1 unless on (job, instance) trunkline_problem{code="store"}
         for: 2m
         labels: {severity: warning}
         annotations:
           runbook: docs/troubleshooting.md#what-is-wrong-now
           summary: "The answers of {{ $labels.instance }} may be outdated"
-          description: The store cannot be read, or a start does not end.
+          description: A start does not end. TrunklineProblem reports a store that cannot be read.
 
       - alert: TrunklineChangeNotApplied
-        expr: trunkline_store_revision != trunkline_revision
+        expr: |
+          trunkline_store_revision != trunkline_revision
+            unless on (job, instance) trunkline_problem{code=~"publishing|rollout"}
         for: 5m
         labels: {severity: warning}
         annotations:
@@ -113,14 +123,28 @@ groups:
           summary: "{{ $value }} names are down for some lines, or are disabled and still queried"
           description: "`trunkline status` names them."
 
+      # The metric has the severity of each kind.
       - alert: TrunklineServerProblem
-        expr: max by (job, kind) (trunkline_problems{kind=~"failing_server|flapping"}) > 0
+        expr: max by (job, kind, severity) (trunkline_problems{kind=~"failing_server|flapping"}) > 0
         for: 1m
-        labels: {severity: warning}
         annotations:
           runbook: docs/troubleshooting.md#what-is-wrong-now
           summary: "{{ $value }} problems of the kind {{ $labels.kind }}"
           description: "Users get servers that fail some or all of the time. `trunkline status` names them."
+
+      # At older nodes, the brake is the kind `node` without a node problem of that kind.
+      - alert: TrunklineBrakeHolds
+        expr: |
+          max by (job, code) (trunkline_problem{code="brake"} == 1) or max by (job) (
+            trunkline_problems{kind="node"} > 0
+              unless on (job, instance) (
+                trunkline_problem unless on (job, instance, code) trunkline_problem_info{kind!="node"}))
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          runbook: docs/troubleshooting.md#what-is-wrong-now
+          summary: The brake keeps failed servers from being taken out of answers
+          description: "`trunkline status` returns the reason."
 
       - alert: TrunklinePoolUnavailable
         expr: max by (job, pool) (trunkline_pool_available) == 0 and max by (job, pool) (trunkline_pool_enabled) == 1
@@ -145,7 +169,7 @@ groups:
       - alert: TrunklineNodeUnreachable
         expr: min by (job, node) (trunkline_node_reachable) == 0
         for: 1m
-        labels: {severity: critical}
+        labels: {severity: critical, code: node_unreachable}
         annotations:
           runbook: docs/troubleshooting.md#what-is-wrong-now
           summary: "Node {{ $labels.node }} cannot be reached by another node"
@@ -154,8 +178,9 @@ groups:
         expr: |
           max by (job, node) (trunkline_node_revision and trunkline_node_reachable == 1)
             < on (job) group_left max by (job) (trunkline_node_revision)
+            unless on (job) trunkline_problem{code=~"publishing|rollout"}
         for: 5m
-        labels: {severity: warning}
+        labels: {severity: critical, code: node_lags}
         annotations:
           runbook: docs/troubleshooting.md#wrong-answer
           summary: "Node {{ $labels.node }} answers from revision {{ $value }}, other nodes from a newer one"
@@ -168,7 +193,7 @@ groups:
             and max by (job) (trunkline_node_revision and trunkline_node_reachable == 1)
             == min by (job) (trunkline_node_revision and trunkline_node_reachable == 1)
         for: 5m
-        labels: {severity: warning}
+        labels: {severity: critical, code: node_differs}
         annotations:
           runbook: docs/troubleshooting.md#wrong-answer
           summary: Nodes give different answers at the same revision
@@ -177,7 +202,7 @@ groups:
       - alert: TrunklineSeveralPrimaries
         expr: count by (job) (count by (job, node) (trunkline_node_info{role="primary"})) > 1
         for: 1m
-        labels: {severity: critical}
+        labels: {severity: critical, code: second_primary}
         annotations:
           runbook: docs/troubleshooting.md#what-is-wrong-now
           summary: "{{ $value }} nodes accept writes as the primary"

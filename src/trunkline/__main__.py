@@ -8,7 +8,7 @@ from collections.abc import Mapping
 from typing import TYPE_CHECKING
 
 from trunkline.cli import completion
-from trunkline.cli.commands import Entry, all_groups, entries_of
+from trunkline.cli.command_table import Entry, all_groups, entries_of
 from trunkline.runtime.memory import collect_rarely
 
 if TYPE_CHECKING:
@@ -17,16 +17,13 @@ if TYPE_CHECKING:
 TRACEBACK = "TRUNKLINE_TRACEBACK"
 """If this environment variable is set, an unexpected error is shown with its traceback."""
 
-UNUSED_MODULES = ("httpx._main", "httpcore._sync.http2", "httpcore._async.http2")
-"""Optional parts of httpx that are slow to import: its own command line, and HTTP/2."""
-
 LOCAL_COMMANDS: Mapping[str, Mapping[str, Entry]] = {
     "Inspect": {
-        "compare": Entry("Compare the answers of another name server", "trunkline.providers.compare.command:compare"),
+        "compare": Entry("Compare the answers of another name server", "trunkline.compare.command:compare"),
     },
     "Change": {
         "check": Entry("Check files without a node", "trunkline.local_commands:check"),
-        "import": Entry("Convert the export of another provider", "trunkline.providers.command:import_export"),
+        "import": Entry("Convert the export of another provider", "trunkline.importers.command:import_export"),
     },
     "Operate": {
         "backup": Entry("Save everything in a file, also while the node runs", "trunkline.local_commands:backup"),
@@ -45,8 +42,8 @@ LOCAL_COMMANDS: Mapping[str, Mapping[str, Entry]] = {
 def main() -> None:
     """Runs the command line, and exits with the codes of `trunkline.cli.errors`."""
     collect_rarely()
-    for module in UNUSED_MODULES:
-        sys.modules.setdefault(module, None)  # type: ignore[arg-type]  # importing it fails, as if it were not installed
+    # httpx imports its own command line, with Click, Rich and Pygments, unless that import fails.
+    sys.modules.setdefault("httpx._main", None)  # type: ignore[arg-type]
     try:
         if completion.is_requested():
             completion.respond(entries_of(all_groups(LOCAL_COMMANDS)), command_line)

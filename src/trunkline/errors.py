@@ -34,7 +34,7 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 from dataclasses import dataclass
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING, Any, overload
 
 if TYPE_CHECKING:  # a restarting node answers queries before it imports these
     from pydantic import GetCoreSchemaHandler, GetJsonSchemaHandler
@@ -79,6 +79,14 @@ class Problem:
         return remedy
 
     @property
+    def located_reason(self) -> Reason:
+        """The whole problem as one reason, with its place and field in front."""
+        from trunkline.reasons.reason import Reason
+
+        where = ": ".join(filter(None, (self.place, self.field)))
+        return Reason("located", where=where, cause=self.reason) if where else self.reason
+
+    @property
     def texts(self) -> ProblemTexts:
         """The problem as the API returns it."""
         message, remedy = self.reason.parts
@@ -108,6 +116,17 @@ class TrunklineError(Exception):
     """The base class. `str(error)` is a sentence for the person who can solve the problem."""
 
 
+class _TakesReason:
+    """Marks an error that the API or its client returns. It takes a Reason, so that it has a code and a translation.
+
+    Only type checkers insist on that: a program that creates one with a plain text works too.
+    """
+
+    if TYPE_CHECKING:
+
+        def __init__(self, reason: Reason, /) -> None: ...
+
+
 class DocumentError(TrunklineError):
     """Documents are invalid; nothing was applied."""
 
@@ -116,27 +135,27 @@ class DocumentError(TrunklineError):
         super().__init__("\n".join(str(problem) for problem in self.problems))
 
 
-class NotFound(TrunklineError):
+class NotFound(_TakesReason, TrunklineError):
     """There is no such object."""
 
 
-class StillReferenced(TrunklineError):
+class StillReferenced(_TakesReason, TrunklineError):
     """An object cannot be deleted, because others refer to it."""
 
 
-class Conflict(TrunklineError):
+class Conflict(_TakesReason, TrunklineError):
     """The expected revision is not the current one: another client has written in the meantime."""
 
 
-class Unauthorized(TrunklineError):
+class Unauthorized(_TakesReason, TrunklineError):
     """The token is missing, unknown or expired."""
 
 
-class Forbidden(TrunklineError):
+class Forbidden(_TakesReason, TrunklineError):
     """The token's role does not allow this."""
 
 
-class StoreUnreadable(TrunklineError):
+class StoreUnreadable(_TakesReason, TrunklineError):
     """The store cannot be opened or read."""
 
 
@@ -164,23 +183,36 @@ class SnapshotUnreadable(TrunklineError):
     """The data is not a snapshot of this version."""
 
 
-class LineTableUnreadable(TrunklineError):
+class LineTableUnreadable(_TakesReason, TrunklineError):
     """The data is not a line table of this version."""
 
 
-class LayerRefused(TrunklineError):
+class LayerRefused(_TakesReason, TrunklineError):
     """A file cannot be imported; the line table has not changed."""
 
-    def __init__(self, place: str, message: str = "", remedy: str = "") -> None:
-        """`place` is the file, perhaps with a line number. Without a `message`, `place` is the whole error text."""
-        sentence = f"{place}: {message}" if message else place
-        super().__init__(f"{sentence} ({remedy})" if remedy else sentence)
+    @overload
+    def __init__(self, reason: Reason, /) -> None: ...
+
+    @overload
+    def __init__(self, place: str, message: Reason) -> None: ...
+
+    def __init__(self, place: Reason | str, message: Reason | str = "", remedy: str = "") -> None:
+        """`place` is the file, perhaps with a line number. Without a `message`, `place` is the whole error.
+
+        Programs may pass plain texts, with a `remedy`.
+        """
+        from trunkline.reasons.reason import Reason, text
+
+        reason = Reason("located", where=place, cause=message) if message else place
+        if remedy or not isinstance(reason, Reason):
+            reason = text(str(reason), remedy)
+        super().__init__(reason)
 
 
 class CannotProbe(TrunklineError):
     """This machine could not check a server. That says nothing about the server.
 
-    If the problem affects every check that this machine makes, `cause` is one of the codes in `probes.local_cause`.
+    If the problem affects every check that this machine makes, `cause` is one of the codes in `checks.local_cause`.
     Otherwise it is empty.
     """
 
@@ -201,11 +233,11 @@ class PrivilegeError(TrunklineError):
     """The process cannot run as the given user."""
 
 
-class BadRequest(TrunklineError):
+class BadRequest(_TakesReason, TrunklineError):
     """The HTTP request is malformed."""
 
 
-class Unreachable(TrunklineError):
+class Unreachable(_TakesReason, TrunklineError):
     """No server answers at that URL."""
 
 
@@ -213,9 +245,14 @@ class OtherServerFailed(TrunklineError):
     """The name server with which a zone is compared answers no query."""
 
 
-class NotTrunkline(TrunklineError):
+class NotTrunkline(_TakesReason, TrunklineError):
     """The server at that URL is not a trunkline node."""
 
 
-class NotReady(TrunklineError):
+class NotReady(_TakesReason, TrunklineError):
     """The node does not answer queries yet."""
+
+
+if TYPE_CHECKING:  # mypy reports a needless `ignore`, so it fails if it ever accepts these plain texts
+    NotFound("text")  # type: ignore[arg-type]
+    LayerRefused("file", "text")  # type: ignore[call-overload]

@@ -101,8 +101,8 @@ def agent(
         typer.Option(
             "--other-node",
             metavar="URL",
-            help="Another node that shares the configuration: it gets the reports too, and assigns the checks while "
-            "the first one cannot be reached. Can be repeated.",
+            help="Another node that shares the configuration, for a start while the first one cannot be reached. A "
+            "running agent learns of all nodes by itself. Can be repeated.",
         ),
     ] = None,
     url: Url = "http://127.0.0.1:8300",
@@ -133,6 +133,7 @@ def agent(
             resolvers=resolvers,
             log_format=log_format.value,
             insecure=insecure,
+            is_token_local=not token,
         )
 
 
@@ -191,7 +192,7 @@ def check(paths: Paths, origin: Origin = None, as_json: AsJson = False) -> None:
     For example: trunkline check gtm.yaml zones/
     """
     from trunkline.alerts.channels import channel_problems
-    from trunkline.cli.check import check_paths
+    from trunkline.cli.commands.check import check_paths
     from trunkline.lines.catalogue import published_codes
     from trunkline.lines.embedded import manifest
     from trunkline.lines.unmatched import warn_of_unmatched
@@ -221,7 +222,7 @@ def backup(
 
     For example: trunkline backup /var/backups/trunkline.sqlite --state /var/lib/trunkline
     """
-    from trunkline.store.sqlite_backup import back_up
+    from trunkline.store.sqlite.backup import back_up
 
     with exit_codes():
         revision = back_up(state / "store.sqlite", file, replace=force)
@@ -239,8 +240,8 @@ def move_store(
     """
     read_store(url, follow="")  # raises a usage error for an invalid URL
     from trunkline.cli.output import count
-    from trunkline.replication.etcd_url import EtcdUrl
-    from trunkline.replication.etcd_url import move_store as move
+    from trunkline.replication.etcd.url import EtcdUrl
+    from trunkline.replication.etcd.url import move_store as move
 
     with exit_codes():
         copy = move(state / "store.sqlite", EtcdUrl.parse(url), dry_run=dry_run)

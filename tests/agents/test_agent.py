@@ -13,11 +13,12 @@ import pytest
 from tests.support.given import monitor
 from trunkline.agents import agent as agent_module
 from trunkline.agents.agent import Agent, NodeLink
+from trunkline.agents.learned_urls import UrlRules
+from trunkline.checks.agent_protocol import encode_assignments
 from trunkline.documents.monitors.monitor import Monitor
 from trunkline.errors import NotFound, TrunklineError, Unauthorized, Unreachable
+from trunkline.health.assignment import Assignment
 from trunkline.health.observation import Observation, Task
-from trunkline.probes.agent_protocol import encode_assignments
-from trunkline.probes.assignment import Assignment
 from trunkline.reasons.reason import text
 
 pytestmark = pytest.mark.anyio
@@ -182,3 +183,46 @@ async def test_reports_to_all_nodes_and_is_assigned_checks_by_the_next_one_if_th
         second.assign("127.0.0.2")
         await second.wait_for_report("127.0.0.2")
         assert first.reports.empty()
+
+
+@pytest.mark.parametrize("is_first_reachable", [True, False])
+async def test_a_refusal_of_the_second_node_counts_only_if_the_first_fails(
+    is_first_reachable: bool, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr(agent_module, "HEAD_START", 0)
+    first, second = SimulatedNode(), SimulatedNode()
+    second.answers.put(Unauthorized("no such token"))
+    async with running_agent(first, RecordingProber(), second) as running:
+        done, _ = await asyncio.wait([running], timeout=0.2)
+        assert not done
+        if is_first_reachable:
+            first.assign("127.0.0.1")
+            await first.wait_for_report("127.0.0.1")
+        else:
+            first.answers.put(Unreachable("no node answers"))
+            with pytest.raises(Unauthorized):
+                await asyncio.wait_for(running, 10)
+
+
+@pytest.mark.parametrize("warns", [True, False])
+async def test_a_learned_url_with_plain_http_is_a_warning(warns: bool, monkeypatch: pytest.MonkeyPatch) -> None:
+    warnings: list[str] = []
+    monkeypatch.setattr(agent_module.log, "warning", warnings.append)
+    first: Any = SimulatedNode()
+    learned: Any = SimulatedNode()
+    first.assign("127.0.0.1")
+    body, etag = first.answers.get()
+    first.answers.put((body | {"nodes": ["http://192.0.2.2"]}, etag))
+    learning = Agent(
+        "beijing",
+        [NodeLink("beijing", first, first, "http://192.0.2.1")],
+        RecordingProber(),
+        connect=lambda url: NodeLink("beijing", learned, learned, url),
+        rules=UrlRules(warns_of_plain_http=warns),
+    )
+    running = asyncio.create_task(learning.run())
+    await learned.wait_for_report("127.0.0.1")
+    running.cancel()
+    first.answers.put(None)
+    await asyncio.wait([running])
+    assert any("http://192.0.2.2 without encryption" in warning for warning in warnings) is warns

@@ -10,9 +10,9 @@ from hypothesis import strategies as st
 
 from tests.support.given import monitor
 from trunkline.agents.agent import Outbox
+from trunkline.checks.agent_protocol import CheckReport, decode_assignments, encode_assignments
+from trunkline.health.assignment import Assignment
 from trunkline.health.observation import Report, Task
-from trunkline.probes.agent_protocol import CheckReport, decode_assignments, encode_assignments
-from trunkline.probes.assignment import Assignment
 from trunkline.reasons.reason import Reason, text
 from trunkline.results.checks import TaskState
 

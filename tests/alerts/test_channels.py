@@ -1,8 +1,5 @@
 """Apprise accepts the URLs in our error messages, and error messages contain no secrets."""
 
-import subprocess
-import sys
-
 import pytest
 
 from tests.alerts.sent_alerts import group
@@ -91,11 +88,3 @@ def test_environment_variables_are_read_when_needed(monkeypatch: pytest.MonkeyPa
 )
 def test_a_channel_is_named_by_title_or_scheme_only(channel: Channel, title: str) -> None:
     assert title_of(channel) == title
-
-
-@pytest.mark.slow
-def test_a_node_loads_no_chinese_texts_until_a_channel_needs_them() -> None:
-    program = "import sys, trunkline.serve.server; print(*sys.modules)"
-    modules = subprocess.run([sys.executable, "-c", program], capture_output=True, text=True, check=True).stdout.split()
-    assert "trunkline.alerts.language" in modules
-    assert [module for module in modules if "chinese" in module] == []

@@ -24,16 +24,16 @@ from trunkline.health.address_status import tasks_of
 from trunkline.health.availability import Availability
 from trunkline.health.events import AlertReasons, Message
 from trunkline.health.tally import UNKNOWN
-from trunkline.node.engine_state import EngineUpdate
-from trunkline.node.event_entries import alert_entry, alert_of
-from trunkline.node.status_tracker import StatusTracker
+from trunkline.impact.dead_ends import find_dead_ends
+from trunkline.impact.incidents import find_incidents
+from trunkline.impact.outages import find_outages
+from trunkline.impact.server_problems import critical_addresses
+from trunkline.node.engine_update import EngineUpdate
+from trunkline.node.events.entries import alert_entry, alert_of
+from trunkline.node.events.status_tracker import StatusTracker
 from trunkline.reasons.reason import Reason, text
 from trunkline.results.checks import TaskState
 from trunkline.snapshot.compile import Compiler
-from trunkline.snapshot.dead_ends import find_dead_ends
-from trunkline.snapshot.incidents import find_incidents
-from trunkline.snapshot.outages import find_outages
-from trunkline.snapshot.server_problems import critical_addresses
 
 MAIL = Channel(url="json://127.0.0.1/all")
 SMS = Channel(url="json://127.0.0.1/urgent", severity="critical")

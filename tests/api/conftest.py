@@ -22,12 +22,17 @@ def node(tmp_path_factory: pytest.TempPathFactory) -> Iterator[NodeProcess]:
 
 
 @pytest.fixture
-def gtm(node: NodeProcess, request: pytest.FixtureRequest) -> Iterator[Client]:
+def gtm(node: NodeProcess, first_documents: list[Document]) -> Iterator[Client]:
     """The API through our client."""
-    documents = request.getfixturevalue("tutorial_documents") if "tutorial" in request.fixturenames else []
     with node.client() as client:
-        node.reset(client, documents)
+        node.reset(client, first_documents)
         yield client
+
+
+@pytest.fixture
+def first_documents(request: pytest.FixtureRequest) -> list[Document]:
+    """The documents at the start of a test. If a file replaces this fixture, tests that only read share a write."""
+    return request.getfixturevalue("tutorial_documents") if "tutorial" in request.fixturenames else []
 
 
 @pytest.fixture(scope="session")

@@ -21,9 +21,12 @@ from trunkline.documents.monitors.monitor import Monitor
 from trunkline.engine import Engine
 from trunkline.health.observation import Observation
 from trunkline.line_tables.tables import LineTables
+from trunkline.node.network import Network
 from trunkline.node.node import Node
 from trunkline.reasons.reason import text
-from trunkline.store.sqlite import SqliteStore
+from trunkline.runtime.destinations import DEFAULT
+from trunkline.serve.assembly import create_parts
+from trunkline.store.sqlite.store import SqliteStore
 
 SECRET = "known to the tests alone"
 
@@ -65,9 +68,9 @@ async def _live(folder: Path, port: list[int], started: threading.Event, ending:
 
     engine = Engine()
     line_tables = LineTables(folder / "lines", given.carriers)
-    node = Node(open_store, engine, line_tables, ContentProber(), folder / "snapshot.bin")
-    node.dns = tuple(engine.bind([("127.0.0.1", 0)]))
-    server = uvicorn.Server(uvicorn.Config(create_app(node), log_level="error", lifespan="off"))
+    network = Network(DEFAULT, dns=tuple(engine.bind([("127.0.0.1", 0)])))
+    node = Node(open_store, engine, line_tables, ContentProber(), folder / "snapshot.bin", network)
+    server = uvicorn.Server(uvicorn.Config(create_app(create_parts(node)), log_level="error", lifespan="off"))
     server.capture_signals = suppress  # type: ignore[method-assign,assignment]  # signals are the main thread's
     with socket.create_server(("127.0.0.1", 0)) as http:
         running = asyncio.create_task(node.run())

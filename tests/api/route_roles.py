@@ -1,11 +1,11 @@
-"""The roles of each route, as OpenAPI describes them."""
+"""The roles of each route, read without building the route. test_openapi.py compares them with the description."""
 
 from __future__ import annotations
 
 from collections.abc import Mapping
 from functools import cache
 
-from trunkline.api.app import create_app
+from trunkline.api.app import ROUTERS
 from trunkline.api.router import PREFIX
 from trunkline.documents.role import Role
 
@@ -13,10 +13,10 @@ from trunkline.documents.role import Role
 @cache
 def roles_by_route() -> Mapping[str, frozenset[Role]]:
     """For every route under /v1, such as "GET /status"."""
-    paths = create_app(None).openapi()["paths"]  # type: ignore[arg-type]  # the description needs no node
+    routes = [route for router in ROUTERS for route in router.routes]
     return {
-        f"{method.upper()} {path.removeprefix(PREFIX)}": frozenset(map(Role, route["x-roles"]))
-        for path, routes in paths.items()
-        if path.startswith(PREFIX)
-        for method, route in routes.items()
+        f"{method} {route.path_format.removeprefix(PREFIX)}": frozenset(route.roles)
+        for route in routes
+        if route.path.startswith(PREFIX) and route.include_in_schema
+        for method in route.methods
     }

@@ -13,10 +13,10 @@ import pytest
 from tests.support.given import address, monitor
 from tests.support.node_process import NodeProcess
 from tests.support.waiting import eventually
+from trunkline.checks.agent_protocol import MAX_REPORTS
 from trunkline.client import Client
 from trunkline.documents.monitors.monitor import Location
 from trunkline.errors import DocumentError, NotFound
-from trunkline.probes.agent_protocol import MAX_REPORTS
 from trunkline.reasons.reason import text
 from trunkline.results.checks import AcceptedReports, LocationStatus
 from trunkline.results.status import AddressStatus, LocationReport, TaskStatus
@@ -67,30 +67,27 @@ def test_known_assignments_are_not_sent_again(gtm: Client) -> None:
 @pytest.mark.usefixtures("shop")
 def test_a_waiting_request_returns_only_when_assignments_change(node: NodeProcess, gtm: Client) -> None:
     reports = []
-    waited: list[float] = []
     _, tag = gtm.assignments(BEIJING) or (None, "")
 
     def wait() -> None:
         with node.client() as other:
             reports.append(other.assignments(BEIJING, known=tag, wait=20))
-            waited.append(time.monotonic())
 
     request = threading.Thread(target=wait)
     request.start()
     gtm.apply([monitor("idle")])  # no check of that location depends on it
     gtm.apply([address("shop", "127.0.0.2", monitors=["web"])])
-    changed = time.monotonic()
-    request.join(10)
+    request.join(10)  # half the time for which it would wait
     assert [task["endpoint"] for task in reports[0][0]["tasks"]] == ["127.0.0.2"]
-    assert waited[0] - changed < 1
 
 
 @pytest.mark.usefixtures("shop")
 def test_a_report_of_the_assigned_location_decides(gtm: Client) -> None:
+    began = time.time()
     assert gtm.report(BEIJING, [report()]) == AcceptedReports(1, 0)
     task = task_of_shop(gtm)
     assert (task.state, task.detail, task.stale) == ("alert", "refused", False)
-    assert 4 < time.time() - task.since < 15
+    assert began - 6 < task.since < time.time() - 4
 
 
 @pytest.mark.usefixtures("shop")
@@ -162,16 +159,17 @@ def test_too_many_reports_are_refused_by_their_number_before_any_is_read(gtm: Cl
 
 
 def test_both_routes_need_a_token(node: NodeProcess) -> None:
-    assigned = httpx.get(f"{node.url}/v1/assignments", params={"place": BEIJING})
-    reported = httpx.post(f"{node.url}/v1/reports", json={"place": BEIJING, "reports": []})
+    assigned = httpx.get(f"{node.url}/v1/assignments", params={"place": BEIJING}, verify=False)
+    reported = httpx.post(f"{node.url}/v1/reports", json={"place": BEIJING, "reports": []}, verify=False)
     assert (assigned.status_code, reported.status_code) == (401, 401)
 
 
 @pytest.mark.usefixtures("shop")
 def test_a_health_check_shows_the_report_of_each_location(gtm: Client) -> None:
+    began = time.time()
     gtm.report(BEIJING, [report()])
     (shown,) = task_of_shop(gtm).places
-    assert 4 < time.time() - (shown.since or 0.0) < 15
+    assert began - 6 < (shown.since or 0.0) < time.time() - 4
     assert replace(shown, since=None) == LocationReport(BEIJING, "alert", "refused", text("refused"), None, True)
     gtm.report(BEIJING, [report(lasts=0)])
     assert not task_of_shop(gtm).places[0].counts

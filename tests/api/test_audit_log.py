@@ -22,7 +22,8 @@ from trunkline.runtime.logs import set_up_logs
 pytestmark = pytest.mark.anyio
 
 NOT_LOGGED = re.compile(
-    r"POST /(plan|plan/.*|scenarios/.*|line_table/(test|diff|agreement)|reports|replication/(nodes|promotion|demand.*))"
+    r"POST /(plan|plan/.*|scenarios/.*|line_table/(test|diff|agreement)|reports"
+    r"|replication/(nodes|promotion|reports|unwritten|demand.*))"
 )
 """Routes that change nothing unless asked to, and the messages of nodes and agents."""
 
@@ -55,7 +56,7 @@ async def test_each_request_has_one_line(tmp_path: Path) -> None:
             assert ("message" in line) == response.is_error
             assert "guessed" not in str(line)
             for kind, name in map(str.split, line.get("objects", ())):
-                assert line["revision"] == teams.node.config.revisions[kind, name]
+                assert line["revision"] == teams.node.stored.revisions[kind, name]
 
 
 async def test_every_route_that_changes_something_is_logged_and_no_other(tmp_path: Path) -> None:

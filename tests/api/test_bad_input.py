@@ -191,11 +191,6 @@ def test_unknown_paths_return_404_in_the_error_format(http: httpx.Client, method
     assert missing.json()["error"] == "NotFound"
 
 
-def test_the_404_message_names_the_list_of_routes(http: httpx.Client) -> None:
-    assert "/openapi.json" in http.get("/v1/nothing").json()["message"]
-    assert http.get("/openapi.json", timeout=60).status_code == 200  # it is built now
-
-
 def test_wrong_methods_return_405_in_the_error_format(http: httpx.Client) -> None:
     refused = http.post("/v1/pools")
     assert (refused.status_code, refused.json()["error"]) == (405, "BadRequest")

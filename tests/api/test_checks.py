@@ -19,12 +19,13 @@ def test_results_have_latency_or_null_without_an_answer(gtm: Client) -> None:
         port = server.getsockname()[1]
         up = _checked_at("up", port)
         down = _checked_at("down", 1)
+        began = time.time()
         gtm.apply([monitor("web", protocol="tcp", interval=1, timeout=0.5), up, down])
         checks = _checked(gtm)
     (good,), (bad,) = (check.checks[-1:] for check in checks)
     assert (good.state, bad.latency) == ("ok", None)
-    assert 0 < good.latency < 0.5
-    assert time.time() - 60 < good.at < time.time() + 1
+    assert 0 < good.latency < time.time() - began
+    assert began - 1 < good.at < time.time() + 1
     assert {(check.monitor, check.place) for check in checks} == {("web", "here")}
 
 

@@ -14,6 +14,7 @@ from tests.support.given import address, override
 from trunkline import errors
 from trunkline.api.errors import STATUS, AccessLog, translate_errors
 from trunkline.client import Client, Rows, is_local
+from trunkline.console.i18n import Translator
 from trunkline.errors import DocumentError, Problem, TrunklineError, Unauthorized, Unreachable
 from trunkline.reasons.reason import text
 from trunkline.results.status import AddressStatus
@@ -61,6 +62,38 @@ def test_an_internal_error_reveals_no_details() -> None:
 
 def test_every_status_code_belongs_to_an_error_class() -> None:
     assert set(STATUS) <= set(FAMILY)
+
+
+def test_every_error_with_a_status_code_takes_a_reason() -> None:
+    """The end of `errors.py` makes mypy check that such a class refuses a plain text."""
+    assert {kind for kind in STATUS if not issubclass(kind, errors._TakesReason)} == {DocumentError}
+
+
+@pytest.mark.parametrize(
+    ("error", "sentence"),
+    [
+        (errors.NotFound(), ""),
+        (errors.Conflict("a text"), "a text"),
+        (errors.LayerRefused("a text"), "a text"),
+        (errors.LayerRefused("list.txt:3", "is odd"), "list.txt:3: is odd"),
+        (errors.LayerRefused(place="list.txt", message="is odd", remedy="mend it"), "list.txt: is odd (mend it)"),
+    ],
+)
+def test_programs_may_create_errors_with_plain_texts(error: TrunklineError, sentence: str) -> None:
+    assert str(error) == sentence
+
+
+@pytest.mark.parametrize(
+    "reasons",
+    [{}, {"reasons": [{"code": "of_a_later_release"}]}, {"reasons": [{"code": "located", "where": "a", "cause": {}}]}],
+    ids=["no reason", "unknown code", "unknown cause"],
+)
+def test_an_error_of_another_release_keeps_its_class_and_message(reasons: dict[str, object]) -> None:
+    body = {"error": "Conflict", "message": "a sentence", "problems": [], **reasons}
+    client = Client(transport=httpx.MockTransport(lambda request: httpx.Response(412, json=body)))
+    with pytest.raises(errors.Conflict, match=r"^a sentence$") as raised:
+        client.status()
+    assert Translator("zh").refusal(raised.value) == "a sentence"
 
 
 @pytest.mark.parametrize("url", ["http://127.0.0.1:{port}", "127.0.0.1:{port}", "http://[::1", "ftp://127.0.0.1"])

@@ -72,3 +72,8 @@ def test_lists_and_counts_agree_and_follow_the_zone(gtm: Client) -> None:
     assert [
         "NXDOMAIN" in str(warning) for warning in gtm.plan([zone()]).warnings if warning.place == "address cdn"
     ] == [True]
+
+
+def test_a_plan_warns_of_a_dead_target_that_users_would_leave(gtm: Client) -> None:
+    gtm.apply([zone("example.com", records("to.x", "A", IP)), *BASE, domain(pools=["P", "IP"], policy="sequence")])
+    assert [warning.place for warning in gtm.plan([zone()]).warnings if "NXDOMAIN" in str(warning)] == ["address cdn"]

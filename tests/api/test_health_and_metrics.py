@@ -22,13 +22,13 @@ from trunkline.errors import NotReady, StoreUnreadable
 
 
 def metrics(node: NodeProcess) -> dict[str, float]:
-    text = httpx.get(f"{node.url}/metrics").text
+    text = httpx.get(f"{node.url}/metrics", verify=False).text
     return {name: float(value) for name, value in re.findall(r"^([^#\s].*) (\S+)$", text, re.MULTILINE)}
 
 
 def test_a_ready_node_reports_it(node: NodeProcess) -> None:
-    assert httpx.get(f"{node.url}/healthz").json() == {"alive": True}
-    ready = httpx.get(f"{node.url}/readyz")
+    assert httpx.get(f"{node.url}/healthz", verify=False).json() == {"alive": True}
+    ready = httpx.get(f"{node.url}/readyz", verify=False)
     assert (ready.status_code, ready.json()["ready"]) == (200, True)
 
 
@@ -94,7 +94,7 @@ def test_a_node_that_waits_for_its_first_checks_is_not_ready(tmp_path: Path, sil
         client.apply([slow, address("slow", "127.0.0.1", monitors=["web"])])
     (tmp_path / "snapshot.bin").unlink(missing_ok=True)
     with running_node(tmp_path, until="DNS on") as process, process.client() as client:
-        answer = httpx.get(f"{process.url}/readyz")
+        answer = httpx.get(f"{process.url}/readyz", verify=False)
         assert (answer.status_code, answer.json()["ready"]) == (503, False)
         with pytest.raises((NotReady, StoreUnreadable)):
             client.plan([])

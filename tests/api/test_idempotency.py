@@ -100,7 +100,7 @@ def test_repeated_token_requests_never_reveal_the_secret_again(gtm: Client, http
 def test_keys_are_remembered_after_a_restart(tmp_path: Path) -> None:
     def put(gtm: Client, url: str, token: str) -> httpx.Response:
         headers = {ONCE: "before and after", "Authorization": f"Bearer {token}"}
-        return httpx.put(f"{url}/v1/addresses/a", json=A, headers=headers)
+        return httpx.put(f"{url}/v1/addresses/a", json=A, headers=headers, verify=False)
 
     with running_node(tmp_path) as node, node.client() as gtm:
         first = put(gtm, node.url, node.token)

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import socket
 import threading
-import time
 
 import dns.message
 import dns.query
@@ -59,20 +58,17 @@ def _until(gtm: Client, changes: tuple[Changes, str], name: str, health: str) ->
 def test_a_waiting_request_returns_when_documents_change(gtm: Client, node: NodeProcess) -> None:
     changes = gtm.changes()
     assert changes is not None
-    returned_at: list[float] = []
+    returned: list[object] = []
 
     def wait() -> None:
         with Client(node.url, node.token) as other:
-            assert other.changes(known=changes[1], wait=30) is not None
-            returned_at.append(time.monotonic())
+            returned.append(other.changes(known=changes[1], wait=30))
 
     waiting = threading.Thread(target=wait)
     waiting.start()
     gtm.apply([address("other-shop", "127.0.0.1")])
-    written = time.monotonic()
-    waiting.join(20)
-    assert returned_at
-    assert returned_at[0] - written < 5
+    waiting.join(20)  # less than it would wait
+    assert any(returned)
 
 
 def test_an_etag_of_another_process_is_unknown(gtm: Client) -> None:

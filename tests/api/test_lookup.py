@@ -6,26 +6,24 @@ import httpx
 import pytest
 
 from tests.support.given import address, domain, pool, zone
-from trunkline.client import Client
+from trunkline.documents.document import Document
 from trunkline.documents.line import CustomLine
 
 
-@pytest.fixture(autouse=True)
-def there(gtm: Client) -> None:
-    gtm.apply(
-        [
-            zone(),
-            address("web", "192.0.2.1"),
-            address("cdn", "cdn.example.net"),
-            pool("P", [{"address": "web", "lines": ["telecom"]}]),
-            pool("C", ["cdn"], type="domain"),
-            domain("中国.example.com", ["P"]),
-            domain("cdn.example.com", ["C"], type="CNAME"),
-            domain("both.example.com", ["P"]),
-            domain("both.example.com", type="AAAA", enabled=False),
-            CustomLine(name="office", title="上海办公室", networks=("::ffff:10.0.0.0/104",)),
-        ]
-    )
+@pytest.fixture
+def first_documents() -> list[Document]:
+    return [
+        zone(),
+        address("web", "192.0.2.1"),
+        address("cdn", "cdn.example.net"),
+        pool("P", [{"address": "web", "lines": ["telecom"]}]),
+        pool("C", ["cdn"], type="domain"),
+        domain("中国.example.com", ["P"]),
+        domain("cdn.example.com", ["C"], type="CNAME"),
+        domain("both.example.com", ["P"]),
+        domain("both.example.com", type="AAAA", enabled=False),
+        CustomLine(name="office", title="上海办公室", networks=("::ffff:10.0.0.0/104",)),
+    ]
 
 
 FOUND = {

@@ -5,9 +5,7 @@ from __future__ import annotations
 import httpx
 
 from tests.support.given import monitor
-from trunkline.api.app import create_app
 from trunkline.client import Client
-from trunkline.documents.monitors.monitor import PROTOCOLS
 
 
 def test_a_list_has_every_field_of_every_monitor(gtm: Client, http: httpx.Client) -> None:
@@ -28,11 +26,3 @@ def test_a_field_of_another_protocol_is_refused(http: httpx.Client) -> None:
     refused = http.put("/v1/monitors/a", json={"name": "a", "protocol": "tcp", "path": "/"})
     assert refused.status_code == 422
     assert "tcp has no path; only http and https have it" in refused.text
-
-
-def test_openapi_describes_each_protocol() -> None:
-    schemas = create_app(None).openapi()["components"]["schemas"]  # type: ignore[arg-type]
-    mapping = schemas["Monitor"]["discriminator"]["mapping"]
-    assert mapping.keys() == PROTOCOLS.keys()
-    assert {"$ref": mapping["udp"]} in schemas["Monitor"]["oneOf"]
-    assert "expect" in schemas["UdpMonitor"]["properties"]

@@ -1,4 +1,7 @@
-"""The OpenAPI description: every route, every schema, requests and responses."""
+"""The OpenAPI description: every route, every schema, requests and responses.
+
+Building it takes seconds, so all quick tests that need it are in this file, which runs in one process.
+"""
 
 from __future__ import annotations
 
@@ -9,15 +12,18 @@ from typing import Any
 import httpx
 import pytest
 
+from tests.api.route_roles import roles_by_route
 from tests.support.node_process import NodeProcess
-from trunkline.api.app import create_app
+from trunkline.api.app import create_bare_app
+from trunkline.api.router import PREFIX
 from trunkline.documents.kinds import SECTIONS
+from trunkline.documents.monitors.monitor import PROTOCOLS
 from trunkline.scenarios.presets import SCENARIOS
 
 
 @pytest.fixture(scope="module")
 def openapi(node: NodeProcess) -> Any:
-    return httpx.get(f"{node.url}/openapi.json", timeout=60).json()
+    return httpx.get(f"{node.url}/openapi.json", timeout=60, verify=False).json()
 
 
 @pytest.mark.parametrize("section", SECTIONS)
@@ -37,7 +43,7 @@ OTHERS = {
     "/v1/nodes", "/v1/nodes/{name}", "/v1/nodes/promote", "/v1/replication/promotion", "/v1/replication/promotions",
     "/v1/replication/documents", "/v1/replication/writes", "/v1/replication/history", "/v1/replication/written",
     "/v1/replication/nodes", "/v1/replication/line_table", "/v1/replication/revision",
-    "/v1/replication/demand", "/v1/replication/demand/news",
+    "/v1/replication/demand", "/v1/replication/demand/news", "/v1/replication/unwritten",
     "/v1/replication/reports", "/healthz/dns", "/v1/changes", "/v1/checks", "/v1/series", "/v1/traffic",
     "/v1/traffic/loads",
     "/v1/status", "/v1/status/monitors", "/v1/status/zones", "/v1/status/addresses", "/v1/status/pools",
@@ -95,7 +101,7 @@ def _references(part: Any) -> Any:
 
 
 def test_the_description_is_built_outside_the_event_loop() -> None:
-    app = create_app(None)  # type: ignore[arg-type]  # no route that needs a node
+    app = create_bare_app()
     built_in = list[threading.Thread]()
     app.openapi = lambda: {"thread": built_in.append(threading.current_thread())}
 
@@ -105,3 +111,30 @@ def test_the_description_is_built_outside_the_event_loop() -> None:
 
     assert asyncio.run(get()) == {"thread": None}
     assert built_in[0] is not threading.current_thread()
+
+
+def test_each_monitor_protocol_is_described(openapi: Any) -> None:
+    schemas = openapi["components"]["schemas"]
+    mapping = schemas["Monitor"]["discriminator"]["mapping"]
+    assert mapping.keys() == PROTOCOLS.keys()
+    assert {"$ref": mapping["udp"]} in schemas["Monitor"]["oneOf"]
+    assert "expect" in schemas["UdpMonitor"]["properties"]
+
+
+def test_all_routes_but_those_for_monitoring_and_sign_in_have_roles(openapi: Any) -> None:
+    paths = openapi["paths"]
+    there = {f"{method.upper()} {path}": way for path, ways in paths.items() for method, way in ways.items()}
+    open_to_all = {"GET /healthz", "GET /healthz/dns", "GET /readyz", "GET /metrics", "GET /sign_in"}
+    open_to_all |= {f"POST /sign_in/{step}" for step in ("start", "finish", "terminal", "terminal/status")}
+    described = {route: set(there[route]["x-roles"]) for route in there.keys() - open_to_all}
+    assert described == {route.replace(" ", f" {PREFIX}", 1): roles for route, roles in roles_by_route().items()}
+    assert all("admin" in there[one]["x-roles"] for one in there.keys() - open_to_all)
+
+
+def test_the_404_message_names_the_list_of_routes(http: httpx.Client) -> None:
+    assert "/openapi.json" in http.get("/v1/nothing").json()["message"]
+    assert http.get("/openapi.json").status_code == 200
+
+
+def test_the_description_needs_no_token(node: NodeProcess) -> None:
+    assert httpx.get(f"{node.url}/openapi.json", timeout=60, verify=False).status_code == 200

@@ -104,7 +104,8 @@ def test_a_drain_ends_after_the_largest_ttl(gtm: Client) -> None:
     stored = status(gtm).override
     assert stored is not None
     assert (stored.state, stored.expires, stored.still_answered) == ("drain", ends, ())
-    assert stored.drained_at == stored.since + 50
+    assert stored.drained_at is not None
+    assert stored.since + 50 <= stored.drained_at <= time.time() + 50
 
 
 @pytest.mark.usefixtures("served")

@@ -9,12 +9,13 @@ import pytest
 
 from tests.support.given import address, addresses, domain, monitor, override, pool, zone
 from trunkline.client import Client
+from trunkline.documents.document import Document
 from trunkline.results.status import AddressStatus, DirectReferrers, DomainStatus, StatusCount, ZoneStatus
 
 WORLD = [
     zone("example.com"),
     zone("example.net", remark="the old one"),
-    monitor("web", port=1),
+    monitor("web", port=1, evaluation_count=100),  # undecided for as long as the tests share it
     address("a", "127.9.0.1", remark="Rack 7"),
     address("b", "::1", enabled=False),
     pool("P", ["a"]),
@@ -29,7 +30,12 @@ WORLD = [
 
 @pytest.fixture
 def world(gtm: Client) -> None:
-    gtm.apply(WORLD)
+    """Makes `gtm` apply WORLD."""
+
+
+@pytest.fixture
+def first_documents(request: pytest.FixtureRequest) -> list[Document]:
+    return WORLD if "world" in request.fixturenames else []
 
 
 def keys(response: httpx.Response) -> list[str]:

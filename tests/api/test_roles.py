@@ -127,15 +127,6 @@ def test_each_role_has_exactly_these_permissions(clients: Mapping[Role, httpx.Cl
     assert wrong == []
 
 
-def test_all_routes_but_those_for_monitoring_and_sign_in_have_roles(node: NodeProcess) -> None:
-    paths = httpx.get(f"{node.url}/openapi.json", timeout=60).json()["paths"]
-    there = {f"{method.upper()} {path}": way for path, ways in paths.items() for method, way in ways.items()}
-    open_to_all = {"GET /healthz", "GET /healthz/dns", "GET /readyz", "GET /metrics", "GET /sign_in"}
-    open_to_all |= {f"POST /sign_in/{step}" for step in ("start", "finish", "terminal", "terminal/status")}
-    assert there.keys() - open_to_all == {route.replace(" ", f" {PREFIX}", 1) for route in roles_by_route()}
-    assert all("admin" in there[one]["x-roles"] for one in there.keys() - open_to_all)
-
-
 @pytest.mark.parametrize("role", [role for role in Role if role is not Role.ADMIN])
 def test_every_route_refuses_all_other_roles(clients: Mapping[Role, httpx.Client], role: Role) -> None:
     closed = [route.split() for route, may in roles_by_route().items() if role not in may]

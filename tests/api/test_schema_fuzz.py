@@ -25,7 +25,7 @@ from schemathesis.specs.openapi.checks import (
 
 from tests.api.fuzzed_node import SECRET, fuzzed_node
 from tests.support.given import tutorial_config
-from trunkline.api.app import create_app
+from trunkline.api.app import create_bare_app
 
 pytestmark = pytest.mark.slow
 
@@ -98,7 +98,7 @@ def openapi(url: str) -> schemathesis.BaseSchema:
 
 def routes() -> Iterator[tuple[str, str]]:
     """Every route, but those that reach beyond this machine or wait."""
-    for route in create_app(None).routes:  # type: ignore[arg-type]
+    for route in create_bare_app().routes:
         if isinstance(route, APIRoute) and route.include_in_schema and route.path_format not in TALKS_TO_OTHERS + WAITS:
             yield from ((method, route.path_format) for method in sorted(route.methods))
 

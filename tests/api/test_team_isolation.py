@@ -82,7 +82,7 @@ class Requests:
 
     def _key(self, kind: str) -> str:
         """The key of a stored object."""
-        config = self._node.config
+        config = self._node.stored
         keys = sorted(config.of_kind(kind))
         own_keys = [key for key in keys if config.team_of(config.documents[kind, key]) == "a"]
         return self._choose(keys if self._is_bold() or not own_keys else own_keys)
@@ -105,7 +105,7 @@ class Requests:
         return {"name": self._name(), "enabled": self._random.random() < 0.8, "pools": [self._key("pool")]}
 
     def _revision(self) -> int:
-        return max(1, self._node.config.revision - self._choose([0, 0, 1, 2, 5, 20, 100]))
+        return max(1, self._node.stored.revision - self._choose([0, 0, 1, 2, 5, 20, 100]))
 
     def put(self) -> Request:
         section, body = self._object()
@@ -141,7 +141,7 @@ class Requests:
 
     def records(self) -> Request:
         name = self._name()
-        stored = self._node.config.zone_of(name) or self._node.config.zones["example.org"]
+        stored = self._node.stored.zone_of(name) or self._node.stored.zones["example.org"]
         record_sets = [record_set.model_dump(mode="json") for record_set in stored.records]
         if self._is_bold():
             record_sets.remove(self._choose(record_sets[-4:]))
@@ -260,19 +260,19 @@ async def send_requests(folder: Path, seed: int, counts: Counter[tuple[str, bool
             if number % 50 == 0:  # the team b works too, so that undo and rollback find revisions of it
                 await teams.do("b", "PATCH /addresses/b1", {"endpoint": f"198.51.100.{number // 50}"})
                 await teams.do("b", "PUT /overrides/b2", {"state": "drain", "reason": str(number)})
-                expected_objects = objects_of_others(teams.node.config)
+                expected_objects = objects_of_others(teams.node.stored)
                 answers = Answers(teams)
             operation, (route, body) = requests.next()
-            revision = teams.node.config.revision
+            revision = teams.node.stored.revision
             response = await teams.send("a", route, body)
-            assert await teams.node.revisions.wait_for(teams.node.config.revision, within=10)
+            assert await teams.node.revisions.wait_for(teams.node.stored.revision, within=10)
 
             request = f"seed {seed}, request {number}: {route} {body}"
             assert response.status_code < 500, request
             assert SECRET not in response.text, f"a secret is shown; {request}"
             assert not answers.changed(), f"an answer has changed; {request}"
-            assert objects_of_others(teams.node.config) == expected_objects, f"an object has changed; {request}"
-            counts[operation, response.is_success and teams.node.config.revision > revision] += 1
+            assert objects_of_others(teams.node.stored) == expected_objects, f"an object has changed; {request}"
+            counts[operation, response.is_success and teams.node.stored.revision > revision] += 1
 
 
 async def test_random_requests_change_nothing_of_others(

@@ -49,6 +49,8 @@ CLOSED = [
     "POST /replication/line_table",
     "POST /replication/demand",
     "POST /replication/demand/news",
+    "POST /replication/unwritten",
+    "POST /replication/reports",
     *(
         f"{method} /{section}/{{name}}"
         for method in ("PUT", "PATCH", "DELETE")
@@ -116,9 +118,9 @@ async def test_every_route_that_may_write_refuses(tmp_path: Path) -> None:
         await teams.do("b", "PUT /silences/b2", {"reason": "by b", "expires": tomorrow})
         await teams.do("b", "PUT /maintenance/b2", {**WINDOW, "reason": "by b"})
         revision = (await teams.do("b", "PUT /overrides/b2", {"state": "drain", "reason": "by b"}))["revision"]
-        earlier = teams.node.config.revision
+        earlier = teams.node.stored.revision
         await teams.do("b", "PATCH /pools/b", {"remark": "by b"})
-        stored = dict(teams.node.config.documents)
+        stored = dict(teams.node.stored.documents)
         offered_routes = (await teams.do("a", "GET /me"))["permissions"]["routes"]
 
         statuses = {}
@@ -135,4 +137,4 @@ async def test_every_route_that_may_write_refuses(tmp_path: Path) -> None:
         assert {route: status for route, status in statuses.items() if status != 403} == {
             "POST /contact_groups/test": 422  # the variable is not the team's
         }
-        assert teams.node.config.documents == stored
+        assert teams.node.stored.documents == stored

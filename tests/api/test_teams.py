@@ -13,9 +13,9 @@ from tests.api.two_teams import SECRET, TwoTeams, configuration, two_teams, zone
 from tests.support import given
 from tests.support.given import records
 from trunkline.alerts.channels import may_read_files
+from trunkline.checks.agent_protocol import encode_assignments
 from trunkline.documents.token import Token
-from trunkline.probes.agent_protocol import encode_assignments
-from trunkline.probes.assignment import Assignment
+from trunkline.health.assignment import Assignment
 from trunkline.replication.schema import SchemaGap, own_schema, released_schema
 from trunkline.store.document_codec import body_of, edit_of
 
@@ -126,7 +126,7 @@ async def test_plans(teams: TwoTeams) -> None:
 
 async def test_objects_get_and_keep_their_team(teams: TwoTeams) -> None:
     await teams.do("a", "POST /apply", address())
-    assert teams.node.config.addresses["new"].team == "a"
+    assert teams.node.stored.addresses["new"].team == "a"
     for token in ("a", "both", "admin"):
         assert (await teams.do(token, "POST /apply", address()))["documents"] == []
     await teams.do("admin", "POST /apply", address(team=""))
@@ -192,7 +192,7 @@ async def test_no_response_confirms_a_guess_of_a_secret(teams: TwoTeams, token: 
 async def test_a_patch_of_a_shared_zone_keeps_its_hidden_keys(teams: TwoTeams) -> None:
     (body,) = with_record("example.com", "mail", "A", "192.0.2.9")["zones"]
     assert (await teams.do("a", "PATCH /zones/example.com", {"records": body["records"]}))["documents"]
-    assert teams.node.config.zones["example.com"].updates[0].key.secret == SECRET
+    assert teams.node.stored.zones["example.com"].updates[0].key.secret == SECRET
 
 
 async def test_a_team_cannot_send_a_test_alert_with_a_copy_of_the_group_of_another(teams: TwoTeams) -> None:
@@ -232,7 +232,7 @@ async def test_a_newer_write_of_another_node_decides_who_owns(
     teams: TwoTeams, monkeypatch: pytest.MonkeyPatch, sent: dict[str, Any]
 ) -> None:
     store = teams.harness.store
-    team_b = teams.node.config.teams["b"]
+    team_b = teams.node.stored.teams["b"]
     taken = given.address("new", team="b"), team_b.model_copy(update={"names": (*team_b.names, "new.example.com")})
 
     async def write_after_another_node(*edits: Any, **options: Any) -> int:

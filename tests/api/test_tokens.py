@@ -18,7 +18,7 @@ from trunkline.results.checks import AcceptedReports
 @pytest.mark.parametrize("path", ["/v1/pools", "/v1/documents", "/v1/status", "/v1/tokens", "/v1/catalogue"])
 @pytest.mark.parametrize("sent", [None, "Bearer", "Bearer wrong", "Basic bG9jYWw6bG9jYWw="])
 def test_without_a_valid_token_there_is_401_with_a_remedy(node: NodeProcess, path: str, sent: str | None) -> None:
-    refused = httpx.get(node.url + path, headers={"Authorization": sent} if sent else {})
+    refused = httpx.get(node.url + path, headers={"Authorization": sent} if sent else {}, verify=False)
     assert refused.status_code == 401
     assert refused.headers["www-authenticate"] == "Bearer"
     assert refused.json()["error"] == "Unauthorized"
@@ -26,12 +26,12 @@ def test_without_a_valid_token_there_is_401_with_a_remedy(node: NodeProcess, pat
 
 
 def test_the_token_is_checked_before_the_body(node: NodeProcess) -> None:
-    assert httpx.post(f"{node.url}/v1/apply", content=b"{").status_code == 401
+    assert httpx.post(f"{node.url}/v1/apply", content=b"{", verify=False).status_code == 401
 
 
-@pytest.mark.parametrize("path", ["/healthz", "/readyz", "/metrics", "/openapi.json"])
+@pytest.mark.parametrize("path", ["/healthz", "/readyz", "/metrics"])
 def test_health_routes_need_no_token(node: NodeProcess, path: str) -> None:
-    assert httpx.get(node.url + path, timeout=60).status_code == 200
+    assert httpx.get(node.url + path, timeout=60, verify=False).status_code == 200
 
 
 def test_a_token_is_valid_until_it_is_revoked(node: NodeProcess, gtm: Client) -> None:
@@ -81,7 +81,7 @@ def test_the_list_shows_the_last_use_of_each_token(node: NodeProcess, gtm: Clien
     assert (unused.last_used, unused.last_address) == (None, "")
     began = time.time()
     behind_proxy = {"Authorization": f"Bearer {secret}", "X-Forwarded-For": "192.0.2.7"}
-    httpx.get(f"{node.url}/v1/status", headers=behind_proxy).raise_for_status()
+    httpx.get(f"{node.url}/v1/status", headers=behind_proxy, verify=False).raise_for_status()
     used = {token.name: token for token in gtm.tokens()}
     assert used["carol"].last_address == "192.0.2.7"
     assert used["local"].last_address == "127.0.0.1"
@@ -91,13 +91,13 @@ def test_the_list_shows_the_last_use_of_each_token(node: NodeProcess, gtm: Clien
 
 def test_refused_requests_are_counted_by_reason(node: NodeProcess, gtm: Client) -> None:
     def refused() -> dict[str, float]:
-        text = httpx.get(f"{node.url}/metrics").text
+        text = httpx.get(f"{node.url}/metrics", verify=False).text
         return {code: float(n) for code, n in re.findall(r'api_refused_total{reason="(\w+)"} (\S+)', text)}
 
     before = refused()
     secret = gtm.create_token("dave", role="viewer").secret
     for sent in ({}, {"Authorization": "Bearer wrong"}, {"Authorization": f"Bearer {secret}"}):
-        assert httpx.post(f"{node.url}/v1/apply", headers=sent).status_code in (401, 403)
+        assert httpx.post(f"{node.url}/v1/apply", headers=sent, verify=False).status_code in (401, 403)
     gtm.revoke_token("dave")
     gained = {code: count - before[code] for code, count in refused().items()}
     wanted = {"token_missing": 1, "token_unknown": 1, "role_refused": 1, "token_expired": 0, "token_of_place": 0}

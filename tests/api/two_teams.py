@@ -15,6 +15,7 @@ from trunkline.api.app import create_app
 from trunkline.control.tokens import _token
 from trunkline.documents.reading.read import read_data
 from trunkline.documents.role import Role
+from trunkline.serve.assembly import create_parts
 
 SECRET = "c2VjcmV0LW9mLWI="
 """Every secret that team a must not see. It is Base64, as TSIG keys need."""
@@ -116,7 +117,7 @@ async def two_teams(folder: Path) -> AsyncIterator[TwoTeams]:
     harness = NodeHarness(folder)
     tokens = [_token(name, name, None, role, None, teams) for name, (role, teams) in TOKENS.items()]
     await harness.put(*tokens, *(parsed.document for parsed in read_data(configuration())))
-    transport = httpx.ASGITransport(create_app(harness.node))
+    transport = httpx.ASGITransport(create_app(create_parts(harness.node)))
     async with harness.running(), httpx.AsyncClient(transport=transport, base_url="http://127.0.0.1") as client:
         await harness.first_checks()
         yield TwoTeams(harness, client)

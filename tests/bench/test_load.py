@@ -139,10 +139,7 @@ def test_unanswered_queries_are_lost(load: Path, tmp_path: Path) -> None:
     [
         ("echo", "--listen", "192.0.2.1:0"),
         ("blast", "--queries", "/dev/null", "--seconds", "1", "--to", "192.0.2.1:53"),
-        ("flood", "silent-tcp", "--seconds", "1", "--to", "192.0.2.1:53"),
         ("flood", "random-names", "--seconds", "1", "--zone", "example.com", "--to", "192.0.2.1:53"),
-        ("flood", "one-source", "--seconds", "1", "--name", "example.com", "--to", "192.0.2.1:53"),
-        ("flood", "one-source", "--seconds", "1", "--name", "a", "--to", "127.0.0.1:53", "--source", "192.0.2.1"),
     ],
 )
 def test_addresses_other_than_loopback_are_refused(load: Path, arguments: tuple[str, ...]) -> None:
@@ -156,19 +153,7 @@ def test_floods_of_queries_count_responses(load: Path, engine: Engine) -> None:
     for arguments, refused in [
         (("random-names", "--zone", "example.com"), False),
         (("random-names", "--zone", "example.net"), True),
-        (("one-source", "--name", "www.example.com"), False),
     ]:
         result = run(load, "flood", *arguments, *to)
         assert 0 < result["answered"] <= result["sent"] <= 200
         assert result["refused"] == (result["answered"] if refused else 0)
-
-
-def test_silent_connections_are_kept_and_reopened(load: Path, engine: Engine) -> None:
-    arguments = ("flood", "silent-tcp", "--connections", "20", "--seconds", "1.5")
-    result = run(load, *arguments, "--to", serve(engine), "--trickle")
-    assert result["most_open"] == 20
-    assert result["opened"] == result["open"] + result["closed"]
-    assert result["sent"] >= 20
-    nobody = run(load, *arguments, "--to", "127.0.0.1:1")
-    assert nobody["opened"] == 0
-    assert nobody["refused"] > 20

@@ -5,7 +5,8 @@ import random
 import sys
 import time
 
-from network import NETWORKS_PER_CARRIER, QUERY_RATE, NoNamespacesError, running
+from namespaces import NoNamespacesError
+from network import NETWORKS_PER_CARRIER, QUERY_RATE, running
 
 from tests.support.three_carriers import CARRIERS, broken_paths, expected, reached
 

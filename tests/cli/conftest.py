@@ -2,20 +2,21 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable
+from collections.abc import Callable, Iterator
 from pathlib import Path
 
 import pytest
 from typer import Typer
 from typer.testing import CliRunner, Result
 
-from tests.api.conftest import gtm, node, tutorial, tutorial_documents
+from tests.api.conftest import first_documents, gtm, node, tutorial, tutorial_documents
+from tests.support.name_server import name_server, response
 from tests.support.node_process import NodeProcess
 from trunkline.cli import node_client
 from trunkline.cli.app import create_cli
 from trunkline.client import Client
 
-__all__ = ["gtm", "node", "tutorial", "tutorial_documents"]
+__all__ = ["first_documents", "gtm", "node", "tutorial", "tutorial_documents"]
 
 Run = Callable[..., Result]
 
@@ -24,6 +25,13 @@ Run = Callable[..., Result]
 def cli() -> Typer:
     """The command line. It has no state, and creating it takes longer than most commands, so all tests share it."""
     return create_cli()
+
+
+@pytest.fixture
+def refusing_port() -> Iterator[str]:
+    """The port of a name server on 127.0.0.1 that refuses all queries. At a closed port, each would take seconds."""
+    with name_server(lambda query: response(query, rcode="REFUSED")) as address:
+        yield address.rpartition(":")[2]
 
 
 @pytest.fixture

@@ -10,7 +10,7 @@ import pytest
 
 from tests.cli.conftest import Run
 from tests.support.given import address
-from trunkline.cli.errors import EXIT_CODE_OF, EXIT_CODES, NOT_CONFIRMED, TEST_FAILED, exit_code_of
+from trunkline.cli.errors import DRAIN_UNCERTAIN, EXIT_CODE_OF, EXIT_CODES, NOT_CONFIRMED, TEST_FAILED, exit_code_of
 from trunkline.client import Client
 from trunkline.errors import TrunklineError
 
@@ -164,4 +164,4 @@ def test_a_missing_permission_is_reported(run: Run, gtm: Client) -> None:
 def test_every_error_has_an_exit_code() -> None:
     errors = [kind for kind in TrunklineError.__subclasses__() if kind.__module__ == TrunklineError.__module__]
     assert {exit_code_of(kind("")) for kind in errors} <= EXIT_CODES.keys()
-    assert set(EXIT_CODE_OF.values()) | {0, 1, 2, 10, TEST_FAILED, NOT_CONFIRMED} == EXIT_CODES.keys()
+    assert set(EXIT_CODE_OF.values()) | {0, 1, 2, 10, TEST_FAILED, NOT_CONFIRMED, DRAIN_UNCERTAIN} == EXIT_CODES.keys()

@@ -12,10 +12,12 @@ from rich.console import Console
 
 from tests.cli.conftest import Run
 from tests.support.given import domain
-from trunkline.cli.apply import render_plan
-from trunkline.cli.log import answers
+from trunkline.cli.change_output import render_moves
+from trunkline.cli.commands.apply import render_plan
+from trunkline.cli.commands.log import answers
 from trunkline.cli.session import Session
 from trunkline.client import Client
+from trunkline.errors import Problem
 from trunkline.reasons.reason import text
 from trunkline.results.answers import AnswerChange
 from trunkline.results.documents import ChangeKind, DocumentChange, Plan
@@ -53,6 +55,32 @@ def test_a_plan_lists_answers_that_follow_the_next_checks_apart(capsys: pytest.C
     at_once, _, after_checks = capsys.readouterr().out.partition("If the next checks of the changed servers succeed:")
     assert ("192.0.2.2" in at_once, "192.0.2.3" in after_checks) == (True, True)
     assert "1 steered answer would change at once, 1 after the next checks" in after_checks
+
+
+@pytest.mark.parametrize("render", [render_plan, render_moves])
+def test_a_plan_lists_answers_that_wait_for_a_rollout_apart(capsys: pytest.CaptureFixture[str], render) -> None:
+    now, later = (
+        AnswerChange("one/A", "any", ("192.0.2.1",), (after,), "a test", text("a test"))
+        for after in ("192.0.2.2", "192.0.2.3")
+    )
+    drain = DocumentChange("override", "left", ChangeKind.CREATED, ())
+    for line in render(Plan(7, (drain,), (now,), answers_after_rollout=(later,))):
+        Console(width=150, markup=False).print(line)
+    at_once, _, afterwards = capsys.readouterr().out.partition("When the staged rollout continues:")
+    assert ("192.0.2.2" in at_once, "192.0.2.3" in at_once, "192.0.2.3" in afterwards) == (True, False, True)
+    assert ("1 steered answer would change at once, 1 when the rollout" in afterwards) == (render is render_plan)
+    assert ("NOW" in at_once, "NOW" in afterwards, "WITHOUT THIS CHANGE" in afterwards) == (True, False, True)
+
+
+def test_a_drain_has_its_warnings_before_what_follows_the_rollout(capsys: pytest.CaptureFixture[str]) -> None:
+    later = AnswerChange("one/A", "any", ("192.0.2.1",), ("192.0.2.3",), "a test", text("a test"))
+    warning = Problem("", "", text("nothing is available"))
+    plan = Plan(7, (), (), (warning,), servers={"192.0.2.3": "new"}, answers_after_rollout=(later,))
+    for line in render_moves(plan):
+        Console(width=150, markup=False).print(line)
+    at_once, _, afterwards = capsys.readouterr().out.partition("When the staged rollout continues:")
+    assert "nothing is available" in at_once
+    assert "new (192.0.2.3)" in afterwards
 
 
 class Log:

@@ -22,7 +22,7 @@ from trunkline.__main__ import main
 main()
 """
 
-SLOW_MODULES = {"pydantic", "dns", "yaml", "httpcore", "typer.rich_utils", "trunkline.results.line_table"}
+SLOW_MODULES = {"pydantic", "dns", "yaml", "typer.rich_utils", "trunkline.results.line_table"}
 
 
 def run_python(code: str, *arguments: str, **environment: str) -> tuple[str, set[str]]:
@@ -64,7 +64,7 @@ def test_a_tab_loads_no_slow_module(node: NodeProcess, typed: str, expected: str
 def test_the_name_of_a_command_is_completed_without_any_library(tmp_path: Path) -> None:
     output, modules = press_tab("sta", tmp_path)
     assert "status" in output
-    assert "trunkline.cli.commands" in modules
+    assert "trunkline.cli.command_table" in modules
     assert not modules & {"typer", "rich", "httpx"}
 
 

@@ -7,7 +7,7 @@ from pathlib import Path
 import pytest
 
 from tests.support.given import KNOWN_LINES
-from trunkline.cli.check import check_paths
+from trunkline.cli.commands.check import check_paths
 from trunkline.errors import DocumentError
 
 TOP = "$TTL 3600\n@ IN SOA ns1 hostmaster 1 7200 900 1209600 300\n@ IN NS ns1\nns1 IN A 192.0.2.53\n"

@@ -1,4 +1,4 @@
-"""Large JSON files are sent before they are validated. Users see the same as if they had been validated first."""
+"""Mistakes in JSON files are reported with file and line, and a folder may have other files beside them."""
 
 from __future__ import annotations
 
@@ -8,8 +8,7 @@ from pathlib import Path
 import pytest
 
 from tests.cli.conftest import Run
-from trunkline.cli import files, json_files
-from trunkline.client import Client, Json
+from trunkline.client import Json
 
 ADDRESS = {"name": "a", "endpoint": "192.0.2.1"}
 ZONE = {"name": "example.com", "records": [{"type": "NS", "data": "ns1.example.net."}]}
@@ -32,28 +31,9 @@ CASES = {
 
 
 @pytest.mark.parametrize(("changes", "expected"), CASES.values(), ids=CASES)
-def test_the_output_is_that_of_validated_files(
-    run: Run, monkeypatch: pytest.MonkeyPatch, changes: Json, expected: str
-) -> None:
+def test_a_mistake_is_reported_with_its_file(run: Run, changes: Json, expected: str) -> None:
     Path("gtm.json").write_text(json.dumps(VALID | changes, indent=1))
-    commands = [("plan", "gtm.json"), ("plan", "gtm.json", "--json")]
-    validated = [run(*command) for command in commands]
-    assert expected in validated[0].output
-    monkeypatch.setattr(json_files, "MIN_OBJECTS", 1)
-    for command, reference in zip(commands, validated, strict=True):
-        result = run(*command)
-        assert (result.exit_code, result.output) == (reference.exit_code, reference.output)
-
-
-def test_valid_files_are_validated_only_by_the_node(run: Run, gtm: Client, monkeypatch: pytest.MonkeyPatch) -> None:
-    Path("gtm.json").write_text(json.dumps(VALID))
-    Path("more.json").write_text(json.dumps({"addresses": [{"name": "b", "endpoint": "2001:DB8::1"}]}))
-    with monkeypatch.context() as patch:
-        patch.setattr(json_files, "MIN_OBJECTS", 1)
-        patch.setattr(files, "read_paths", None)  # a call would fail
-        assert "5 created" in run("apply", "gtm.json", "more.json").output
-    assert gtm.get("address", "b").body["endpoint"] == "2001:db8::1"
-    assert "no changes" in run("apply", "gtm.json", "more.json").output
+    assert expected in run("plan", "gtm.json").output
 
 
 @pytest.mark.parametrize(
@@ -66,20 +46,13 @@ def test_valid_files_are_validated_only_by_the_node(run: Run, gtm: Client, monke
         ("db.example.net", "@ 300 IN SOA ns1 h 1 2 3 4 5\n", "not read"),
     ],
 )
-def test_a_folder_may_have_other_files_too(
-    run: Run, monkeypatch: pytest.MonkeyPatch, name: str, content: str, expected: str
-) -> None:
+def test_a_folder_may_have_other_files_too(run: Run, name: str, content: str, expected: str) -> None:
     Path("all").mkdir()
     Path("all/gtm.json").write_text(json.dumps(VALID))
     Path("all", name).write_text(content)
-    validated = run("plan", "all")
-    assert expected in validated.output
-    monkeypatch.setattr(json_files, "MIN_OBJECTS", 1)
-    result = run("plan", "all")
-    assert (result.exit_code, result.output) == (validated.exit_code, validated.output)
+    assert expected in run("plan", "all").output
 
 
-def test_a_mistake_in_a_file_is_reported_without_a_node(run: Run, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(json_files, "MIN_OBJECTS", 1)
+def test_a_mistake_in_a_file_is_reported_without_a_node(run: Run) -> None:
     Path("gtm.json").write_text(json.dumps({"addresses": [{"name": "a"}]}))
     assert "gtm.json:1" in run("apply", "gtm.json", TRUNKLINE_URL=f"unix:{Path.cwd()}/no.sock").output

@@ -57,8 +57,8 @@ TYPED = [
     "log answers --since 1h",
     "log health --key server-mobile",
     "log tables",
-    "zone check example.com --parent 127.0.0.1 --resolver 127.0.0.1 --port 1",
-    "dnssec example.com --parent 127.0.0.1 --resolver 127.0.0.1 --port 1",
+    "zone check example.com --parent 127.0.0.1 --resolver 127.0.0.1 --port PORT",
+    "dnssec example.com --parent 127.0.0.1 --resolver 127.0.0.1 --port PORT",
     "alerts test nobody",
     "delete monitor web",
     "rename address server-mobile server-cm --dry-run",
@@ -100,7 +100,7 @@ def run_json(run: Run, tutorial: None) -> Any:
             "zone check",
             "alerts test",
             "lines update",
-        )  # nothing listens there; and the update lacks all other networks
+        )  # no server gives what they ask for; and the update lacks all other networks
         code = TEST_FAILED if typed.startswith(failing) else 0
         assert ended.exit_code == code, ended.output
         return json.loads(ended.stdout)
@@ -109,8 +109,10 @@ def run_json(run: Run, tutorial: None) -> Any:
 
 
 @pytest.mark.parametrize("typed", [typed for typed in TYPED if not typed.startswith(("token", "log", "lines"))])
-def test_a_command_prints_json(run_json: Any, gtm: Client, typed: str) -> None:
+def test_a_command_prints_json(run_json: Any, gtm: Client, typed: str, request: pytest.FixtureRequest) -> None:
     gtm.put(NOBODY)
+    if "PORT" in typed:
+        typed = typed.replace("PORT", request.getfixturevalue("refusing_port"))
     if typed.startswith(("undrain", "unsilence")):
         silence = Silence(name="server-unicom", reason="known", expires=gtm.node_time() + 3600)
         gtm.apply([override("server-unicom", "drain"), silence])

@@ -52,7 +52,7 @@ class Handler(BaseHTTPRequestHandler):
 @contextmanager
 def listening() -> Iterator[Stranger]:
     with Stranger() as stranger:
-        threading.Thread(target=stranger.serve_forever, daemon=True).start()
+        threading.Thread(target=stranger.serve_forever, args=(0.01,), daemon=True).start()
         yield stranger
         stranger.respond.set()
         stranger.shutdown()
@@ -73,6 +73,18 @@ def run(cli: Typer, *arguments: str, **environment: str) -> Result:
 def test_the_state_folder_is_enough_to_reach_a_node_on_any_port(cli: Typer, node: NodeProcess) -> None:
     assert not node.url.endswith(":8300")
     ended = run(cli, "token", "whoami", "--state", str(node.state))
+    assert (ended.exit_code, ended.stderr) == (0, "")
+
+
+@pytest.mark.parametrize("variable", ["HTTP_PROXY", "ALL_PROXY"])
+@pytest.mark.parametrize("has_url", [False, True], ids=["from the folder", "given"])
+def test_a_proxy_gets_no_request_for_a_node_on_this_machine(
+    cli: Typer, node: NodeProcess, stranger: Stranger, variable: str, has_url: bool
+) -> None:
+    url = ["--url", node.url] if has_url else []
+    proxy = {variable: stranger.url, variable.lower(): stranger.url, "NO_PROXY": "", "no_proxy": ""}
+    ended = run(cli, "token", "whoami", "--state", str(node.state), *url, **proxy)
+    assert stranger.tokens == []
     assert (ended.exit_code, ended.stderr) == (0, "")
 
 

@@ -7,7 +7,7 @@ import typer
 
 from tests.cli.conftest import Run
 from trunkline.cli.node_address import read_token_file, read_url
-from trunkline.replication.etcd_url import PASSWORD_VARIABLE, EtcdUrl
+from trunkline.replication.etcd.url import PASSWORD_VARIABLE, EtcdUrl
 from trunkline.runtime.destinations import plain_http_warning, shown_url
 
 SECRET = "s3cr3tmark"

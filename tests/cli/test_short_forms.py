@@ -13,7 +13,7 @@ import pytest
 
 from tests.cli.conftest import Run
 from tests.support.waiting import eventually
-from trunkline.cli import last_change
+from trunkline.cli import last_change, session
 from trunkline.cli.output import format_time, time_cell, time_column
 from trunkline.client import Client
 from trunkline.documents.pool import Address
@@ -57,8 +57,12 @@ def test_a_cell_has_a_zone_only_if_its_heading_has_another(set_zone: SetZone) ->
 
 
 @pytest.mark.usefixtures("tutorial")
-def test_every_printed_time_has_a_zone_beside_or_above_it(run: Run, set_zone: SetZone) -> None:
+def test_every_printed_time_has_a_zone_beside_or_above_it(
+    run: Run, set_zone: SetZone, monkeypatch: pytest.MonkeyPatch
+) -> None:
     set_zone("CST-8")
+    # Long names that other tests have left in the logs would wrap a cell between a time and its zone.
+    monkeypatch.setattr(session, "NON_TERMINAL_WIDTH", 1000)
     commands = [
         "drain server-mobile --reason disks --for 1h",
         "drain server-unicom --reason disks --at 3h --for 1h",
@@ -67,6 +71,8 @@ def test_every_printed_time_has_a_zone_beside_or_above_it(run: Run, set_zone: Se
         *("log", "log health", "log answers", "token list"),
     ]
     for command in commands:
+        if command.startswith("log "):  # the node writes these after it has responded
+            eventually(lambda command=command: json.loads(run(*command.split(), "--json").stdout))
         lines = run(*command.split()).stdout.splitlines()
         times = [match for line in lines for match in re.finditer(r"\d{4}-\d\d-\d\d \d\d:\d\d:\d\d( UTC)?", line)]
         assert times, command

@@ -9,7 +9,7 @@ import pytest
 
 from tests.cli.conftest import Run
 from tests.support.given import records, zone
-from trunkline.cli.check import check_paths
+from trunkline.cli.commands.check import check_paths
 from trunkline.cli.files import read_paths
 from trunkline.client import Client
 from trunkline.errors import DocumentError

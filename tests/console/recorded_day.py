@@ -5,8 +5,8 @@ from __future__ import annotations
 import time
 from pathlib import Path
 
-from trunkline.node.series import STEP, STEPS, SeriesTable
-from trunkline.node.series_recorder import SERIES
+from trunkline.node.traffic.series import STEP, STEPS, SeriesTable
+from trunkline.node.traffic.series_recorder import SERIES
 from trunkline.results.series import SeriesKind
 
 

@@ -15,7 +15,7 @@ from trunkline.console.drafts.draft import Draft, values_of
 from trunkline.console.forms.members import LineNames
 from trunkline.console.forms.related import RelatedDocuments, failover_time
 from trunkline.console.i18n import CHINESE, Translator
-from trunkline.console.labels.layout import LAYOUTS, NEW_LABELS, Field
+from trunkline.console.labels.layout import DEFAULTS, LAYOUTS, NEW_LABELS, Field
 from trunkline.documents.kinds import KINDS
 from trunkline.documents.monitors.monitor import PROTOCOLS
 from trunkline.results.line_table import CatalogueLine
@@ -61,6 +61,14 @@ def test_every_field_of_a_form_exists_and_has_texts_in_both_languages(kind: str)
 def test_fields_without_an_effect_are_hidden(kind: str, values: dict[str, Any], shown: set[str]) -> None:
     conditional = [field for field in fields(kind) if not field.applies({})]
     assert {field.name for field in conditional if field.applies(values)} == shown
+
+
+def test_a_new_monitor_is_quick_and_asks_for_the_name_of_its_access_domain() -> None:
+    related = RelatedDocuments(ConsoleState(), Draft(), host="www.example.com")
+    values = {**DEFAULTS["monitor"], **related.defaults("monitor", {})}
+    assert values["host"] == "www.example.com"
+    for protocol in ("http", "ping"):
+        assert str(failover_time("monitor", values | {"protocol": protocol}, related)).endswith("within 14 s")
 
 
 def test_an_entered_ip_address_means_its_address_or_a_new_one_with_the_same_monitors() -> None:

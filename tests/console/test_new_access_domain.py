@@ -17,11 +17,15 @@ from tests.console.steps import IS_AS_WIDE_AS_THE_WINDOW, PHONE, enter, serious
 from tests.console.translated_steps import agree, button, in_both_languages
 from tests.support.ports import free_port
 from tests.support.processes import CLIENTS, MOBILE, TELECOM, UNICOM, running_node, running_servers
+from tests.support.virtual_hosts import virtual_hosts
 from tests.support.waiting import eventually
 from trunkline.console.i18n import CHINESE, Translator
+from trunkline.console.new_domain.existing_servers import EXPLANATIONS
 from trunkline.console.new_domain.going_live import dig_command
 from trunkline.console.new_domain.hosted_zone import likely_zone
 from trunkline.console.new_domain.scenario_inputs import MAIN_FIELDS, MORE_FIELDS, TEXTS
+from trunkline.replication.remote_node import MEMBER
+from trunkline.results.nodes import Member, NodeRole
 from trunkline.scenarios.presets import SCENARIOS
 
 NAME = "gtm.example.com"
@@ -34,7 +38,12 @@ def test_every_scenario_has_its_inputs_and_texts_in_both_languages() -> None:
     servers = {name for scenario in SCENARIOS.values() for name in scenario.servers}
     assert servers <= {field.name for field in MAIN_FIELDS}
     labels = [(field.label, field.hint) for field in (*MAIN_FIELDS, *MORE_FIELDS)]
-    assert [text for texts in (*TEXTS.values(), *labels) for text in texts if text and text not in CHINESE] == []
+    assert [
+        text
+        for texts in (*TEXTS.values(), *labels, EXPLANATIONS.values())
+        for text in texts
+        if text and text not in CHINESE
+    ] == []
 
 
 @pytest.mark.parametrize(
@@ -80,6 +89,10 @@ def choose_scenario(page: Page, t: Translator, title: str) -> None:
     expect(field(page, t("Domain name"))).to_be_focused()
 
 
+def choose_time(page: Page, t: Translator, seconds: int) -> None:
+    page.get_by_text(t("{seconds} s", seconds=seconds), exact=True).click()
+
+
 def create(page: Page, t: Translator) -> None:
     button(page, t("Create")).click()
     page.wait_for_url("**/domains/new?created=*")
@@ -120,6 +133,7 @@ def test_the_tutorial_takes_at_most_ten_clicks_on_an_empty_node(page: Page, t: T
             pools = page.locator(".new-objects tbody tr")
             expect(pools.locator("th")).to_have_text(["Mobile", "Telecom", "Unicom", "Global"])
             expect(pools.last).to_contain_text(f"{MOBILE}, {TELECOM}, {UNICOM}")
+            expect(page.locator(".promise")).to_contain_text("29")
             assert serious(page) == []
             writes_before = len(client.history())
             create(page, t)
@@ -207,6 +221,7 @@ def test_an_empty_access_domain_gets_its_zone_pools_and_a_monitor_in_one_write(
     expect(page.get_by_role("status").filter(has_text="Berlin")).to_be_visible()  # it got the line default
     enter(page.get_by_role("combobox", name=t("Line for {name}", name="Mobile")), "global")
     field(page, t("Port")).fill("8080")
+    choose_time(page, t, 10)
     create(page, t)
     with console.tutorial.node.client() as client:
         pools = client.get("access_domain", "www.example.org/A").body["pools"]
@@ -216,5 +231,104 @@ def test_an_empty_access_domain_gets_its_zone_pools_and_a_monitor_in_one_write(
         ]
         (reference,) = client.get("address", "127.0.1.1").body["monitors"]
         monitor = client.get("monitor", reference["monitor"])
-        assert monitor.body["port"] == 8080
+        assert (monitor.body["port"], monitor.body["host"], monitor.body["interval"]) == (8080, "www.example.org", 1)
+        assert client.get("access_domain", "www.example.org/A").body["ttl"] == 5
         assert monitor.revision == client.get("zone", "example.org").revision
+
+
+@in_both_languages
+def test_checks_ask_for_the_typed_name_and_a_404_is_questioned_before_enabling(
+    open_page: Open, console: TutorialConsole, t: Translator
+) -> None:
+    statuses: dict[str, int] = {}
+    with virtual_hosts(statuses) as port, console.tutorial.node.client() as client:
+        page = open_page("/domains/new", locale=t.language)
+        choose_scenario(page, t, "Routing by carrier")
+        field(page, t("Domain name")).fill("*.shop.example.com")
+        host = field(page, t("Name that users type"))
+        expect(host).to_have_value("any.shop.example.com")
+        host.fill("www.shop.example")
+        field(page, t("Domain name")).fill("shop.example.com")
+        field(page, t("China Mobile addresses")).fill("127.0.0.1")
+        field(page, t("Port")).fill(str(port))
+        choose_time(page, t, 10)
+        expect(page.locator(".promise")).to_contain_text("10")
+        page.get_by_text(t("More"), exact=True).filter(visible=True).click()
+        field(page, "TTL").fill("300")
+        expect(page.locator(".promise")).to_contain_text("305")
+        expect(page.locator(".new-objects .warned")).to_contain_text("TTL")
+        field(page, "TTL").fill("")
+        expect(page.locator(".new-objects .warned")).to_have_count(0)
+        create(page, t)
+        assert client.get("access_domain", "shop.example.com/A").body["ttl"] == 5
+
+        expect(page.locator(".check-warning")).to_contain_text("HTTP 404")
+        button(page, t("Enable {name}", name="shop.example.com")).click()
+        question = page.get_by_role("alertdialog")
+        expect(question).to_contain_text("HTTP 404")
+        button(question, t("Cancel")).click()
+        statuses["www.shop.example"] = 502
+        expect(page.locator("main tbody").first).to_contain_text("502")
+        expect(page.locator(".check-warning")).to_have_count(0)
+        assert not client.get("access_domain", "shop.example.com/A").body["enabled"]
+
+
+@in_both_languages
+def test_existing_servers_are_offered(open_page: Open, console: TutorialConsole, t: Translator) -> None:
+    with console.tutorial.node.client() as client:
+        servers = {"primary": ["127.0.1.1"], "standby": ["127.0.1.2"], "within": 30}
+        client.set_up("active_standby", {"name": "one.example.com", **servers})
+        page = open_page("/domains/new", locale=t.language)
+        choose_scenario(page, t, "Active-standby failover")
+        field(page, t("Domain name")).fill("two.example.com")
+        field(page, t("Primary addresses")).fill("127.0.1.1")
+        field(page, t("Standby addresses")).fill("127.0.1.2")
+        offers = page.locator(".existing-servers").get_by_role("checkbox")
+        expect(offers).to_have_count(2)
+        expect(offers.first).not_to_be_checked()  # its check asks for one.example.com
+        offers.first.click()
+        expect(page.locator(".new-objects")).not_to_contain_text("one Primary-DC 1")
+        expect(page.locator(".new-objects")).to_contain_text("one Backup-DC 1")
+        assert serious(page) == []
+        create(page, t)
+        assert client.get("pool", "two Primary-DC").body["addresses"][0]["address"] == "one Primary-DC 1"
+        monitors = client.get("address", "one Primary-DC 1").body["monitors"]
+        assert [reference["monitor"] for reference in monitors] == ["one check", "two check"]
+
+        console.go(page, "/domains/new")
+        choose_scenario(page, t, "Routing by carrier")
+        field(page, t("Domain name")).fill("three.example.com")
+        host = field(page, t("Name that users type"))
+        expect(host).to_have_value("three.example.com")  # a later suggestion would replace the typed name
+        host.fill("one.example.com")
+        field(page, t("China Mobile addresses")).fill("127.0.1.2")
+        expect(offers).to_be_checked()
+        create(page, t)
+        assert client.get("pool", "three Mobile").body["addresses"][0]["address"] == "one Backup-DC 1"
+        assert "three check" not in [monitor["name"] for monitor in client.list("monitor").body]
+
+
+@in_both_languages
+def test_a_name_is_created_while_an_older_node_is_in_the_cluster(page: Page, t: Translator, tmp_path: Path) -> None:
+    older = Member("old", NodeRole.REPLICA, "0.2.0.dev0", 1, 1, heard=1.0, reachable=True)
+    with running_node(tmp_path / "state") as node:
+        eventually(node.is_ready)
+        with node.client() as client:
+            client.json("POST", "/v1/replication/nodes", json=MEMBER.dump_python(older, mode="json"))
+            eventually(lambda: len(client.nodes()) == 2)
+        scenario = "scenario", "active-standby", "www.example.com", "--zone", "example.com", "--dry-run"
+        servers = "--primary", "127.0.1.1", "--standby", "127.0.1.2"
+        options = "--interval 5 --timeout 2 --evaluation-count 3 --ttl 15"
+        assert options in " ".join(node.run(*scenario, *servers, "--within", "30s").stderr.split())
+        assert node.run(*scenario, *servers, *options.split()).returncode == 0
+        with running_console(f"http://127.0.0.1:{node.http}", tmp_path / "state") as url:
+            Console(url).open_page_as(page, "/domains/new", (node.state / "token").read_text().strip())
+            choose_scenario(page, t, "Active-standby failover")
+            field(page, t("Domain name")).fill(NAME)
+            field(page, t("Name server address")).fill("127.0.0.1")
+            field(page, t("Primary addresses")).fill("127.0.1.1")
+            field(page, t("Standby addresses")).fill("127.0.1.2")
+            expect(page.locator(".promise")).to_contain_text("33")
+            create(page, t)
+        with node.client() as client:
+            assert not client.get("monitor", "gtm check").body.get("retry_interval")

@@ -12,6 +12,7 @@ from playwright.sync_api import Browser, expect
 from tests.console.console_server import Console, running_console
 from tests.support.processes import running_node
 from tests.support.waiting import eventually
+from trunkline.cli.commands.nodes import _render as render_nodes
 from trunkline.console.pages.nodes import BEHIND, DIFFERS, HELD_BACK, UNREACHABLE, node_states
 from trunkline.console.parts.state import UP, State
 from trunkline.results.nodes import Member, NodeRole, RolloutState
@@ -34,6 +35,13 @@ def node(name: str, **fields: Any) -> Member:
 )
 def test_state_of_a_replica(second: dict[str, Any], expected: State) -> None:
     assert node_states([node("ns2", **second), node("ns1", role=NodeRole.PRIMARY)]) == {"ns1": UP, "ns2": expected}
+
+
+def test_the_last_answers_of_a_dead_primary_are_not_compared() -> None:
+    nodes = [node("ns1", role=NodeRole.PRIMARY, reachable=False), node("ns2", digest="b")]
+    assert node_states(nodes) == {"ns1": UNREACHABLE, "ns2": UP}
+    table, *_ = render_nodes(nodes)
+    assert [str(cell) for cell in table.columns[2].cells] == ["unreachable", "up"]
 
 
 def test_replica_is_promoted_and_the_dead_primary_is_removed(tmp_path: Path, browser: Browser) -> None:

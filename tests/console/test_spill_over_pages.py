@@ -10,7 +10,7 @@ from tests.support.steady_queries import steady_queries
 from tests.support.waiting import eventually
 from trunkline.console.canvas.graph import _share_rows
 from trunkline.console.i18n import Translator
-from trunkline.control.diagnostics.explain import client_query
+from trunkline.control.diagnostics.engine_query import client_query
 from trunkline.reasons.reason import text
 from trunkline.results.shares import ClientShare
 from trunkline.results.status import LineStatus

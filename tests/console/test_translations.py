@@ -120,9 +120,3 @@ def test_every_text_gets_the_values_that_it_contains() -> None:
 def test_states_and_common_errors_in_a_reason_are_translated(reason: Reason, chinese: str) -> None:
     assert Translator("zh").reason(reason) == chinese
     assert Translator("en").reason(reason) == str(reason)
-
-
-def test_the_reason_of_a_change_is_translated_if_trunkline_made_it() -> None:
-    assert Translator("zh").change_reason("the override expired") == "强制状态已到期"
-    assert Translator("zh").change_reason("new disks") == "new disks"
-    assert Translator("en").change_reason("the override expired") == "the override expired"

@@ -14,6 +14,7 @@ from dns.rcode import Rcode
 
 from tests.support.in_process_node import NodeHarness
 from tests.support.waiting import TIMEOUT
+from trunkline.control.dns_requests.dispatch import Dispatch
 from trunkline.control.dns_requests.receive import DnsRequests
 from trunkline.documents.document import Document
 
@@ -25,7 +26,8 @@ class Served:
         self.node = harness.node
         self.port = port
         self.notified: list[str] = []
-        self.requests = DnsRequests(harness.node, self.notified.append)
+        node = harness.node
+        self.requests = DnsRequests(node.engine, node.documents, Dispatch(node, self.notified.append))
 
     async def ask(self, query: dns.message.Message, transport: str, to: str = "127.0.0.1") -> Rcode:
         send = dns.asyncquery.udp if transport == "udp" else dns.asyncquery.tcp

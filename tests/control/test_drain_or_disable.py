@@ -6,7 +6,8 @@ from typing import Any
 import pytest
 
 from tests.support import given
-from trunkline.control.diagnostics.decision import DecisionState, drain_or_disable, find_decision
+from trunkline.control.diagnostics.client_answer import answer_for
+from trunkline.control.diagnostics.decision import DecisionState, drain_or_disable
 from trunkline.documents.document import Document
 from trunkline.health.availability import Availability
 
@@ -35,10 +36,10 @@ def explained(*given_documents: Document) -> tuple[str, str | None]:
     """The pool that the client gets, and what `explain` says about the others."""
     config = given.config(*given_documents)
     state = DecisionState.of(config, Availability.of(config, {}), given.carriers())
-    match = state.table.find(CLIENT)
-    decision = find_decision(state, ["gtm.example.com"], "A", match)
+    answer = answer_for(state, "gtm.example.com", "A", CLIENT)
+    decision = answer.decision
     assert decision
-    reason = drain_or_disable(state, decision, match.lines)
+    reason = drain_or_disable(state, decision, answer.match.lines)
     return decision.choice.pools[0].name, reason and str(reason)
 
 

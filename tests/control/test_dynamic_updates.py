@@ -5,7 +5,6 @@ from __future__ import annotations
 import asyncio
 from collections.abc import AsyncIterator, Callable
 from pathlib import Path
-from types import SimpleNamespace
 from typing import Any
 
 import dns.message
@@ -29,6 +28,7 @@ from trunkline.documents.document import Document
 from trunkline.documents.warn import warn
 from trunkline.documents.zones.primaries import TsigKey
 from trunkline.documents.zones.zone import Zone
+from trunkline.node.node import Node
 
 pytestmark = pytest.mark.anyio
 
@@ -46,10 +46,9 @@ Edit = Callable[[UpdateMessage], Any]
 class Tool:
     """A client of a node with a zone and a steered name, gtm.example.com."""
 
-    def __init__(self, harness: NodeHarness) -> None:
-        self.harness = harness
-        self.node = harness.node
-        self._dispatch = Dispatch(harness.node, lambda zone: None)
+    def __init__(self, node: Node) -> None:
+        self.node = node
+        self._dispatch = Dispatch(node, lambda zone: None)
 
     async def send(self, edit: Edit, key: TsigKey | None = KEY, zone: str = "example.com") -> str:
         """The response code. Its signature is verified."""
@@ -79,7 +78,7 @@ class Tool:
         """The data of the dynamic records by name and type."""
         return {
             f"{record.name} {record.type}": record.data
-            for record in self.node.config.zones["example.com"].dynamic_records
+            for record in self.node.stored.zones["example.com"].dynamic_records
         }
 
 
@@ -91,7 +90,7 @@ def zone(*sets: dict[str, Any], **fields: Any) -> Zone:
 async def tool(tmp_path: Path) -> AsyncIterator[Tool]:
     async with NodeHarness(tmp_path).running() as harness:
         await harness.first_checks()
-        found = Tool(harness)
+        found = Tool(harness.node)
         steered = [given.address("a", "203.0.113.80"), given.pool("A", ["a"]), given.domain("gtm.example.com", ["A"])]
         await found.apply(zone(given.records("www", "A", "192.0.2.1"), given.records("www", "TXT", "static")), *steered)
         yield found
@@ -119,7 +118,7 @@ async def test_a_challenge_beside_a_steered_name_is_answered_until_it_is_deleted
     assert tool.answers(CHALLENGE) == {'"two"'}
     assert await tool.send(lambda update: update.delete(CHALLENGE, "TXT")) == "NOERROR"
     assert tool.answers(CHALLENGE) == set()
-    written = await history(tool.node, reader=given.ANN, kind="zone")
+    written = await history(tool.node.documents, reader=given.ANN, kind="zone")
     assert [(write.by, write.why) for write in written[:-1]] == [("certbot", "dynamic update from 192.0.2.7")] * 4
 
 
@@ -133,7 +132,7 @@ async def test_updates_for_fifty_names_at_once_all_succeed(tool: Tool) -> None:
 
 
 async def test_files_and_rollbacks_keep_the_records(tool: Tool) -> None:
-    before = tool.node.config.revision
+    before = tool.node.stored.revision
     await tool.send(lambda update: update.add(CHALLENGE, 60, "TXT", "x"))
     await tool.apply(zone(given.records("new", "A", "192.0.2.2")))
     assert (tool.answers(CHALLENGE), tool.answers("new", "A")) == ({'"x"'}, {"192.0.2.2"})
@@ -152,9 +151,9 @@ async def test_a_message_that_arrives_twice_is_executed_once(tool: Tool) -> None
 
 
 async def test_after_servfail_nothing_is_written(tool: Tool) -> None:
-    tool.harness.store.full = True
+    tool.node.store.full = True
     assert await tool.send(lambda update: update.add(CHALLENGE, 60, "TXT", "x")) == "SERVFAIL"
-    tool.harness.store.full = False
+    tool.node.store.full = False
     assert tool.records == {}
     assert (
         await tool.send(lambda update: (update.absent(CHALLENGE), update.add(CHALLENGE, 60, "TXT", "x"))) == "NOERROR"
@@ -242,7 +241,7 @@ async def test_the_log_says_which_name_loses_the_addresses_of_a_wildcard(tool: T
     assert "*.example.com/A does not match shop.example.com" in line
     assert "add an access domain or an address record for shop.example.com" in line
     (warning,) = (
-        str(problem.reason) for problem in warn(tool.node.config) if problem.place == "access_domain *.example.com/A"
+        str(problem.reason) for problem in warn(tool.node.stored) if problem.place == "access_domain *.example.com/A"
     )
     assert warning in line
     for name in ("shop.example.com", "www.shop.example.com"):
@@ -305,7 +304,7 @@ async def test_zones_without_keys_and_unknown_zones_take_no_updates(tool: Tool) 
 
 async def test_an_update_waits_for_one_update_of_a_busy_zone_at_most(tool: Tool) -> None:
     await tool.apply(given.zone("example.org", updates=UPDATES))
-    before = tool.node.config.revision
+    before = tool.node.stored.revision
     async with tool.node.writing:
         busy = [tool.send(lambda update, n=n: update.add(f"n{n}", 60, "A", "192.0.2.1"), ANY) for n in range(5)]
         sent = asyncio.gather(
@@ -313,17 +312,17 @@ async def test_an_update_waits_for_one_update_of_a_busy_zone_at_most(tool: Tool)
         )
         await asyncio.sleep(0)  # they have all arrived
     assert await sent == ["NOERROR"] * 6
-    assert tool.node.config.revisions["zone", "example.org"] == before + 2
+    assert tool.node.stored.revisions["zone", "example.org"] == before + 2
 
 
 async def test_an_update_that_changes_nothing_needs_no_write(tool):
-    tool.harness.store.full = True
+    tool.node.store.full = True
     assert await tool.send(lambda update: update.delete(CHALLENGE, "TXT")) == "NOERROR"
 
 
 async def test_a_replica_deletes_a_record_that_it_has_not_received_yet(tmp_path, monkeypatch):
     async with with_primary(tmp_path) as writers:
-        primary, replica = (Tool(SimpleNamespace(node=node)) for node in (writers.near, writers.far))
+        primary, replica = Tool(writers.near), Tool(writers.far)
         await primary.apply(zone())
         await writers.agree()
         loop = asyncio.get_running_loop()
@@ -351,6 +350,6 @@ async def test_an_update_does_not_search_the_whole_zone_for_wildcards(tool, monk
     assert len(examined) < 20
 
     await tool.send(lambda update: update.add("*.any", 60, "TXT", "x"), ANY)
-    assert tool.node.config.zones["example.com"].contents.has_wildcards
+    assert tool.node.stored.zones["example.com"].contents.has_wildcards
     await tool.send(lambda update: update.delete("*.any", "TXT"), ANY)
-    assert not tool.node.config.zones["example.com"].contents.has_wildcards
+    assert not tool.node.stored.zones["example.com"].contents.has_wildcards

@@ -3,9 +3,10 @@
 from __future__ import annotations
 
 import asyncio
-import time
-from collections.abc import Callable, Mapping
-from types import SimpleNamespace
+from collections.abc import AsyncIterator, Callable, Mapping
+from contextlib import asynccontextmanager
+from pathlib import Path
+from tempfile import TemporaryDirectory
 from typing import Any, cast
 
 import pytest
@@ -15,6 +16,7 @@ from hypothesis import strategies as st
 
 from tests.support import given
 from tests.support.changes import apply, delete, put, rollback
+from tests.support.in_process_node import NodeHarness, NodeWithoutLoops
 from tests.support.memory_store import MemoryStore
 from trunkline.control.documents.apply import belongs_in_file
 from trunkline.control.documents.rollback import config_at, revision_at
@@ -23,43 +25,12 @@ from trunkline.documents.document import Document
 from trunkline.documents.node_documents import ActiveMember
 from trunkline.errors import NotFound, TrunklineError
 from trunkline.node.node import Node
-from trunkline.reasons.reason import Reason
 from trunkline.results.documents import ApplyResult
-from trunkline.store.contract import Edit, IdempotencyKey
-from trunkline.store.document_codec import config_after, edit_of
+from trunkline.store.contract import IdempotencyKey
+from trunkline.store.document_codec import config_of, edit_of
 
 ACCOUNT: dict[str, Any] = {"by": given.ANN, "why": "a test"}
 Step = tuple[str, Any]
-
-
-class Follower:
-    """As much of a node as a write needs: it follows the documents and answers nobody."""
-
-    def __init__(self) -> None:
-        self.store = MemoryStore()
-        self.config = Config()
-        self.writing = asyncio.Lock()
-        self.ready = False
-        self.published = None
-        self.unreadable_by_others = lambda documents: ()
-        self.written: tuple[Any, ...] = ()
-        self.documents = SimpleNamespace(write=self._write, cause_of_delay=lambda: Reason("store_busy"))
-        self.revisions = SimpleNamespace(wait_for=self._wait_for_revision)
-        self.table = given.carriers()
-        self.hosts = SimpleNamespace(usage={})
-
-    async def _write(self, edits: list[Edit], candidate: Config, **account: Any) -> int:
-        self.written = {(edit.kind, edit.key): (edit.body, edit) for edit in edits}, candidate
-        return await self.store.write(edits, at=time.time(), expected=candidate.revision, **account)
-
-    async def _wait_for_revision(self, revision: int, **_: object) -> bool:
-        watch = self.store.watch(self.config.revision)
-        while self.config.revision < revision:
-            write = await anext(watch)
-            self.config, parsed = config_after(self.config, write, *self.written), config_after(self.config, write)
-            assert self.config == parsed
-            assert self.config.access_domains == parsed.access_domains
-        return True
 
 
 names = st.sampled_from(["a", "b", "c"])
@@ -103,14 +74,20 @@ async def remember(node: Node, member: str) -> None:
     await node.revisions.wait_for(await node.store.write([edit], by="ann", why="a test", at=0.0))
 
 
-async def some_past(story: list[Step]) -> tuple[Node, dict[int, Config]]:
+@asynccontextmanager
+async def some_past(story: list[Step]) -> AsyncIterator[tuple[Node, dict[int, Config]]]:
     """A node after these steps, and what was read at each revision on the way."""
-    node = cast(Node, Follower())
-    seen = {0: node.config}
-    for step in story:
-        await take(node, step)
-        seen[node.config.revision] = node.config
-    return node, seen
+    with TemporaryDirectory() as folder:
+        async with NodeHarness(Path(folder), node_type=NodeWithoutLoops).running() as harness:
+            await harness.first_checks()
+            node = harness.node
+            seen = {0: node.stored}
+            for step in story:
+                await take(node, step)
+                seen[node.stored.revision] = node.stored
+                parsed = config_of(await node.store.read())  # the node reuses the objects that it has written
+                assert (node.stored, node.stored.access_domains) == (parsed, parsed.access_domains)
+            yield node, seen
 
 
 def split(config: Config) -> tuple[dict[Key, Document], dict[Key, Document]]:
@@ -123,9 +100,9 @@ def split(config: Config) -> tuple[dict[Key, Document], dict[Key, Document]]:
 @for_all(story=st.lists(steps, max_size=10))
 def test_every_revision_can_be_read_again(story: list[Step]) -> None:
     async def look() -> None:
-        node, seen = await some_past(story)
-        for revision, config in seen.items():
-            assert await config_at(node, revision) == config
+        async with some_past(story) as (node, seen):
+            for revision, config in seen.items():
+                assert await config_at(node.documents, revision) == config
 
     asyncio.run(look())
 
@@ -134,17 +111,17 @@ def test_every_revision_can_be_read_again(story: list[Step]) -> None:
 @for_all(story=st.lists(steps, min_size=2, max_size=10), data=st.data())
 def test_a_rollback_restores_declared_documents_and_keeps_the_others(story: list[Step], data: st.DataObject) -> None:
     async def look() -> None:
-        node, seen = await some_past(story)
-        revision = data.draw(st.sampled_from(sorted(seen)))
-        before = node.config
-        try:
-            done = await rollback(node, revision, **ACCOUNT)
-        except TrunklineError:
-            assert node.config is before  # an override stays that the address of then was not there for
-            return
-        assert split(node.config) == (split(seen[revision])[0], split(before)[1])
-        assert node.config == await config_at(node, done.revision)
-        assert done.revision <= before.revision + 1
+        async with some_past(story) as (node, seen):
+            revision = data.draw(st.sampled_from(sorted(seen)))
+            before = node.stored
+            try:
+                done = await rollback(node, revision, **ACCOUNT)
+            except TrunklineError:
+                assert node.stored is before  # an override stays that the address of then was not there for
+                return
+            assert split(node.stored) == (split(seen[revision])[0], split(before)[1])
+            assert node.stored == await config_at(node.documents, done.revision)
+            assert done.revision <= before.revision + 1
 
     asyncio.run(look())
 
@@ -153,38 +130,38 @@ def test_a_rollback_restores_declared_documents_and_keeps_the_others(story: list
 @for_all(before=st.lists(steps, max_size=6), step=steps, after=st.lists(steps, max_size=3))
 def test_a_repeated_request_returns_the_first_result(before: list[Step], step: Step, after: list[Step]) -> None:
     async def look() -> None:
-        node, _ = await some_past(before)
-        token = IdempotencyKey.of("one", repr(step).encode())
-        first = await take(node, step, token)
-        for other in after:
-            await take(node, other)
-        now = node.config
-        if first:
-            again = await take(node, step, token)
-            assert again is not None
-            assert (again.revision, again.documents) == (first.revision, first.documents)
-            assert node.config is now
+        async with some_past(before) as (node, _):
+            token = IdempotencyKey.of("one", repr(step).encode())
+            first = await take(node, step, token)
+            for other in after:
+                await take(node, other)
+            now = node.stored
+            if first:
+                again = await take(node, step, token)
+                assert again is not None
+                assert (again.revision, again.documents) == (first.revision, first.documents)
+                assert node.stored is now
 
     asyncio.run(look())
 
 
-async def refused(node: Node, at: float) -> str:
+async def refused(store: MemoryStore, at: float) -> str:
     with pytest.raises(NotFound) as error:
-        await revision_at(node, at)
+        await revision_at(store, at)
     return str(error.value)
 
 
 def test_the_revision_at_a_time_is_the_last_write_before_it() -> None:
     async def look() -> None:
-        node = cast(Node, Follower())
-        assert await refused(node, 5) == "nothing was written yet"
+        store = MemoryStore()
+        assert await refused(store, 5) == "nothing was written yet"
         for number in (1, 2, 3):
-            await node.store.write([edit_of(given.zone(ttl=number))], by="ann", why="", at=10.0 * number)
-        assert [await revision_at(node, at) for at in (10, 19.9, 20, 1e12)] == [1, 1, 2, 3]
+            await store.write([edit_of(given.zone(ttl=number))], by="ann", why="", at=10.0 * number)
+        assert [await revision_at(store, at) for at in (10, 19.9, 20, 1e12)] == [1, 1, 2, 3]
         began = "the history begins at 1970-01-01 00:00:{} UTC: {}"
-        assert await refused(node, 9) == began.format(10, "before that nothing was written")
-        await node.store.prune_history(25)
-        assert await refused(node, 19) == began.format(20, "older entries have been deleted")
-        assert await revision_at(node, 25) == 2
+        assert await refused(store, 9) == began.format(10, "before that nothing was written")
+        await store.prune_history(25)
+        assert await refused(store, 19) == began.format(20, "older entries have been deleted")
+        assert await revision_at(store, 25) == 2
 
     asyncio.run(look())

@@ -1,6 +1,8 @@
 """A node tests its own answers by zones that it should already serve."""
 
 import asyncio
+import itertools
+import socket
 from collections.abc import AsyncIterator, Collection
 from contextlib import asynccontextmanager
 from pathlib import Path
@@ -45,39 +47,41 @@ class _Port(asyncio.DatagramProtocol):
 
 @asynccontextmanager
 async def listening(folder: Path, *zones: Zone, refused: Collection[str] = ()) -> AsyncIterator[NodeHarness]:
-    harness = NodeHarness(folder)
+    port = socket.socket(type=socket.SOCK_DGRAM)
+    port.bind(("127.0.0.1", 0))
+    harness = NodeHarness(folder, dns=(port.getsockname(),))
     await harness.put(*zones, given.address("a"))
     async with harness.running():
         await harness.first_checks()
         make = asyncio.get_running_loop().create_datagram_endpoint
-        transport, _ = await make(lambda: _Port(harness, refused), ("127.0.0.1", 0))
-        harness.node.dns = (transport.get_extra_info("sockname"),)
+        transport, _ = await make(lambda: _Port(harness, refused), sock=port)
         yield harness
         transport.close()
 
 
 async def test_secondary_zone_before_its_first_transfer_does_not_count(tmp_path: Path) -> None:
     async with listening(tmp_path, WAITING, given.zone("b.example")) as harness:
-        assert await query_self(harness.node) == "b.example SOA"
+        assert await query_self(harness.node.network, harness.node.publisher) == "b.example SOA"
 
 
 @pytest.mark.parametrize("zones", [(), (WAITING,)])
 async def test_node_without_a_zone_to_serve_only_has_to_respond(tmp_path: Path, zones: tuple[Zone, ...]) -> None:
     async with listening(tmp_path, *zones) as harness:
-        assert await query_self(harness.node) == ". SOA"
+        assert await query_self(harness.node.network, harness.node.publisher) == ". SOA"
 
 
 async def test_zone_that_is_deleted_meanwhile_does_not_count(tmp_path: Path) -> None:
     async with listening(tmp_path, given.zone("a.example"), given.zone("b.example"), refused=["a.example."]) as harness:
-        assert await query_self(harness.node) == "b.example SOA"
+        assert await query_self(harness.node.network, harness.node.publisher) == "b.example SOA"
 
 
 async def test_node_fails_if_it_answers_no_zone(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(probe, "SELF_QUERY_TIMEOUT", 0.2)
+    monkeypatch.setattr(probe, "SELF_QUERY_TIMEOUT", 60)
+    monkeypatch.setattr(probe, "monotonic", itertools.count(step=25).__next__)  # the third response is the last
     names = ["a.example", "b.example"]
     async with listening(tmp_path, *map(given.zone, names), refused=[f"{name}." for name in names]) as harness:
         with pytest.raises(NotReady, match="answers REFUSED for the zone"):
-            await query_self(harness.node)
+            await query_self(harness.node.network, harness.node.publisher)
 
 
 async def test_node_fails_if_its_port_is_silent(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
@@ -85,4 +89,4 @@ async def test_node_fails_if_its_port_is_silent(tmp_path: Path, monkeypatch: pyt
     async with listening(tmp_path, given.zone("a.example")) as harness:
         harness.engine.answer = lambda *_, **__: None  # type: ignore[method-assign]
         with pytest.raises(NotReady, match="does not answer"):
-            await query_self(harness.node)
+            await query_self(harness.node.network, harness.node.publisher)

@@ -150,14 +150,14 @@ async def test_surplus_and_expired_tokens_of_users_are_removed_without_history(t
     async with healthy(NodeHarness(tmp_path)) as harness:
         node = harness.node
         await harness.put(SETTINGS, Token(name="program", hash="0" * 64, created=0, expires=1))
-        earlier_history = await history(node, reader=ANN)
+        earlier_history = await history(node.documents, reader=ANN)
         expires = 4e9
         tokens = [
             await issue_token(node, ALICE, Rights(Role.VIEWER), hash_of(str(number)), expires)
             for number in range(MAX_TOKENS_PER_USER + 1)
         ]
         remaining_names = {token.name for token in tokens[1:]}
-        assert node.config.tokens.keys() == {"program", *remaining_names}
+        assert node.stored.tokens.keys() == {"program", *remaining_names}
 
         loop = ExpiredSignIns(node.documents)
         early = (await loop.step(Now(expires + GRACE_PERIOD - 1, 0))).change
@@ -167,7 +167,7 @@ async def test_surplus_and_expired_tokens_of_users_are_removed_without_history(t
         assert not early.deleted
         assert {name for _, name in due.deleted} == remaining_names
         assert {write.by for write in await node.store.history(limit=len(tokens))} == {due.author}
-        assert await history(node, reader=ANN) == earlier_history
+        assert await history(node.documents, reader=ANN) == earlier_history
 
 
 async def sign_in(node: Node, user: User, secret: str) -> Token:
@@ -185,7 +185,7 @@ async def test_sign_ins_end_when_the_settings_no_longer_name_their_provider(tmp_
         await harness.put(Settings(sign_in=SIGN_IN.model_copy(update={"issuer": issuer})))
         with pytest.raises(Unauthorized):
             await authenticate(node, "alice")
-        await wait_until(lambda: node.config.tokens.keys() == {"program"})
+        await wait_until(lambda: node.stored.tokens.keys() == {"program"})
         assert (await authenticate(node, "program")).name == "program"
 
 
@@ -201,9 +201,9 @@ async def test_the_name_of_a_user_revokes_all_tokens_of_that_user(tmp_path: Path
         await submit(node, revoke_token(first.name), ANN)
         with pytest.raises(NotFound, match="give the whole name: alice#1, alice#2"):
             await submit(node, revoke_token("alice"), ANN)
-        assert len(node.config.tokens) == 3
+        assert len(node.stored.tokens) == 3
         await submit(node, revoke_token(ALICE.name), ANN)
-        assert node.config.tokens.keys() == {namesake.name}
+        assert node.stored.tokens.keys() == {namesake.name}
         with pytest.raises(NotFound):
             await submit(node, revoke_token(ALICE.name), ANN)
 
@@ -225,7 +225,7 @@ async def test_a_token_that_another_node_has_just_revoked_confirms_no_terminal(
         monkeypatch.setattr(node.documents, "write", write_after_revocation)
         with pytest.raises(Unauthorized):
             await issue_token(node, ALICE, Rights(Role.ADMIN), hash_of("terminal"), 4e9, confirmed_with=token)
-        assert not node.config.tokens
+        assert not node.stored.tokens
 
 
 @pytest.mark.anyio

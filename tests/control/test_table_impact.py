@@ -9,9 +9,9 @@ from tests.support.line_table import table
 from trunkline.control.line_table.impact import impact_on_answers
 from trunkline.documents.document import Document
 from trunkline.lines.table_diff import diff_tables
-from trunkline.node.engine_state import EngineState
 from trunkline.results.line_table import TableImpact
-from trunkline.snapshot.compile import Compiler
+from trunkline.snapshot.advance import advance
+from trunkline.snapshot.state import EngineState
 
 NOW = {"10.0.0.0/8": ["telecom"], "11.0.0.0/8": ["unicom"], "2600::/16": ["telecom"]}
 
@@ -36,9 +36,7 @@ def moved(after: Mapping[str, Sequence[str]], *documents: Document) -> TableImpa
     config = given.config(*POOLS, *documents)
     before = table(NOW)
     now = table({**NOW, **after})
-    compiler = Compiler(now)
-    availability = given.availability(config)
-    answered = EngineState(compiler, availability, compiler.compile(config, availability))
+    answered = advance(EngineState.empty(now), config=config).state
     return impact_on_answers(diff_tables(before, now), answered)
 
 

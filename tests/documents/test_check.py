@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from typing import Any
+
 import pytest
 
 from tests.support.given import (
@@ -23,7 +25,12 @@ from trunkline.documents.access_domain import AccessDomain
 from trunkline.documents.check import check
 from trunkline.documents.document import Document
 from trunkline.documents.line import CustomLine
+from trunkline.documents.maintenance import Maintenance
 from trunkline.documents.reading.read import read_texts
+from trunkline.documents.reference import PoolReference
+from trunkline.documents.settings import Settings
+from trunkline.documents.silence import Silence
+from trunkline.documents.team import Team
 
 AB = addresses("a", "b")
 P = pool("P", ["a"])
@@ -34,6 +41,16 @@ HOME = zone("example.com")
 def test_the_tutorial_has_no_problems() -> None:
     config = tutorial_config()
     assert problems(config.documents.values()) == []
+
+
+def maintenance(name: str, **fields: Any) -> Maintenance:
+    times = {"starts": "2030-01-01T02:00Z", "ends": "2030-01-01T04:00Z"}
+    return Maintenance.model_validate({"name": name, "reason": "backup", **times, **fields})
+
+
+def sign_in(**fields: Any) -> Settings:
+    complete = {"issuer": "https://id.example.com", "client_id": "gtm", "console_urls": ["https://gtm.example.com"]}
+    return Settings.model_validate({"sign_in": {**complete, "groups": [{"group": "noc", "role": "viewer"}], **fields}})
 
 
 CASES: list[tuple[list[Document], str]] = [
@@ -64,6 +81,18 @@ CASES: list[tuple[list[Document], str]] = [
      "address a: monitors.0.port: p is a ping monitor and has no port (leave the port out)"),
     ([monitor("web"), address("a", monitors=["web", {"monitor": "web", "port": 80}])],
      "address a: monitors.1: monitor web at port 80 is listed twice (keep one)"),
+    ([maintenance("a")], "maintenance a: name: there is no address a"),
+    ([maintenance("a", repeat="daily", time_zone="Mars/Olympus"), *AB], "maintenance a: time_zone: "),
+    ([Silence.model_validate({"name": "a", "reason": "known", "expires": 1})], "silence a: name: there is no address"),
+    ([Settings.model_validate({"alerts": {"time_zone": "Mars/Olympus"}})], "settings global: alerts.time_zone: "),
+    ([sign_in(client_id="")], "settings global: sign_in.client_id: "),
+    ([sign_in(console_urls=[])], "settings global: sign_in.console_urls: "),
+    ([sign_in(groups=[])], "settings global: sign_in.groups: "),
+    ([sign_in(ca_certificate="/etc/ca.pem")], "sign_in.ca_certificate: is not a certificate in PEM"),
+    ([sign_in(groups=[{"group": "noc", "role": "viewer", "team": "shop"}])], "groups.0.team: there is no team shop"),
+    ([Team(name="mail"), address("a", team="shop"), override("a", "down")], "address a: team: there is no team shop"),
+    ([HOME, domain(pools=["N"]), pool("N", ["cdn"], type="domain")], "pool N: addresses.0.address: there is no addre"),
+    ([HOME, domain(pools=["Q"]), address("cdn", "cdn.example.net", flatten=True)], "pools.0.pool: there is no pool Q"),
 ]  # fmt: skip
 
 
@@ -81,6 +110,7 @@ ALLOWED: list[list[Document]] = [
     [pool("P", [{"address": "a", "lines": ["cn_region_shannxi"]}]), *AB],
     [monitor("web"), address("a", monitors=["web", {"monitor": "web", "port": 81}])],
     [pool("P", ["a"]), pool("Q", ["a"]), *AB, address("again")],
+    [sign_in()],
     [pool("P")],
 ]
 
@@ -134,3 +164,10 @@ def test_documents_survive_serialization() -> None:
 def test_check_uses_only_the_given_lines() -> None:
     configuration = config(pool("P", [{"address": "a", "lines": ["moon"]}]), AB)
     assert check(configuration, {"moon"}) == []
+
+
+def test_a_reference_that_two_documents_share_gets_its_position_in_each() -> None:
+    shared = PoolReference(pool="P")
+    first = domain(pools=[shared])
+    second = domain(pools=["Q", shared])
+    assert (first.pools[0].serial, second.pools[1].serial) == (1, 2)

@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 
 from tests.support.given import address, addresses, config, domain, monitor, override, pool, zone
-from trunkline.documents.config import Config, Key, affected_domains, differences
+from trunkline.documents.config import MAX_INSERTED_KEYS, Config, Key, affected_domains, differences
 from trunkline.documents.document import Document
 
 CONFIG = config(
@@ -80,3 +80,24 @@ def test_each_document_has_the_revision_of_its_last_change() -> None:
 def test_an_empty_config() -> None:
     assert not Config().documents
     assert Config().zone_of("example.com") is None
+
+
+@pytest.mark.parametrize("count", [1, MAX_INSERTED_KEYS + 1])
+def test_keys_stay_sorted_after_few_and_many_changes(count: int) -> None:
+    before = config(pool("A"), pool("M"), pool("Z"))
+    assert before.sorted_keys("pool") == ["A", "M", "Z"]
+    names = [f"P{number:03}" for number in range(count)]
+    after = before.changed([pool(name) for name in reversed(names)], [("pool", "M")], 2)
+    assert after.sorted_keys("pool") == ["A", *names, "Z"]
+
+
+def test_a_config_knows_the_one_change_that_it_came_from() -> None:
+    after = CONFIG.changed([pool("P")], [], 2)
+    assert after.is_after(CONFIG, [("pool", "P")])
+    assert not after.is_after(CONFIG, [("pool", "Q")])
+    assert not CONFIG.is_after(after, [("pool", "P")])
+
+
+def test_only_enabled_access_domains_make_names_exist() -> None:
+    names = config(domain("a.on.example"), domain("a.off.example", enabled=False)).answered_names
+    assert names.keys() == {"a.on.example", "on.example", "example"}

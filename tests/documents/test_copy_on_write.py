@@ -35,3 +35,11 @@ def test_without_a_change_it_is_the_same_object() -> None:
     assert with_changes(large, {}, [10_001]) is large
     assert type(large) is not dict
     assert [*with_changes(large, {10_001: 2, 5: 3}, [0])] == [*range(1, 10_000), 10_001]
+
+
+def test_a_copy_that_shares_entries_has_its_own_values() -> None:
+    copy = with_changes(dict.fromkeys(range(2000), "first"), {1: "changed", 2000: "added"}, [0])
+    assert (copy[1], copy[2], copy[2000]) == ("changed", "first", "added")
+    assert [*copy.values()] == ["changed", *["first"] * 1998, "added"]
+    with pytest.raises(KeyError):
+        copy[0]

@@ -75,6 +75,7 @@ TYPED = {
     "pools: [{name: P\uff0cremark: x}]": ("P", "x"),
     "pools: [{name: \u201cP\u201d\uff0c remark\uff1a \u201cx: y\u201d}]": ("P", "x: y"),
     "pools: [{name: P, remark: '\uff1a\uff0c', }] # \uff1a": ("P", "\uff1a\uff0c"),
+    "pools\uff1a [{name: P, remark: 'a\u3000b'}]": ("P", "a\u3000b"),
     "pools: [{name: P, remark: a\u3000b\uff0cc\uff1ad}]": ("P", "a\u3000b\uff0cc\uff1ad"),
 }
 """YAML with full-width punctuation and other spaces → name and remark."""

@@ -82,6 +82,7 @@ def test_invalid_domain_names_are_refused_with_a_suggestion(text: str) -> None:
 READABLE = {
     "xn--fiqs8s.example.com": "中国.example.com",
     "www.example.com": "www.example.com",
+    "xn--9.com": "xn--9.com",
     "xn--a.com": "xn--a.com",
 }
 

@@ -14,7 +14,7 @@ from trunkline.documents.differences import field_changes
 from trunkline.documents.reading.read import read_data
 from trunkline.documents.reading.secret_values import HIDDEN
 from trunkline.documents.secrets import body_without_secrets, with_stored_secrets, without_secrets
-from trunkline.documents.zones.secondary_zone import unused_records, with_stored_records
+from trunkline.documents.zones.secondary_zone import unused_records, with_dynamic_sets, with_stored_records
 from trunkline.documents.zones.zone import Zone
 from trunkline.documents.zones.zone_file import keep_fields, read_zone_file, write_zone_file
 from trunkline.errors import DocumentError
@@ -99,6 +99,32 @@ def test_both_kinds_of_records_are_answered() -> None:
     found = present.contents.sets[dns.name.from_text("_acme-challenge.www.example.com")][RdataType.TXT]
     assert (found.ttl, [rdata.to_text() for rdata in found.rdatas]) == (60, ['"static"', '"token"'])
     assert given.problems(present) == []
+
+
+def test_a_mistake_in_the_static_records_is_not_blamed_on_dynamic_ones() -> None:
+    static = given.records("www", "CNAME", "@"), given.records("www", "TXT", "static")
+    with_dynamic = zone(*static, dynamic_records=[given.records("www", "TXT", "dynamic")])
+    assert given.problems(with_dynamic) == given.problems(zone(*static))
+
+
+def test_deleting_a_dynamic_record_ends_its_conflict() -> None:
+    conflicting = zone(dynamic_records=[given.records("ns1", "CNAME", "www")])
+    assert given.problems(conflicting)
+    assert given.problems(with_dynamic_sets(conflicting, {dns.name.from_text("ns1.example.com"): {}})) == []
+
+
+def test_a_dname_outlasts_a_dynamic_update() -> None:
+    before = zone(given.records("old", "DNAME", "example.net."), dynamic_records=[TOKEN])
+    assert before.contents.dnames == {dns.name.from_text("old.example.com")}
+    after = with_dynamic_sets(before, zone(dynamic_records=[given.records("new", "TXT", "x")]).dynamic_contents.sets)
+    assert after.contents.dnames == before.contents.dnames
+
+
+def test_records_in_the_document_of_a_copied_zone_cause_a_warning() -> None:
+    stored = given.zone("example.com", primaries=["192.0.2.54"])
+    written = given.zone("example.com", given.records("www", "A", "192.0.2.1"), primaries=["192.0.2.54"])
+    (warning,) = unused_records([written], given.config(stored))
+    assert (warning.field, warning.reason.code) == ("records", "records_of_primaries")
 
 
 def test_a_document_without_them_keeps_the_stored_dynamic_records() -> None:

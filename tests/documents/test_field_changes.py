@@ -8,7 +8,7 @@ import pytest
 
 from tests.support.given import address, domain, monitor, records, zone
 from trunkline.documents.contact_group import ContactGroup
-from trunkline.documents.differences import body_changes, change_text, field_changes
+from trunkline.documents.differences import body_changes, difference_lines, field_changes, new_value_text
 from trunkline.documents.document import Document
 from trunkline.documents.line import CustomLine
 
@@ -41,6 +41,12 @@ CASES: dict[str, tuple[Document, Document, list[str]]] = {
      ["pools.A.serial 1 → 2", "pools.B.serial 2 → 1"]),
     "a monitor's port": (address("a", monitors=["web"]), address("a", monitors=[{"monitor": "web", "port": 81}]),
      ["monitors.web.port none → 81"]),
+    "a monitor at a second port": (address("a", monitors=["web"]),
+     address("a", monitors=["web", {"monitor": "web", "port": 81}]), ["+ monitors.web 2 (port 81)"]),
+    "a fraction": (monitor(timeout=1.5), monitor(timeout=2.0), ["timeout 1.5 → 2"]),
+    "a long text": (address("a"), address("a", remark="x" * 200), [f"remark none → {'x' * 120}…"]),
+    "one of two headers": (monitor(protocol="http", headers={"Accept": "*/*", "X-Check": "1"}),
+     monitor(protocol="http", headers={"Accept": "*/*", "X-Check": "2"}), ["headers.X-Check 1 → 2"]),
     "another protocol": (monitor(), monitor(protocol="ping"),
      ["protocol tcp → ping", "packets none → 4", "loss_rate none → 100"]),
     "a long list": (line(*TENS), line(*TENS[1:], "192.0.2.0/24"), ["networks + 192.0.2.0/24; - 10.0.0.0/16"]),
@@ -64,7 +70,20 @@ CASES: dict[str, tuple[Document, Document, list[str]]] = {
 
 @pytest.mark.parametrize(("before", "after", "lines"), CASES.values(), ids=CASES)
 def test_field_changes_with_old_and_new_values(before: Document, after: Document, lines: list[str]) -> None:
-    assert [change_text(change.field, change.before, change.after) for change in field_changes(before, after)] == lines
+    assert difference_lines(field_changes(before, after), fields=()) == lines
+
+
+def test_a_change_without_values_is_shown_by_the_names_of_its_fields() -> None:
+    assert difference_lines((), fields=("ttl", "pools")) == ["ttl", "pools"]
+
+
+@pytest.mark.parametrize(
+    ("fields", "text"),
+    [({"ttl": 30}, "TTL → 30"), ({"enabled": False}, "enabled → false"), ({"pools": ["A"]}, "+ pools.A")],
+)
+def test_a_change_of_many_objects_is_shown_without_the_old_value(fields: dict[str, Any], text: str) -> None:
+    (change,) = field_changes(domain(), domain(**fields))
+    assert new_value_text(change) == text
 
 
 @pytest.mark.parametrize(

@@ -48,6 +48,13 @@ CASES: dict[str, tuple[list[Document], list[str]]] = {
         ["*.example.com/A: name: the ipv4hint in the HTTPS record of example.org"],
     ),
     "a hint for a host that is not steered": ([zone(records("ns1", "HTTPS", "1 . ipv4hint=192.0.2.53")), WWW], []),
+    "a hint behind CNAMEs in a circle": (
+        [zone(records("@", "HTTPS", "1 a ipv4hint=192.0.2.1"), records("a", "CNAME", "a")), WWW],
+        ["the CNAME of a.example.com leads back"],
+    ),
+    "a hint that a steered CNAME hides": (
+        [zone(records("mail", "HTTPS", "1 . ipv4hint=192.0.2.1")), MAIL_ALIAS], ["while it is enabled it hides HTTPS"],
+    ),
     "HTTPS without hints": ([zone(records("www", "HTTPS", "1 . alpn=h2")), WWW], []),
     "HTTPS with another host": (
         [zone(records("www", "HTTPS", "0 edge.example.net.")), WWW, WWW_SIX],

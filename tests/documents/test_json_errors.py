@@ -5,6 +5,7 @@ from __future__ import annotations
 import pytest
 
 from trunkline.api.bodies import parse_json
+from trunkline.documents.reading.json_errors import json_mistake
 from trunkline.documents.reading.read import read_texts
 from trunkline.errors import BadRequest, DocumentError
 
@@ -43,3 +44,8 @@ def test_a_last_comma_is_accepted_in_files_and_named_in_requests(text: str) -> N
 def test_urls_in_yaml_are_no_comments() -> None:
     with pytest.raises(DocumentError, match="unknown section"):
         read_texts([("gtm.yaml", "{addresses: [{name: a, endpoint: 192.0.2.1, remark: http://example.com/}], x: 1}")])
+
+
+@pytest.mark.parametrize("text", ['{"pools": }', "[" * 100_000, f"[{'1' * 5000}]"], ids=["no value", "deep", "digits"])
+def test_other_mistakes_are_not_taken_for_typical_ones(text: str) -> None:
+    assert json_mistake(text, is_strict=True) is None

@@ -10,7 +10,7 @@ from tests.support import given
 from tests.support.certificates import client_fields
 from trunkline.documents.check import check
 from trunkline.documents.reading.read import read_data
-from trunkline.documents.secrets import with_stored_secrets, without_secrets
+from trunkline.documents.secrets import with_stored_secrets, without_private_key, without_secrets
 from trunkline.errors import DocumentError
 
 AUTHORITY = trustme.CA()
@@ -53,6 +53,7 @@ REFUSED = {
     "http": ({"protocol": "http", "client_key": KEY}, "https"),
     "an unused authority": ({"ca_certificate": CERTIFICATE}, "ca_certificate needs `verify: true`"),
     "a file name": ({"ca_certificate": "/etc/ca.pem", "verify": True}, "is not a certificate in PEM"),
+    "a file name for the client": (CLIENT | {"client_certificate": "/etc/client.pem"}, "client_certificate: is not a"),
     "no key": ({"client_certificate": CERTIFICATE}, "client_certificate needs `client_key`"),
     "no certificate": ({"client_key": KEY}, "client_key needs `client_certificate`"),
     "both in one": (CLIENT | {"client_certificate": KEY + CERTIFICATE}, "contains a private key"),
@@ -87,3 +88,8 @@ def test_placeholders_stand_for_the_stored_key_and_payload() -> None:
         with_stored_secrets([shown], given.config())
     assert [problem.field for problem in refused.value.problems] == ["send", "client_key"]
     assert without_secrets(given.monitor(send="PING\r\n")) == given.monitor(send="PING\r\n")
+
+
+def test_admins_see_the_payload_but_not_the_key() -> None:
+    shown = without_private_key(given.monitor(tls=True, send="AUTH s3cret", **CLIENT))
+    assert shown.model_dump(include={"send", "client_key"}) == {"send": "AUTH s3cret", "client_key": "(hidden)"}

@@ -190,6 +190,11 @@ def test_body_text_is_found_in_any_charset(content_type: str, body: bytes, ok: b
     assert how.judge(HttpReply(200, 0.1, {"content-type": content_type}, body)).ok is ok
 
 
+def test_a_pattern_is_found_in_a_page_that_is_in_no_charset() -> None:
+    http: Any = of("http", pattern="state: OK")
+    assert http.judge(HttpReply(200, 0.1, body=b"\x81 state: OK")).ok
+
+
 DOCS = Path(__file__).parents[2] / "docs"
 
 

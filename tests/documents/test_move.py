@@ -96,6 +96,9 @@ def test_keys_are_read_in_every_usual_form(pasted: str | list[str]) -> None:
         (f"257 3 13 ( {BASE64}", "key_damaged"),
         (f"{KSK} {ZSK}", "key_damaged"),
         ("256 3 8 AwEAAQ==", "key_damaged"),
+        ("256 3 8 no-base64", "key_damaged"),
+        (f"example.com. example.net. DNSKEY {KSK}", "not_a_dnskey"),
+        (257, "list_type"),
         (f"0 3 13 {BASE64}", "not_a_zone_key"),
         (f"257 2 13 {BASE64}", "not_a_zone_key"),
         (f"257 3 99 {BASE64}", "key_algorithm_unknown"),
@@ -105,7 +108,7 @@ def test_keys_are_read_in_every_usual_form(pasted: str | list[str]) -> None:
     ],
     ids=lambda value: value[:30] if isinstance(value, str) else "list",
 )
-def test_other_text_is_refused_and_never_quoted(pasted: str | list[str], code: str) -> None:
+def test_other_text_is_refused_and_never_quoted(pasted: object, code: str) -> None:
     with pytest.raises(DocumentError) as refusal:
         read(keys=pasted)
     assert [problem.reason.code for problem in refusal.value.problems] == [code]
@@ -134,6 +137,11 @@ def test_tag_and_ds_record_are_those_of_dnspython(data: bytes, algorithm: int) -
 def test_only_a_signed_zone_moves() -> None:
     unsigned = moving().model_copy(update={"dnssec": False})
     assert [problem.reason.code for problem in zone_problems(unsigned)] == ["move_unsigned"]
+
+
+def test_pasted_and_imported_keys_have_one_limit() -> None:
+    crowded = moving(records("@", "DNSKEY", KSK), keys=[rsa_key(number) for number in range(1, 17)])
+    assert [problem.reason.code for problem in zone_problems(crowded)] == ["too_many_keys"]
 
 
 def apex_of(document: Zone) -> dict[int, tuple[bytes, ...]]:
@@ -166,6 +174,7 @@ def with_progress(**fields: Any) -> ZoneKeys:
             KEYS,
             ["move_under_way", "move_other_algorithm", "dnskey_response_large"],
         ),
+        (moving(nameservers="ns1.example.com"), KEYS, ["move_under_way", "move_old_nameservers"]),
         (signed(), with_progress(), ["move_abandoned"]),
         (signed(), with_progress(finished=True), []),
     ],

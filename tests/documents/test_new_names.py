@@ -15,6 +15,7 @@ REFUSED: dict[str, tuple[Document, str]] = {
     "an address": (given.zone("192.0.2.1"), "an IP address, not a domain name"),
     "a star inside a label": (given.domain("www*.example.com"), "such as *.example.com"),
     "a control character": (given.pool("a\x85b"), "U+0085 (write ab)"),
+    "only dots": (given.pool(".."), "URL"),
     "reversed text": (given.pool("a\u202eb"), "U+202E"),
     "a name in quotes of a word processor": (given.pool("“web”"), "part of the name (write web)"),
     "a URL as a query name": (given.monitor(protocol="dns", query_name="https://example.com/"), "write example.com"),

@@ -74,6 +74,16 @@ def test_no_secret_in_errors_about_values(place: str, value: Any) -> None:
     assert str(NUMBER) not in errors
 
 
+@pytest.mark.parametrize(
+    ("fields", "shown"),
+    [({"headers": {f"Bearer {MARK}": "x"}}, "headers.(hidden)"), ({f"Bearer {MARK}": "x"}, "Bearer…")],
+)
+def test_no_secret_in_errors_about_names_of_fields(fields: dict[str, Any], shown: str) -> None:
+    errors = errors_of(json.dumps({"monitors": [{**MONITOR, **fields}]}))
+    assert shown in errors
+    assert MARK not in errors
+
+
 PARTS_OF_URLS = {
     "a path": {"path": f"health?token={MARK}"},
     "a path with other characters": {"path": f"/health?user=gtm&token={MARK} é"},

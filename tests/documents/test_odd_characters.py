@@ -101,3 +101,7 @@ def test_a_byte_order_mark_inside_a_line_is_removed_with_a_warning() -> None:
     (warning,) = guess_warning(found, "gtm.yaml")
     assert str(warning).startswith("gtm.yaml:3: an invisible byte-order mark (U+FEFF) is ignored")
     assert guess_warning(decode("\ufeffa: 1\n\ufeffb: 2\n".encode()), "gtm.yaml") == []
+
+
+def test_chinese_names_and_targets_cause_no_warning() -> None:
+    assert warnings(zone("example.com", records("商店", "CNAME", "移动.example.net."))) == []

@@ -75,9 +75,19 @@ def test_a_series_ends_with_the_calendar() -> None:
     [
         ({"time_zone": ""}, "needs a time zone"),
         ({"ends": "2030-01-02T04:00+01:00"}, "would never end"),
+        ({"ends": "2030-01-01T04:00+01:00"}, "after"),
         ({"repeat": None}, "only for repeated maintenance"),
     ],
 )
 def test_an_impossible_series_is_refused(fields: dict[str, Any], message: str) -> None:
     with pytest.raises(ValidationError, match=message):
         series("2030-01-01T04:00+01:00", **fields)
+
+
+def test_a_series_knows_its_drain_from_other_overrides() -> None:
+    planned = series("2030-01-01T04:00+01:00")
+    drain = planned.drain(None, planned.upcoming.starts)
+    assert drain
+    assert planned.has_started(drain)
+    for other in ({"reason": "a broken disk"}, {"state": "down"}, {"expires": None}):
+        assert not planned.has_started(drain.model_copy(update=other))

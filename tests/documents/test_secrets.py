@@ -13,6 +13,7 @@ from trunkline.documents.contact_group import ContactGroup
 from trunkline.documents.document import Document
 from trunkline.documents.reading.secret_values import HIDDEN
 from trunkline.documents.secrets import body_without_secrets, with_stored_secrets, without_secrets
+from trunkline.documents.settings import Settings
 from trunkline.errors import DocumentError
 
 
@@ -47,6 +48,14 @@ def test_request_bodies_with_credentials_are_secret() -> None:
         assert body_without_secrets("monitor", document.model_dump())["request_body"] == shown
 
 
+def sign_in(secret: str) -> Settings:
+    return Settings.model_validate({"sign_in": {"client_secret": secret}})
+
+
+def test_the_client_secret_of_the_sign_in_is_secret() -> None:
+    assert without_secrets(sign_in("x")) == sign_in(HIDDEN)
+
+
 WEB = web({"Authorization": "x"})
 
 CASES: dict[str, tuple[Document, Document, Document | str]] = {
@@ -66,6 +75,8 @@ CASES: dict[str, tuple[Document, Document, Document | str]] = {
     "no secret": (WEB, web({"Accept": HIDDEN}), web({"Accept": HIDDEN})),
     "a new monitor": (monitor("other"), web({"Cookie": HIDDEN}), "headers.Cookie"),
     "another kind of monitor": (monitor("web"), web({"Cookie": HIDDEN}), "headers.Cookie"),
+    "a client secret": (sign_in("x"), sign_in(HIDDEN), sign_in("x")),
+    "a new client secret": (sign_in(""), sign_in(HIDDEN), "sign_in.client_secret"),
     "channels by title": (group("a=json://1", "b=json://2"), group(f"b={HIDDEN}"), group("b=json://2")),
     "channels without a title": (group("json://1", "json://2"), group(HIDDEN, HIDDEN), group("json://1", "json://2")),
     "one fewer without a title": (group("json://1", "json://2"), group(HIDDEN), "channels.0.url"),

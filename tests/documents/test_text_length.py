@@ -102,6 +102,11 @@ def test_a_huge_value_is_refused_before_validation(model: type[Document], data: 
     assert (problem.field, problem.message) == (field, "has 1,000,000 characters, and the limit is 300,000")
 
 
+def test_a_huge_text_with_a_limit_of_its_own_can_be_read_from_the_store() -> None:
+    stored = read_document(Location, {"name": "a", "city": LONG_TEXT}, lambda path: "here")
+    assert stored.city == LONG_TEXT
+
+
 def test_deep_nesting_is_left_to_validation() -> None:
     data: Any = []
     for _ in range(900):

@@ -6,7 +6,7 @@ import re
 from typing import Annotated, Any, Literal
 
 import pytest
-from pydantic import Field, TypeAdapter, ValidationError
+from pydantic import Field, FutureDate, TypeAdapter, ValidationError
 
 from trunkline.documents.document import Part
 from trunkline.documents.reading.value_errors import value_error
@@ -32,6 +32,7 @@ CASES: list[tuple[Any, Any, str]] = [
     (list[str], "a", "should be a list, not 'a'"),
     (dict[str, str], "a", "should be a mapping, not 'a'"),
     (Part, "a", "should be a name or a mapping of fields, not 'a'"),
+    (FutureDate, "2000-01-01", "date should be in the future, not '2000-01-01'"),
     (Literal["A", "AAAA"], "MX", "should be 'A' or 'AAAA', not 'MX'"),
 ]
 

@@ -12,10 +12,12 @@ from tests.support import given
 from tests.support.given import TUTORIAL, address, addresses, config, domain, pool, records, tutorial_config, warnings
 from trunkline.documents.contact_group import ContactGroup
 from trunkline.documents.document import Document
+from trunkline.documents.node_documents import ClusterNode
 from trunkline.documents.settings import Settings
 from trunkline.documents.warn import warn
 from trunkline.documents.zones.keys import ZoneKeys
 from trunkline.documents.zones.secondary_zone import zone_problems
+from trunkline.documents.zones.wildcard_gaps import MAX_LISTED_GAPS
 from trunkline.documents.zones.zone import RecordSet, Zone
 
 
@@ -39,8 +41,8 @@ DELEGATED = (records("sub", "NS", "ns1.sub"), records("ns1.sub", "A", "192.0.2.5
 """The delegation of SUB."""
 
 
-def keys(name: str, **fields: Any) -> ZoneKeys:
-    key = {"private": "01" * 32, "public": "02" * 64, "made": 0, "announced": True}
+def keys(name: str, *, announced: bool = True, **fields: Any) -> ZoneKeys:
+    key = {"private": "01" * 32, "public": "02" * 64, "made": 0, "announced": announced}
     return ZoneKeys.model_validate({"name": name, "keys": [key], "since": 0, **fields})
 
 
@@ -127,6 +129,9 @@ CASES: list[tuple[str, list[Document], str]] = [
     ("a DS record of another key", [zone(SUB, dnssec=True), keys(SUB),
      zone("example.com", *DELEGATED, records("sub", "DS", DS), dnssec=True)],
      "zone sub.example.com: dnssec: the DS record in example.com matches none of its keys"),
+    ("a DS record with an unknown digest", [zone(SUB, dnssec=True), keys(SUB),
+     zone("example.com", *DELEGATED, records("sub", "DS", f"1 13 99 {'0a' * 32}"), dnssec=True)],
+     "zone sub.example.com: dnssec: the DS record in example.com matches none of its keys"),
     ("a signed zone without a DS record", [zone(SUB, dnssec=True), keys(SUB),
      zone("example.com", *DELEGATED, dnssec=True)],
      "zone sub.example.com: dnssec: it is signed, but example.com has no DS record for it, so resolvers do not"),
@@ -157,6 +162,13 @@ def test_warnings_with_field_and_remedy(documents: list[Document], message: str)
     assert warning.endswith(")")
 
 
+def test_only_the_first_names_that_a_wildcard_misses_are_listed() -> None:
+    texts = [records(f"shop{number}", "TXT", "x") for number in range(MAX_LISTED_GAPS + 12)]
+    *listed, others = warnings(MEMBERS, zone("example.com", *texts), ALL)
+    assert len(listed) == MAX_LISTED_GAPS
+    assert " 12 " in others
+
+
 CORRECT: list[tuple[str, list[Document]]] = [
     ("default among the lines", [HOME, domain(pools=[{"pool": "P", "lines": ["default"]}], policy="source_nearest")]),
     ("weights without effect", [HOME, domain(pools=[{"pool": "P", "weight": 9, "serial": 3}])]),
@@ -179,6 +191,11 @@ CORRECT: list[tuple[str, list[Document]]] = [
      records("b", "MX", "0 ."), records("*.w", "A", "192.0.2.1"), records("c", "SRV", "0 0 1 x.w"))]),
     ("a delegated zone that is signed", [zone("example.com", records("sub", "NS", "ns.example.net."),
      records("sub", "DS", DS), dnssec=True)]),
+    ("no DS record for a key that is not announced yet", [zone(SUB, dnssec=True), keys(SUB, announced=False),
+     zone("example.com", *DELEGATED, dnssec=True)]),
+    ("a first node that exists", [Settings.model_validate({"rollout": {"first": ["ns3"]}}),
+     ClusterNode(name="ns3", joined=0)]),
+    ("a zone of one label", [zone("internal"), domain("www.internal", ["P"])]),
     ("the end of signatures",
      [zone("example.com", records("@", "CDS", "0 0 0 00"), records("@", "CDNSKEY", "0 3 0 AA=="))]),
     ("names below a wildcard that need no address of it", [ALL, domain("api.example.com", ["P"]), zone("example.com",

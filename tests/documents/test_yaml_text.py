@@ -92,6 +92,10 @@ def test_aliases_and_merge_keys() -> None:
     assert parsed == [{"x": 1, "y": 2}, {"x": 1, "y": 2}, {"x": 1, "y": 3}, {"z": 1, "x": 4, "y": 2}]
 
 
+def test_field_names_can_have_anchors_and_be_aliases() -> None:
+    assert read_yaml("", "- {&field x: 1}\n- {*field : 2}\n") == [{"x": 1}, {"x": 2}]
+
+
 @given(st.text())
 def test_any_text_is_parsed_or_refused(text: str) -> None:
     with suppress(DocumentError):

@@ -197,6 +197,7 @@ NOTATIONS = {
     "an origin below the root": ("$ORIGIN .\n$ORIGIN example.com\na 60 A 192.0.2.1", {"a A": "192.0.2.1"}, []),
     "an escaped @ is part of a label": (r"a.\@ 60 A 192.0.2.1", {r"a.\@ A": "192.0.2.1"}, []),
     "octal text": (r'a 60 TXT "caf\303\251 \041" "\\303"', {"a TXT": r'"café !" "\\303"'}, ["read as café,"]),
+    "octal text in Latin-1": (r'a 60 TXT "caf\351"', {"a TXT": r'"caf\233"'}, ["read as café,"]),
     "octal names": (
         "\\052.a 60 A 192.0.2.1\n\\344\\270\\255 60 A 192.0.2.2",
         {"*.a A": "192.0.2.1", r"\228\184\173 A": "192.0.2.2"},

@@ -13,7 +13,13 @@ from tests.documents.record_zoo import ZOO
 from tests.support.given import records, zone
 from trunkline.documents.zones import reader as zone_reader
 from trunkline.documents.zones.zone import Zone
-from trunkline.documents.zones.zone_file import ZoneFile, keep_fields, read_zone_file, write_zone_file
+from trunkline.documents.zones.zone_file import (
+    ZoneFile,
+    export_warning_in,
+    keep_fields,
+    read_zone_file,
+    write_zone_file,
+)
 from trunkline.errors import DocumentError
 
 TOP = "@ IN SOA ns1 hostmaster 1 2h 15m 2w 5m\n@ NS ns1\nns1 A 192.0.2.53\n"
@@ -73,6 +79,15 @@ READ = [
      {"a.example.com. A": (9, "192.0.2.1"), "b.example.com. TYPE65280": (9, "\\# 1 00")}),
     ("a number with offset, width and base", "$TTL 9\n" + TOP + "$GENERATE 0-8/8 h${8,3,o} A 192.0.2.$\n",
      {"h010.example.com. A": (9, "192.0.2.0"), "h020.example.com. A": (9, "192.0.2.8")}),
+    ("hexadecimal digits as labels", "$TTL 9\n" + TOP + "$GENERATE 26-26 ${0,7,n} TXT ${0,0,N}\n",
+     {"a.1.0.0.example.com. TXT": (9, '"A.1"')}),
+    ("dollar signs in generated records", "$TTL 9\n" + TOP + r"$GENERATE 1-1 t TXT $$-\$-$" + "\n",
+     {"t.example.com. TXT": (9, '"$-$-1"')}),
+    ("the date of a cache dump", "$DATE 20260601000000\n" + TOP + "a 9 A 192.0.2.1\n",
+     {"a.example.com. A": (9, "192.0.2.1")}),
+    ("the TTL of a skipped record",
+     TOP.replace("IN SOA", "77 IN SOA") + "a.example.org. 60 A 192.0.2.1\nb A 192.0.2.2\n",
+     {"b.example.com. A": (60, "192.0.2.2")}),
     ("quoted data of generated records", "$TTL 9\n" + TOP + '$GENERATE 1-1 HOST-$ MX "0 ."\n',
      {"HOST-1.example.com. MX": (9, "0 .")}),
     ("quotes inside the quoted data of generated records",
@@ -152,6 +167,10 @@ def test_many_warnings_are_summarized() -> None:
         ("$TLL 60", 11, "$TLL is an unknown directive: use $TTL, $ORIGIN, $INCLUDE and $GENERATE"),
         ("$GENERATE 3-1 a$ A 192.0.2.$", 11, "3-1 is not a range"),
         ("$GENERATE 1-3 a${0,2 A 192.0.2.$", 11, "is not a valid modifier"),
+        ("$GENERATE 1..3 a$ A 192.0.2.$", 11, "1..3 is not a range"),
+        ("$GENERATE 1-3 a$ A", 11, "$GENERATE"),
+        ('$GENERATE 1-3 a$ MX "( 10 mail"', 11, "a parenthesis is not closed"),
+        ("www AXFR 192.0.2.1", 11, "AXFR"),
         ("www", 11, "there is no record type"),
         ("a..b A 192.0.2.1", 11, "label is empty"),
         ('www TXT "open', 11, "a quoted text is not closed on its line"),
@@ -220,6 +239,29 @@ def test_the_file_of_another_zone_is_named(apex: str) -> None:
     assert refusal(text).startswith("db.example:2: this is the file of the zone shop.example, not of example.com")
 
 
+def test_a_soa_record_below_the_apex_is_not_taken_for_another_zone() -> None:
+    assert "the file of the zone" not in refusal("sub 60 SOA ns1 hostmaster 1 2 3 4 5\nsub 60 A invalid\n")
+
+
+def test_a_zone_with_a_long_name_can_be_read() -> None:
+    name = f"{'a' * 63}.{'b' * 63}.example"
+    assert [record.type for record in read_zone_file(TOP, name, "db").zone.records] == ["SOA", "NS", "A"]
+
+
+def test_a_file_without_records_is_refused() -> None:
+    assert "NS" in refusal("$TTL 60\n; nothing yet\n")
+
+
+def test_a_table_of_records_is_not_taken_for_a_zone_file() -> None:
+    assert "table" in refusal("Name,Type,Value,TTL\nwww,A,192.0.2.1,600\n")
+
+
+def test_an_alias_of_route_53_causes_a_warning_only_if_it_answers_a_type_more() -> None:
+    text = f"$TTL 60\n{TOP}www AWS ALIAS A lb.example.net. Z1 false\n"
+    assert "alias_adds_type" in {warning.reason.code for warning in read(text).warnings}
+    assert "alias_adds_type" not in {warning.reason.code for warning in read(f"{text}www AAAA 2001:db8::1\n").warnings}
+
+
 def test_included_files_do_not_change_origin_and_owner() -> None:
     files = {"more.db": "x A 192.0.2.7\n$TTL 77\n$ORIGIN deep\ny A 192.0.2.8\n", "loop.db": "$INCLUDE loop.db\n"}
     text = f"$TTL 60\n{TOP}a A 192.0.2.1\n$INCLUDE more.db sub\n TXT owner\n"
@@ -276,6 +318,17 @@ def test_an_exported_zone_changes_nothing_when_it_is_applied_again() -> None:
     again = read(exported).zone
     lines = exported.splitlines()
     assert keep_fields(read("\n".join([lines[0], *lines[:0:-1]])).zone, again) is again
+
+
+def test_a_file_with_one_other_value_replaces_the_records_of_the_last_file() -> None:
+    changed = read(SAMPLE.replace("60 IN A 192.0.2.1", "60 IN A 192.0.2.9")).zone
+    assert keep_fields(changed, read(SAMPLE).zone).records == changed.records
+
+
+def test_only_an_export_with_alias_records_has_a_warning() -> None:
+    with_alias = zone("example.com", records("@", "ALIAS", "cdn.example.net."))
+    assert "ALIAS" in str(export_warning_in(write_zone_file(with_alias)))
+    assert export_warning_in(write_zone_file(zone())) is None
 
 
 def test_zone_files_begin_with_the_soa_record() -> None:

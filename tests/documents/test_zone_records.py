@@ -173,3 +173,9 @@ def test_a_dname_with_ns_is_refused_except_at_the_apex() -> None:
 
 def test_the_largest_record_set_is_accepted() -> None:
     assert zone("example.com", records("a", "A", *HOSTS[:4062])).contents.problems == ()
+
+
+def test_a_name_in_typographic_quotes_is_refused() -> None:
+    (problem,) = problems(zone("example.com", records("“www”", "A", "192.0.2.1")))
+    assert "records.1.name: " in problem
+    assert "typographic quotes" in problem

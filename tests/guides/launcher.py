@@ -21,7 +21,7 @@ from typing import NoReturn
 from tests.support.forked_worker import fork_workers
 from tests.support.normal_priority import keep_priority
 from trunkline.__main__ import LOCAL_COMMANDS, main
-from trunkline.cli.commands import COMMANDS
+from trunkline.cli.command_table import COMMANDS
 from trunkline.lines.embedded import embedded, with_provinces
 
 MODULES = (

@@ -163,7 +163,7 @@ NOT_RUN = (
     NotRun(
         ("trunkline lines update",),
         needs="iptoasn.com",
-        checked_by="tests/cli/test_line_table_jobs.py",
+        checked_by="tests/cli/commands/test_line_table_jobs.py",
         instead="the command downloads from a local server; the page's next command imports such a file",
     ),
 )

@@ -134,7 +134,7 @@ def troubleshooting(reader: Reader) -> None:
 def agents(reader: Reader) -> None:
     write_certificate(reader)
     address = "addresses: [{name: beijing, endpoint: 192.0.2.1, monitors: [web]}]\n"
-    start_node(reader, reader.page.files()[0] + address, "--https 192.0.2.1:443 --tls-cert cert.pem --tls-key key.pem")
+    start_node(reader, reader.page.files()[0] + address, "--https 192.0.2.1:8443 --tls-cert cert.pem --tls-key key.pem")
     reader.paste("trunkline token create")
     reader.run("export TRUNKLINE_CA_CERT=ca.pem TRUNKLINE_STATE=elsewhere")
     reader.paste("trunkline agent")
@@ -225,7 +225,7 @@ def lines(reader: Reader) -> None:
 
 @story
 def move_from_f5(reader: Reader) -> None:
-    reader.write("bigip_gtm.conf", (ROOT / "tests/providers/exports/bigip_gtm.conf").read_text())
+    reader.write("bigip_gtm.conf", (ROOT / "tests/importers/exports/bigip_gtm.conf").read_text())
     reader.paste("trunkline import")
     start_node(reader, options="--resolver 127.0.0.1:9")
     reader.run("trunkline apply gtm.yaml")
@@ -236,7 +236,7 @@ def move_from_octodns(reader: Reader) -> None:
     source = {"class": "octodns.provider.yaml.YamlProvider", "directory": "zones", "default_ttl": 600}
     zones = {"example.com.": {"sources": ["files"], "targets": ["route53"]}}
     reader.write("config.yaml", json.dumps({"providers": {"files": source}, "zones": zones}))
-    reader.write("zones/example.com.yaml", (ROOT / "tests/providers/exports/example.com.yaml").read_text())
+    reader.write("zones/example.com.yaml", (ROOT / "tests/importers/exports/example.com.yaml").read_text())
     reader.paste("trunkline import")
     start_node(reader, options="--resolver 127.0.0.1:9")
     reader.run("trunkline apply gtm.yaml")
@@ -257,7 +257,7 @@ def move_from_dnspod(reader: Reader) -> None:
 @story
 def move_from_route53(reader: Reader) -> None:
     for name in ("records.json", "checks.json"):
-        reader.write(name, (ROOT / f"tests/providers/exports/route53-{name}").read_text())
+        reader.write(name, (ROOT / f"tests/importers/exports/route53-{name}").read_text())
     reader.paste("trunkline import")
     start_node(reader, options="--resolver 127.0.0.1:9")
     reader.run("trunkline apply gtm.yaml")
@@ -266,7 +266,7 @@ def move_from_route53(reader: Reader) -> None:
 def convert_samples(reader: Reader, source: str, samples: dict[str, str], first_files: tuple[str, ...]) -> None:
     """Pastes the import that begins with each of `first_files`, and applies it. `samples` has patterns of exports."""
     for name, pattern in samples.items():
-        reader.write(name, "".join(path.read_text() for path in (ROOT / "tests/providers/exports").glob(pattern)))
+        reader.write(name, "".join(path.read_text() for path in (ROOT / "tests/importers/exports").glob(pattern)))
     reader.write("records.csv", "记录类型,主机记录,线路,记录值\nA,www,默认,192.0.2.1\nA,www,电信,192.0.2.2\n")
     start_node(reader, options="--resolver 127.0.0.1:9")
     for first_file in first_files:

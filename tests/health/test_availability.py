@@ -283,3 +283,11 @@ def test_deleted_documents_have_no_status() -> None:
     before = config(address("a"), pool("P", ["a"]))
     after = before.changed([], [("pool", "P"), ("address", "a")], 2)
     assert availability(before).with_new_documents(after, {}, affected_keys(before, after)) == Availability()
+
+
+def test_the_statuses_for_some_clients_and_those_of_access_domains_are_complete_mappings() -> None:
+    documents = config(addresses("a", "b"), pool("P", ["a", "b"]), domain(pools=["P"]))
+    statuses = availability(documents)
+    on_mobile = statuses.seen_from(("mobile",)).addresses
+    assert (len(on_mobile), dict(on_mobile)) == (len(documents.addresses), statuses.addresses)
+    assert len(DomainStatuses(documents, statuses.pools)) == len(documents.access_domains)

@@ -6,9 +6,10 @@ from pathlib import Path
 
 import pytest
 
-from trunkline.health.delegation import BROKEN, FAULTY, UNCHECKED, DelegationState, Fault, Observation, after_check
-from trunkline.node.delegations_file import read_delegations, write_delegations
+from trunkline.health.delegation import BROKEN, FAULTY, DelegationState, Fault, Observation, after_check
+from trunkline.node.disk.delegations_file import read_delegations, write_delegations
 from trunkline.reasons.reason import Reason
+from trunkline.results.problem_types import DELEGATION_BROKEN, DELEGATION_FAULTY, DELEGATION_UNCHECKED
 
 ZONE = "example.com"
 PARENT_SILENT = Reason("parent_silent")
@@ -33,7 +34,7 @@ CHECKS = {
     "?": Observation(PARENT_SILENT, [server_fault("ns1")], PARENT_SILENT, has_nameservers=False),
     "d": Observation(DS_UNKNOWN, obstacle=DS_UNKNOWN),
 }
-LETTERS = {BROKEN: "B", FAULTY: "F", UNCHECKED: "U"}
+LETTERS = {DELEGATION_BROKEN: "B", DELEGATION_FAULTY: "F", DELEGATION_UNCHECKED: "U"}
 
 
 def states_after(checks: str) -> list[DelegationState]:
@@ -61,7 +62,7 @@ def states_after(checks: str) -> list[DelegationState]:
     ],
 )
 def test_a_problem_needs_several_checks_in_a_row(checks: str, problems: str) -> None:
-    letters = ["".join(LETTERS[code] for code in state.problems(ZONE)) or "." for state in states_after(checks)]
+    letters = ["".join(LETTERS[found] for found in state.problems(ZONE)) or "." for state in states_after(checks)]
     assert "".join(letters) == problems
 
 

@@ -27,7 +27,7 @@ from trunkline.health.events import (
     users_of,
 )
 from trunkline.health.status import Health
-from trunkline.reasons.reason import text
+from trunkline.reasons.reason import Reason, text
 
 OK = Health.OK
 OK_ALERT = Health.OK_ALERT
@@ -222,3 +222,32 @@ def test_problems_of_a_node_and_their_end_are_described() -> None:
         "a problem of node ns1 is resolved",
         "Resolved problem: the store cannot be read",
     )
+
+
+NO_SERVER = text("no name server answers")
+BROKEN = Reason("delegation_broken", zone="example.com", cause=NO_SERVER)
+UNCHECKED = Reason("delegation_unchecked", zone="example.com", at="noon", cause=NO_SERVER)
+UNWATCHED = Reason("delegation_broken", zone="example.com", cause=NO_SERVER, ended=Reason("watch_ended"))
+DISABLED = Reason("disabled_names", name="www.example.com")
+
+
+@pytest.mark.parametrize(
+    ("event", "problem", "title", "body"),
+    [
+        (Event.NODE_PROBLEM, BROKEN, "the delegation of example.com is broken", NO_SERVER),
+        (
+            Event.NODE_RECOVERED,
+            BROKEN,
+            "the delegation of example.com is no longer broken",
+            Reason("over", cause=BROKEN),
+        ),
+        (Event.NODE_PROBLEM, UNCHECKED, "the delegation of example.com cannot be checked", UNCHECKED),
+        (Event.NODE_RECOVERED, UNWATCHED, "the delegation of example.com is no longer watched", UNWATCHED),
+        (Event.NODE_PROBLEM, DISABLED, f"{Reason('disabled_names_title')} (node ns1)", DISABLED),
+    ],
+)
+def test_a_problem_that_a_node_only_observes_has_its_own_title(
+    event: Event, problem: Reason, title: str, body: Reason
+) -> None:
+    message = node_message(event, "ns1", problem)
+    assert (str(message.title), message.body) == (title, body)

@@ -6,12 +6,13 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
+from trunkline.checks.check_queue import Tick
+from trunkline.control.documents.differences import document_changes
 from trunkline.documents.config import Config
-from trunkline.documents.failover_time import detection_time, domain_failover
+from trunkline.documents.failover_time import address_failover, detection_time, domain_failover
 from trunkline.documents.kinds import SECTIONS
 from trunkline.health.observation import Observation, Report, Task
 from trunkline.health.tally import Rules, Tally, judge
-from trunkline.probes.check_queue import TICKS_PER_SECOND, Tick
 from trunkline.reasons.reason import text
 from trunkline.results.checks import TaskState
 
@@ -19,7 +20,9 @@ CHANCE = st.floats(0, 1)
 MONITOR = {"name": "web", "protocol": "tcp", "port": 80, "interval": 10, "timeout": 5, "evaluation_count": 2}
 
 
-def detected_at(failure: float, interval: float, timeout: float, count: int, chances: list[float]) -> float:
+def detected_at(
+    failure: float, interval: float, timeout: float, count: int, chances: list[float], retry: float | None = None
+) -> float:
     """When a task of one location is down: its checks succeed before `failure`, and get no answer after it."""
     tick = Tick(0.0, 0.0)
     tally = Tally()
@@ -32,6 +35,8 @@ def detected_at(failure: float, interval: float, timeout: float, count: int, cha
         if tally.state is TaskState.ALERT:
             return ended
         tick = tick.next(interval, interval, ended, chance)
+        if failed and retry:
+            tick = tick.no_later_than(ended + retry)
     raise AssertionError("not detected")
 
 
@@ -42,8 +47,9 @@ def test_a_failure_is_detected_in_time_from_any_number_of_locations(
     timeout = max(0.05, part * interval)
     failure = interval * (1 + data.draw(CHANCE))
     locations = data.draw(st.lists(st.lists(CHANCE, min_size=12, max_size=12), min_size=1, max_size=4))
-    times = [detected_at(failure, interval, timeout, count, chances) for chances in locations]
-    limit = failure + detection_time(interval, timeout, count) + count / TICKS_PER_SECOND
+    retry = data.draw(st.none() | st.floats(0.1, interval))
+    times = [detected_at(failure, interval, timeout, count, chances, retry) for chances in locations]
+    limit = failure + detection_time(interval, timeout, count, retry) + 0.001  # it rounds to milliseconds
     places = [str(number) for number in range(len(times))]
     reports = [
         Report(Task("server", "web", 80), place, TaskState.ALERT if at <= limit else TaskState.OK, text(""), at, 1e9)
@@ -86,14 +92,51 @@ def test_addresses_without_failover_are_mentioned_and_disabled_ones_are_not() ->
     assert str(failover_of(checked, other | {"enabled": False})).endswith("60 s")
 
 
+@pytest.mark.parametrize(
+    ("monitor", "older_agents", "seconds", "is_named"),
+    [
+        ("quick", set(), 14, False),
+        ("quick", {"old"}, 18, True),
+        ("quick", {"other"}, 14, False),
+        ("web", {"old"}, 26, False),
+    ],
+)
+def test_the_time_is_longer_while_an_older_agent_checks(
+    monitor: str, older_agents: set[str], seconds: int, is_named: bool
+) -> None:
+    config = config_of({"name": "one", "endpoint": "127.0.0.1", "monitors": [monitor]})
+    sentence = str(domain_failover(config.access_domains["www.example.com/A"], config, older_agents=older_agents))
+    assert sentence.startswith(f"failures are detected within {seconds} s")
+    assert sentence.endswith("without retry_interval: upgrade old") == is_named
+    sentence = str(address_failover(config.addresses["one"], config.monitors, older_agents))
+    assert sentence.startswith(f"failures are detected within {seconds} s")
+    assert sentence.endswith("upgrade old") == is_named
+
+
+@pytest.mark.parametrize(
+    ("monitors", "note"),
+    [(["slow"], "a failover takes up to 191 s; for 30 s"), (["web"], "caches follow"), ([], "caches follow")],
+)
+def test_a_new_name_with_a_slow_failover_gets_a_hint(monitors: list[str], note: str) -> None:
+    config = config_of({"name": "one", "endpoint": "127.0.0.1", "monitors": monitors})
+    (change,) = (change for change in document_changes(Config(), config) if change.kind == "access_domain")
+    assert str(change.timing).startswith(note)
+
+
 def failover_of(*addresses: dict) -> object:
+    config = config_of(*addresses)
+    return domain_failover(config.access_domains["www.example.com/A"], config)
+
+
+def config_of(*addresses: dict) -> Config:
+    quick = {"name": "quick", "interval": 5, "timeout": 2, "evaluation_count": 3, "retry_interval": 1}
     bodies = [
+        ("monitors", MONITOR | quick | {"places": ["old", "new"]}),
         ("monitors", MONITOR),
         ("monitors", MONITOR | {"name": "slow", "interval": 60}),
         ("monitors", MONITOR | {"name": "slower", "interval": 100}),
         *(("addresses", address) for address in addresses),
         ("pools", {"name": "pool", "addresses": [address["name"] for address in addresses]}),
-        ("access_domains", {"name": "www.example.com", "pools": ["pool"]}),
+        ("access_domains", {"name": "www.example.com", "pools": ["pool"], "enabled": True}),
     ]
-    config = Config.of(SECTIONS[section].model_validate(body) for section, body in bodies)
-    return domain_failover(config.access_domains["www.example.com/A"], config)
+    return Config.of(SECTIONS[section].model_validate(body) for section, body in bodies)

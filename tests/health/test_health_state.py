@@ -84,7 +84,6 @@ def test_the_verdict_is_kept_when_a_monitor_changes_its_port() -> None:
     health_state = expecting(LEFT, RIGHT)
     moved = Task("left", "web", 8080)
     health_state.add_reports([report(LEFT, TaskState.ALERT), report(RIGHT, TaskState.OK)], 2.0)
-    assert health_state.predict({moved: HERE, RIGHT: HERE}, 0)[moved].state is TaskState.ALERT
     assert health_state.expect({moved: HERE, RIGHT: HERE}, 3.0) == ({LEFT}, set())
     assert {task: verdict.state for task, verdict in health_state.verdicts.items()} == {
         moved: TaskState.ALERT,
@@ -192,7 +191,6 @@ def test_verdicts_follow_the_endpoint_and_the_check_when_names_change() -> None:
     health_state.expect({LEFT: asks("dead"), RIGHT: asks("well")}, 1.0)
     health_state.add_reports([report(LEFT, TaskState.ALERT), report(RIGHT, TaskState.OK)], 2.0)
     after = {renamed: asks("dead"), copy: asks("dead"), RIGHT: asks("well"), Task("new", "web", 80): asks("other")}
-    assert health_state.predict(after, 0)[renamed].state is TaskState.ALERT
     health_state.expect(after, 3.0)
     assert {task.address for task, verdict in health_state.verdicts.items() if verdict.state is TaskState.ALERT} == {
         "dc1-beijing",
@@ -236,3 +234,22 @@ def test_an_expired_report_that_another_node_passes_on_is_no_sign_of_life() -> N
     health_state.expect({LEFT: run_at("there")}, 1.0)
     health_state.add_reports([report(LEFT, TaskState.ALERT, location="there", checked=4.0)], 500.0)
     assert health_state.last_contact == {"there": 4.0}
+
+
+def test_a_copy_and_its_original_do_not_affect_each_other() -> None:
+    health_state = expecting(LEFT, RIGHT)
+    first = report(LEFT, TaskState.OK)
+    health_state.add_reports([first, report(RIGHT, TaskState.OK)], 2.0)
+    copy = health_state.copy()
+    health_state.add_reports([report(LEFT, TaskState.ALERT)], 2.0)
+    health_state.follow_clock(100)
+    copy.expect({LEFT: HERE}, 2.0)
+    assert (copy.verdicts[LEFT].state, [*copy.reports[LEFT].values()]) == (TaskState.OK, [first])
+    assert RIGHT in health_state.verdicts.keys() & health_state.reports.keys() & health_state.expected.keys()
+
+
+def test_a_task_that_gets_another_port_before_its_first_result_has_no_verdict() -> None:
+    health_state = expecting(LEFT)
+    moved = replace(LEFT, port=81)
+    health_state.expect({moved: HERE}, 2.0)
+    assert (health_state.verdicts, health_state.pending) == ({}, {moved})

@@ -8,11 +8,11 @@ import pytest
 from tests.support import given
 from trunkline.documents.monitors.monitor import Location
 from trunkline.documents.settings import Settings
+from trunkline.health.assignment import expected_of
 from trunkline.health.availability import Availability
 from trunkline.health.health_state import HealthState
 from trunkline.health.observation import Report, Task
 from trunkline.lines.catalogue import chain
-from trunkline.probes.assignment import expected_of
 from trunkline.reasons.reason import text
 from trunkline.results.checks import TaskState
 from trunkline.steering.choose import choose, deciding_lines

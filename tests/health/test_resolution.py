@@ -72,3 +72,9 @@ def test_the_nearest_current_lookup_decides_in_whatever_order_they_arrive(
 def test_a_host_without_any_result_has_the_failure():
     assert resolution_of([never("n1")], {"mobile"}, AGENTS, NODES).failure == FAILURE
     assert resolution_of([], {"mobile"}, AGENTS, NODES).failure is None
+
+
+def test_after_a_jump_of_the_clock_a_lookup_is_as_old_as_before_and_a_failure_has_no_result():
+    assert lookup("n1", age=3600).shifted(3600) == lookup("n1")
+    failed = never("n1").shifted(3600)
+    assert (failed.has_result, failed.attempted) == (False, NOW + 3600)

@@ -65,7 +65,7 @@ def test_the_failure_rate_applies_to_one_to_five_locations(rate: int, locations:
 
 @pytest.mark.parametrize(
     ("fresh", "detail"),
-    [("a", "a0"), ("ooo", "o0"), ("oaa", "a1 (fails at 2 of 3 locations)"), ("aooo", "o1 (fails at 1 of 4 locations)")],
+    [("a", "a0"), ("ooo", "o0"), ("oaa", "a1 (fails at 2 of 3 locations)"), ("aooo", "a0 (fails at 1 of 4 locations)")],
 )
 def test_the_detail_is_of_an_agreeing_location_with_the_number_of_failures(fresh: str, detail: str) -> None:
     assert judge(reports(fresh), 50, NOW, EVERYWHERE).detail == detail

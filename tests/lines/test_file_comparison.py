@@ -95,3 +95,9 @@ def test_a_comparison_is_json() -> None:
     written = to_jsonable_python(comparison)
     assert written["fields"][0] == {"field": "carrier", "family": 4, "alike": 0, "otherwise": 0, "silent": 1 << 24}
     assert written["differences"] == []
+
+
+def test_the_example_of_a_difference_is_from_its_largest_network() -> None:
+    theirs = layer(dict.fromkeys(["8.0.0.0/24", "8.2.0.0/16", "8.4.0.0/24"], Facts("unicom")))
+    (difference,) = compare_layer([layer({"8.0.0.0/8": Facts("telecom")})], theirs).differences
+    assert difference.network == "8.2.0.0/16"

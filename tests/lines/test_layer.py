@@ -9,7 +9,7 @@ from hypothesis import given, settings
 from hypothesis import strategies as st
 
 from trunkline.errors import LayerRefused
-from trunkline.lines.layer import NO_FACTS, Facts, Layer, Row, build_layer, keep_fields
+from trunkline.lines.layer import NO_FACTS, Facts, Layer, Row, build_layer, keep_fields, merge_adjacent
 
 unhurried = settings(deadline=None, derandomize=True)
 
@@ -82,3 +82,7 @@ def test_too_many_different_facts_are_refused(monkeypatch: pytest.MonkeyPatch) -
 def test_a_layer_can_have_more_facts_than_a_table_has_classes() -> None:
     many = ((32, number, number, Facts(asn=str(number))) for number in range(1, 1 << 17))
     assert build_layer("a", many).find(ip_address("0.1.1.1")).facts.asn == "65793"
+
+
+def test_no_rows_are_merged_to_none() -> None:
+    assert list(merge_adjacent([])) == []

@@ -46,4 +46,5 @@ def test_the_default_line_is_found_by_its_former_name() -> None:
 
 
 def test_other_text_stays_unchanged() -> None:
-    assert [code_of_line(text) for text in ("office", "no line", "")] == ["office", "no line", ""]
+    texts = ["office", "no line", "", "广东电信" * 100]
+    assert [code_of_line(text) for text in texts] == texts

@@ -4,7 +4,7 @@ from tests.support.line_table import table
 from trunkline.lines.catalogue import catalogue
 from trunkline.lines.embedded import embedded, provinces, with_provinces
 from trunkline.lines.known_resolvers import check_resolvers, known_resolvers
-from trunkline.lines.provinces import UNRELIABLE_CITIES, rows_of_provinces
+from trunkline.lines.provinces import UNRELIABLE_CITIES, known_shares, rows_of_provinces
 
 
 def known_share(of):
@@ -57,3 +57,10 @@ def _rows():
     guangzhou = facts(province="GD", evidence="Guangzhou (Tianhe District)")
     yield 32, 1 << 24, (1 << 24) + 1023, guangzhou
     yield 128, 0x2400 << 112, (0x2400 << 112) + 5, guangzhou
+
+
+def test_each_line_of_a_carrier_has_the_share_of_its_addresses_with_a_province():
+    networks = {"1.0.0.0/24": ["cn_mobile_beijing"], "1.0.1.0/24": ["cn_mobile_xinan"], "1.0.2.0/23": ["mobile"]}
+    shares = known_shares(table(networks).matched)
+    assert shares["cn_mobile_beijing"] == shares["cn_mobile_hubei"] == 0.25
+    assert "cn_telecom_beijing" not in shares

@@ -5,6 +5,7 @@ from __future__ import annotations
 import lzma
 import sys
 import zlib
+from dataclasses import replace
 from ipaddress import ip_address
 
 import pytest
@@ -64,6 +65,18 @@ def test_a_truncated_file_is_refused(length: int) -> None:
 def test_any_damaged_byte_is_detected(position: int, flip: int) -> None:
     with pytest.raises(LineTableUnreadable):
         layer_from_bytes(FILE[:position] + bytes([FILE[position] ^ flip]) + FILE[position + 1 :])
+
+
+def test_a_file_with_a_right_checksum_must_also_have_the_length_that_its_header_states() -> None:
+    content = FILE[:-4] + b"\0\0"
+    with pytest.raises(LineTableUnreadable, match="too short or too long"):
+        layer_from_bytes(content + zlib.crc32(content).to_bytes(4, "little"))
+
+
+def test_a_layer_without_the_entry_for_unknown_addresses_is_refused() -> None:
+    written = layer_to_bytes(replace(LAYER, facts=LAYER.facts[::-1]))
+    with pytest.raises(LineTableUnreadable, match="the first entry is not empty"):
+        layer_from_bytes(b"".join(written))
 
 
 def test_layers_and_tables_are_distinguished() -> None:

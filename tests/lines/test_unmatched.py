@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from tests.support.given import domain, pool
+from tests.support.given import address, domain, pool
 from tests.support.line_table import table
 from trunkline.documents.config import Config
 from trunkline.lines.embedded import manifest, with_provinces
@@ -30,7 +30,7 @@ def test_a_line_with_ipv6_addresses_only_is_matched() -> None:
 def test_using_an_unmatched_line_causes_a_warning() -> None:
     steered = domain(pools=[{"pool": "P", "lines": ["baidu", "cn_region_shannxi", "mine", "default"]}])
     served = pool("P", [{"address": "a", "lines": ["telecom"]}, {"address": "b", "lines": ["cn_mobile_yunnan"]}])
-    config = Config.of([steered, served])
+    config = Config.of([steered, served, address("a")])
     warnings = warn_of_unmatched(config, manifest()["unmatched_lines"])
     assert [(warning.place, warning.field) for warning in warnings] == [
         ("access_domain gtm.example.com/A", "pools.0.lines"),

@@ -24,8 +24,8 @@ def report(harness, address, places, state=TaskState.OK, latency=None, lasts=600
     )
 
 
-async def started(folder, *documents, by_line=True):
-    harness = NodeHarness(folder)
+async def started(folder, *documents, by_line=True, dns=()):
+    harness = NodeHarness(folder, dns=dns)
     locations = (Location(name=name, lines=(line,)) for name, line in PLACES.items())
     given_first = (*two_names(places=[*PLACES], timeout=0.1), *locations, Settings(by_line=by_line), *documents)
     await harness.put(*{(document.kind, document.key): document for document in given_first}.values())

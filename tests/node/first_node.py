@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from dataclasses import dataclass, field
 
-from trunkline.node.query_rates import Counted
-from trunkline.node.query_sum import QuerySum, Reading
+from trunkline.impact.counted import Counted
+from trunkline.node.traffic.query_sum import QuerySum, Reading
 
 KEY = "gtm.example.com/A", ("default", "mobile")
 

@@ -30,7 +30,7 @@ async def wait_for_answer(harness: NodeHarness, endpoint: str) -> None:
 
 
 async def wait_for_active_pool(harness: NodeHarness, pool: str) -> None:
-    await wait_until(lambda: [member.member for member in harness.node.config.active_members.values()] == [pool])
+    await wait_until(lambda: [member.member for member in harness.node.stored.active_members.values()] == [pool])
 
 
 async def stored_active_members(harness: NodeHarness) -> list[str]:
@@ -124,7 +124,7 @@ async def test_changing_the_mode_clears_the_active_member(tmp_path: Path) -> Non
         await wait_until_all_up(harness)
         await harness.put(*three_pools(sequence_mode="preemptive"))
         await wait_for_answer(harness, P1)
-        await wait_until(lambda: not harness.node.config.active_members)
+        await wait_until(lambda: not harness.node.stored.active_members)
 
 
 async def test_preempting_sequence_stores_no_active_member(tmp_path: Path) -> None:
@@ -148,7 +148,7 @@ async def test_last_available_addresses_are_answered_when_all_are_down(tmp_path:
         harness.prober.set_result(P3, DOWN)
         await wait_for_answer(harness, P2)
         await wait_until(
-            lambda: [last_good.addresses for last_good in harness.node.config.last_good.values()] == [("a2",)]
+            lambda: [last_good.addresses for last_good in harness.node.stored.last_good.values()] == [("a2",)]
         )
         harness.prober.set_result(P2, DOWN)
         await wait_until(lambda: not harness.node.publisher.published.availability.pools["P2"].available)

@@ -14,12 +14,12 @@ from trunkline.control import object_status
 from trunkline.documents.monitors.monitor import Location
 from trunkline.documents.settings import Settings
 from trunkline.errors import CannotProbe
+from trunkline.health.assignment import expected_of
 from trunkline.health.health_state import HealthState
 from trunkline.health.observation import Report, Task
 from trunkline.node.loops.blind_spots import BlindSpotWatch
 from trunkline.node.loops.loop import Now
 from trunkline.node.problems import Problems
-from trunkline.probes.assignment import expected_of
 from trunkline.reasons.reason import Reason, text
 from trunkline.results.checks import TaskState
 from trunkline.store.contract import STATUS
@@ -116,7 +116,8 @@ async def test_an_agent_that_stops_is_a_problem_soon_after_its_reports_expire(se
     await watched.run(1, m="++", t="++")
     assert await watched.run(8, t="++") == {}
     assert await watched.run(1, t="++") == {
-        "locations_silent": f"no reports from the location m{effect}: start its agent or node, or delete the location"
+        "locations_silent": f"no reports from the location m{effect}: its agent or node has stopped, or reaches no "
+        "node. See its log, or delete the location"
     }
 
 

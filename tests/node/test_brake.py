@@ -32,7 +32,7 @@ async def test_changes_above_the_limit_are_frozen(tmp_path: Path) -> None:
         await wait_until_frozen(harness)
         assert harness.query("one.example.com") == {"192.0.2.1"}
         assert not harness.node.publisher.current.addresses["left"].available
-        assert "would change 1 time within 60 s, and the brake allows 20 % of 2 lines" in str(
+        assert "would change 1 answer within 60 s, and the brake allows 20 % of 2 lines" in str(
             harness.node.publisher.held.reason
         )
 
@@ -45,10 +45,19 @@ async def test_frozen_changes_are_published_when_an_operator_releases_them(tmp_p
         await release_brake(harness.node, why="it is down indeed")
         assert harness.query("one.example.com") == {"192.0.2.2"}
         assert harness.node.publisher.held is None
-        changed = [
-            harness.node.change_feed.since(harness.node.change_feed.count - back) or set() for back in range(1, 5)
-        ]
-        assert any({("address", "left"), ("pool", "Left")} <= subjects for subjects in changed)
+        feed = harness.node.change_feed
+        subjects = {("address", "left"), ("pool", "Left")}
+        await wait_until(lambda: any(subjects <= (feed.since(feed.count - back) or set()) for back in range(1, 5)))
+
+
+async def test_a_hold_is_a_problem_of_the_node_so_that_the_contacts_of_the_settings_are_alerted(tmp_path: Path) -> None:
+    async with healthy(NodeHarness(tmp_path)) as harness:
+        await harness.put(brake(20))
+        harness.prober.set_result("192.0.2.1", DOWN)
+        await wait_until_frozen(harness)
+        assert "brake" in [problem.code for problem in harness.node.problems.present]
+        await release_brake(harness.node)
+        assert "brake" not in [problem.code for problem in harness.node.problems.present]
 
 
 async def test_recovered_addresses_are_no_longer_frozen(tmp_path: Path) -> None:
@@ -66,7 +75,7 @@ async def test_writing_documents_does_not_release_frozen_changes(tmp_path: Path)
         await harness.put(brake(20))
         harness.prober.set_result("192.0.2.1", DOWN)
         await wait_until_frozen(harness)
-        left = harness.node.config.addresses["left"]
+        left = harness.node.stored.addresses["left"]
         await harness.put(left.model_copy(update={"remark": "looked at"}))
         assert harness.query("one.example.com") == {"192.0.2.1"}
 
@@ -96,7 +105,7 @@ async def test_release_works_after_an_older_backup_was_restored(tmp_path: Path) 
             await harness.put(given.monitor(f"other{number}"))
         harness.prober.set_result("192.0.2.1", DOWN)
         await wait_until_frozen(harness)
-        older = harness.node.config.changed((), (), 2)
+        older = harness.node.stored.changed((), (), 2)
         await harness.node.publisher.publish_documents(older, harness.node.health.verdicts)
         assert harness.node.publisher.held
         agreed = older.changed([BrakeRelease(at=1.0)], (), 3)

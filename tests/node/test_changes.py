@@ -14,6 +14,7 @@ from trunkline.control.diagnostics.explain import explain
 from trunkline.documents.dns_name import text_to_wire
 from trunkline.documents.line import CustomLine
 from trunkline.reasons.reason import text
+from trunkline.results.problem_types import STATE_NOT_SAVED
 
 pytestmark = pytest.mark.anyio
 
@@ -41,7 +42,7 @@ async def test_unchanged_status_publishes_nothing(tmp_path: Path) -> None:
 async def test_node_problem_wakes_clients_that_wait_for_a_change(tmp_path: Path) -> None:
     async with healthy(NodeHarness(tmp_path)) as harness:
         before = harness.node.change_feed.count
-        harness.node.problems.report("disk", text("the disk is full"))
+        harness.node.problems.report(STATE_NOT_SAVED, text("the disk is full"))
         assert await harness.node.change_feed.wait_for_change(before, 5)
         assert harness.node.change_feed.since(before) == set()
 
@@ -170,7 +171,7 @@ async def test_name_without_available_addresses_returns_nodata_and_not_nxdomain(
     async with healthy(NodeHarness(tmp_path)) as harness:
         await harness.put(given.domain("three.example.com", ["Right"]))
         assert harness.query("three.example.com") == {"192.0.2.2"}
-        await harness.put(harness.node.config.addresses["right"].model_copy(update={"enabled": False}))
+        await harness.put(harness.node.stored.addresses["right"].model_copy(update={"enabled": False}))
         explained = explain(harness.node, "three.example.com", MOBILE)
         assert (explained.rcode, explained.answer, explained.access_domain) == ("NOERROR", (), None)
         assert harness.query("two.example.com") == {"203.0.113.9"}

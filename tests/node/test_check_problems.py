@@ -2,12 +2,12 @@
 
 import pytest
 
+from trunkline.checks.local_cause import LocalCause
+from trunkline.checks.scheduler import CheckScheduler
 from trunkline.health.observation import Task
 from trunkline.node.loops.check_problems import CLEAR_DELAY, REPORT_DELAY, CheckProblems, affected
 from trunkline.node.loops.loop import Now
 from trunkline.node.problems import NodeProblem, Problems
-from trunkline.probes.local_cause import LocalCause
-from trunkline.probes.scheduler import CheckScheduler
 
 WEB = {name: Task(name, "web", 80) for name in ("one", "two", "three")}
 PING = Task("one", "ping", None)

@@ -29,9 +29,9 @@ async def test_plan_excludes_changes_written_by_others_meanwhile(tmp_path: Path)
         return Draft(put=[given.zone("example.org")])
 
     async with healthy(NodeHarness(tmp_path)) as harness:
-        revision = harness.node.config.revision
+        revision = harness.node.stored.revision
         plan = await planning.plan(harness.node, Change(derive_slowly), given.ANN)
-        assert "example.net" in harness.node.config.zones
+        assert "example.net" in harness.node.stored.zones
     assert plan.revision == revision
     assert plan.documents == (DocumentChange("zone", "example.org", ChangeKind.CREATED),)
 
@@ -60,7 +60,7 @@ async def test_change_that_another_node_precedes_is_checked_anew_and_made(
 
         monkeypatch.setattr(harness.store, "write", write_second)
         await put(harness.node, given.pool("Spare", ["spare"]), by=given.ANN, why="")
-        assert {"spare", "other"} <= harness.node.config.addresses.keys()
+        assert {"spare", "other"} <= harness.node.stored.addresses.keys()
 
         await harness.put(given.address("gone", "192.0.2.8"))
         elsewhere.append(Edit("address", "gone", None))
@@ -73,7 +73,7 @@ async def test_simultaneous_token_and_document_writes_both_succeed(tmp_path: Pat
         tokens = [create_token(harness.node, f"token{number}", expires=None) for number in range(10)]
         zones = [put(harness.node, given.zone(f"example{number}.net"), by=given.ANN, why="") for number in range(10)]
         await asyncio.gather(*(one for pair in zip(tokens, zones, strict=True) for one in pair))
-        assert (len(harness.node.config.tokens), len(harness.node.config.zones)) == (10, 11)
+        assert (len(harness.node.stored.tokens), len(harness.node.stored.zones)) == (10, 11)
 
 
 @pytest.mark.parametrize(("retry_timeout", "is_written"), [(3600, True), (-1, False)])
@@ -94,7 +94,7 @@ async def test_change_is_derived_again_after_each_conflict_until_its_deadline(
     async with healthy(NodeHarness(tmp_path)) as harness:
         if is_written:
             await request(harness.node, Change(derive))
-            assert harness.node.config.addresses["left"] == given.address("left", "192.0.2.100", remark="ours")
+            assert harness.node.stored.addresses["left"] == given.address("left", "192.0.2.100", remark="ours")
         else:
             with pytest.raises(Conflict):
                 await request(harness.node, Change(derive))

@@ -37,16 +37,16 @@ def query_with_cookie(harness: NodeHarness, cookie: bytes) -> tuple[dns.rcode.Rc
 
 async def wait_until_stored(harness: NodeHarness) -> None:
     await create_internal_documents(harness.store, "s" * 32)
-    await wait_until(lambda: harness.node.publisher.compiled.config.cookie_secret is not None)
+    await wait_until(lambda: harness.node.answering.cookie_secret is not None)
 
 
 async def test_secret_is_created_at_the_first_start_and_kept(tmp_path: Path) -> None:
     async with healthy(NodeHarness(tmp_path)) as harness:
-        assert cookie_status(harness.node).since is None
+        assert cookie_status(harness.node.stored).since is None
         await wait_until_stored(harness)
-        before = harness.node.config.cookie_secret
+        before = harness.node.stored.cookie_secret
         await create_internal_documents(harness.store, "s" * 32)
-        assert (harness.node.config.cookie_secret, cookie_status(harness.node).on) == (before, True)
+        assert (harness.node.stored.cookie_secret, cookie_status(harness.node.stored).on) == (before, True)
         rcode, cookie = query_with_cookie(harness, b"CLIENT42")
         assert (rcode, len(cookie)) == (dns.rcode.NOERROR, 24)
 
@@ -67,19 +67,19 @@ async def test_history_records_the_rotation_without_the_secret(tmp_path: Path) -
     async with healthy(NodeHarness(tmp_path)) as harness:
         await wait_until_stored(harness)
         await rotate_cookie_secret(harness.node, why="a backup was lost")
-        (last,) = await history(harness.node, reader=given.ANN, limit=1)
+        (last,) = await history(harness.node.documents, reader=given.ANN, limit=1)
         change = RecordedChange("cookie_secret", "cookies", {}, {})
         assert (last.by, last.why, last.changes) == ("ann", "a backup was lost", (change,))
 
 
 async def test_rollback_does_not_change_the_secret(tmp_path: Path) -> None:
     async with healthy(NodeHarness(tmp_path)) as harness:
-        revision = harness.node.config.revision
+        revision = harness.node.stored.revision
         await wait_until_stored(harness)
-        before = harness.node.config.cookie_secret
+        before = harness.node.stored.cookie_secret
         await harness.put(given.limits(addresses_per_pool=7))
         await rollback(harness.node, revision, by=given.ANN, why="a test")
-        assert harness.node.config.cookie_secret == before
+        assert harness.node.stored.cookie_secret == before
 
 
 async def test_rotation_without_a_secret_is_refused(tmp_path: Path) -> None:
@@ -94,7 +94,7 @@ async def test_old_secret_is_rotated_automatically(tmp_path: Path) -> None:
     await harness.put(old)
     async with healthy(harness):
         await wait_until(
-            lambda: (secret := harness.node.config.cookie_secret) is not None and secret.former == old.present
+            lambda: (secret := harness.node.stored.cookie_secret) is not None and secret.former == old.present
         )
 
 
@@ -104,7 +104,7 @@ async def test_previous_secret_is_deleted_when_its_cookies_have_expired(tmp_path
     rolled = CookieSecret(present="ab" * 16, former="cd" * 16, made=created_at)
     await harness.put(rolled)
     async with healthy(harness):
-        await wait_until(lambda: harness.node.config.cookie_secret == CookieSecret(present="ab" * 16, made=created_at))
+        await wait_until(lambda: harness.node.stored.cookie_secret == CookieSecret(present="ab" * 16, made=created_at))
 
 
 async def test_previous_secret_is_kept_while_its_cookies_are_valid(tmp_path: Path) -> None:
@@ -113,7 +113,7 @@ async def test_previous_secret_is_kept_while_its_cookies_are_valid(tmp_path: Pat
     await harness.put(rolled)
     async with healthy(harness):
         await harness.put(given.limits(addresses_per_pool=7))
-        assert harness.node.config.cookie_secret == rolled
+        assert harness.node.stored.cookie_secret == rolled
 
 
 async def test_settings_take_effect_without_a_restart(tmp_path: Path) -> None:

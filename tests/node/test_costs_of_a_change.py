@@ -17,9 +17,8 @@ from trunkline.documents import check, warn
 from trunkline.documents.document import Document
 from trunkline.documents.line import CustomLine
 from trunkline.errors import StillReferenced
-from trunkline.health import availability
-from trunkline.node import status_tracker
-from trunkline.probes import assignment
+from trunkline.health import assignment, availability
+from trunkline.node.events import status_tracker
 from trunkline.snapshot import compile as compiling
 from trunkline.snapshot import compiled_zones
 from trunkline.steering import choose

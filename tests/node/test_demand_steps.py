@@ -9,12 +9,12 @@ import pytest
 from tests.node.first_node import KEY, FirstNode, counted
 from tests.support import given
 from trunkline.health.demand import NO_DEMAND, Demand
-from trunkline.node.agreed_demand import Agreement
-from trunkline.node.engine_state import EngineState
+from trunkline.node.disk.saved_state import SavedState, rows_of, state_of
 from trunkline.node.loops.loop import Now
 from trunkline.node.loops.spill_over import DemandSteps, MissingDemandWatch
-from trunkline.node.saved_state import SavedState, rows_of, state_of
-from trunkline.snapshot.compile import Compiler
+from trunkline.node.traffic.agreed_demand import Agreement
+from trunkline.snapshot.advance import advance
+from trunkline.snapshot.state import EngineState
 
 pytestmark = pytest.mark.anyio
 
@@ -25,7 +25,7 @@ class Decider(FirstNode):
     def __init__(self, *, spill_over: bool = True) -> None:
         super().__init__(local=counted(10, 0))
         self.agreement = Agreement()
-        self._compiler = Compiler(given.carriers())
+        self._state = EngineState.empty(given.carriers())
         self.configure(spill_over=spill_over)
         self.steps = DemandSteps(self.agreement, self.sum, self.published, dict)
         self.watch = MissingDemandWatch(self.sum, self.published)
@@ -36,9 +36,7 @@ class Decider(FirstNode):
         self.config = given.config(addresses, given.pool("P", "ab", policy="sequence"), domain)
 
     def published(self) -> EngineState:
-        availability = given.availability(self.config)
-        compiled = self._compiler.compile(self.config, availability, self.agreement.newest.demand)
-        return EngineState(self._compiler, availability, compiled)
+        return advance(self._state, config=self.config, demand=self.agreement.newest.demand).state
 
     async def run(self, seconds: int, rate: float = 10, senders: tuple[str, ...] = ("ns2", "ns3")) -> float:
         """Lets time pass while each node gets `rate` queries per second. Returns the agreed demand."""

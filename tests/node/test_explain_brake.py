@@ -6,6 +6,7 @@ from pathlib import Path
 
 import pytest
 
+from tests.support import given
 from tests.support.changes import release_brake
 from tests.support.in_process_node import DOWN, NodeHarness, healthy
 from tests.support.waiting import wait_until
@@ -43,6 +44,8 @@ async def test_explanations_show_the_frozen_answer(tmp_path: Path) -> None:
         now = explain(harness.node, *QUERY)
         then = await explain_at(harness.node, *QUERY, at)
         assert now.answer == then.answer == ("192.0.2.1",)
+        (left,) = now.pools[0].addresses
+        assert (left.chosen, left.health, left.because) == (True, "exceptional", "down, held by the brake (refused)")
         await release_brake(harness.node, why="it is down indeed")
         await wait_for_log_entry(harness, held=False)
         assert (await explain_at(harness.node, *QUERY, at)).answer == ("192.0.2.1",)
@@ -67,4 +70,8 @@ async def test_simulation_counts_recent_changes_against_the_limit(tmp_path: Path
         harness.prober.set_result("192.0.2.1", DOWN)
         await wait_until(lambda: harness.query("one.example.com") == {"192.0.2.2"})
         assert harness.node.publisher.held is None
+        third = given.address("third", "192.0.2.3"), given.pool("Third", ["third"])
+        first = given.domain("one.example.com", ["Left", "Right", "Third"], policy="sequence")
+        second = given.domain("two.example.com", ["Right", "Third"], policy="sequence")
+        await harness.put(*third, first, second)
         assert "1 of them already" in (await simulate(harness.node, Failing(addresses=["right"]))).brake

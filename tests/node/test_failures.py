@@ -16,11 +16,11 @@ from trunkline.control.status import node_status
 from trunkline.control.tokens import authenticate
 from trunkline.engine import Engine
 from trunkline.errors import NotReady, StoreUnreadable, Unauthorized
-from trunkline.node import state_file as saved
 from trunkline.node import store_session
-from trunkline.node.journal import Journal
-from trunkline.node.saved_state import SavedState
-from trunkline.node.state_file import SnapshotFile
+from trunkline.node.disk import state_file as saved
+from trunkline.node.disk.journal import Journal
+from trunkline.node.disk.saved_state import SavedState
+from trunkline.node.disk.state_file import SnapshotFile
 from trunkline.runtime import threads
 from trunkline.snapshot.compile import Compiler
 from trunkline.snapshot.format import encode, whole
@@ -97,7 +97,7 @@ async def test_without_store_and_saved_documents_the_snapshot_answers_without_re
         assert again.node.because.startswith("answering from the snapshot of ")
         assert again.query("one.example.com") == {"192.0.2.1"}
         with pytest.raises(NotReady, match="the disk is gone"):
-            _ = again.node.compiled_config
+            _ = again.node.published
         again.store.broken = None
         for endpoint in ("192.0.2.1", "192.0.2.2"):
             again.prober.set_result(endpoint, UP)
@@ -306,3 +306,14 @@ async def test_store_that_does_not_respond_is_a_problem(tmp_path: Path, monkeypa
         assert "does not answer" in harness.node.because
         harness.store.hangs = False
         await wait_until(lambda: not harness.node.problems.present)
+
+
+async def test_a_node_stops_although_its_store_fails_at_the_same_moment(tmp_path: Path) -> None:
+    harness = NodeHarness(tmp_path)
+    running = asyncio.create_task(harness.node.run())
+    await harness.first_checks()
+    await harness.store.write([edit_of(given.zone())], by="a test", why="", at=0.0)
+    harness.store.broken = "the disk is gone"
+    running.cancel()
+    await asyncio.wait({running}, timeout=TIMEOUT)
+    assert running.cancelled()

@@ -11,8 +11,12 @@ from tests.support import given
 from tests.support.changes import apply, plan
 from tests.support.in_process_node import DOWN, MOBILE, TELECOM, UP, NodeHarness, web
 from tests.support.waiting import wait_until
+from trunkline.checks import lookup_scheduler
+from trunkline.checks.agent_protocol import decode_assignments
+from trunkline.checks.host_query import HostResponse, Question
 from trunkline.control import agents, object_status
-from trunkline.control.diagnostics.explain import explain, query_engine
+from trunkline.control.diagnostics.engine_query import query_engine
+from trunkline.control.diagnostics.explain import explain
 from trunkline.control.diagnostics.simulate import Failing, simulate
 from trunkline.control.dns_requests.transfer import Copies
 from trunkline.documents.host import Host
@@ -21,9 +25,6 @@ from trunkline.documents.settings import Brake, Settings
 from trunkline.health.lookup import Lookup
 from trunkline.node import host_lookups
 from trunkline.node.loops.host_problems import HostProblems
-from trunkline.probes import lookup_scheduler
-from trunkline.probes.agent_protocol import decode_assignments
-from trunkline.probes.host_query import HostResponse, Question
 from trunkline.store.document_codec import edit_of
 
 pytestmark = pytest.mark.anyio
@@ -80,7 +81,7 @@ def by_line(harness):
 
 
 def response(harness, type_, client=ELSEWHERE, name=APEX):
-    answer = query_engine(harness.node, name, type_, client)
+    answer = query_engine(harness.engine, name, type_, client)
     return answer.rcode, set(answer.answer)
 
 
@@ -492,6 +493,6 @@ async def test_active_members_and_last_good_addresses_are_remembered_for_their_i
     await harness.put(*with_failover(monitors=["web"]), *ipv6)
     async with harness.running():
         await harness.first_checks()
-        last_good = await wait_until(lambda: harness.node.config.last_good)
+        last_good = await wait_until(lambda: harness.node.stored.last_good)
         assert last_good[f"{APEX}/AAAA"].addresses == ("origin6",)
-        assert harness.node.config.active_members["pool Shop6"].member == "origin6"
+        assert harness.node.stored.active_members["pool Shop6"].member == "origin6"

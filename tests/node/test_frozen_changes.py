@@ -30,7 +30,7 @@ async def freeze_left(harness: NodeHarness) -> None:
 async def test_frozen_address_can_be_deleted(tmp_path: Path) -> None:
     async with healthy(NodeHarness(tmp_path)) as harness:
         await freeze_left(harness)
-        config = harness.node.config
+        config = harness.node.stored
         changed = given.domain("one.example.com", ["Right"], policy="sequence")
         await harness.put(changed)
         await harness.delete(config.pools["Left"], config.addresses["left"])
@@ -97,5 +97,5 @@ async def test_release_works_after_the_clock_was_set_back(tmp_path: Path, monkey
 async def test_plan_shows_that_frozen_addresses_do_not_change(tmp_path: Path) -> None:
     async with healthy(NodeHarness(tmp_path)) as harness:
         await freeze_left(harness)
-        left = harness.node.config.addresses["left"]
+        left = harness.node.stored.addresses["left"]
         assert (await plan(harness.node, [left.model_copy(update={"remark": "looked at"})])).answers == ()

@@ -9,7 +9,8 @@ from tests.support import given
 from tests.support.in_process_node import DOWN, NodeHarness, healthy, two_names
 from tests.support.waiting import wait_until
 from trunkline.errors import StoreUnreadable
-from trunkline.node import state_file, store_session
+from trunkline.node import store_session
+from trunkline.node.disk import state_file
 from trunkline.store.document_codec import edit_of
 
 pytestmark = pytest.mark.anyio

@@ -21,11 +21,11 @@ from trunkline.documents.monitors.monitor import Location
 from trunkline.documents.node_documents import BrakeRelease, FoundLines
 from trunkline.documents.settings import AlertSettings, Brake, Settings
 from trunkline.errors import DocumentError
+from trunkline.impact.analyses import incidents_of
 from trunkline.node.loops.location_lines import LocationLines
 from trunkline.node.loops.loop import Now
 from trunkline.results.checks import TaskState
 from trunkline.scenarios.presets import read_scenario
-from trunkline.snapshot.incidents import find_incidents
 from trunkline.steering.ranking import MIN_GAIN_DURATION
 
 pytestmark = pytest.mark.anyio
@@ -78,13 +78,11 @@ async def test_the_brake_holds_a_change_on_one_line_also_after_a_restart(tmp_pat
         await wait_until(lambda: harness.node.publisher.held)
         assert harness.node.publisher.held.reason == simulated.brake_reason
         assert harness.query(ONE, MOBILE) == LEFT
-        await harness.put(BrakeRelease(at=time.time()))
-        assert harness.query(ONE, MOBILE) == RIGHT
-        report(harness, "left", "m")
-        await wait_until(lambda: harness.node.publisher.held)
     harness = harness.restarted()
     async with harness.running():
         await harness.first_checks()
+        assert (harness.query(ONE, MOBILE), harness.query(ONE, TELECOM)) == (LEFT, LEFT)
+        await harness.put(BrakeRelease(at=time.time()))
         assert (harness.query(ONE, MOBILE), harness.query(ONE, TELECOM)) == (RIGHT, LEFT)
 
 
@@ -100,8 +98,7 @@ async def test_a_failure_that_the_brake_holds_after_the_first_line_has_moved_is_
         report(harness, "left", later_locations, TaskState.ALERT)
         await wait_until(lambda: harness.node.publisher.held)
         assert (harness.query(ONE, MOBILE), harness.query(ONE, TELECOM)) == (RIGHT, LEFT)
-        published = harness.node.published
-        [incident] = find_incidents(published.compiled, published.availability, published.current.addresses)
+        [incident] = incidents_of(harness.node.published)
         assert (incident.name, incident.state) == ("left", "held")
         assert "still get left" in incident.effect
         assert "mobile now get right" in incident.effect
@@ -113,13 +110,13 @@ async def test_plan_and_scenarios_show_what_the_setting_would_do(tmp_path):
     async with harness.running():
         await all_up(harness)
         assert (await simulate(harness.node, Failing(cuts=["left:mobile"]))).ignored_cuts == ("left",)
-        assert any("by_line" in step for step in remaining_steps(harness.node.config, scenario, ()))
+        assert any("by_line" in step for step in remaining_steps(harness.node.stored, scenario, ()))
         report(harness, "left", "m", TaskState.ALERT)
         (change,) = (await plan(harness.node, [Settings(by_line=True)])).answers
         assert (change.line, {*change.after}, harness.query(ONE, MOBILE)) == ("mobile", RIGHT, LEFT)
         await harness.put(Settings(by_line=True))
         await wait_until(lambda: harness.query(ONE, MOBILE) == RIGHT)
-        assert not any("by_line" in step for step in remaining_steps(harness.node.config, scenario, ()))
+        assert not any("by_line" in step for step in remaining_steps(harness.node.stored, scenario, ()))
 
 
 async def test_simulated_cuts(tmp_path):
@@ -153,7 +150,7 @@ async def test_simulated_cuts(tmp_path):
 
 
 async def test_a_location_is_on_the_lines_of_its_address_unless_its_document_has_some(tmp_path):
-    harness = await started(tmp_path, Location(name="m"))
+    harness = await started(tmp_path, Location(name="m"), dns=(("10.3.0.1", 53), ("127.0.0.1", 53)))
     node = harness.node
 
     def lines():
@@ -161,7 +158,6 @@ async def test_a_location_is_on_the_lines_of_its_address_unless_its_document_has
 
     async with harness.running():
         await all_up(harness)
-        node.dns = (("10.3.0.1", 53), ("127.0.0.1", 53))
         for place in "mt":
             node.location_lines.note(place, MOBILE)
         await wait_until(lambda: lines()["m"] and lines()["here"])
@@ -182,8 +178,8 @@ async def test_found_lines_follow_the_line_table_at_once_and_nodes_do_not_overwr
     node = harness.node
 
     async def first_line_is(place, line):
-        await wait_until(lambda: place in node.config.found_lines)
-        await wait_until(lambda: node.config.found_lines[place].lines[0] == line)
+        await wait_until(lambda: place in node.stored.found_lines)
+        await wait_until(lambda: node.stored.found_lines[place].lines[0] == line)
 
     async with harness.running():
         await all_up(harness)
@@ -195,7 +191,7 @@ async def test_found_lines_follow_the_line_table_at_once_and_nodes_do_not_overwr
         for address in (MOBILE, TELECOM, MOBILE):
             node.location_lines.note("t", address)
         await first_line_is("t", node.table.find(TELECOM).lines[0])
-        assert node.config.found_lines["m"].lines == ("edu",)
+        assert node.stored.found_lines["m"].lines == ("edu",)
 
 
 async def test_fastest_is_stored_and_kept_after_a_restart(tmp_path):
@@ -209,7 +205,7 @@ async def test_fastest_is_stored_and_kept_after_a_restart(tmp_path):
         assert explain(harness.node, ONE, TELECOM).because == unranked
         await wait_until(lambda: harness.node.published.availability.addresses["right"].because == "seen")
         await harness.node.loops.step(harness.node.rankings, Now(time.time(), 0))
-        await wait_until(lambda: harness.node.compiled_config.rankings)
+        await wait_until(lambda: harness.node.answering.rankings)
         explanation = explain(harness.node, ONE, MOBILE)
         assert explanation.because.startswith("fastest from mobile: Right (50 ms from mobile)")
         assert explanation.pools[0].because == "200 ms from mobile; available, but not clearly faster than Right"
@@ -221,7 +217,7 @@ async def test_fastest_is_stored_and_kept_after_a_restart(tmp_path):
 
 async def ranked(harness, now):
     await harness.node.loops.step(harness.node.rankings, Now(time.time(), now))
-    assert await harness.node.revisions.wait_until_published(harness.node.applied, 60)
+    assert await harness.node.revisions.wait_until_published(harness.node.allowed, 60)
 
 
 @asynccontextmanager
@@ -255,11 +251,11 @@ async def test_a_node_without_the_reports_of_a_silent_line_does_not_rewrite_its_
     async with fastest_for_all(tmp_path) as harness:
         report(harness, "left", "m", TaskState.ALERT)
         await ranked(harness, time.monotonic())
-        stored = harness.node.config.rankings
+        stored = harness.node.stored.rankings
         for reports in harness.node.health.reports.values():
             del reports["m"]
         await ranked(harness, time.monotonic())
-        assert harness.node.config.rankings == stored
+        assert harness.node.stored.rankings == stored
 
 
 async def test_a_simulated_cut_shows_that_fastest_would_leave_the_server(tmp_path):
@@ -302,12 +298,12 @@ async def test_fastest_does_not_leave_a_server_that_the_brake_holds(tmp_path):
         for address, latency in (("left", 0.01), ("right", 0.05)):
             report(harness, address, PLACES, latency=latency)
         await node.loops.step(node.rankings, Now(time.time(), 0))
-        await wait_until(lambda: node.compiled_config.rankings)
+        await wait_until(lambda: node.answering.rankings)
         report(harness, "left", PLACES, TaskState.ALERT)
         await wait_until(lambda: node.publisher.held)
         for now in (0, MIN_GAIN_DURATION):
             await node.loops.step(node.rankings, Now(time.time(), now))
-        assert {order.active for ranking in node.config.rankings.values() for order in ranking.orders} == {"Left"}
+        assert {order.active for ranking in node.stored.rankings.values() for order in ranking.orders} == {"Left"}
 
 
 @pytest.mark.parametrize(

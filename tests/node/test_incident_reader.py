@@ -12,17 +12,15 @@ from tests.support.in_process_node import DOWN, NodeHarness, healthy
 from tests.support.waiting import wait_until
 from trunkline.control.problems import ProblemReader
 from trunkline.documents.settings import Settings
-from trunkline.node import engine_state
+from trunkline.impact import analyses
 
 pytestmark = pytest.mark.anyio
 
 
 async def test_a_failure_is_an_incident_since_its_check_failed(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     searches = []
-    find = engine_state.find_incidents
-    monkeypatch.setattr(
-        engine_state, "find_incidents", lambda *arguments: searches.append(arguments) or find(*arguments)
-    )
+    find = analyses.find_incidents
+    monkeypatch.setattr(analyses, "find_incidents", lambda *arguments: searches.append(arguments) or find(*arguments))
     reader = ProblemReader()
     before = time.time()
     async with healthy(NodeHarness(tmp_path)) as harness:
@@ -52,4 +50,4 @@ async def test_a_failure_that_the_brake_holds_is_an_incident(tmp_path: Path) -> 
         harness.prober.set_result("192.0.2.1", DOWN)
         await wait_until(lambda: harness.node.publisher.held)
         (incident,) = (await ProblemReader().incidents(harness.node, 10)).incidents
-        assert (incident.state, incident.because) == ("held", "held by the brake, checks fail now (refused)")
+        assert (incident.state, incident.because) == ("held", "down, held by the brake (refused)")

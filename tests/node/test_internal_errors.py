@@ -15,7 +15,7 @@ from trunkline.documents.document import Document
 from trunkline.documents.zones.zone import Zone
 from trunkline.errors import NotReady, SnapshotUnreadable
 from trunkline.node.loops import active_members
-from trunkline.node.problems import NOT_COMPILED
+from trunkline.results.problem_types import NOT_COMPILED
 from trunkline.runtime import supervise
 from trunkline.snapshot import compile, compiled_zones
 from trunkline.snapshot.snapshot import Change
@@ -148,7 +148,7 @@ def failing_for(work: Any, broken: set[str], name_of: Callable[..., str]) -> Any
 
 
 def unanswered(harness: NodeHarness) -> list[str]:
-    return [problem.message for problem in harness.node.problems.present if problem.code == NOT_COMPILED]
+    return [problem.message for problem in harness.node.problems.present if problem.type is NOT_COMPILED]
 
 
 async def test_a_zone_with_an_internal_error_keeps_its_answers_and_stops_no_other(

@@ -14,10 +14,11 @@ from trunkline.control.line_table.status import find_client_lines
 from trunkline.documents.dns_name import text_to_wire
 from trunkline.documents.line import CustomLine
 from trunkline.errors import NotReady
-from trunkline.imports import formats, open_rows
-from trunkline.imports.format import ImportOptions
+from trunkline.line_tables.formats import formats, open_rows
+from trunkline.line_tables.formats.format import ImportOptions
 from trunkline.line_tables.generation import stack
 from trunkline.lines.compose import compose
+from trunkline.lines.embedded import embedded_base
 from trunkline.lines.layer import NO_CARRIER, Facts, build_layer
 from trunkline.lines.networks import parse_network
 from trunkline.snapshot.snapshot import Change
@@ -71,7 +72,7 @@ async def test_custom_line_by_as_number_follows_the_networks_in_the_table(tmp_pa
         assert harness.query("one.example.com", "1.0.0.9") == {"192.0.2.2"}
         for network, inside, outside in (("1.0.0.0/24", "1.0.0.9", "1.0.1.9"), ("1.0.1.0/24", "1.0.1.9", "1.0.0.9")):
             asn = build_layer("asn", [(*parse_network(network), Facts(NO_CARRIER, asn="64500"))])
-            await harness.node.publishing.use_table(compose(stack([asn]), network))
+            await harness.node.publishing.use_table(compose(stack([asn]), network, embedded_base()))
             assert harness.query("one.example.com", inside) == {"192.0.2.1"}
             assert harness.query("one.example.com", outside) == {"192.0.2.2"}
 
@@ -82,7 +83,7 @@ async def test_unknown_as_number_gives_a_warning(tmp_path: Path) -> None:
         applied = await apply(harness.node, [partner], by=given.ANN, why="")
         message = "the line table knows no network of AS64500, so no client matches by it"
         assert [warning.message for warning in applied.warnings] == [message]
-        shown = find_client_lines(harness.node, "202.96.128.86").layers[0]
+        shown = find_client_lines(harness.node.published, harness.line_tables, "202.96.128.86").layers[0]
         assert (shown.layer, shown.words, shown.says) == ("own lines", "AS4134", {"line": "partner"})
         assert (await plan(harness.node, [CustomLine(name="partner", asns=(4134,))])).warnings == ()
 
@@ -95,7 +96,7 @@ async def test_search_engine_line_works_once_its_networks_are_configured(tmp_pat
         for line in ("google", "search"):
             pools = [{"pool": "Left", "lines": [line]}, {"pool": "Right", "lines": ["default"]}]
             await harness.put(given.domain("one.example.com", pools, policy="source_nearest"))
-            await harness.node.publishing.use_table(compose(stack([brought]), line))
+            await harness.node.publishing.use_table(compose(stack([brought]), line, embedded_base()))
             assert [harness.query("one.example.com", client) for client in ("1.0.0.9", "1.0.1.9")] == [
                 {"192.0.2.1"},
                 {"192.0.2.2"},

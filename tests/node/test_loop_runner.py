@@ -9,19 +9,23 @@ from contextlib import asynccontextmanager
 import pytest
 
 from tests.support import given
+from tests.support.in_process_node import StandingBy
 from tests.support.waiting import TIMEOUT
 from trunkline.documents.config import Config
 from trunkline.errors import EntryUnreadable, StoreNotWritable, StoreUnreadable
+from trunkline.node.cluster import Alone
 from trunkline.node.loops.loop import DerivedChange, Loop, Now, Outcome, Trigger
 from trunkline.node.loops.runner import CLOCK_CHECK_INTERVAL, FAILURES_UNTIL_PROBLEM, LoopRunner
 from trunkline.node.problems import Finding, Problems
 from trunkline.reasons.reason import text
+from trunkline.results.problem_kinds import NODE
+from trunkline.results.problem_types import ProblemType
 from trunkline.runtime import supervise
 
 pytestmark = pytest.mark.anyio
 
 NOW = Now(0.0, 0.0)
-CHANGE = DerivedChange(Config(), "a test", [given.address("a")])
+CHANGE = DerivedChange(Config(), text("a test"), [given.address("a")])
 
 
 class Scripted(Loop):
@@ -66,7 +70,8 @@ class OnOneNode(Scripted):
 class Setup:
     def __init__(self, *loops: Loop, has_conflict: bool = False) -> None:
         self.problems = Problems()
-        self.runner = LoopRunner(self._write, self.problems)
+        self.cluster = Alone()
+        self.runner = LoopRunner(self._write, self.problems, lambda: self.cluster)
         self.runner.add(*loops)
         self._has_conflict = has_conflict
 
@@ -119,11 +124,11 @@ async def test_a_loop_is_notified_only_of_a_change_that_was_written(has_conflict
 
 
 async def test_a_problem_ends_when_a_step_no_longer_finds_it() -> None:
-    first = Finding("first", text("one"))
-    second = Finding("second", text("two"))
+    first = Finding(ProblemType("first", NODE), text("one"))
+    second = Finding(ProblemType("second", NODE), text("two"))
     loop = Scripted(Outcome(findings=[first, second]), Outcome(findings=[second]))
     setup = Setup()
-    setup.problems.report("other", text("not from this loop"))
+    setup.problems.report(ProblemType("other", NODE), text("not from this loop"))
     await setup.runner.step(loop, NOW)
     assert setup.messages.keys() == {"other", "first", "second"}
     await setup.runner.step(loop, NOW)
@@ -131,11 +136,11 @@ async def test_a_problem_ends_when_a_step_no_longer_finds_it() -> None:
 
 
 async def test_a_loop_for_one_node_stands_by_without_problems_at_the_others() -> None:
-    loop = OnOneNode(Outcome(findings=[Finding("first", text("one"))]))
+    loop = OnOneNode(Outcome(findings=[Finding(ProblemType("first", NODE), text("one"))]))
     setup = Setup()
     await setup.runner.step(loop, NOW)
     assert setup.messages == {"first": "one"}
-    setup.runner.cluster.is_responsible = lambda: False
+    setup.cluster = StandingBy()
     await setup.runner.step(loop, NOW)
     assert loop.was_on_standby
     assert setup.messages == {}

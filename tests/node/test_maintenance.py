@@ -31,10 +31,10 @@ async def test_maintenance_drains_from_its_start_to_its_end(tmp_path: Path) -> N
         starts = time.time() + 0.5
         await harness.put(planned(starts, starts + 3600))
         await wait_until(lambda: harness.query("one.example.com") == {"192.0.2.2"})
-        drain = harness.node.config.overrides["left"]
+        drain = harness.node.stored.overrides["left"]
         assert (drain.state, drain.expires) == ("drain", pytest.approx(starts + 3600, abs=0.01))
         assert drain.since >= starts - 0.01
-        assert not harness.node.config.maintenance
+        assert not harness.node.stored.maintenance
 
 
 def nightly(starts: float) -> Maintenance:
@@ -50,12 +50,12 @@ async def test_an_ended_occurrence_stays_ended_and_the_series_continues(tmp_path
         node = harness.node
         await put(node, nightly(starts), by=ANN, why="")
         await wait_until(lambda: harness.query("one.example.com") == {"192.0.2.2"})
-        assert node.config.overrides["left"].expires == starts + 3600
-        await undo(node, node.config.revisions["override", "left"])
+        assert node.stored.overrides["left"].expires == starts + 3600
+        await undo(node, node.stored.revisions["override", "left"])
         applied_again = await put(node, nightly(starts), by=ANN, why="")
         assert applied_again.documents == ()
-        assert not node.config.overrides
-        assert node.config.maintenance["left"].upcoming == (starts + DAY, starts + DAY + 3600)
+        assert not node.stored.overrides
+        assert node.stored.maintenance["left"].upcoming == (starts + DAY, starts + DAY + 3600)
 
 
 @pytest.mark.parametrize(("late_by", "is_drained"), [(60, True), (7200, False)])
@@ -66,9 +66,9 @@ async def test_a_node_that_was_down_for_days_runs_only_the_present_occurrence(
     async with healthy(NodeHarness(tmp_path)) as harness:
         node = harness.node
         await node.documents.write_unchecked([edit_of(nightly(starts))], "as stored ten days ago")
-        await wait_until(lambda: any(planned.next_start for planned in node.config.maintenance.values()))
-        assert node.config.maintenance["left"].upcoming.starts == starts + DAY
-        assert bool(node.config.overrides) == is_drained
+        await wait_until(lambda: any(planned.next_start for planned in node.stored.maintenance.values()))
+        assert node.stored.maintenance["left"].upcoming.starts == starts + DAY
+        assert bool(node.stored.overrides) == is_drained
 
 
 async def test_a_silence_changes_no_answer_and_ends_with_an_alert(tmp_path: Path) -> None:
@@ -83,7 +83,7 @@ async def test_a_silence_changes_no_answer_and_ends_with_an_alert(tmp_path: Path
         assert "by ann: bad disk" in node.published.availability.addresses["left"].because
         await put(node, Silence(name="left", reason="bad disk", expires=time.time() + 1.5), by=ANN, why="")
         await wait_until(hook.got.qsize)
-        assert not node.config.silences
+        assert not node.stored.silences
     posted = hook.got.get_nowait()
     assert posted["title"] == "trunkline: left is down"
     assert "silenced" not in posted["message"]
@@ -106,8 +106,8 @@ async def test_undo_of_its_start_ends_maintenance(tmp_path: Path) -> None:
     async with healthy(NodeHarness(tmp_path)) as harness:
         node = harness.node
         await put(node, planned(time.time() - 1, time.time() + 3600), by=ANN, why="")
-        await wait_until(lambda: node.config.overrides)
-        started = node.config.revisions["override", "left"]
+        await wait_until(lambda: node.stored.overrides)
+        started = node.stored.revisions["override", "left"]
         done = await undo(node, started)
         assert [(document.kind, document.what) for document in done.documents] == [("override", "deleted")]
 

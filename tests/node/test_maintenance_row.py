@@ -4,11 +4,9 @@ import time
 
 import pytest
 
-from tests.support.given import addresses, availability, carriers, config, domain, monitor, pool
+from tests.support.given import addresses, config, domain, monitor, pool, state
 from trunkline.documents.maintenance import Maintenance
-from trunkline.node.engine_state import EngineState
 from trunkline.node.problem_list import ProblemLister, ProblemSources
-from trunkline.snapshot.compile import Compiler
 
 LEAVES = "with the present health, that leaves no working server for a.example.com"
 
@@ -27,8 +25,6 @@ def test_the_row_says_which_names_lose_their_last_working_server(planned: str, d
         domain("c.example.com", ["A", "C"]),
         *(Maintenance(name=name, starts=starts, ends=starts + 60, reason="disks") for name in planned),
     )
-    statuses = availability(documents, down)
-    compiler = Compiler(carriers())
-    published = EngineState(compiler, statuses, compiler.compile(documents, statuses))
+    published = state(documents, down)
     row = ProblemLister().list(ProblemSources(published, documents, None, (), (), {})).problems[-1]
     assert (row.kind, row.summary.partition("; ")[2]) == ("maintenance", warning)

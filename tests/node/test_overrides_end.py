@@ -24,15 +24,15 @@ async def test_expired_override_is_deleted_and_the_address_answers_again(tmp_pat
 async def test_override_expired_during_downtime_is_deleted_at_start(tmp_path: Path) -> None:
     async with healthy(NodeHarness(tmp_path)) as harness:
         await harness.put(given.override("left", "down", expires=1.0))
-        await wait_until(lambda: not harness.node.config.overrides)
+        await wait_until(lambda: not harness.node.stored.overrides)
 
 
 async def test_override_without_expiry_stays(tmp_path: Path) -> None:
     async with healthy(NodeHarness(tmp_path)) as harness:
         await harness.put(given.override("left", "down"))
         await harness.put(given.override("right", "up", expires=1.0))
-        await wait_until(lambda: "right" not in harness.node.config.overrides)
-        assert "left" in harness.node.config.overrides
+        await wait_until(lambda: "right" not in harness.node.stored.overrides)
+        assert "left" in harness.node.stored.overrides
 
 
 async def test_draining_address_is_removed_from_the_answers(tmp_path: Path) -> None:

@@ -50,8 +50,8 @@ async def test_repeated_request_gets_the_first_result_even_after_a_restart(
     async with later.running():
         await later.first_checks()
         assert (await request_(later.node)).documents == first.documents
-        assert await later.store.revision() == later.node.config.revision
-        assert later.node.config.access_domains["two.example.com/A"].pools[0].pool == "Right"
+        assert await later.store.revision() == later.node.stored.revision
+        assert later.node.stored.access_domains["two.example.com/A"].pools[0].pool == "Right"
 
 
 async def test_simultaneous_requests_with_one_key_make_one_write(tmp_path: Path) -> None:
@@ -79,7 +79,7 @@ async def test_idempotency_key_does_not_bypass_checks_of_another_request(tmp_pat
         await put(harness.node, ELSEWHERE, **ACCOUNT)
         with pytest.raises(Conflict, match="token one was used for another request"):
             await delete(harness.node, "zone", "example.com", **other)
-        assert "example.com" in harness.node.config.zones
+        assert "example.com" in harness.node.stored.zones
 
 
 async def test_refused_request_can_be_repeated_when_it_has_become_valid(tmp_path: Path) -> None:
@@ -88,7 +88,7 @@ async def test_refused_request_can_be_repeated_when_it_has_become_valid(tmp_path
             await delete(harness.node, "zone", "example.net", **ACCOUNT)
         await harness.put(given.zone("example.net"))
         await delete(harness.node, "zone", "example.net", **ACCOUNT)
-        assert "example.net" not in harness.node.config.zones
+        assert "example.net" not in harness.node.stored.zones
 
 
 async def test_repeated_request_gets_the_warnings_about_its_text_again(tmp_path):

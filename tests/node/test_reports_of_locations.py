@@ -8,10 +8,14 @@ from typing import Any
 
 import pytest
 
-from tests.support.in_process_node import DOWN, UP, NodeHarness, two_names, web
+from tests.support import given
+from tests.support.in_process_node import DOWN, UP, NodeHarness, ScriptedProber, two_names, web
 from tests.support.waiting import wait_until
 from trunkline.documents.monitors.monitor import Location
+from trunkline.documents.settings import Settings
 from trunkline.health.observation import Report, Task
+from trunkline.health.tally import Tally
+from trunkline.node.health_checks import HealthChecks
 from trunkline.reasons.reason import text
 from trunkline.results.checks import TaskState
 
@@ -93,3 +97,32 @@ async def test_restarted_node_keeps_the_majority_status_until_other_locations_re
         await again.first_checks()
         assert "here" in again.node.health.reports[LEFT]
         assert again.query(ONE) == LEFT_ANSWERS
+
+
+@pytest.mark.parametrize("own_state", [TaskState.OK, TaskState.ALERT])
+@pytest.mark.parametrize("others", [(TaskState.OK, TaskState.ALERT), (TaskState.ALERT, TaskState.OK)])
+async def test_saved_state_of_a_restarted_node_decides_a_tie_of_the_others(
+    own_state: TaskState, others: tuple[TaskState, TaskState]
+) -> None:
+    locations = [Location(name="beijing"), Location(name="shanghai")]
+    config = given.config([*two_names(failure_rate=50, interval=60), *locations, Settings(tie="keep")])
+    reports = tuple(report_of(LEFT, state, location.name) for state, location in zip(others, locations, strict=True))
+    checks = HealthChecks(ScriptedProber(), "here", lambda: None)
+    checks.load({(LEFT, "192.0.2.1"): Tally(own_state, checked=time.time())}, reports)
+    async with checks.scheduler.running():
+        checks.begin(config)
+        assert checks.health.verdicts[LEFT].state is own_state
+
+
+@pytest.mark.parametrize("own_state", [TaskState.OK, TaskState.ALERT])
+@pytest.mark.parametrize("own_is_older", [True, False])
+async def test_restart_keeps_the_state_from_before_a_tie(own_state: TaskState, own_is_older: bool) -> None:
+    config = given.config([*two_names(failure_rate=50, interval=60), Location(name="beijing"), Settings(tie="keep")])
+    other = report_of(LEFT, TaskState.OK if own_state is TaskState.ALERT else TaskState.ALERT, "beijing")
+    own = Tally(own_state, since=other.since + (-10 if own_is_older else 10), checked=time.time())
+    checks = HealthChecks(ScriptedProber(), "here", lambda: None)
+    checks.load({(LEFT, "192.0.2.1"): own}, (other,))
+    async with checks.scheduler.running():
+        checks.begin(config)
+        checks.take([other])  # the other location repeats its report before the first check here
+        assert checks.health.verdicts[LEFT].state is (own_state if own_is_older else other.state)

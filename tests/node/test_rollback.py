@@ -26,7 +26,7 @@ ACCOUNT: dict[str, Any] = {"by": given.ANN, "why": "it was better before"}
 
 async def switch_to_right(harness: NodeHarness) -> int:
     """Serves `one` from the right pool; returns the revision before that."""
-    before = harness.node.config.revision
+    before = harness.node.stored.revision
     changed = given.domain("one.example.com", ["Right"], policy="sequence")
     await put(harness.node, changed, by=given.ANN, why="moved")
     assert harness.query("one.example.com") == {"192.0.2.2"}
@@ -38,7 +38,7 @@ async def test_rollback_restores_the_answers(tmp_path: Path) -> None:
         before = await switch_to_right(harness)
         done = await rollback(harness.node, before, **ACCOUNT)
         assert harness.query("one.example.com") == {"192.0.2.1"}
-        newest = (await history(harness.node, reader=given.ANN, limit=1))[0]
+        newest = (await history(harness.node.documents, reader=given.ANN, limit=1))[0]
     changed = DocumentChange("access_domain", "one.example.com/A", ChangeKind.CHANGED, ("pools",))
     assert [replace(document, differences=()) for document in done.documents] == [changed]
     assert (done.revision, done.published) == (before + 2, True)
@@ -47,7 +47,7 @@ async def test_rollback_restores_the_answers(tmp_path: Path) -> None:
 
 async def test_plan_shows_the_answers_that_depend_on_checks_of_a_restored_server(tmp_path: Path) -> None:
     async with healthy(NodeHarness(tmp_path)) as harness:
-        before = harness.node.config.revision
+        before = harness.node.stored.revision
         harness.prober.set_result("192.0.2.8", DOWN)
         await harness.put(given.address("left", "192.0.2.8", monitors=["web"]))
         await wait_until(lambda: harness.query("one.example.com") == {"192.0.2.2"})
@@ -60,7 +60,7 @@ async def test_plan_shows_the_answers_that_depend_on_checks_of_a_restored_server
 
 async def test_rollback_deletes_created_and_restores_deleted_documents(tmp_path: Path) -> None:
     async with healthy(NodeHarness(tmp_path)) as harness:
-        before = harness.node.config.revision
+        before = harness.node.stored.revision
         await harness.put(given.zone("example.net"), given.address("spare", "192.0.2.9"))
         await harness.delete(given.domain("two.example.com"))
         done = await rollback(harness.node, before, **ACCOUNT)
@@ -77,30 +77,30 @@ async def test_rollback_keeps_overrides_tokens_and_internal_documents(tmp_path: 
     memory = ActiveMember(name="pool Left", member="left")
     async with healthy(NodeHarness(tmp_path)) as harness:
         await harness.put(one_stays)
-        before = harness.node.config.revision
-        await wait_until(lambda: memory in harness.node.config.documents.values())
+        before = harness.node.stored.revision
+        await wait_until(lambda: memory in harness.node.stored.documents.values())
         await harness.put(given.override("left", "up"), given.zone("example.net"))
         await create_token(harness.node, "ci", expires=None)
         await rollback(harness.node, before, **ACCOUNT)
-        config = harness.node.config
+        config = harness.node.stored
     assert ("example.net" in config.zones, "ci" in config.tokens, "left" in config.overrides) == (False, True, True)
     assert config.active_members == {"pool Left": memory}
 
 
 async def test_rollback_without_differences_creates_no_revision(tmp_path: Path) -> None:
     async with healthy(NodeHarness(tmp_path)) as harness:
-        now = harness.node.config.revision
+        now = harness.node.stored.revision
         done = await rollback(harness.node, now, **ACCOUNT)
     assert (done.revision, done.documents) == (now, ())
 
 
 async def test_rollback_with_broken_references_is_refused_and_writes_nothing(tmp_path: Path) -> None:
     async with healthy(NodeHarness(tmp_path)) as harness:
-        before = harness.node.config.revision
+        before = harness.node.stored.revision
         await harness.put(given.address("spare", "192.0.2.9"), given.override("spare", "down"))
         with pytest.raises(DocumentError, match=r"override spare.*trunkline undrain spare"):
             await rollback(harness.node, before, **ACCOUNT)
-        assert harness.node.config.revision == await harness.store.revision() == before + 1
+        assert harness.node.stored.revision == await harness.store.revision() == before + 1
 
 
 async def test_rollback_checked_against_an_older_revision_is_a_conflict(tmp_path: Path) -> None:
@@ -136,7 +136,7 @@ async def test_pruned_and_future_revisions_are_not_found(tmp_path: Path) -> None
 async def test_unchanged_documents_stay_the_same_objects(tmp_path: Path) -> None:
     async with healthy(NodeHarness(tmp_path)) as harness:
         before = await switch_to_right(harness)
-        past = await config_at(harness.node, before)
-        now = harness.node.config
+        past = await config_at(harness.node.documents, before)
+        now = harness.node.stored
     others = [key for key in now.documents if past.documents[key] is not now.documents[key]]
     assert others == [("access_domain", "one.example.com/A")]

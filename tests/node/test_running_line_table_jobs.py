@@ -29,7 +29,7 @@ async def test_any_file_name_is_accepted(tmp_path: Path) -> None:
     async with healthy(NodeHarness(tmp_path)) as harness:
         for file in ("request.json", "stderr", "result.json", "..", "", "列" * 200):
             job = await wait_for_end(harness, await import_table(harness, file))
-            assert (job.state, job.error) == ("done", ""), file
+            assert (job.state, job.error) == ("done", None), file
             assert harness.node.table.find("8.8.8.8").lines[0] == "unicom"
 
 
@@ -76,10 +76,8 @@ async def test_rollback_to_a_damaged_table_is_refused_but_away_from_one_works(tm
         assert (harness.line_tables.current.number, harness.line_tables.previous) == (2, 1)
         await wait_for_end(harness, await import_table(harness, name="three"))
         damage(tmp_path / "lines" / "3" / "table")
-        assert (
-            "`trunkline lines rollback` replaces a damaged table"
-            in (await wait_for_end(harness, await import_table(harness))).error
-        )
+        job = await wait_for_end(harness, await import_table(harness))
+        assert "`trunkline lines rollback` replaces a damaged table" in str(job.error)
         assert (await roll_back_table(harness.node, by="a test", why="")).number == 2
         assert (await wait_for_end(harness, await import_table(harness, name="four"))).state == "done"
 
@@ -112,7 +110,7 @@ async def test_table_that_cannot_be_recorded_is_not_used_and_leaves_no_files(
         monkeypatch.setattr(harness.line_tables._folder, "use", full)
         job = await wait_for_end(harness, await import_table(harness, name="next"))
         assert (job.state, job.result) == ("failed", None)
-        assert "cannot record which one is in use" in job.error
+        assert "cannot record which one is in use" in str(job.error)
         with pytest.raises(LayerRefused, match="cannot record which one is in use"):
             await roll_back_table(harness.node, by="a test", why="")
         assert harness.node.table.find("8.8.8.8").lines[0] == "unicom"
@@ -140,7 +138,7 @@ async def test_table_change_is_notified_after_layers_and_rollback_target_are_vis
         may_note.set()
         while "mine" not in node_status(node).line_table:
             assert await node.change_feed.wait_for_change(node.change_feed.count, TIMEOUT)
-        status_now = table_status(node, date(2026, 1, 1))
+        status_now = table_status(node.published, node.line_tables, date(2026, 1, 1))
         assert "mine" in [layer.name for layer in status_now.layers]
         assert status_now.previous
         await wait_for_end(harness, under)

@@ -5,9 +5,9 @@ from __future__ import annotations
 from hypothesis import given
 from hypothesis import strategies as st
 
+from trunkline.checks.check_queue import Tick, phase
 from trunkline.documents.failover_time import JITTER
 from trunkline.health.observation import Task
-from trunkline.probes.check_queue import TICKS_PER_SECOND, Tick, phase
 
 FRACTION = st.floats(0, 1)
 
@@ -20,12 +20,12 @@ def test_checks_keep_their_schedule_and_start_at_most_a_tenth_of_an_interval_lat
     for number, chance in enumerate(chances, start=1):
         tick = tick.next(interval, interval, tick.begins, chance)
         late = tick.begins - number * interval
-        assert -1e-6 * interval <= late <= (JITTER + 1e-6) * interval + 1 / TICKS_PER_SECOND
+        assert -1e-6 * interval <= late <= (JITTER + 1e-6) * interval
 
 
 def test_start_within_the_jitter_is_random() -> None:
     begun = [Tick(100.0, 100.0).next(10.0, 10.0, 101.0, chance).begins for chance in (0.0, 0.5, 1.0)]
-    assert begun == [110.0, 110.5, 111.0]
+    assert begun == [110.0, 110.5, 110.98]
 
 
 def test_check_as_long_as_its_interval_does_not_shift_the_schedule() -> None:

@@ -9,13 +9,13 @@ from typing import Any
 import pytest
 
 from tests.support.in_process_node import DOWN, UP, ScriptedProber, web
+from trunkline.checks import scheduler
+from trunkline.checks.scheduler import MAX_STARTED, CheckScheduler
 from trunkline.documents.monitors.monitor import Monitor
 from trunkline.errors import CannotProbe
+from trunkline.health.assignment import Assignment
 from trunkline.health.observation import Observation, Report, Task
 from trunkline.health.tally import Tally, judge
-from trunkline.probes import scheduler
-from trunkline.probes.assignment import Assignment
-from trunkline.probes.scheduler import MAX_STARTED, CheckScheduler
 from trunkline.results.checks import TaskState
 
 pytestmark = pytest.mark.anyio
@@ -82,6 +82,16 @@ async def test_state_of_an_earlier_process_is_no_new_report_while_a_check_contra
     first, second = await listener.next_reports(2)
     assert (first.state, first.expires) == (TaskState.OK, 0.0)
     assert (second.state, second.expires > time.time()) == (TaskState.ALERT, True)
+
+
+async def test_state_that_a_check_has_confirmed_does_not_become_old_when_it_is_loaded_again(listener: Listener) -> None:
+    listener.prober.set_result(HERE, UP)
+    listener.rounds.assign({WEB: Assignment(quick(evaluation_count=2), HERE)})
+    await listener.wait_for_state(TaskState.OK)
+    listener.rounds.load(listener.rounds.tallies)  # as an agent does when its assignments change
+    listener.prober.set_result(HERE, DOWN)
+    while (report := (await listener.next_reports(1))[0]).state is TaskState.OK:
+        assert report.expires
 
 
 async def test_state_from_before_a_long_pause_is_no_new_report_while_a_check_contradicts_it(

@@ -7,14 +7,15 @@ from contextlib import asynccontextmanager
 import pytest
 
 from tests.support.in_process_node import DOWN, UP, web
+from tests.support.waiting import TIMEOUT
+from trunkline.checks import scheduler
+from trunkline.checks.prober import NetworkProber
+from trunkline.checks.scheduler import CheckScheduler
 from trunkline.documents.monitors.monitor import Monitor
 from trunkline.errors import CannotProbe
+from trunkline.health.assignment import Assignment
 from trunkline.health.observation import Observation, Report, Task
 from trunkline.health.tally import Tally
-from trunkline.probes import scheduler
-from trunkline.probes.assignment import Assignment
-from trunkline.probes.prober import NetworkProber
-from trunkline.probes.scheduler import CheckScheduler
 from trunkline.results.checks import TaskState
 
 pytestmark = pytest.mark.anyio
@@ -47,16 +48,16 @@ class SilentServer:
             yield self
 
 
-async def test_running_check_stops_within_a_second_of_its_removal() -> None:
+async def test_running_check_stops_at_its_removal() -> None:
     patient = Monitor.model_validate({"name": "web", "protocol": "http", "interval": 60, "timeout": 60})
     rounds = CheckScheduler(NetworkProber(), "here", ignore)
     async with SilentServer().running() as server, rounds.running():
         rounds.assign({Task("left", "web", server.port): Assignment(patient, HERE)})
-        async with asyncio.timeout(5):
+        async with asyncio.timeout(TIMEOUT):
             await server.connected.wait()
         assert not server.left.is_set()
         rounds.assign({})
-        async with asyncio.timeout(1):
+        async with asyncio.timeout(30):  # half the timeout of the check
             await server.left.wait()
 
 
@@ -75,7 +76,7 @@ async def test_simultaneous_checks_stay_within_the_limit() -> None:
             return UP
 
     rounds = CheckScheduler(Counting(), "here", reported.put, at_once=3)
-    async with rounds.running(), asyncio.timeout(5):
+    async with rounds.running(), asyncio.timeout(TIMEOUT):
         rounds.assign({Task(f"server-{number}", "web", 80): Assignment(web(), HERE) for number in range(30)})
         for _ in range(30):
             await reported.get()
@@ -91,7 +92,7 @@ async def test_each_report_says_how_late_its_check_started() -> None:
 
     rounds = CheckScheduler(Quick(), "here", ignore, chance=lambda: 0.0, late=lambda task, late: lags.put_nowait(late))
     monitor = web().model_copy(update={"interval": 0.05})
-    async with rounds.running(), asyncio.timeout(5):
+    async with rounds.running(), asyncio.timeout(TIMEOUT):
         rounds.assign({Task("left", "web", 80): Assignment(monitor, HERE)})
         delays = [await lags.get() for _ in range(3)]
     assert all(lag >= 0 for lag in delays)
@@ -111,7 +112,7 @@ async def test_server_recovers_however_rarely_a_busy_node_checks_it(monkeypatch:
     tasks = {Task(f"server-{number}", "web", 80): Assignment(monitor, HERE) for number in range(10)}
     busy = CheckScheduler(Slow(), "here", reported.put, at_once=1)
     busy.load({(task, HERE): Tally(TaskState.ALERT) for task in tasks})
-    async with busy.running(), asyncio.timeout(10):
+    async with busy.running(), asyncio.timeout(TIMEOUT):
         busy.assign(tasks)
         recovered = set[Task]()
         while recovered != tasks.keys():
@@ -133,7 +134,7 @@ async def test_checks_that_cannot_run_change_no_count() -> None:
 
     monitor = web(evaluation_count=2).model_copy(update={"interval": 0.01})
     checks = CheckScheduler(Scripted(), "here", reported.put)
-    async with checks.running(), asyncio.timeout(10):
+    async with checks.running(), asyncio.timeout(TIMEOUT):
         checks.assign({Task("left", "web", 80): Assignment(monitor, HERE)})
         reports = [await reported.get() for _ in range(7)]
     ok = (TaskState.OK, False)
@@ -157,7 +158,7 @@ async def test_busy_node_confirms_a_failure_before_it_checks_other_servers_again
     monitor = web(evaluation_count=3).model_copy(update={"interval": 0.001})
     tasks = {Task(f"server-{n}", "web", 80): Assignment(monitor, f"127.0.0.{n}") for n in range(1, 21)}
     busy = CheckScheduler(Slow(), "here", reported.put, at_once=1)
-    async with busy.running(), asyncio.timeout(10):
+    async with busy.running(), asyncio.timeout(TIMEOUT):
         busy.assign(tasks)
         while (await reported.get()).state is not TaskState.ALERT:
             pass

@@ -10,24 +10,24 @@ from tests.support import given
 from tests.support.in_process_node import DOWN, UP, NodeHarness, healthy
 from tests.support.random_configs import ADDRESSES, Situation, situations
 from tests.support.waiting import wait_until
-from trunkline.control.diagnostics.simulate import Failing, _simulate, failing_addresses, simulate
+from trunkline.control.diagnostics.simulate import Failing, failing_addresses, simulate
 from trunkline.documents.document import Document
 from trunkline.errors import DocumentError
 from trunkline.health.availability import Availability
-from trunkline.node.engine_state import EngineState
+from trunkline.impact.simulation import simulate_failures
 from trunkline.snapshot.changes import answer_changes
-from trunkline.snapshot.compile import Compiler
 
 MOBILE_DOWN = Failing(lines=["mobile"])
 
 
 @of(situations(), st.frozensets(st.sampled_from(ADDRESSES), min_size=1))
 def test_simulation_equals_the_real_result(situation: Situation, failing: frozenset[str]) -> None:
-    compiler = Compiler(given.carriers())
     config = situation.config
     seen = {name for name in situation.down if config.addresses[name].monitors}
-    answered = EngineState(compiler, situation.availability, compiler.compile(config, situation.availability))
-    result = _simulate(answered, given.verdicts(config, seen), sorted(failing))
+    present = given.present(config, seen)
+    answered = present.state
+    result = simulate_failures(present, sorted(failing))
+    compiler = answered.compiler
     real = Availability.of(config, given.verdicts(config, seen | failing))
     then = compiler.compile(config, real)
     sides = (compiler, answered.compiled), (compiler, then)
@@ -95,15 +95,12 @@ async def test_fallback_rule_is_returned_when_everything_fails(tmp_path: Path) -
 
 
 def test_failure_of_an_unmonitored_server_is_not_detected() -> None:
-    compiler = Compiler(given.carriers())
     config = given.config(given.address("blind"), given.pool("P", ["blind"]), given.domain(pools=["P"]))
-    availability = given.availability(config)
-    result = _simulate(EngineState(compiler, availability, compiler.compile(config, availability)), {}, ["blind"])
+    result = simulate_failures(given.present(config), ["blind"])
     assert (result.unnoticed, result.addresses_out, result.answers) == (("blind",), (), ())
 
 
 def test_a_line_that_is_lost_within_a_pool_is_reported() -> None:
-    compiler = Compiler(given.carriers())
     members = [{"address": "near", "lines": ["mobile"]}, {"address": "other", "lines": ["default"]}]
     config = given.config(
         given.monitor(),
@@ -111,17 +108,14 @@ def test_a_line_that_is_lost_within_a_pool_is_reported() -> None:
         given.pool("P", members, policy="source_nearest"),
         given.domain(pools=["P"]),
     )
-    availability = given.availability(config)
-    result = _simulate(EngineState(compiler, availability, compiler.compile(config, availability)), {}, ["near"])
+    result = simulate_failures(given.present(config), ["near"])
     assert [(loss.line, loss.rule_name) for loss in result.own_lines_lost] == [("mobile", "default_line")]
 
 
 def test_manually_enabled_server_stays_in_the_answers() -> None:
-    compiler = Compiler(given.carriers())
     address = given.address("kept", monitors=["web"], mode="manual")
     config = given.config(given.monitor(), address, given.pool("P", ["kept"]), given.domain(pools=["P"]))
-    availability = given.availability(config)
-    result = _simulate(EngineState(compiler, availability, compiler.compile(config, availability)), {}, ["kept"])
+    result = simulate_failures(given.present(config), ["kept"])
     assert (result.kept_by_hand, result.addresses_out, result.answers) == (("kept",), (), ())
 
 

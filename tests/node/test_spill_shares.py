@@ -24,10 +24,10 @@ from trunkline.documents.contact_group import Event
 from trunkline.documents.settings import Settings
 from trunkline.documents.warn import warn
 from trunkline.health.demand import Demand
+from trunkline.impact.incidents import find_incidents
 from trunkline.node.loops.loop import Now
 from trunkline.node.loops.spill_over import SpillPreparation, SpillWatch
 from trunkline.results.traffic import Load
-from trunkline.snapshot.incidents import find_incidents
 from trunkline.steering.spill_order import SpillOrder
 from trunkline.store.contract import ALERT, SWITCH
 
@@ -99,13 +99,13 @@ async def test_shares_follow_failures_and_the_demand_while_the_store_hangs(tmp_p
         harness.store.hangs = False
 
 
-async def test_the_brake_holds_a_failure_but_no_step_and_its_release_spills_at_once(tmp_path: Path) -> None:
+async def test_the_brake_holds_a_failure_with_its_shares_and_its_release_spills_at_once(tmp_path: Path) -> None:
     async with three_sites(tmp_path) as harness:
         await harness.put(Settings.model_validate({"brake": {"per_cent": 1}}))
         harness.prober.set_result("192.0.2.1", DOWN)
         await wait_until(lambda: harness.node.publisher.held)
         await agree(harness, {"mobile": 250, "telecom": 60, "unicom": 10})
-        assert mobile_shares(harness) == {"mobile": 80, "telecom": 20}
+        assert mobile_shares(harness) == {"mobile": 100}
         await release_brake(harness.node, why="it is down indeed")
         assert mobile_shares(harness) == {"telecom": 40, "unicom": 60}
 
@@ -170,7 +170,8 @@ async def test_the_start_and_the_end_of_a_spill_are_reported_and_logged_but_not_
     subjects = [[finding.subjects for finding in step] for step in findings]
     assert subjects == [[["mobile"]], [["mobile"]], [["mobile"]], []]  # only a new subject causes another alert
     events = Event.NODE_PROBLEM, Event.NODE_RECOVERED
-    start, end = (node_alert(event, "ns1", "ns1", findings[0][0].reason, node.config, 0) for event in events)
+    first = findings[0][0]
+    start, end = (node_alert(event, "ns1", "ns1", first.type, first.reason, node.stored, 0) for event in events)
     assert (start.title, start.is_critical) == ("servers are full, and clients spill over to others", False)
     assert "clients on China Mobile get 95.2 % mobile (full), 4.8 % telecom" in start.body
     assert end.title == "spill-over has ended"

@@ -1,6 +1,7 @@
 """Start of a node: it answers when health is known, or immediately if there is a saved snapshot."""
 
 import asyncio
+import time
 from pathlib import Path
 
 import pytest
@@ -9,6 +10,7 @@ from tests.support import given
 from tests.support.in_process_node import DOWN, MOBILE, UP, FragileStore, NodeHarness, healthy, two_names
 from tests.support.line_table import table
 from tests.support.waiting import wait_until
+from trunkline.checks.time_limit import MIN_PARTS
 from trunkline.control.line_table.jobs import roll_back_table
 from trunkline.errors import CannotProbe, NotReady, StoreUnreadable
 from trunkline.line_tables.folder import Folder, InUse
@@ -30,7 +32,7 @@ async def test_no_answers_before_every_address_was_checked(tmp_path: Path) -> No
         assert not harness.engine.started
         assert harness.engine.published == []
         with pytest.raises(NotReady, match="waiting for the first round"):
-            _ = harness.node.compiled_config
+            _ = harness.node.published
         harness.prober.set_result("192.0.2.2", DOWN)
         await harness.first_checks()
         assert harness.engine.started
@@ -79,6 +81,27 @@ async def test_first_start_waits_for_a_slow_store(tmp_path: Path, monkeypatch: p
         assert not harness.node.ready
         may_open.set()
         await harness.first_checks()
+
+
+async def test_pause_of_the_process_does_not_count_as_waiting_for_the_store(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    """The node would begin with the saved documents, which may be older than those that it last answered from."""
+    monkeypatch.setattr(store_session, "OPEN_TIMEOUT", 0.01)
+    causes: list[str] = []
+
+    class PausedStore(FragileStore):
+        async def open(self) -> Store:
+            time.sleep(0.02)  # noqa: ASYNC251  # the pause
+            for _ in range(MIN_PARTS // 2):  # a part of the time limit needs at least one iteration
+                await asyncio.sleep(0)
+            causes.append(harness.node.documents.cause_of_delay().code)
+            return self
+
+    harness = NodeHarness(tmp_path, PausedStore())
+    async with harness.running():
+        await harness.first_checks()
+    assert causes == ["store_not_open"]
 
 
 async def test_address_added_later_is_answered_before_its_first_check(tmp_path: Path) -> None:

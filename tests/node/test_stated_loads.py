@@ -6,13 +6,13 @@ from dataclasses import replace
 import pytest
 
 from tests.support import given
+from trunkline.health.assignment import expected_of
 from trunkline.health.health_state import HealthState
 from trunkline.health.observation import Report, Task
 from trunkline.health.resolution import NOTHING_RESOLVED
 from trunkline.health.utilisation import stated_load
 from trunkline.node.loops.loop import Now
 from trunkline.node.loops.stated_loads import StatedLoads
-from trunkline.probes.assignment import expected_of
 from trunkline.reasons.reason import text
 from trunkline.results.checks import TaskState
 

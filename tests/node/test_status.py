@@ -40,21 +40,20 @@ async def test_current_check_results_of_a_frozen_address_are_reported(tmp_path: 
     async with healthy(NodeHarness(tmp_path)) as harness:
         await wait_until_frozen(harness)
         left, right = (object_status.address(harness.node, name) for name in ("left", "right"))
-        assert left.because == "connected; held by the brake, checks fail now (refused)"
+        assert left.because == "down, held by the brake (refused)"
         assert (left.available, right.because) == (True, "connected")
         await release_brake(harness.node, why="it is down indeed")
         assert object_status.address(harness.node, "left").because == "refused"
 
 
-async def test_frozen_recovery_reports_that_checks_pass(tmp_path: Path) -> None:
+async def test_a_recovery_is_never_held(tmp_path: Path) -> None:
     async with healthy(NodeHarness(tmp_path)) as harness:
         harness.prober.set_result("192.0.2.1", DOWN)
         await wait_until(lambda: not object_status.address(harness.node, "left").available)
         await harness.put(BRAKE)
         harness.prober.set_result("192.0.2.1", UP)
-        await wait_until(lambda: harness.node.publisher.held)
-        reason = object_status.address(harness.node, "left").because
-        assert reason == "refused; held by the brake, checks pass now (connected)"
+        await wait_until(lambda: harness.query("one.example.com") == {"192.0.2.1"})
+        assert harness.node.publisher.held is None
 
 
 async def test_repeated_release_is_made_once(tmp_path: Path) -> None:
@@ -78,7 +77,7 @@ async def test_active_members_are_reported_for_pools_and_addresses(tmp_path: Pat
         given.domain(pools=["P", "Q"], **stays),
     )
     async with harness.running():
-        await wait_until(lambda: harness.node.ready and len(harness.node.compiled_config.active_members) == 2)
+        await wait_until(lambda: harness.node.ready and len(harness.node.answering.active_members) == 2)
         assert object_status.access_domain(harness.node, "gtm.example.com/A").on_duty == "P"
         assert [object_status.pool(harness.node, name).on_duty for name in ("P", "Q")] == ["a", None]
 
@@ -89,7 +88,7 @@ async def test_probe_task_is_a_health_task_at_a_location(tmp_path: Path) -> None
     near = given.monitor("near", port=81, places=["here"])
     await harness.put(web(), near, Location(name="afar"), given.address("a", monitors=["web", "near"]))
     async with harness.running():
-        await wait_until(lambda: harness.node.config.addresses)
+        await wait_until(lambda: harness.node.stored.addresses)
         summary = status.summary(harness.node)
     assert (summary.health_tasks, summary.probe_tasks, summary.documents["addresses"]) == (2, 3, 1)
 

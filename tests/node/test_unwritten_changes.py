@@ -39,7 +39,7 @@ async def test_override_set_again_after_a_full_disk_stays(tmp_path: Path) -> Non
         await harness.put(given.override("left", "drain"))
         await wait_until_stored(harness)
         assert (await harness.store.read(Override.kind)).documents
-        assert harness.node.config.overrides["left"].state == "drain"
+        assert harness.node.stored.overrides["left"].state == "drain"
 
 
 async def test_override_stored_by_another_node_meanwhile_stays(tmp_path: Path) -> None:
@@ -54,7 +54,7 @@ async def test_override_stored_by_another_node_meanwhile_stays(tmp_path: Path) -
         await wait_until(lambda: not harness.node.problems.present)
         await wait_until_stored(harness)
         assert (await harness.store.read(Override.kind)).documents
-        assert harness.node.config.overrides["left"].state == "drain"
+        assert harness.node.stored.overrides["left"].state == "drain"
 
 
 async def test_end_of_an_override_that_the_full_disk_does_not_have_is_written_later(tmp_path: Path) -> None:
@@ -62,7 +62,7 @@ async def test_end_of_an_override_that_the_full_disk_does_not_have_is_written_la
     async with healthy(NodeHarness(tmp_path)) as harness:
         await harness.put(given.override("left", "down"))
         read = harness.store.read
-        late = await harness.store.read_at(harness.node.config.revision - 1)
+        late = await harness.store.read_at(harness.node.stored.revision - 1)
 
         async def read_late(*kinds: str) -> Contents:
             return late

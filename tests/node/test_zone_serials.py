@@ -21,7 +21,7 @@ IMPORTED = given.zone("example.com", SOA, secondaries=["192.0.2.53"])
 
 def serial(harness: NodeHarness) -> int:
     """The zone's serial in the newest documents; 0 while there is no zone."""
-    config = harness.node.config
+    config = harness.node.stored
     return published_serial(config, config.zones["example.com"]) if config.zones else 0
 
 
@@ -32,7 +32,7 @@ async def test_writes_of_an_older_node_do_not_lower_a_serial(tmp_path: Path) -> 
         await harness.put(COPIED)
         await wait_until(lambda: serial(harness) > 2026122202)
         await harness.delete(COPIED)
-        await wait_until(lambda: not harness.node.config.zones)
+        await wait_until(lambda: not harness.node.stored.zones)
         await harness.put(COPIED)
         await wait_until(lambda: serial(harness) > 2026122203)
 

@@ -9,10 +9,10 @@ import pytest
 
 from tests.support import given
 from tests.support.changes import apply, retire_old_key, roll_key, rollback
+from tests.support.dns_clients import lookup_at
 from tests.support.in_process_node import NodeHarness, healthy
 from tests.support.loopback_server import name_server
 from tests.support.waiting import wait_until
-from trunkline.control.diagnostics.parent_zone import Lookup
 from trunkline.control.dnssec import signing_status
 from trunkline.control.logs import history
 from trunkline.documents.zones.keys import ZoneKeys
@@ -43,17 +43,17 @@ async def sign(harness: NodeHarness) -> ZoneKeys:
     """Signs the zone, and returns its keys when the engine has them."""
     await harness.put(signed())
     await wait_until(lambda: published_tags(harness))
-    return harness.node.config.zone_keys[NAME]
+    return harness.node.stored.zone_keys[NAME]
 
 
 async def test_a_zone_gets_a_key_when_it_is_signed_and_keeps_it_after_a_mistake(tmp_path: Path) -> None:
     async with healthy(NodeHarness(tmp_path)) as harness:
         before = await sign(harness)
         await harness.put(signed(dnssec=False))
-        await wait_until(lambda: harness.node.config.zone_keys[NAME].ended)
+        await wait_until(lambda: harness.node.stored.zone_keys[NAME].ended)
         await wait_until(lambda: not published_tags(harness))
         await harness.put(signed())
-        await wait_until(lambda: harness.node.config.zone_keys[NAME].ended is None)
+        await wait_until(lambda: harness.node.stored.zone_keys[NAME].ended is None)
         assert published_tags(harness) == [before.newest.tag]
 
 
@@ -61,12 +61,12 @@ async def test_a_second_key_signs_beside_the_first_until_it_is_retired(tmp_path:
     async with healthy(NodeHarness(tmp_path)) as harness:
         first = (await sign(harness)).newest
         await roll_key(harness.node, NAME, why="a backup was lost")
-        second = harness.node.config.zone_keys[NAME].newest
+        second = harness.node.stored.zone_keys[NAME].newest
         assert published_tags(harness) == [first.tag, second.tag]
-        assert signing_status(harness.node, NAME).reason.code == "new_ds_too_early"
+        assert signing_status(harness.node.stored, NAME).reason.code == "new_ds_too_early"
         with pytest.raises(DocumentError, match="already has an old and a new key"):
             await roll_key(harness.node, NAME, why="again")
-        await harness.put(harness.node.config.zone_keys[NAME].retired(time.time()))
+        await harness.put(harness.node.stored.zone_keys[NAME].retired(time.time()))
         await wait_until(lambda: published_tags(harness) == [second.tag])
 
 
@@ -75,20 +75,20 @@ async def test_keys_are_deleted_with_their_zone_only_after_some_time(tmp_path: P
     old = ZoneKeys(name=NAME, keys=(new_key(0.0),), since=0.0, ended=0.0)
     await harness.put(old)
     async with healthy(harness):
-        await wait_until(lambda: NAME not in harness.node.config.zone_keys)
+        await wait_until(lambda: NAME not in harness.node.stored.zone_keys)
         await sign(harness)
         await harness.delete(signed())
-        await wait_until(lambda: harness.node.config.zone_keys[NAME].ended)
+        await wait_until(lambda: harness.node.stored.zone_keys[NAME].ended)
 
 
 async def test_the_history_has_no_keys_and_a_rollback_leaves_them(tmp_path: Path) -> None:
     async with healthy(NodeHarness(tmp_path)) as harness:
-        revision = harness.node.config.revision
+        revision = harness.node.stored.revision
         keys = await sign(harness)
-        (last,) = await history(harness.node, reader=given.ANN, limit=1)
+        (last,) = await history(harness.node.documents, reader=given.ANN, limit=1)
         assert last.changes == (RecordedChange("zone_keys", NAME, None, {}),)
         await rollback(harness.node, revision, by=given.ANN, why="a test")
-        assert harness.node.config.zone_keys[NAME].keys == keys.keys
+        assert harness.node.stored.zone_keys[NAME].keys == keys.keys
 
 
 async def test_the_end_of_signing_is_warned_about(tmp_path: Path) -> None:
@@ -103,11 +103,11 @@ async def test_the_old_key_is_retired_when_the_parent_has_the_ds_record_of_the_n
         node = harness.node
         old = (await sign(harness)).newest
         await roll_key(node, NAME, why="")
-        new = node.config.zone_keys[NAME].newest
+        new = node.stored.zone_keys[NAME].newest
 
         async def retire(ds: bytes):
             async with name_server({"DS": ds_text(ds)}) as port:
-                servers = Lookup(resolver="127.0.0.1", parent="127.0.0.1", port=port)
+                servers = lookup_at(port)
                 return await retire_old_key(node, NAME, servers, why="")
 
         with pytest.raises(DocumentError, match=f"the parent still has the DS record of key {old.tag}"):
@@ -115,7 +115,7 @@ async def test_the_old_key_is_retired_when_the_parent_has_the_ds_record_of_the_n
         with pytest.raises(DocumentError, match="no DS record at the parent matches"):
             await retire(b"\0\1\15\2" + bytes(32))
         done = await retire(new.ds(ORIGIN) or b"")
-        first, second = node.config.zone_keys[NAME].keys
+        first, second = node.stored.zone_keys[NAME].keys
         assert (first.ends, second.ends) == (done.ends, None)
         waits = done.ends - time.time()
         assert 3600 - 60 < waits <= 3600  # a record's TTL, longer than that of the DS record
@@ -125,7 +125,7 @@ async def test_the_old_key_is_retired_when_the_parent_has_the_ds_record_of_the_n
 async def test_a_key_is_not_retired_without_an_answer_of_the_parent(tmp_path: Path) -> None:
     async with healthy(NodeHarness(tmp_path)) as harness:
         await sign(harness)
-        nobody = Lookup(resolver="127.0.0.1", parent="127.0.0.1", port=1)
+        nobody = lookup_at(1)
         with pytest.raises(DocumentError, match="the zone has only one key"):
             await retire_old_key(harness.node, NAME, nobody, why="")
         await roll_key(harness.node, NAME, why="")

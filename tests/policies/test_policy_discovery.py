@@ -97,7 +97,7 @@ def test_other_modules_name_no_policy() -> None:
     compared = {
         (file.name, one.value)
         for file in (ROOT / "src" / "trunkline").rglob("*.py")
-        if "providers" not in file.relative_to(ROOT).parts  # they write documents, and so choose a policy by name
+        if {"importers", "compare"}.isdisjoint(file.relative_to(ROOT).parts)  # they choose or read policies by name
         for node in ast.walk(ast.parse(file.read_text()))
         if isinstance(node, ast.Compare)
         for part in [node.left, *node.comparators]

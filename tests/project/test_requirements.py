@@ -8,9 +8,11 @@ from pathlib import Path
 import pytest
 from packaging.requirements import Requirement
 from packaging.utils import canonicalize_name as canonical
+from packaging.version import Version
 
 ROOT = Path(__file__).parents[2]
 CONSOLE_AND_ALERTS = {"apprise", "nicegui", "requests"}
+INTERNALS_USED = ["dnspython", "fastapi", "httpx", "nicegui", "pydantic", "requests", "starlette", "typer", "uvicorn"]
 
 
 def listed(name: str) -> dict[str, str]:
@@ -53,6 +55,16 @@ def test_the_hashed_lists_have_what_their_packages_need(name: str) -> None:
         for requirement in needed(requires(package) or [])
     }
     assert wanted - versions.keys() == set()
+
+
+@pytest.mark.parametrize("name", INTERNALS_USED)
+def test_a_library_whose_internals_are_used_is_bounded_at_the_tested_minor_version(name: str) -> None:
+    project = tomllib.loads((ROOT / "pyproject.toml").read_text())["project"]
+    (bounds,) = [requirement.specifier for requirement in needed(project["dependencies"]) if requirement.name == name]
+    tested = Version(listed("requirements.txt")[name])
+    assert tested in bounds
+    assert f"{tested.major}.{tested.minor + 1}" not in bounds
+    assert tested.minor == 0 or f"{tested.major}.{tested.minor - 1}.999" not in bounds
 
 
 def test_both_hashed_lists_have_the_same_versions() -> None:

@@ -1,4 +1,4 @@
-"""The code, its messages and the guides use standard terms; the glossary in docs/concepts.md lists them."""
+"""What users read, the messages and the guides, has standard terms; the glossary in docs/concepts.md lists them."""
 
 from __future__ import annotations
 
@@ -10,63 +10,11 @@ from pathlib import Path
 
 import pytest
 
-from trunkline.api.app import create_app
+from trunkline.api.app import create_bare_app
 
 pytestmark = pytest.mark.slow
 
 ROOT = Path(__file__).parents[2]
-FOLDERS = ("src", "tests", "bench", "scripts", "examples")
-
-REPLACED = {
-    "told|tells?|telling": "reported, returned, sent, logged",
-    "askers?": "client",
-    "standings?": "status",
-    "errands?": "assignment, task",
-    "stood": "status, was",
-    "heard": "received, last contact",
-    "said": "message, text, result",
-}
-"""Former terms, as patterns, and what to write instead."""
-
-TERM = re.compile(rf"(?<![a-zA-Z])({'|'.join(REPLACED)})(?![a-zA-Z])", re.IGNORECASE)
-
-PUBLIC = (
-    r"""(?<=["'`.])(asker|asker_lines|heard|standings?)(?=["'`\]]|\b)""",  # fields, and the name of a log
-    r"(?<!\w)(asker|asker_lines|heard)(?=: |=)",  # the same as fields of dataclasses, and as their arguments
-    r"(?<=def )asker(?=\(self)",  # a method of the Python client
-    r"/standings\b|log[ =]standings\b",  # routes and commands
-    r"\.tell\(\)",  # the position in a file
-)
-"""Names that users' programs and stored data contain, or that are Python's."""
-
-ALLOWED = re.compile("|".join(PUBLIC))
-
-
-def former_terms(line: str) -> list[str]:
-    if not TERM.search(line):  # ALLOWED is much slower
-        return []
-    return [match[0] for match in TERM.finditer(ALLOWED.sub("", line))]
-
-
-def lines() -> Iterator[tuple[str, str]]:
-    """Each line of code, with its location."""
-    for folder in FOLDERS:
-        for path in sorted((ROOT / folder).rglob("*.py")):
-            if path != Path(__file__):
-                for number, line in enumerate(path.read_text(encoding="utf-8").splitlines(), start=1):
-                    yield f"{path.relative_to(ROOT)}:{number}", line
-
-
-def test_code_uses_standard_terms() -> None:
-    found = [f"{location}: {', '.join(terms)}" for location, line in lines() if (terms := former_terms(line))]
-    assert found == [], f"write instead: {REPLACED}"
-
-
-def test_public_names_are_no_former_terms_but_others_are() -> None:
-    allowed = ['row["asker"]', "result.asker", "heard: float | None", "size = file.tell()", '"GET /logs/standings"']
-    assert [former_terms(line) for line in allowed] == [[]] * 5
-    assert former_terms("def wait_until_told(asker, last_heard):") == ["told", "asker", "heard"]
-
 
 NOT_IN_GUIDES = {
     r"go(es)? on": "continue, keep answering",
@@ -126,6 +74,13 @@ def test_guides_may_quote_avoided_words() -> None:
 
 
 NOT_IN_MESSAGES = NOT_IN_GUIDES | {
+    r"told|tells?|telling": "reported, returned, sent, logged",
+    r"askers?": "client",
+    r"standings?": "status",
+    r"errands?": "assignment, task",
+    r"stood": "status, was",
+    r"heard": "received, last contact",
+    r"said": "message, text, result",
     r"here|(?<!is )(?<!are )there(?! (is|are|was|were|would)\b)": "the name of the node, server or field",
     r"the one before": "the previous revision, table, certificate",
     r"someone else": "another user",
@@ -153,7 +108,7 @@ NOT_PROSE = re.compile(
 )
 
 STORED = (": no cookie of the one before is good any more",)
-"""Reasons of writes that are in users' histories; the console translates them by their text."""
+"""Reasons of writes that are in users' histories; the console recognizes them by their text."""
 
 FORMER_NAMES = ("everyone else",)
 """Names that are only read, because users' files may have them."""
@@ -197,7 +152,7 @@ def test_messages_use_standard_terms() -> None:
 
 
 def test_help_and_the_description_of_the_api_use_standard_terms() -> None:
-    schema = create_app(None).openapi()  # type: ignore[arg-type]  # the description needs no node
+    schema = create_bare_app().openapi()
     help_ = (ROOT / "docs" / "reference" / "command-line.md").read_text(encoding="utf-8").splitlines()
     texts = [" ".join(text.split()) for text in (*descriptions(schema), *help_)]
     assert {text: words for text in texts if (words := avoided_in_message(text))} == {}

@@ -5,6 +5,7 @@ from __future__ import annotations
 import ast
 import json
 import re
+from collections import Counter
 from collections.abc import Callable, Iterator
 from pathlib import Path
 
@@ -19,7 +20,7 @@ from trunkline.control.diagnostics.decision import why_unsteered
 from trunkline.documents.contact_group import Event
 from trunkline.health.availability import domain_status
 from trunkline.health.events import Impact, StatusChange, StatusRecord, Subject, alert_message, pools_of, users_of
-from trunkline.reasons.english import TEMPLATES
+from trunkline.reasons.catalogue import TEMPLATES, TOPICS
 from trunkline.reasons.reason import (
     MAX_DEPTH,
     Language,
@@ -78,6 +79,11 @@ def line(code: str, name: str, zh: str) -> CatalogueLine:
 )
 def test_missing_parameters_are_left_out_of_the_sentence(reason: Reason, sentence: str) -> None:
     assert str(reason) == sentence
+
+
+def test_no_code_has_texts_in_two_topics() -> None:
+    counts = Counter(code for topic in TOPICS.values() for code in topic)
+    assert [code for code, count in counts.items() if count > 1] == []
 
 
 @pytest.mark.parametrize("language", REASONS)

@@ -14,6 +14,8 @@ from tests.support.waiting import wait_until
 from trunkline.documents.document import Document
 from trunkline.documents.node_documents import ClusterNode
 from trunkline.documents.settings import Settings
+from trunkline.replication.cluster import KnownNodes
+from trunkline.replication.drain_watch import DrainWatch
 from trunkline.replication.exchange import read_shared_table, take_shared_table
 from trunkline.replication.members import Members
 from trunkline.replication.rollout import Rollout
@@ -31,12 +33,11 @@ class Member(NodeHarness):
 
     def __init__(self, folder: Path, store: FragileStore, name: str) -> None:
         folder.mkdir(exist_ok=True)
-        super().__init__(folder, store, place=name)
-        self.node.dns = tuple(self.engine.bind([("127.0.0.1", 0)]))
+        super().__init__(folder, store, place=name, listens=True)
         self.members = Members(self.node)
         self.members.role = NodeRole.EQUAL
-        self.node.loops.cluster.earliest_clock = self.members.earliest_clock
         self.rollout = Rollout(self.node, self.members)
+        self.node.join(KnownNodes(self.members, self.rollout, DrainWatch(self.members)))
         self.is_silent = False
         for endpoint in SERVERS:
             self.prober.set_result(endpoint, UP)

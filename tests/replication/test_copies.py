@@ -15,10 +15,11 @@ from tests.support.memory_store import MemoryStore
 from tests.support.store_primary import StorePrimary, follow, join_etcd, problem
 from tests.support.waiting import wait_until
 from trunkline.errors import BadRequest, StoreNotWritable
-from trunkline.replication import etcd_checkpoints, replicated_store
-from trunkline.replication.etcd_client import EtcdClient
-from trunkline.replication.etcd_log import EtcdLog
-from trunkline.replication.etcd_url import EtcdUrl, move_store
+from trunkline.replication import replicated_store
+from trunkline.replication.etcd import checkpoints as etcd_checkpoints
+from trunkline.replication.etcd.client import EtcdClient
+from trunkline.replication.etcd.log import EtcdLog
+from trunkline.replication.etcd.url import EtcdUrl, move_store
 from trunkline.replication.history import copy_of
 from trunkline.replication.replicated_store import ReplicatedStore
 from trunkline.replication.source import WriteRequest
@@ -153,8 +154,8 @@ async def join(tmp_path: Path) -> AsyncIterator[Callable[[str], Any]]:
 @pytest.mark.parametrize(
     "limits",
     [
-        {"etcd_source.CHECKPOINT_AFTER": 5, "etcd_checkpoints.RETAINED_WRITES": 2},
-        {"etcd_checkpoints.MAX_DATABASE_BYTES": 1},
+        {"etcd.source.CHECKPOINT_AFTER": 5, "etcd.checkpoints.RETAINED_WRITES": 2},
+        {"etcd.checkpoints.MAX_DATABASE_BYTES": 1},
     ],
     ids=["many writes", "large writes"],
 )

@@ -19,9 +19,9 @@ from tests.support.store_primary import StorePrimary, follow, join_etcd, problem
 from tests.support.waiting import wait_until
 from trunkline.errors import Conflict, StoreNotWritable, WriteTimeout
 from trunkline.replication import replicated_store
-from trunkline.replication.etcd_client import EtcdClient, EtcdWatch
-from trunkline.replication.etcd_log import EtcdLog
-from trunkline.replication.etcd_transaction import Range
+from trunkline.replication.etcd.client import EtcdClient, EtcdWatch
+from trunkline.replication.etcd.log import EtcdLog
+from trunkline.replication.etcd.transaction import Range
 from trunkline.replication.replicated_store import ReplicatedStore
 from trunkline.replication.source import Writes
 from trunkline.store.contract import IdempotencyKey

@@ -13,10 +13,10 @@ from pydantic import ValidationError
 from tests.replication.in_process_cluster import Cluster, Member
 from tests.support.waiting import wait_until
 from trunkline.health.demand import Demand
+from trunkline.impact.counted import Counted
 from trunkline.node.loops.loop import Outcome
 from trunkline.node.loops.query_readings import QueryReadings
-from trunkline.node.query_rates import Counted
-from trunkline.node.query_sum import Reading
+from trunkline.node.traffic.query_sum import Reading
 from trunkline.replication.demand_messages import DEMAND_NEWS, DemandNews, known_demand, news_for, take_news
 from trunkline.replication.schema import DEMAND
 

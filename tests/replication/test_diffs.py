@@ -16,14 +16,14 @@ from tests.support.store_primary import StorePrimary, follow, join_etcd
 from tests.support.waiting import wait_until
 from trunkline.errors import BadRequest
 from trunkline.replication.diffs import DiffMismatch, request_with_diffs, whole_request
-from trunkline.replication.etcd_client import EtcdClient
-from trunkline.replication.etcd_log import EtcdLog
+from trunkline.replication.etcd.client import EtcdClient
+from trunkline.replication.etcd.log import EtcdLog
 from trunkline.replication.history import copy_of, next_writes
 from trunkline.replication.remote_node import RemoteNode
 from trunkline.replication.source import REQUEST, SENT_REQUEST, WRITE, DiffRequest, DiffWrite, WriteRequest, digest_of
 from trunkline.store.contract import Edit, Store, Write
 from trunkline.store.json_object import JsonObject, encode
-from trunkline.store.sqlite import SqliteStore
+from trunkline.store.sqlite.store import SqliteStore
 from trunkline.store.text_parts import LARGE_TEXT_LENGTH
 
 pytestmark = pytest.mark.anyio

@@ -14,7 +14,7 @@ from trunkline.replication.history import MAX_RESPONSE_BYTES, earlier_writes, ne
 from trunkline.replication.source import digest_of
 from trunkline.store.contract import Edit, StoredChange, Write
 from trunkline.store.json_object import JsonObject, encode
-from trunkline.store.sqlite import SqliteStore
+from trunkline.store.sqlite.store import SqliteStore
 from trunkline.store.text_parts import LARGE_TEXT_LENGTH
 
 VALUES = st.recursive(

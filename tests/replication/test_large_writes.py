@@ -11,9 +11,10 @@ import pytest
 from tests.support.etcd_process import running_etcd
 from tests.support.memory_store import MemoryStore
 from tests.support.store_primary import StorePrimary
-from trunkline.replication import etcd_log, history
-from trunkline.replication.etcd_client import EtcdClient
-from trunkline.replication.etcd_log import EtcdLog
+from trunkline.replication import history
+from trunkline.replication.etcd import log as etcd_log
+from trunkline.replication.etcd.client import EtcdClient
+from trunkline.replication.etcd.log import EtcdLog
 from trunkline.replication.source import Copy, digest_of
 from trunkline.store.contract import Contents, Edit, StoredChange, StoredDocument, Write
 

@@ -26,8 +26,8 @@ async def test_an_occurrence_starts_once_and_stays_ended_at_all_nodes(tmp_path: 
         times = {"starts": starts, "ends": starts + 3600, "repeat": "daily", "time_zone": "UTC"}
         await cluster.write(Maintenance.model_validate({"name": "left", "reason": "backup", **times}))
         await wait_until(lambda: all_answer(SERVERS[1]))
-        await cluster.write(gone=[nodes[0].node.config.overrides["left"]])
+        await cluster.write(gone=[nodes[0].node.stored.overrides["left"]])
         await wait_until(lambda: all_answer(SERVERS[0]))
         reasons = [write.why for write in await cluster.store.history(limit=100)]
         assert reasons.count("planned maintenance starts") == 1
-        assert {member.node.config.maintenance["left"].upcoming.starts for member in nodes} == {starts + 86_400}
+        assert {member.node.stored.maintenance["left"].upcoming.starts for member in nodes} == {starts + 86_400}

@@ -2,17 +2,15 @@
 
 from __future__ import annotations
 
+import asyncio
 import time
 from dataclasses import replace
 from pathlib import Path
-from types import SimpleNamespace
-from typing import Any, cast
 
 import pytest
 
 from tests.support.given import records, zone
-from tests.support.in_process_node import NodeHarness, healthy
-from trunkline.documents.config import Config
+from tests.support.in_process_node import NodeHarness, NodeWithoutLoops, healthy
 from trunkline.documents.document import Document
 from trunkline.documents.node_documents import NO_SKIP, ClusterNode, KeptSerial
 from trunkline.replication.cluster_watch import nodes_behind
@@ -20,13 +18,25 @@ from trunkline.replication.members import SILENT_AFTER, Members
 from trunkline.results.nodes import Member, NodeRole, RolloutState
 
 DAY = 86_400.0
+NODES = [ClusterNode(name=name, joined=1.0) for name in ("ns1", "ns2", "ns3")]
+
+
+def members_with(folder: Path, *documents: Document) -> Members:
+    """The members as seen by ns1, which has read these documents and shares them with ns2 and ns3."""
+    harness = NodeHarness(folder, place="ns1", node_type=NodeWithoutLoops)
+
+    async def read_documents() -> None:
+        await harness.put(*NODES, *documents)
+        async with harness.running():
+            await harness.first_checks()
+
+    asyncio.run(read_documents())
+    return Members(harness.node)
 
 
 @pytest.fixture
-def members() -> Members:
-    """The members as seen by ns1, which shares its documents with ns2 and ns3."""
-    config = Config().changed([ClusterNode(name=name, joined=1.0) for name in ("ns1", "ns2", "ns3")], [], 1)
-    return Members(cast("Any", SimpleNamespace(place="ns1", config=config)))
+def members(tmp_path: Path) -> Members:
+    return members_with(tmp_path)
 
 
 def member(name: str, last_contact: float) -> Member:
@@ -113,10 +123,9 @@ OWN_SERIAL = zone("example.com", records("@", "SOA", "ns1 admin 2026122201 7200 
     ids=["plain serials", "after a promotion", "a kept serial", "the zone's own serial", "no zone"],
 )
 def test_node_of_an_older_release_is_named_if_it_has_other_serials(
-    members: Members, documents: list[Document], differ: bool
+    tmp_path: Path, documents: list[Document], differ: bool
 ) -> None:
-    node: Any = members.node
-    node.config = node.config.changed(documents, [], 2)
+    members = members_with(tmp_path, *documents)
     old = member("ns2", time.time())
     new = replace(member("ns3", time.time()), asks_to_take_over=True)
     members.note(new)

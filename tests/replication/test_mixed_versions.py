@@ -10,7 +10,7 @@ from pydantic import TypeAdapter
 
 from tests.support.in_process_node import NodeHarness, healthy
 from tests.support.waiting import wait_until
-from trunkline.probes.agent_protocol import Reports
+from trunkline.checks.agent_protocol import Reports
 from trunkline.replication.source import COPY, REQUEST, WRITES
 from trunkline.results.nodes import Member
 from trunkline.store.contract import Edit

@@ -45,7 +45,7 @@ async def registered(folder: Path) -> AsyncIterator[tuple[Cluster, Member]]:
     async with cluster.running() as (member, *_):
         exchange = asyncio.create_task(Mesh(member.node, member.members, FIRST, "secret").run())
         try:
-            await wait_until(lambda: member.node.config.nodes["ns1"].url == FIRST)
+            await wait_until(lambda: member.node.stored.nodes["ns1"].url == FIRST)
             yield cluster, member
         finally:
             exchange.cancel()
@@ -62,18 +62,18 @@ async def test_node_gets_its_url_back_when_another_one_with_its_name_has_gone(
         node = member.node
         await cluster.write(ClusterNode(name="ns1", url=SECOND, joined=1.0))
         await wait_until(lambda: any(SECOND in problem.message for problem in node.problems.present))
-        assert node.config.nodes["ns1"].url == SECOND
+        assert node.stored.nodes["ns1"].url == SECOND
         monkeypatch.setattr(mesh, "RemoteNode", lambda url, secret: Renamed())
-        await wait_until(lambda: node.config.nodes["ns1"].url == FIRST and not node.problems.present)
+        await wait_until(lambda: node.stored.nodes["ns1"].url == FIRST and not node.problems.present)
 
 
 @pytest.mark.anyio
 async def test_node_that_was_removed_while_it_ran_joins_again_with_its_token(tmp_path: Path) -> None:
     async with registered(tmp_path) as (cluster, member):
-        config = member.node.config
+        config = member.node.stored
         await cluster.write(gone=[config.nodes["ns1"]])
-        await wait_until(lambda: member.node.config is not config)
-        await wait_until(lambda: {"ns1", "local-ns1"} <= {*member.node.config.nodes, *member.node.config.tokens})
+        await wait_until(lambda: member.node.stored is not config)
+        await wait_until(lambda: {"ns1", "local-ns1"} <= {*member.node.stored.nodes, *member.node.stored.tokens})
 
 
 @pytest.mark.anyio
@@ -85,7 +85,7 @@ async def test_replica_that_was_removed_while_it_was_away_gets_its_token_back(tm
             member.node, member.members, SECOND, FIRST, tmp_path, lambda: "secret", lambda url: cast("Any", Namesake())
         )
         running = asyncio.create_task(replicas.run())
-        await wait_until(lambda: "local-ns1" in member.node.config.tokens)
+        await wait_until(lambda: "local-ns1" in member.node.stored.tokens)
         running.cancel()
         await asyncio.wait({running})
 
@@ -101,7 +101,7 @@ async def test_node_that_runs_is_not_removed(tmp_path: Path, monkeypatch: pytest
         member.members.role = NodeRole.REPLICA
         with pytest.raises(Conflict, match=f"{name} still runs.*: stop it first"):
             await membership.remove(member.members, name, ANN)
-        assert name in member.node.config.nodes
+        assert name in member.node.stored.nodes
 
 
 @pytest.mark.anyio
@@ -121,9 +121,9 @@ async def test_stopped_node_is_removed_with_its_token(
         else:
             urls = {name: f"http://127.0.0.1:{free_port()}" for name in ("ns1", "ns3")}
             await cluster.write(*(ClusterNode(name=name, url=url, joined=1.0) for name, url in urls.items()))
-            await wait_until(lambda: member.node.config.nodes["ns3"].url)
+            await wait_until(lambda: member.node.stored.nodes["ns3"].url)
         await membership.remove(member.members, "ns3", ANN)
-        assert not {"ns3", "local-ns3"} & {*member.node.config.nodes, *member.node.config.tokens}
+        assert not {"ns3", "local-ns3"} & {*member.node.stored.nodes, *member.node.stored.tokens}
 
 
 @pytest.mark.anyio
@@ -168,7 +168,7 @@ async def test_two_replicas_of_the_same_name_do_not_replace_each_others_url(tmp_
         first_member, other = (replace(Members(first.node).this(), name="ns4", url=url) for url in (FIRST, SECOND))
         for replica in (first_member, other, first_member, other):
             await membership.join_with_replica(first.members, replica)
-        assert first.node.config.nodes["ns4"].url == SECOND
+        assert first.node.stored.nodes["ns4"].url == SECOND
         assert [write.by for write in await first.store.history(kind=ClusterNode.kind, key="ns4")] == ["ns1"] * 2
 
 

@@ -190,7 +190,7 @@ async def test_downgraded_node_counts_as_old_after_a_restart_of_this_node(
     async with NodeHarness(tmp_path).running() as harness:
         members = Members(harness.node)
         await join(harness, stored)
-        announced_revision = harness.node.config.revisions[NodeSchema.kind, "old"]
+        announced_revision = harness.node.stored.revisions[NodeSchema.kind, "old"]
         old = replace(status("old", "0.2.0.dev0"), revision=announced_revision - revisions_behind)
         if is_relayed:
             members.note(status("relay", "0.2.0.dev0"), [old])
@@ -232,7 +232,7 @@ async def test_removing_a_lost_node_ends_the_refusal_and_deletes_its_schema(
         assert members.schemas.unreadable_by_others([STALE])
         await remove(members, "old", Principal("ann", Role.ADMIN))
         assert not members.schemas.unreadable_by_others([STALE])
-        assert not harness.node.config.node_schemas
+        assert not harness.node.stored.node_schemas
 
 
 async def test_each_node_stores_its_schema_once(tmp_path: Path) -> None:
@@ -242,5 +242,5 @@ async def test_each_node_stores_its_schema_once(tmp_path: Path) -> None:
         for member in (*nodes, *nodes):
             await announce_schema(member.members)
         assert await cluster.store.revision() == before + len(nodes)
-        stored = nodes[-1].node.config.node_schemas
+        stored = nodes[-1].node.stored.node_schemas
     assert [Schema(schema.rules, schema.features).digest for schema in stored.values()] == [own_schema().digest] * 3

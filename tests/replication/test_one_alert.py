@@ -7,7 +7,7 @@ import time
 from trunkline.alerts.text import Alert
 from trunkline.documents.config import Config
 from trunkline.documents.contact_group import Channel, ContactGroup, Event
-from trunkline.node.alert_sender import AlertSender
+from trunkline.node.events.alert_sender import AlertSender
 
 GROUP = ContactGroup(name="ops", channels=(Channel(url="json://127.0.0.1:9"),))
 START = time.time() + 86_400
@@ -15,6 +15,10 @@ START = time.time() + 86_400
 
 
 class Delivered(list[str]):
+    """What one node delivers."""
+
+    is_sender = False
+
     def take(self, alert: Alert, groups: object) -> None:
         self.append(alert.key)
 
@@ -25,13 +29,12 @@ def alert(key: str, at: float, kind: str = "address") -> Alert:
 
 def sender(delivered: Delivered) -> AlertSender:
     config = Config().changed([GROUP], [], 1)
-    return AlertSender(delivered, lambda: config)
+    return AlertSender(delivered, lambda: config, lambda: delivered.is_sender, console_url="")
 
 
 def test_other_nodes_send_only_alerts_about_themselves() -> None:
     delivered = Delivered()
     other = sender(delivered)
-    other.is_sender = lambda: False
     other.send([alert("web", 0), alert("ns2", 0, kind="node")])
     assert delivered == ["ns2"]
 
@@ -39,9 +42,8 @@ def test_other_nodes_send_only_alerts_about_themselves() -> None:
 def test_problem_that_all_nodes_notice_is_not_sent_again_by_the_next_sender() -> None:
     delivered = Delivered()
     next_one = sender(delivered)
-    next_one.is_sender = lambda: False
     next_one.send([alert("all", 3, kind="node"), alert("all", 30, kind="node")])
-    next_one.is_sender = lambda: True
+    delivered.is_sender = True
     next_one.release(after=START)  # the former sender noticed the first one earlier
     assert delivered == ["all"]
     assert next_one.last == START + 30
@@ -50,9 +52,8 @@ def test_problem_that_all_nodes_notice_is_not_sent_again_by_the_next_sender() ->
 def test_next_sender_sends_the_alerts_that_the_previous_one_did_not() -> None:
     delivered = Delivered()
     next_one = sender(delivered)
-    next_one.is_sender = lambda: False
     next_one.send([alert("sent", 1), alert("not sent", 2)])
-    next_one.is_sender = lambda: True
+    delivered.is_sender = True
     next_one.release(after=START + 1)
     next_one.release(after=START + 1)
     assert delivered == ["not sent"]

@@ -26,7 +26,7 @@ async def test_aws_2025_delayed_worker_replaces_nothing_newer_and_clean_up_empti
     await harness.put(web(), given.zone(), *given.addresses("a1", "a2", "a3", monitors=["web"]), *pools, domain)
 
     def active() -> list[str]:
-        return [member.member for member in harness.node.config.active_members.values()]
+        return [member.member for member in harness.node.stored.active_members.values()]
 
     async with harness.running():
         await wait_until(lambda: active() == ["P1"])

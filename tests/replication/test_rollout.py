@@ -14,6 +14,7 @@ from tests.support import given
 from tests.support.in_process_node import DOWN, two_names
 from tests.support.line_table_jobs import import_table, wait_for_end
 from tests.support.waiting import wait_until
+from trunkline.console.i18n import Translator
 from trunkline.control.line_table.jobs import roll_back_table
 from trunkline.documents.config import Config
 from trunkline.errors import Conflict
@@ -185,8 +186,9 @@ async def test_line_table_waits_for_the_first_node_and_can_be_discarded(
         await wait_until(lambda: lines() == [before, before, "unicom"])
         assert LineTables(ns1.saved.with_name("lines"), given.carriers).waiting
         await wait_until(are_idle)
-        with pytest.raises(Conflict, match="in a few seconds"):
+        with pytest.raises(Conflict, match="in a few seconds") as refused:
             await import_table(ns1)
+        assert Translator("zh").refusal(refused.value) == "上次选用的线路表尚未在所有节点生效；请过几秒再试"
 
         ns3.is_silent = False
         await wait_until(lambda: lines() == ["unicom"] * 3 and are_idle())

@@ -26,5 +26,5 @@ async def test_every_node_signs_with_the_key_of_the_first_that_made_one(tmp_path
             return [tuple(key.tag for zone in found for key in zone.keys) for found in zones]
 
         await wait_until(lambda: all(tags()))
-        (keys,) = nodes[0].node.config.zone_keys.values()
+        (keys,) = nodes[0].node.stored.zone_keys.values()
         assert tags() == [(keys.newest.tag,)] * 3

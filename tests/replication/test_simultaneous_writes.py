@@ -25,9 +25,10 @@ from trunkline.documents.bulk_edit import BulkEdit
 from trunkline.documents.document import Document
 from trunkline.errors import Conflict, DocumentError, StillReferenced, StoreUnreadable
 from trunkline.node.node import Node
-from trunkline.replication import etcd_offers, history, mesh
-from trunkline.replication.etcd_client import EtcdClient
-from trunkline.replication.etcd_log import EtcdLog
+from trunkline.replication import history, mesh
+from trunkline.replication.etcd import offers as etcd_offers
+from trunkline.replication.etcd.client import EtcdClient
+from trunkline.replication.etcd.log import EtcdLog
 from trunkline.store.contract import IdempotencyKey
 
 pytestmark = pytest.mark.anyio
@@ -139,7 +140,7 @@ async def test_write_is_accepted_though_another_node_was_faster(
     writers.first.append(first)
     await second(writers.far)
     assert not writers.first
-    assert writers.far.config.revision == 3
+    assert writers.far.stored.revision == 3
     await writers.agree()
 
 
@@ -169,7 +170,7 @@ async def test_of_two_writes_that_do_not_fit_together_only_the_first_is_accepted
     with pytest.raises(error, match=why):
         await second(writers.far)
     assert not writers.first
-    assert writers.near.config.revision == 2
+    assert writers.near.stored.revision == 2
     await writers.agree()
 
 
@@ -180,7 +181,7 @@ async def test_undo_keeps_a_field_that_another_node_changes_meanwhile(writers: W
     writers.first.append(puts(given.address("spare", "192.0.2.8", enabled=False)))
     await undo(writers.far, disabled.revision, **ACCOUNT)
     await writers.agree()
-    assert writers.near.config.addresses["spare"] == given.address("spare", "192.0.2.8")
+    assert writers.near.stored.addresses["spare"] == given.address("spare", "192.0.2.8")
 
 
 async def test_rollback_keeps_what_another_node_writes_meanwhile(writers: Writers) -> None:
@@ -189,7 +190,7 @@ async def test_rollback_keeps_what_another_node_writes_meanwhile(writers: Writer
     writers.first.append(puts(OTHER))
     await rollback(writers.far, 1, **ACCOUNT)
     await writers.agree()
-    assert {"left", "right", "other"} == writers.near.config.addresses.keys()
+    assert {"left", "right", "other"} == writers.near.stored.addresses.keys()
 
 
 @pytest.mark.parametrize(
@@ -220,7 +221,7 @@ async def test_change_of_all_documents_includes_earlier_writes_that_have_not_arr
     await put(writers.near, OTHER, **ACCOUNT)
     await change(writers.far)
     await writers.agree()
-    assert {"left", "right"} == writers.near.config.addresses.keys()
+    assert {"left", "right"} == writers.near.stored.addresses.keys()
 
 
 @pytest.mark.slow
@@ -235,7 +236,7 @@ async def test_write_ends_though_others_write_during_each_check(
         revision = await check_again(node, *asked)
         if node is writers.far:
             await put(writers.near, given.address("other", f"192.0.2.{next(numbers)}"), **ACCOUNT)
-            await node.revisions.wait_for(writers.near.config.revision, published=False)
+            await node.revisions.wait_for(writers.near.stored.revision, published=False)
         return revision
 
     monkeypatch.setattr(submit, "check_again", check)
@@ -260,7 +261,7 @@ async def test_write_of_a_node_that_is_always_slower_is_made_by_the_faster_one(e
     """Before each attempt of `far`, `near` writes something else."""
     writers = equal_writers
     numbers = iter(range(1, 200))
-    begun = writers.near.config.revision
+    begun = writers.near.stored.revision
 
     async def write_again(_: Node) -> None:
         writers.first.append(write_again)
@@ -270,10 +271,10 @@ async def test_write_of_a_node_that_is_always_slower_is_made_by_the_faster_one(e
     async with asyncio.timeout(60):
         await put(writers.far, SPARE, **ACCOUNT)
     writers.first.clear()
-    assert writers.far.config.addresses["spare"] == SPARE
+    assert writers.far.stored.addresses["spare"] == SPARE
     history = await writers.near.store.history(kind="address", key="spare")
     assert [(write.by, write.why) for write in history] == [("ann", "a test")]
-    assert writers.near.config.revision - begun < 10
+    assert writers.near.stored.revision - begun < 10
     await writers.agree()
 
 
@@ -301,7 +302,7 @@ async def test_bulk_edit_that_seems_to_change_nothing_is_made_after_a_newer_writ
     change = replace(enable, derive=derive_while_the_other_node_disables)
     await request(writers.far, change, idempotency_key=IdempotencyKey.of("a", b""))
     await writers.agree()
-    assert writers.near.config.access_domains[ONE.key].enabled
+    assert writers.near.stored.access_domains[ONE.key].enabled
 
 
 async def test_bulk_edit_includes_an_access_domain_that_only_seems_to_need_no_change(writers: Writers) -> None:
@@ -311,4 +312,4 @@ async def test_bulk_edit_includes_an_access_domain_that_only_seems_to_need_no_ch
     writers.first = [partial(request, change=edit_access_domains([ONE.key], BulkEdit(keys=None, ttl=90)))]
     await request(writers.far, edit_access_domains(keys, BulkEdit(keys=None, ttl=30)))
     await writers.agree()
-    assert [writers.near.config.access_domains[key].ttl for key in keys] == [30, 30]
+    assert [writers.near.stored.access_domains[key].ttl for key in keys] == [30, 30]

@@ -14,8 +14,8 @@ from tests.support import given
 from tests.support.in_process_node import UP, NodeHarness, two_names
 from tests.support.store_primary import StorePrimary, follow, join_etcd
 from trunkline.node.node import Node
-from trunkline.replication.etcd_client import EtcdClient
-from trunkline.replication.etcd_log import EtcdLog
+from trunkline.replication.etcd.client import EtcdClient
+from trunkline.replication.etcd.log import EtcdLog
 from trunkline.replication.history import write_for_other
 from trunkline.replication.mesh import make_offered_writes
 from trunkline.replication.replicated_store import ReplicatedStore
@@ -44,10 +44,10 @@ class Writers:
 
     async def agree(self) -> None:
         """Returns when both have the same documents."""
-        revision = max(self.near.config.revision, self.far.config.revision)
+        revision = max(self.near.stored.revision, self.far.stored.revision)
         for node in (self.near, self.far):
             assert await node.revisions.wait_for(revision, published=False)
-        assert self.near.config.documents == self.far.config.documents
+        assert self.near.stored.documents == self.far.stored.documents
 
 
 class OpenedBy:

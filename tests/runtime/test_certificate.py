@@ -14,6 +14,7 @@ import pytest
 import trustme
 
 from trunkline.reasons.reason import Reason
+from trunkline.results.problem_types import CERTIFICATE_EXPIRES, ProblemType
 from trunkline.runtime import tls
 from trunkline.runtime.tls import Certificate
 from trunkline.runtime.tls_files import TlsFiles
@@ -35,15 +36,19 @@ def test_end_of_a_certificate_is_reported_in_time(
     )
     certificate.private_key_and_cert_chain_pem.write_to_path(path)
 
-    async def first_report() -> Reason | None:
-        reports: asyncio.Queue[Reason | None] = asyncio.Queue()
-        following = asyncio.create_task(Certificate(TlsFiles(path, path)).follow(reports.put_nowait))
+    async def first_report() -> tuple[ProblemType, Reason | None]:
+        reports: asyncio.Queue[tuple[ProblemType, Reason | None]] = asyncio.Queue()
+        following = asyncio.create_task(
+            Certificate(TlsFiles(path, path)).follow(lambda *report: reports.put_nowait(report))
+        )
         try:
             return await reports.get()
         finally:
             following.cancel()
 
-    assert ("is valid until" in str(asyncio.run(first_report()))) is is_reported
+    problem_type, reason = asyncio.run(first_report())
+    assert problem_type is CERTIFICATE_EXPIRES
+    assert ("is valid until" in str(reason)) is is_reported
 
 
 def test_clients_of_a_former_authority_are_refused_when_its_file_has_changed(
@@ -65,7 +70,7 @@ def test_clients_of_a_former_authority_are_refused_when_its_file_has_changed(
 
     async def follow() -> None:
         reported = asyncio.Event()
-        following = asyncio.create_task(certificate.follow(lambda problem: reported.set()))
+        following = asyncio.create_task(certificate.follow(lambda *report: reported.set()))
         await reported.wait()
         following.cancel()
 

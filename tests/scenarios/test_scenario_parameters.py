@@ -5,6 +5,7 @@ from __future__ import annotations
 from typing import Any
 
 import pytest
+from pydantic import ValidationError
 
 from trunkline.errors import DocumentError
 from trunkline.scenarios.presets import SCENARIOS, next_steps, read_scenario
@@ -151,3 +152,8 @@ def test_next_steps_explain_the_cname() -> None:
 def zones(scenario: Scenario) -> list[tuple[str, tuple[str, ...]]]:
     documents = [document.model_dump() for document in scenario.documents() if document.kind == "zone"]
     return [(document["name"], document["records"][0]["data"]) for document in documents]
+
+
+def test_parameters_that_are_no_mapping_are_refused_by_the_model_too() -> None:
+    with pytest.raises(ValidationError):
+        SCENARIOS["custom"].model_validate([])

@@ -12,6 +12,7 @@ from signal import SIGKILL, SIGTERM, Signals
 from typing import Any
 
 import dns.exception
+from dns.xfr import TransferError
 
 from tests.secondaries.changes import Operator
 from tests.secondaries.documents import COPIED, documents
@@ -158,12 +159,15 @@ class Bed:
         while time.monotonic() < until:
             present = serial_at(server.where, zone)
             if present == serial:
-                with suppress(OSError, EOFError):  # NSD closes connections when it has new records
+                # While a server loads new records, it may close the connection or refuse the transfer.
+                with suppress(OSError, EOFError, TransferError):
                     mismatch = difference(expected, records_at(server.where, zone))
                     return mismatch and f"has other records of {zone} with the same serial {serial}: {mismatch}"
             elif present is not None and is_newer(present, serial):
                 return f"has a later serial of {zone}, {present} instead of {serial}"
             time.sleep(0.02)
+        if present == serial:
+            return f"has the serial {serial} of {zone}, but does not transfer its records"
         return f"still has the serial {present} of {zone} instead of {serial}"
 
     def _check_serials(self) -> None:

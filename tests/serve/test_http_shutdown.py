@@ -14,10 +14,8 @@ pytestmark = pytest.mark.anyio
 
 
 async def test_a_stopping_server_leaves_new_connections_to_the_process_that_shares_its_socket() -> None:
-    app = FastAPI()
-    app.state.stopping = asyncio.Event()
     with socket.create_server(("127.0.0.1", 0)) as listening:
-        server = HttpServer(app, HttpSockets(listening))
+        server = HttpServer(FastAPI(), HttpSockets(listening), asyncio.Event())
         shared = listening.dup()  # as the new process of a hot upgrade inherits it
         serving = asyncio.create_task(server.serve([listening]))
         while not server.started:  # noqa: ASYNC110  # uvicorn has no event for it

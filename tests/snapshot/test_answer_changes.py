@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import pytest
+
 from tests.support.given import addresses, availability, carriers, config, domain, monitor, pool, records, zone
 from trunkline.documents.config import Config
 from trunkline.documents.line import CustomLine
@@ -110,3 +112,34 @@ def test_the_changes_after_the_first_ones_are_counted() -> None:
     assert len(changes) == 15
     for most in range(1, 20):
         assert first_answer_changes(*sides, keys, most) == (changes[:most], len(changes))
+
+
+def test_a_custom_line_across_two_carriers_has_a_row_for_each_former_answer() -> None:
+    offices = CustomLine(name="office", networks=("10.1.7.0/24", "10.2.7.0/24"))
+    before = near(["mobile"], ["telecom"], ["default"])
+    after = near(["mobile"], ["telecom"], ["default", "office"], own=offices)
+    assert sorted(rows(before, after)) == [
+        ("office", ("192.0.2.1",), ("192.0.2.3",)),
+        ("office", ("192.0.2.2",), ("192.0.2.3",)),
+    ]
+    other = domain("a.example.com", ["P1"])
+    _, count = first_answer_changes(side(before), side(after.changed([other], [], 2)), [other.key, f"{GTM}/A"], 1)
+    assert count == 3
+
+
+def test_each_of_many_different_settings_has_its_own_changes(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr("trunkline.snapshot.changes.MAX_CACHED_SETTINGS", 1)
+
+    def with_other_ttl(documents: Config) -> Config:
+        other = documents.access_domains[f"{GTM}/A"].model_copy(update={"name": "www.example.com", "ttl": 5})
+        return documents.changed([other], [], 2)
+
+    before = with_other_ttl(near(["telecom"], ["default"]))
+    after = with_other_ttl(near([], ["default"]))
+    assert rows(before, after) == [("telecom", ("192.0.2.1",), ("192.0.2.2",))] * 2
+
+
+def test_without_steering_a_wildcard_cname_of_the_zone_answers() -> None:
+    hosted = config(*near(["default"]).documents.values(), zone("example.com", records("*", "CNAME", "example.net.")))
+    gone = hosted.changed([], [("access_domain", f"{GTM}/A")], 2)
+    assert rows(hosted, gone) == [("default", ("192.0.2.1",), ("example.net",))]

@@ -4,7 +4,9 @@ from __future__ import annotations
 
 from dataclasses import replace
 from ipaddress import ip_address
+from typing import Any
 
+import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
@@ -26,9 +28,11 @@ from tests.support.line_table import table
 from tests.support.random_configs import Situation, changes, downs, situations
 from trunkline.documents.config import Config, affected_domains
 from trunkline.documents.document import Document
+from trunkline.documents.zones.zone import Zone
 from trunkline.policies import all_policies
 from trunkline.snapshot.compile import Compiled, Compiler, steered_key
-from trunkline.snapshot.snapshot import Answer, Change, Group, Snapshot, difference
+from trunkline.snapshot.snapshot import Answer, Change, Group, Snapshot, ZoneRecords, difference
+from trunkline.snapshot.zone import compile_zone
 from trunkline.steering.choice import Draw
 
 TABLE = carriers()
@@ -300,3 +304,20 @@ def test_an_override_changes_the_answer_at_once() -> None:
     forced = configuration.changed([override("a", "down")], [], 2)
     assert texts(answer_to("8.8.8.8", compiled(configuration))) == [["192.0.2.1"]]
     assert texts(answer_to("8.8.8.8", compiled(forced))) == [["192.0.2.2"]]
+
+
+def test_an_internal_error_in_a_new_zone_leaves_out_only_that_zone(monkeypatch: pytest.MonkeyPatch) -> None:
+    def fail_for_one(document: Zone, *arguments: Any, **options: Any) -> ZoneRecords:
+        if document.name == "example.net":
+            raise RuntimeError("a bug")
+        return compile_zone(document, *arguments, **options)
+
+    monkeypatch.setattr("trunkline.snapshot.compiled_zones.compile_zone", fail_for_one)
+    made = compiled(config(zone("example.net"), zone("example.com")))
+    assert list(made.snapshot.zones) == [b"\7example\3com\0"]
+    assert list(made.failures) == [("zone", "example.net")]
+
+
+def test_the_coverage_of_lines_includes_custom_lines() -> None:
+    compiler = Compiler(TABLE.with_custom_lines({"office": ["8.8.8.0/24"]}))
+    assert compiler.coverage.lines["office"].v4 == 256

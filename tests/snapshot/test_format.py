@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import struct
+import sys
 from array import array
 from dataclasses import replace
 
@@ -12,6 +13,7 @@ from trunkline.errors import SnapshotUnreadable
 from trunkline.lines.ranges import ClientClasses, Ranges
 from trunkline.snapshot.format import encode, whole
 from trunkline.snapshot.snapshot import (
+    MAX_NAMES_PER_STEP,
     Answer,
     Change,
     Draw,
@@ -142,3 +144,32 @@ def test_a_secret_of_another_length_is_refused() -> None:
 def test_a_key_of_another_length_is_refused() -> None:
     with pytest.raises(SnapshotUnreadable, match="32 private and 64 public bytes"):
         encode(Change(zones={ZONE.origin: replace(ZONE, keys=(ZoneKey(3, b"short", b"q" * 64),))}))
+
+
+def test_a_group_whose_members_do_not_add_up_to_its_records_is_refused() -> None:
+    group = Group(Draw.WEIGHT, (b"\1\2\3\4",), (1, 1), sizes=(1, 1))
+    entry = steered("a", Plan((0, 0)))._replace(answers=(Answer(Draw.ALL, (group,)),))
+    with pytest.raises(SnapshotUnreadable, match="do not fit its records"):
+        encode(put(entry))
+
+
+def test_a_big_endian_machine_swaps_the_bytes_of_a_copy_of_the_line_table(monkeypatch: pytest.MonkeyPatch) -> None:
+    as_in_memory = encode(Change(TABLE))
+    monkeypatch.setattr(sys, "byteorder", "big")
+    assert b"\7\0\0\0" in as_in_memory
+    assert b"\0\0\0\7" in encode(Change(TABLE))
+    assert TABLE.v4.starts[1] == 7
+
+
+def test_the_text_that_nodes_compare_has_optional_fields_only_if_they_are_used() -> None:
+    answer = Answer(Draw.ALL, ())
+    assert repr(answer).endswith("groups=(), weights=())")
+    assert repr(answer._replace(by_network=True)).endswith("weights=(), keys=(), by_network=True)")
+
+
+def test_after_a_large_change_all_names_are_compared() -> None:
+    entry = steered("a", Plan((0, 1)))
+    before = Snapshot(TABLE, steered={entry.key: entry})
+    many = [(bytes([number % 256, number // 256]), 1) for number in range(MAX_NAMES_PER_STEP + 1)]
+    assert replace(before, steps=before.steps_with([])).changed_since(before) == set()
+    assert replace(before, steps=before.steps_with(many)).changed_since(before) == {entry.key}

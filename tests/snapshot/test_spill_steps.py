@@ -2,18 +2,20 @@
 
 from __future__ import annotations
 
+from dataclasses import replace
 from itertools import pairwise
 
 import pytest
 
 from tests.support import given
-from tests.support.sites import KEY, Sites, carrier_domain, percent_on, sites
+from tests.support.sites import CARRIER_POOLS, KEY, Sites, carrier_domain, percent_on, sites
 from trunkline.health.demand import NO_DEMAND
 from trunkline.snapshot.spill_steps import Pacer
 
 TTL = 60
 TICK = 10
 CAPACITIES = {"mobile": 100, "telecom": 100, "unicom": 1000}
+CARRIER_FIELDS = {"policy": "source_nearest", "spill_over": True, "ttl": TTL}
 
 
 class Deciding:
@@ -43,6 +45,10 @@ class Deciding:
             self.compiled = compiler.recompile(self.compiled, self.sites.config, self.availability, (), demand)
             history.append(self.staying)
         return history
+
+    def apply(self, *documents):
+        self.sites = replace(self.sites, config=self.sites.config.changed(documents, (), 2))
+        self.compiled = self.sites.compiler.compile(self.sites.config, self.availability, self.compiled.demand)
 
     def fail(self, *names):
         self.availability = given.availability(self.sites.config, names)
@@ -106,6 +112,31 @@ def test_a_name_with_few_queries_enters_the_demand():
     node.run(1, mobile=50)
     node.run(10, mobile=50, others={rare.key: {"mobile": 0.005}})
     assert [sum(rates) for (key, _), rates in node.compiled.demand.rates.items() if key == rare.key] == [0.005]
+
+
+def test_a_name_without_queries_leaves_the_demand():
+    rare = carrier_domain("rare.example.com", ttl=TTL)
+    node = Deciding(sites(CAPACITIES), carrier_domain(ttl=TTL), rare)
+    node.run(2, mobile=50, others={rare.key: {"mobile": 0.005}})
+    node.run(10, mobile=50)
+    assert {key for key, _ in node.compiled.demand.rates} == {KEY}
+
+
+@pytest.mark.parametrize(
+    "document",
+    [
+        given.domain("other.example.com", ["unicom"], ttl=TTL),
+        given.domain(pools=[*CARRIER_POOLS[:2], {"pool": "unicom", "serial": 3}], **CARRIER_FIELDS),
+    ],
+    ids=["another name", "other lines"],
+)
+def test_after_a_change_of_the_names_on_these_servers_the_next_step_waits_for_one_ttl(document):
+    node = Deciding()
+    node.run(15, mobile=125)
+    node.apply(document)
+    before = node.staying
+    assert set(node.run(1, mobile=200)) == {before}
+    assert node.run(1, mobile=200)[-1] < before
 
 
 def test_a_new_deciding_node_waits_for_one_ttl():

@@ -120,6 +120,14 @@ def test_records_that_only_a_signing_server_can_make_are_left_out_of_a_signed_zo
     assert types_at(signed) == {NS, SOA, DNSKEY}
 
 
+def test_a_change_of_a_signed_zone_with_imported_signatures_equals_a_full_compilation() -> None:
+    signature = records("only", "RRSIG", "A 13 3 60 20300101000000 20200101000000 1 example.com. AAAA")
+    before = zone("example.com", signature)
+    after = zone("example.com", signature, records("www", "A", "192.0.2.1"))
+    known = before, compile_zone(before, 1, KEYS)
+    assert compile_zone(after, 2, KEYS, known) == compile_zone(after, 2, KEYS)
+
+
 def test_a_zone_that_asks_for_the_removal_of_its_ds_record_has_only_that_cds_record() -> None:
     compiled = compile_zone(zone("example.com", records("@", "CDS", "0 0 0 00")), 1, ANNOUNCED)
     assert [record_set.rdatas for record_set in compiled.names[ORIGIN] if record_set.type in (CDS, CDNSKEY)] == [

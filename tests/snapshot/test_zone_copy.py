@@ -27,6 +27,7 @@ from tests.support.random_configs import Situation, situations
 from trunkline.documents.config import Config
 from trunkline.documents.dns_name import text_to_wire
 from trunkline.documents.document import Document
+from trunkline.documents.zones.keys import SigningKey, ZoneKeys
 from trunkline.snapshot.compile import Compiler
 from trunkline.snapshot.zone_copy import ZoneCopy, copy_zone
 
@@ -159,3 +160,14 @@ def test_a_copy_has_only_as_many_addresses_of_a_large_pool_as_bind_accepts() -> 
     large = config(zone(), servers, pool("P", [server.name for server in servers]), domain(pools=["P"]))
     _, copied_addresses = contents(copied(large))["gtm.example.com", "A"]
     assert copied_addresses == {server.endpoint for server in servers[:100]}
+
+
+def test_the_apex_keeps_its_records_if_its_access_domain_answers_with_a_cname() -> None:
+    configuration = config(zone(), NAMES, pool("N", ["x"], type="domain"), domain("example.com", ["N"]))
+    assert contents(copied(configuration)).keys() == {("example.com", "SOA"), ("example.com", "NS")}
+
+
+def test_the_copy_of_a_signed_zone_has_no_keys() -> None:
+    key = SigningKey(private="01" * 32, public="02" * 64, made=0, announced=True)
+    signed = config(zone(dnssec=True), ZoneKeys(name="example.com", keys=(key,), since=0))
+    assert contents(copied(signed)).keys() == {("example.com", "SOA"), ("example.com", "NS")}

@@ -9,18 +9,18 @@ import pytest
 from tests.support import given
 from trunkline.alerts.compose import Situation, alerts_for
 from trunkline.alerts.gate import Gate
-from trunkline.control.diagnostics.simulate import _simulate
 from trunkline.control.documents.plan import _warn_of_fallbacks
 from trunkline.documents.config import Config
 from trunkline.documents.document import Document
 from trunkline.documents.host import Host
 from trunkline.health.availability import Availability, domain_status
 from trunkline.health.resolution import HostResult, Resolution, Resolutions
+from trunkline.impact.incidents import find_incidents
+from trunkline.impact.simulation import simulate_failures
 from trunkline.lines.catalogue import chain
-from trunkline.node.engine_state import EngineState, EngineUpdate
-from trunkline.node.status_tracker import StatusTracker
+from trunkline.node.engine_update import EngineUpdate
+from trunkline.node.events.status_tracker import StatusTracker
 from trunkline.snapshot.compile import Compiled, Compiler
-from trunkline.snapshot.incidents import find_incidents
 from trunkline.steering.choose import choose
 
 KEY = "gtm.example.com/A"
@@ -93,6 +93,14 @@ def test_a_flattened_name_is_answered_only_if_it_has_ip_addresses(ips: tuple[str
     assert answer(config, "mobile", failing) == (name, "as_if_up")
 
 
+def test_a_line_whose_only_host_has_no_ip_addresses_does_not_get_the_servers_of_another_line() -> None:
+    config = world(given.address("cdn", "cdn.example.net", flatten=True, monitors=["web"]), given.pool("T", ["cdn"]))
+    resolutions = Resolutions({Host("cdn.example.net", "A"): Resolution((("default", HostResult((), 60)),))})
+    n_is_down = given.availability(config, ["n"])
+    failing = n_is_down.with_statuses(config, {"cdn": n_is_down.addresses["n"]}).with_resolutions(resolutions)
+    assert answer(config, "telecom", failing) == ("cdn", "as_if_up")
+
+
 def compiled(config: Config, down: str = "") -> Compiled:
     return Compiler(given.carriers()).compile(config, given.availability(config, down.split()))
 
@@ -133,6 +141,5 @@ def test_plan_and_simulate_report_each_further_line_without_a_server() -> None:
     before = compiled(config, "t")
     assert len(_warn_of_fallbacks(before, compiled(world(*drained("b")), "t"))) == 1
     assert _warn_of_fallbacks(before, compiled(world(*drained("m1")), "t")) == []
-    published = EngineState(Compiler(given.carriers()), given.availability(config, ["t"]), before)
-    (fallback,) = _simulate(published, given.verdicts(config, ["t"]), ["b"]).fallen_back
+    (fallback,) = simulate_failures(given.present(config, ["t"]), ["b"]).fallen_back
     assert (fallback.rule, fallback.after) == ("as_if_up", ("192.0.2.1",))

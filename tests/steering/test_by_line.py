@@ -7,27 +7,29 @@ import pytest
 
 from tests.support import given
 from tests.support.line_table import table
+from tests.support.sites import Sites, carrier_domain, percent_on, sites
 from tests.support.three_carriers import CARRIERS, broken_paths, expected
-from trunkline.control.diagnostics.explain import client_query, read_response
+from trunkline.control.diagnostics.engine_query import client_query, read_response
 from trunkline.control.lookup import references
 from trunkline.documents.line import CustomLine
 from trunkline.documents.monitors.monitor import Location
 from trunkline.documents.settings import Settings
 from trunkline.engine import Engine
+from trunkline.health.assignment import expected_of
 from trunkline.health.availability import Availability, domain_status
 from trunkline.health.by_line import main_lines
+from trunkline.health.demand import Demand
 from trunkline.health.health_state import HealthState
 from trunkline.health.observation import Report
 from trunkline.health.status import Health
+from trunkline.impact.incidents import find_incidents
 from trunkline.lines.catalogue import chain
 from trunkline.lines.embedded import embedded
-from trunkline.probes.assignment import expected_of
 from trunkline.reasons.reason import Reason
 from trunkline.results.checks import TaskState
 from trunkline.snapshot.changes import answer_changes
-from trunkline.snapshot.compile import Compiler
+from trunkline.snapshot.compile import Compiler, steered_key
 from trunkline.snapshot.format import whole
-from trunkline.snapshot.incidents import find_incidents
 from trunkline.steering import choose
 from trunkline.steering.memory import documents_to_store
 
@@ -160,7 +162,7 @@ def test_without_the_setting_a_server_that_some_locations_do_not_reach_is_an_inc
     assert health.add_reports(reports(config, {("mobile", "mobile")}), 1.0) == {"server-mobile"}
     availability = Availability.of(config, health.verdicts)
     (incident,) = find_incidents(Compiler(TABLE).compile(config, availability), availability, {})
-    assert (incident.state, incident.because) == ("degraded", "connected in 1 ms (fails at 1 of 3 locations)")
+    assert (incident.state, incident.because) == ("degraded", "no answer within 1 s (fails at 1 of 3 locations)")
     assert "still get server-mobile" in incident.effect
 
 
@@ -298,3 +300,23 @@ def test_as_if_up_prefers_a_pool_of_the_own_line_that_other_locations_reach(brok
     incidents = find_incidents(Compiler(TABLE).compile(config, availability), availability, {})
     assert incidents[0].access_domains == 1
     assert incidents[0].unavailable == (rule == "as_if_up")
+
+
+def test_clients_that_cannot_reach_a_server_do_not_spill_to_it():
+    setup = Sites.of(sites(dict.fromkeys(CARRIERS, 100)), carrier_domain(), LOCATIONS, BY_LINE)
+    broken = {("mobile", "telecom")}
+    demand = Demand(setup.rates({KEY: {"mobile": 150, "unicom": 10}}))
+    compiled = setup.compiler.compile(setup.config, judged(setup.config, broken), demand)
+    assert percent_on(compiled, "mobile") == {"mobile": 67, "unicom": 33}
+
+
+def test_the_clients_of_each_full_server_of_a_pool_avoid_what_is_down_on_their_line():
+    both = given.pool("both", ["mobile", "telecom"])
+    steered = given.domain(pools=["both", "unicom"], policy="sequence", spill_over=True)
+    setup = Sites.of(sites({"mobile": 10, "telecom": 10, "unicom": 100, "x": None}), both, steered, LOCATIONS, BY_LINE)
+    config = setup.config.changed([given.pool("unicom", ["unicom", "x"])], (), 2)
+    statuses = judged(config, {("mobile", "x")})
+    lines = setup.compiler.compile(config, statuses).snapshot.steered[steered_key(KEY)].plan.lines
+    demand = Demand({(KEY, lines): tuple(100.0 * (line == "mobile") for line in lines)})
+    compiled = setup.compiler.compile(config, statuses, demand)
+    assert percent_on(compiled, "mobile") == {"mobile": 10, "telecom": 10, "unicom": 80}

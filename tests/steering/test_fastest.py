@@ -186,3 +186,25 @@ def test_a_flattened_address_that_is_down_only_for_ipv6_is_not_active_in_an_ipv6
     ranker = Ranker(config, all_up.with_statuses(config, {"cdn": only_ipv4}), seconds.__getitem__, now=0.0)
     (ranking,), _ = ranker.documents_to_store(ranked_lists(config))
     assert [order.active for order in ranking.orders] == ["origin"]
+
+
+def test_the_order_outlasts_a_failure_of_all_servers(network):
+    network.look(a=(90, 90), b=(20, 20), c=(50, 50))
+    network.down = "abc"
+    network.look(2 * MIN_GAIN_DURATION)
+    network.down = ""
+    assert (network.writes, network.gets()) == (1, "b")
+
+
+def test_there_is_no_order_before_the_first_time(network):
+    network.look()
+    network.look(2 * MIN_GAIN_DURATION)
+    assert (network.writes, network.gets()) == (0, "a")
+
+
+def test_access_domains_with_equal_settings_get_equal_orders():
+    network = Network("pools")
+    network.config = network.config.changed([given.domain("www.example.com", "abc", policy="fastest")], (), 2)
+    network.look(a=(90, 90), b=(20, 20), c=(50, 50))
+    first, second = network.config.rankings.values()
+    assert first.orders == second.orders

@@ -9,6 +9,7 @@ from tests.support.sites import KEY, Sites, carrier_domain, choice_on, percent_o
 from trunkline.documents.settings import Settings
 from trunkline.health.demand import NO_DEMAND, Demand
 from trunkline.snapshot.compile import steered_key
+from trunkline.steering.spill import Clients, divide_clients
 
 CARRIERS = ("mobile", "telecom", "unicom")
 OTHER = "other.example.com/A"
@@ -141,3 +142,55 @@ def test_an_internal_error_leaves_failover_working_and_is_recorded():
     compiled = setup.compiler.compile(setup.config, given.availability(setup.config, ["mobile"]), damaged)
     assert percent_on(compiled, "mobile") == {"telecom": 100}
     assert list(compiled.spill.failures) == [KEY]
+
+
+def test_a_disabled_name_takes_no_room():
+    disabled = given.domain("other.example.com", ["telecom"], enabled=False)
+    demand = Demand({**carriers(100, 100, 100).rates(RATES), (OTHER, ("default",)): (50,)})
+    setup = carriers(100, 100, 100, others=[disabled])
+    compiled = setup.compiler.compile(setup.config, given.availability(setup.config, ["mobile"]), demand)
+    assert percent_on(compiled, "mobile") == {"telecom": 60, "unicom": 40}
+
+
+def test_servers_that_no_name_with_spill_over_uses_stay_overloaded():
+    other = given.domain("other.example.com", ["x", "y"], policy="sequence")
+    setup = Sites.of(sites(dict.fromkeys([*CARRIERS, "x", "y"], 100)), carrier_domain(), other)
+    compiled = setup.compile(RATES | {OTHER: {"default": 150}})
+    assert percent_on(compiled, "default", OTHER) == {"x": 100}
+    assert compiled.spill.competitions.by_key.keys() == {KEY}
+
+
+def test_an_address_whose_share_rounds_to_nothing_is_not_listed():
+    rates = {KEY: {"mobile": 100_001}}
+    choice = choice_on(carriers(50_000, 50_000, 100_000).compile(rates), "mobile")
+    assert [(share.address, share.per_mille) for share in choice.spill.shares] == [("mobile", 500), ("telecom", 500)]
+
+
+def test_shares_that_all_round_to_nothing_leave_the_usual_answer(monkeypatch):
+    monkeypatch.setattr("trunkline.steering.spill_choices.WHOLE", 1)  # stands for more than 2,000 addresses
+    assert percent_on(carriers(40, 70, 70).compile(RATES), "mobile") == {"mobile": 100}
+
+
+def test_clients_move_on_to_make_room_for_those_that_have_no_other_server():
+    flexible = Clients("b", True, ((("c", 1.0),),))
+    confined = Clients("a", True, ((("b", 1.0),),))
+    division = divide_clients({confined: 150, flexible: 100}, {"a": 100, "b": 100, "c": 100})
+    assert division.parts[confined] == pytest.approx({"a": 2 / 3, "b": 1 / 3})
+    assert division.parts[flexible] == pytest.approx({"b": 0.5, "c": 0.5})
+    assert division.full == {"a", "b"}
+
+
+def test_clients_without_queries_get_their_first_server_even_if_it_is_full():
+    busy = Clients("a", True)
+    idle = Clients("a", False, ((("b", 1.0),),))
+    division = divide_clients({busy: 100, Clients("b", True): 100, idle: 0}, {"a": 100, "b": 100})
+    assert division.parts[idle] == {"a": 1}
+
+
+def test_a_rank_of_addresses_that_are_all_down_is_skipped():
+    setup = Sites.of(
+        sites({"small": 10, "b": 100, "c": 100}),
+        given.pool("main", ["small", "b", "c"], policy="sequence"),
+        given.domain(pools=["main"], spill_over=True),
+    )
+    assert percent_on(setup.compile({KEY: {"default": 100}}, ["b"]), "default") == {"small": 10, "c": 90}

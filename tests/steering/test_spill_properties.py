@@ -15,11 +15,11 @@ from trunkline.documents.settings import Settings
 from trunkline.health.availability import pool_status
 from trunkline.health.demand import Demand
 from trunkline.health.status import Health, Status, split_status
+from trunkline.impact.traffic import divide
 from trunkline.lines.catalogue import DEFAULT, canonical
 from trunkline.reasons.reason import text
 from trunkline.snapshot.compile import Compiler, steered_key
 from trunkline.snapshot.spill import has_spill
-from trunkline.snapshot.traffic import divide
 from trunkline.steering import spill_choices
 from trunkline.steering.shares import shares
 from trunkline.steering.spill import Clients, divide_clients

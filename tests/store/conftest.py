@@ -11,10 +11,10 @@ import pytest
 from tests.support.etcd_process import running_etcd
 from tests.support.memory_store import MemoryStore
 from tests.support.store_primary import StorePrimary, join, join_etcd
-from trunkline.replication.etcd_client import EtcdClient
-from trunkline.replication.etcd_log import EtcdLog
+from trunkline.replication.etcd.client import EtcdClient
+from trunkline.replication.etcd.log import EtcdLog
 from trunkline.store.contract import Store
-from trunkline.store.sqlite import SqliteStore
+from trunkline.store.sqlite.store import SqliteStore
 
 S = TypeVar("S", bound=Store)
 

@@ -11,7 +11,7 @@ from typing import Any
 
 from trunkline.store import contract
 from trunkline.store.contract import ALERT, MOMENT, STATUS, SWITCH, Edit, LogEntry, Store
-from trunkline.store.sqlite import SqliteStore
+from trunkline.store.sqlite.store import SqliteStore
 
 FILE = Path(__file__).with_name("format_2.sqlite.xz")
 

@@ -14,7 +14,7 @@ from pathlib import Path
 from typing import Any
 
 from trunkline.errors import StoreUnreadable
-from trunkline.store.sqlite_file import open_file
+from trunkline.store.sqlite.file import open_file
 
 
 def kill(connection: sqlite3.Connection, attempt: int) -> None:

@@ -12,13 +12,13 @@ import pytest
 
 import trunkline
 from trunkline.store.contract import Contents, Write
-from trunkline.store.sqlite import SqliteStore
+from trunkline.store.sqlite.store import SqliteStore
 
 STORM = """
 import asyncio, sys
 from trunkline.store.contract import IdempotencyKey
 from trunkline.store.contract import Edit
-from trunkline.store.sqlite import SqliteStore
+from trunkline.store.sqlite.store import SqliteStore
 
 async def storm(path, first):
     store = SqliteStore.open(path)

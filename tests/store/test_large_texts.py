@@ -18,7 +18,7 @@ from trunkline.errors import EntryUnreadable
 from trunkline.store import text_parts
 from trunkline.store.contract import Edit, Store, StoredChange
 from trunkline.store.json_object import JsonObject
-from trunkline.store.sqlite import SqliteStore
+from trunkline.store.sqlite.store import SqliteStore
 from trunkline.store.text_diff import Replacement, apply_diff, diff_between, diff_of, encode_diff
 from trunkline.store.text_parts import changed_ranges, cut, parts_after
 

@@ -7,7 +7,7 @@ from pathlib import Path
 import pytest
 
 from trunkline.store.contract import ALERT, DELIVERY, STATUS, SWITCH, TABLE, Edit, LogEntry, Store
-from trunkline.store.sqlite import SqliteStore
+from trunkline.store.sqlite.store import SqliteStore
 
 pytestmark = pytest.mark.anyio
 

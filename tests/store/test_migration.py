@@ -17,7 +17,7 @@ import pytest
 from tests.store import format_2, interrupted_migration
 from tests.support.memory_store import MemoryStore
 from trunkline.errors import EntryUnreadable, StoreUnreadable
-from trunkline.replication.etcd_url import EtcdUrl, move_store
+from trunkline.replication.etcd.url import EtcdUrl, move_store
 from trunkline.store import migration
 from trunkline.store.contract import (
     SWITCH,
@@ -30,8 +30,8 @@ from trunkline.store.contract import (
     Write,
 )
 from trunkline.store.json_object import encode
-from trunkline.store.sqlite import SqliteStore
-from trunkline.store.sqlite_backup import back_up
+from trunkline.store.sqlite.backup import back_up
+from trunkline.store.sqlite.store import SqliteStore
 
 FORMAT_1 = """
 CREATE TABLE documents (

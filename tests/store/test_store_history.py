@@ -7,9 +7,9 @@ from unittest.mock import patch
 import pytest
 
 from trunkline.errors import NotFound, StoreUnreadable
-from trunkline.store import sqlite_history
 from trunkline.store.contract import Contents, Edit, Store, StoredDocument
-from trunkline.store.sqlite import SqliteStore
+from trunkline.store.sqlite import history as sqlite_history
+from trunkline.store.sqlite.store import SqliteStore
 
 pytestmark = pytest.mark.anyio
 

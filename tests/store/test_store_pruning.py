@@ -6,9 +6,9 @@ from pathlib import Path
 
 import pytest
 
-from trunkline.store import sqlite
 from trunkline.store.contract import ALERT, DELIVERY, STATUS, Edit, LogEntry
-from trunkline.store.sqlite import SqliteStore
+from trunkline.store.sqlite import store as sqlite
+from trunkline.store.sqlite.store import SqliteStore
 
 pytestmark = pytest.mark.anyio
 

@@ -45,17 +45,22 @@ class Setup:
         return done.stderr if done.returncode else ""
 
     def settle(self) -> None:
-        """Waits until every check has the current state of its server."""
+        """Waits until every check has the current state of its server.
+
+        A check that ran while its server was killed fails with another reason than the later ones.
+        """
         for name, server in self.servers.items():
-            state = "ok" if server.process.poll() is None else "alert"
+            state = "ok" if server.process.poll() is None else "refused"
             eventually(lambda name=name: self.state(name), lambda found, state=state: found in (state, None))
 
     def state(self, name: str) -> str | None:
-        """The detail of its check; None without one."""
+        """The state of its check, or the first word of the reason if that is `alert`; None without a check."""
         with self.node.client() as client:
             rows = {row.name: row for row in client.statuses(AddressStatus)}
-        tasks = rows[name].tasks if name in rows else []
-        return tasks[0].state if tasks else None
+        if name not in rows or not rows[name].tasks:
+            return None
+        task = rows[name].tasks[0]
+        return task.detail.split()[0] if task.state == "alert" else task.state
 
     def fail(self, *names: str) -> None:
         for name in names:
@@ -83,7 +88,7 @@ def documents(
     port: int, pools: tuple[Mapping[str, Any], ...], addresses: Mapping[str, Any], domain: Mapping[str, Any]
 ) -> dict[str, Any]:
     """Sections of a file: three monitored addresses named like their servers, these pools, and the access domain."""
-    check = {"name": "web", "protocol": "http", "interval": 1, "timeout": 0.5, "evaluation_count": 1, "port": port}
+    check = {"name": "web", "protocol": "http", "interval": 1, "timeout": 1, "evaluation_count": 1, "port": port}
     records = [
         {"name": "@", "type": "NS", "data": ["ns1"]},
         {"name": "www", "type": "A", "data": [PLAIN]},

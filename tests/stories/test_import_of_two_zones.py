@@ -4,7 +4,7 @@ import json
 
 import pytest
 
-from tests.providers.route53_records import SOA, check, records, response
+from tests.importers.route53_records import SOA, check, records, response
 from tests.support.forked import run
 from tests.support.ports import free_port
 from tests.support.processes import CLIENTS, environment, running_node, running_servers

@@ -11,7 +11,7 @@ from tests.support.processes import environment, running_node
 from tests.support.waiting import TIMEOUT, eventually
 from trunkline.documents.pool import Pool
 
-EXPORTS = Path(__file__).parents[1] / "providers" / "exports"
+EXPORTS = Path(__file__).parents[1] / "importers" / "exports"
 RECORDS = [EXPORTS / "alidns-records-1.json", EXPORTS / "alidns-records-2.json"]
 QUICKLY = ("--rate", "1000", "--line", "default", "--draws", "10")
 

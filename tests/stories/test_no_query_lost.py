@@ -120,7 +120,7 @@ UPGRADES = [
     ("raise SystemExit(3)", "ended with exit code 3"),
     (
         "from trunkline.errors import StoreUnreadable\n"
-        "from trunkline.store.sqlite import SqliteStore\n"
+        "from trunkline.store.sqlite.store import SqliteStore\n"
         "def refuse(path, **_): raise StoreUnreadable('the store is of another time')\n"
         "SqliteStore.open = refuse\n",
         "ended with exit code 9",

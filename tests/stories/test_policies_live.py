@@ -9,6 +9,7 @@ import pytest
 
 from tests.stories.live_setup import NAME, ONE, PLAIN, THREE, TWO, Setup, pool, set_up
 from tests.support.processes import CLIENTS, addresses_of
+from tests.support.waiting import eventually
 from trunkline.results.status import AddressStatus
 
 PRIMARY = pool("P1", "one")
@@ -202,9 +203,9 @@ def test_as_if_up_keeps_a_line_on_its_dead_server_and_says_so(setup: Setup) -> N
     setup.get(ONE, client=MOBILE)
     assert (dig(MOBILE), dig(BEIJING_UNICOM), dig("8.8.8.8")) == ([ONE], [THREE], [THREE])
     assert "(as_if_up)" in setup.node.run("explain", NAME, "--from", MOBILE).stdout
+    outage = f"no working server for {NAME} on mobile: one, two down"  # they may also be flapping from earlier tests
     with setup.node.client() as client:
-        outage = client.problems().problems[0]  # the servers may also be flapping from earlier tests
-    assert outage.summary.startswith(f"no working server for {NAME} on mobile: one, two down")
+        eventually(lambda: client.problems().problems[0].summary, lambda summary: summary.startswith(outage))
     assert "mobile" in setup.node.run("status").stdout
     setup.fail("three")
     assert (dig(MOBILE), dig(BEIJING_UNICOM)) == ([ONE], [THREE])

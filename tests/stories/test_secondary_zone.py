@@ -11,8 +11,8 @@ from tests.support.knot_process import KEY, running_knot
 from tests.support.ports import free_port
 from tests.support.processes import running_node
 from tests.support.waiting import eventually
-from trunkline.control.secondary.fetch import AUTHOR
-from trunkline.control.secondary.follow import MAX_REFRESH
+from trunkline.control.transfers.fetch import AUTHOR
+from trunkline.control.transfers.follow import MAX_REFRESH
 from trunkline.documents.zones.zone import Zone
 
 DOCUMENTS = """

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import signal
-import sys
 import threading
 from collections.abc import Iterator
 from contextlib import ExitStack, contextmanager
@@ -11,8 +10,9 @@ from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from pathlib import Path
 
 from tests.stories.programs import running_program
+from tests.stories.rollout_nodes import PATIENT, follow
 from tests.support.ports import free_port
-from tests.support.processes import CLIENTS, MOBILE, TELECOM, UNICOM, Node, example, running_node, running_servers
+from tests.support.processes import CLIENTS, MOBILE, TELECOM, UNICOM, example, running_node, running_servers
 from tests.support.waiting import eventually
 
 SETTINGS = """
@@ -24,14 +24,6 @@ settings:
     alert_groups: [ops]
     rollout: {{first: [ns3], wait: {wait}}}
 """
-
-PATIENT = (
-    sys.executable,
-    "-c",
-    "import runpy, trunkline.replication.members as members; members.SILENT_AFTER = 600;"
-    "runpy.run_module('trunkline', run_name='__main__')",
-)
-"""A node that keeps waiting for a silent first node: on a busy machine, the story takes longer than the usual limit."""
 
 
 @contextmanager
@@ -52,12 +44,6 @@ def received_alerts() -> Iterator[tuple[int, list[str]]]:
         threading.Thread(target=server.serve_forever, daemon=True).start()
         yield server.server_port, received
         server.shutdown()
-
-
-def follow(primary: Node, name: str, folder: Path) -> tuple[str, ...]:
-    token = folder / f"{name}-token"
-    token.write_text((primary.state / "token").read_text())
-    return "--follow", f"http://127.0.0.1:{primary.http}", "--follow-token-file", str(token), "--place", name
 
 
 def test_change_that_the_first_node_does_not_answer_by_reaches_no_other(tmp_path: Path) -> None:

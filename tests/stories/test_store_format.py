@@ -20,7 +20,8 @@ PROGRAM = "from trunkline.__main__ import main\nmain()\n"
 
 KILLED_AFTER_CONVERSION = """
 import os, signal
-from trunkline.store import migration, sqlite_file
+from trunkline.store import migration
+from trunkline.store.sqlite import file as sqlite_file
 
 def convert_and_die(connection, path):
     migration.migrate(connection, path)

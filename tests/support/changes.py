@@ -25,12 +25,12 @@ def object_at(key, revision):
 
 
 async def apply(node, documents, *, prune=False, expected=None, **caller):
-    change = applying.apply(await applying.parse_large_zones(documents, node.config), prune=prune)
+    change = applying.apply(await applying.parse_large_zones(documents, node.stored), prune=prune)
     return await request(node, change, Precondition(store_revision=expected), **caller)
 
 
 async def put(node, document, *, expected=None, **caller):
-    change = applying.apply(await applying.parse_large_zones([document], node.config))
+    change = applying.apply(await applying.parse_large_zones([document], node.stored))
     return await request(node, change, object_at((document.kind, document.key), expected), **caller)
 
 
@@ -71,7 +71,7 @@ async def create_token(node, name, **fields):
 
 
 async def release_brake(node, **caller):
-    return (await request(node, internal_documents.release_brake(node), **caller)).revision
+    return (await request(node, internal_documents.release_brake(node.publisher), **caller)).revision
 
 
 async def rotate_cookie_secret(node, **caller):
@@ -83,7 +83,7 @@ async def roll_key(node, name, **caller):
 
 
 async def retire_old_key(node, name, lookup, **caller):
-    retirement = await dnssec.retire_old_key(node, name, lookup)
+    retirement = await dnssec.retire_old_key(node.stored, node.stored.zones[name], lookup)
     if retirement.change:
         await request(node, retirement.change, **caller)
     return retirement

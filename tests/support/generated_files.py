@@ -11,7 +11,7 @@ from typing import Any
 from mmdb_writer import MMDBWriter
 from netaddr import IPSet
 
-from trunkline.imports import ImportOptions, Row, formats, open_rows
+from trunkline.line_tables.formats import ImportOptions, Row, formats, open_rows
 from trunkline.lines.layer import Facts
 
 Region = tuple[str, str, str]

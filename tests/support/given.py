@@ -23,13 +23,18 @@ from trunkline.documents.warn import warn
 from trunkline.documents.zones.zone import Zone
 from trunkline.health.address_status import tasks_of
 from trunkline.health.availability import Availability
+from trunkline.health.demand import Demand
+from trunkline.health.health_state import HealthState
 from trunkline.health.observation import Task
 from trunkline.health.tally import Verdict
+from trunkline.impact.present import Present
 from trunkline.lines.catalogue import ALIASES, catalogue
 from trunkline.lines.embedded import embedded_layers
 from trunkline.lines.table import LineTable
 from trunkline.reasons.reason import text
 from trunkline.results.checks import TaskState
+from trunkline.snapshot.advance import advance
+from trunkline.snapshot.state import EngineState
 from trunkline.steering.choice import Choice
 from trunkline.steering.choose import choose
 
@@ -136,6 +141,18 @@ def availability(config: Config, down: Iterable[str] = ()) -> Availability:
     down = set(down)
     assert all(config.addresses[name].monitors for name in down), "what is not monitored is never down"
     return Availability.of(config, verdicts(config, down))
+
+
+def state(config: Config, down: Iterable[str] = (), demand: Demand | None = None) -> EngineState:
+    """The answers with the line table `carriers`, when these monitored addresses fail their checks."""
+    return advance(EngineState.empty(carriers()), config=config, verdicts=verdicts(config, down), demand=demand).state
+
+
+def present(config: Config, down: Iterable[str] = ()) -> Present:
+    """What previews read of a node, when these monitored addresses fail their checks."""
+    health = HealthState()
+    health.verdicts.update(verdicts(config, down))
+    return Present(state(config, down), health, "here")
 
 
 def choice(config: Config, *lines: str, down: Iterable[str] = (), key: str = "gtm.example.com/A") -> Choice | None:

@@ -15,16 +15,19 @@ import dns.message
 from tests.support import given
 from tests.support.memory_store import MemoryStore
 from tests.support.waiting import TIMEOUT, wait_until
-from trunkline.control.diagnostics.explain import client_query, read_response
+from trunkline.checks.host_query import HostResponse, LookupFailed, Question
+from trunkline.control.diagnostics.engine_query import client_query, read_response
 from trunkline.documents.document import Document
 from trunkline.documents.monitors.monitor import Monitor
 from trunkline.engine import Engine
 from trunkline.errors import CannotProbe, StoreNotWritable, StoreUnreadable
 from trunkline.health.observation import Observation
 from trunkline.line_tables.tables import LineTables
+from trunkline.node.cluster import Alone
+from trunkline.node.network import Network
 from trunkline.node.node import Node
-from trunkline.probes.host_query import HostResponse, LookupFailed, Question
 from trunkline.reasons.reason import text
+from trunkline.runtime.destinations import DEFAULT
 from trunkline.snapshot.snapshot import Change
 from trunkline.store.contract import Contents, Edit, Store, Write
 from trunkline.store.document_codec import edit_of
@@ -155,24 +158,52 @@ class FragileStore(MemoryStore):
             raise StoreUnreadable(self.broken)
 
 
+class StandingBy(Alone):
+    """A cluster in which another node is responsible."""
+
+    def is_responsible(self) -> bool:
+        return False
+
+
+class NodeWithoutLoops(Node):
+    """A node that writes no documents by itself, so that every revision is the test's."""
+
+    def _all_loops(self) -> tuple[()]:
+        return ()
+
+
 class NodeHarness:
-    """A node with its engine, prober and store. Pass `store` to reuse the store of an earlier node."""
+    """A node with its engine, prober and store. Pass `store` to reuse the store of an earlier node.
+
+    `network` has fields of the node's `Network`. A node that `listens` has a DNS port of its own.
+    """
 
     def __init__(
-        self, folder: Path, store: FragileStore | None = None, *, takes_over: bool = False, place: str = "here"
+        self,
+        folder: Path,
+        store: FragileStore | None = None,
+        *,
+        takes_over: bool = False,
+        place: str = "here",
+        listens: bool = False,
+        node_type: type[Node] = Node,
+        **network: Any,
     ) -> None:
         self.store = store or FragileStore()
         self.engine = SpiedEngine()
+        if listens:
+            network["dns"] = tuple(self.engine.bind([("127.0.0.1", 0)]))
         self.prober = ScriptedProber()
         self.resolver = ScriptedResolver()
         self.saved = folder / "snapshot.bin"
         self.line_tables = LineTables(folder / "lines", given.carriers)
-        self.node = Node(
+        self.node = node_type(
             self.store.open,
             self.engine,
             self.line_tables,
             self.prober,
             self.saved,
+            Network(**{"destinations": DEFAULT} | network),
             place,
             takes_over=takes_over,
             resolve=self.resolver.resolve,
@@ -215,7 +246,7 @@ class NodeHarness:
 
     def restarted(self) -> NodeHarness:
         """A new node with the store and the state folder of this one."""
-        return NodeHarness(self.saved.parent, self.store)
+        return NodeHarness(self.saved.parent, self.store, resolvers=self.node.network.resolvers)
 
 
 def web(**fields: Any) -> Monitor:

@@ -33,7 +33,7 @@ def response(query, *answer, rcode="NOERROR", flags="AA", authority=(), ttl=600)
 
 
 @contextmanager
-def name_server(over_udp: Respond, over_tcp: Respond | None = None) -> Iterator[str]:
+def name_server(over_udp: Respond, over_tcp: Respond | None = None, host: str = "127.0.0.1") -> Iterator[str]:
     """Runs the server during the block, and yields its address with the port."""
 
     class Udp(socketserver.BaseRequestHandler):
@@ -48,12 +48,12 @@ def name_server(over_udp: Respond, over_tcp: Respond | None = None) -> Iterator[
             if over_tcp and (reply := over_tcp(query)):
                 dns.query.send_tcp(self.request, reply)
 
-    address = "127.0.0.1", free_port()
+    address = host, free_port()
     with socketserver.UDPServer(address, Udp) as udp, socketserver.TCPServer(address, Tcp) as tcp:
         for server in (udp, tcp):
             threading.Thread(target=server.serve_forever, args=(0.01,), daemon=True).start()
         try:
-            yield f"127.0.0.1:{address[1]}"
+            yield f"{host}:{address[1]}"
         finally:
             udp.shutdown()
             tcp.shutdown()

@@ -13,6 +13,7 @@ from tests.support.given import monitor
 from tests.support.waiting import eventually
 from trunkline.client import Client
 from trunkline.documents.document import Document
+from trunkline.documents.kind_names import OPERATIONS, SECTION_OF
 
 LAST = monitor("last")
 """Documents are never pruned to nothing, so one stays and is then deleted."""
@@ -39,18 +40,16 @@ class NodeProcess:
 
     def reset(self, client: Client, documents: Sequence[Document]) -> None:
         """Leaves these documents and no others. Does nothing if nothing was written since the last reset."""
-        if self._reset_to == (client.documents().revision, documents):
+        present = client.documents()
+        if self._reset_to == (present.revision, documents):
             return
-        for override in client.list("override").body:
-            client.delete("override", override["name"])
-        for planned in client.list("maintenance").body:
-            client.delete("maintenance", planned["name"])
-        for silence in client.list("silence").body:
-            client.delete("silence", silence["name"])
-        client.apply(documents or [LAST], prune=True)
+        for kind in OPERATIONS:
+            for operation in present.body.get(SECTION_OF[kind], ()):
+                client.delete(kind, operation["name"])
+        result = client.apply(documents or [LAST], prune=True)
         if not documents:
-            client.delete(LAST.kind, LAST.name)
-        self._reset_to = client.documents().revision, documents
+            result = client.delete(LAST.kind, LAST.name)
+        self._reset_to = result.revision, documents
 
 
 @contextmanager

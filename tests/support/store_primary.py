@@ -10,14 +10,14 @@ from typing import Any
 from tests.support.waiting import wait_until
 from trunkline.documents.node_documents import Promotion
 from trunkline.errors import StoreNotWritable, StoreUnreadable
-from trunkline.replication.etcd_log import EtcdLog
-from trunkline.replication.etcd_source import EtcdSource
+from trunkline.replication.etcd.log import EtcdLog
+from trunkline.replication.etcd.source import EtcdSource
 from trunkline.replication.history import copy_of, earlier_writes, is_known, next_writes, promotions, used_tokens
 from trunkline.replication.replicated_store import ReplicatedStore
 from trunkline.replication.roles import NodeRoles
 from trunkline.replication.source import Copy, SentWrite, WriteRequest, Writes
 from trunkline.store.contract import Recheck, Store, Write
-from trunkline.store.sqlite import SqliteStore
+from trunkline.store.sqlite.store import SqliteStore
 
 
 class StorePrimary:

@@ -18,8 +18,8 @@ from trunkline.documents.monitors.monitor import Location
 from trunkline.documents.settings import Settings
 from trunkline.health.address_status import tasks_of
 from trunkline.health.observation import Report
+from trunkline.impact.counted import Counted
 from trunkline.node.node import Node
-from trunkline.node.query_rates import Counted
 from trunkline.reasons.reason import text
 from trunkline.results.checks import TaskState
 from trunkline.results.diagnostics import Simulation
@@ -65,7 +65,7 @@ async def running(
     harness.node.recorder.meter.read = lambda: counted
     async with harness.running():
         await harness.first_checks()
-        config = harness.node.config
+        config = harness.node.stored
         now = time.time()
         harness.node.checks.take(
             Report(task, location, TaskState.OK, text("seen"), now, now + 600)

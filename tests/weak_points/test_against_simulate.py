@@ -10,25 +10,25 @@ import pytest
 from tests.support import given
 from tests.support.random_configs import ADDRESSES, POOLS, random_situation
 from tests.weak_points.sites import CARRIERS
-from trunkline.control.diagnostics.assumed_checks import AssumedChecks
-from trunkline.control.diagnostics.simulate import _simulate
-from trunkline.control.weak_points.overloads import percent_before
-from trunkline.control.weak_points.search import Search
 from trunkline.documents.config import Config
 from trunkline.documents.document import Document
 from trunkline.documents.monitors.monitor import Location
 from trunkline.documents.settings import Settings
-from trunkline.health.availability import Availability
+from trunkline.health.assignment import expected_of
 from trunkline.health.demand import Demand
 from trunkline.health.health_state import HealthState
 from trunkline.health.observation import Report
-from trunkline.node.engine_state import EngineState
-from trunkline.node.query_rates import Counted, Sources
-from trunkline.probes.assignment import expected_of
+from trunkline.impact.counted import Counted, Sources
+from trunkline.impact.present import Present
+from trunkline.impact.simulation import simulate_failures
+from trunkline.impact.weak_points.overloads import percent_before
+from trunkline.impact.weak_points.search import Search
 from trunkline.reasons.reason import text
 from trunkline.results.checks import TaskState
 from trunkline.results.weak_points import FAILURE_KINDS, Failure
-from trunkline.snapshot.compile import Compiler, steered_key
+from trunkline.snapshot.advance import advance
+from trunkline.snapshot.compile import steered_key
+from trunkline.snapshot.state import EngineState
 
 TABLE = given.carriers()
 
@@ -47,7 +47,7 @@ def twins(config: Config, chance: Random) -> Iterator[Document]:
             yield given.domain(**{**domain.model_dump(), "name": f"twin.{domain.name}", "pools": refs})
 
 
-def random_search(chance: Random, *, spill_over: bool) -> tuple[Search, EngineState, AssumedChecks]:
+def random_search(chance: Random, *, spill_over: bool) -> tuple[Search, Present]:
     """A finished search with health by line, capacities and queries. Some paths are cut already."""
     config = random_situation(chance).config
     usual = {"mode": "auto", "enabled": True, "monitors": ["web"]}
@@ -67,18 +67,17 @@ def random_search(chance: Random, *, spill_over: bool) -> tuple[Search, EngineSt
     health.add_reports(
         [Report(task, place, chance.choice(states), text("seen"), 0, 9) for task in expected for place in CARRIERS], 0
     )
-    availability = Availability.of(config, health.verdicts)
-    compiler = Compiler(TABLE)
-    compiled = compiler.compile(config, availability)
+    state = advance(EngineState.empty(TABLE), config=config, verdicts=health.verdicts).state
+    compiled = state.compiled
     lines = {key: compiled.snapshot.steered[steered_key(key)].plan.lines for key in compiled.choices}
     rates = {(key, lines[key]): [chance.randint(0, 9) for _ in lines[key]] for key in lines}
-    state = EngineState(compiler, availability, compiler.compile(config, availability, Demand(rates)))
-    checks = AssumedChecks(config, availability.resolutions, CARRIERS[0], health.verdicts, health.reports, 0)
+    state = advance(state, demand=Demand(rates)).state
     local = Counted(1.0, {key: [chance.randint(0, rate) for rate in by_line] for key, by_line in rates.items()}, 0)
     sources = chance.choice([None, Sources(local, ("here", "there"), ())])
-    search = Search(state, checks, Counted(1.0, rates, 0, sources))
+    present = Present(state, health, CARRIERS[0], counted=Counted(1.0, rates, 0, sources))
+    search = Search(present)
     list(search.steps(config.access_domains, FAILURE_KINDS))
-    return search, state, checks
+    return search, present
 
 
 @pytest.mark.slow
@@ -86,15 +85,16 @@ def random_search(chance: Random, *, spill_over: bool) -> tuple[Search, EngineSt
 def test_lost_servers_and_overloads_are_those_that_simulate_shows(spill_over: bool) -> None:
     effects = []
     for seed in range(20):
-        search, state, checks = random_search(Random(seed), spill_over=spill_over)
+        search, present = random_search(Random(seed), spill_over=spill_over)
+        state = present.state
         findings = {(finding.effect, *finding.failures): finding for finding in search.findings}
         effects += [(effect, failure.kind) for effect, failure in findings]
         for name in search.config.addresses:
             lost_with_server: set[str] = set()
             for line in (None, *CARRIERS):
                 failure = Failure("path" if line else "server", name, line)
-                cut = {name: checks.cut(name, [line]).verdicts} if line else None
-                simulation = _simulate(state, checks.verdicts, [] if line else [name], (), search.counted, cut)
+                cut = {name: present.checks.cut(name, [line])} if line else None
+                simulation = simulate_failures(present, [] if line else [name], cut)
 
                 overload = findings.get(("overload", failure))
                 loads = [load for load in simulation.traffic.addresses if load.name not in simulation.addresses_out]

@@ -9,8 +9,8 @@ import pytest
 from tests.support import given
 from tests.support.changes import plan, plan_rename
 from tests.weak_points.sites import name_with, running, server
-from trunkline.control.weak_points import created
 from trunkline.documents.settings import Settings
+from trunkline.impact.weak_points import created
 from trunkline.results.documents import Plan
 
 pytestmark = pytest.mark.anyio

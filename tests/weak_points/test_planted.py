@@ -11,7 +11,7 @@ import pytest
 
 from tests.support import given
 from tests.weak_points.sites import CARRIERS, name_with, replay, running, server
-from trunkline.control.weak_points.run import find_weak_points
+from trunkline.control.diagnostics.weak_points import find_weak_points
 from trunkline.documents.document import Document
 from trunkline.results.diagnostics import Simulation
 from trunkline.results.weak_points import MAX_ROWS_OF_SORT, WeakPoint
@@ -131,14 +131,19 @@ def shows(simulation: Simulation, point: WeakPoint) -> bool:
     return simulation.ignored_cuts == (failure.name,) and not simulation.answers
 
 
-@pytest.mark.slow
-async def test_all_of_200_planted_weak_points_are_found_and_replayed(tmp_path: Path) -> None:
+@pytest.mark.parametrize(
+    ("weak", "small_standbys", "sound", "count"),
+    [pytest.param(1, 2, 1, 14, id="each kind"), pytest.param(18, 10, 50, 200, id="200", marks=pytest.mark.slow)],
+)
+async def test_all_planted_weak_points_are_found_and_replayed(
+    tmp_path: Path, weak: int, small_standbys: int, sound: int, count: int
+) -> None:
     garden = Garden(Random(55))
-    plants = [*WEAK * 18, *[Garden.small_standby] * 10, *[Garden.sound, Garden.sound_by_line] * 50]
+    plants = [*WEAK * weak, *[Garden.small_standby] * small_standbys, *[Garden.sound, Garden.sound_by_line] * sound]
     garden.chance.shuffle(plants)
     for number, plant in enumerate(plants):
         plant(garden, f"n{number}")
-    assert len(garden.rows) == 200
+    assert len(garden.rows) == count
 
     async with running(tmp_path, garden.documents, garden.rates) as harness:
         result = await find_weak_points(harness.node, rows_of_sort=MAX_ROWS_OF_SORT)
@@ -148,7 +153,7 @@ async def test_all_of_200_planted_weak_points_are_found_and_replayed(tmp_path: P
             for failure in point.failures
             for key in point.examples
         ]
-        assert (set(rows), len(rows), result.count, result.complete) == (garden.rows, 200, 200, True)
+        assert (set(rows), len(rows), result.count, result.complete) == (garden.rows, count, count, True)
         rates = [point.rate for point in result.points]
         assert rates == sorted(rates, reverse=True)
         assert [point for point in result.points if not shows(await replay(harness.node, point.command), point)] == []

@@ -9,7 +9,7 @@ import pytest
 
 from tests.support import given
 from tests.weak_points.sites import name_with, replay, running, server
-from trunkline.control.weak_points.run import find_weak_points
+from trunkline.control.diagnostics.weak_points import find_weak_points
 from trunkline.documents.settings import Settings
 from trunkline.errors import DocumentError
 
@@ -31,6 +31,35 @@ async def test_pairs_list_only_what_no_simpler_failure_causes(tmp_path: Path) ->
         assert point.because == "no working server for mobile"
         (fallback,) = (await replay(harness.node, point.command)).fallen_back
         assert fallback.access_domain == "www.example.com/A"
+
+
+async def test_a_pair_lists_only_the_overloads_that_neither_failure_causes_alone(tmp_path: Path) -> None:
+    servers = [server("a"), server("b", capacity=10), server("c", capacity=10)]
+    async with running(tmp_path, [*servers, *name_with("www", "a", "b", "c")], {"www": {"default": 50}}) as harness:
+        result = await find_weak_points(harness.node, ["server"], pairs=True)
+    overloaded = {point.command: [load.name for load in point.loads] for point in result.points}
+    assert overloaded == {"trunkline simulate --address a": ["b"], "trunkline simulate --address a --address b": ["c"]}
+
+
+async def test_a_path_that_cuts_off_only_some_of_the_counted_clients_overloads_as_in_its_simulation(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr("trunkline.impact.weak_points.search.MAX_CACHED_TRIALS", 1)
+    documents = [server("a"), server("b", capacity=1), *name_with("www", "a", "b")]
+    async with running(tmp_path, documents, {"www": {"default": 100_000}}) as harness:
+        result = await find_weak_points(harness.node)
+        paths = [point for point in result.points if point.failures[0].kind == "path"]
+        assert paths
+        for point in paths:
+            simulation = await replay(harness.node, point.command)
+            assert point.loads == tuple(load for load in simulation.traffic.addresses if load.used > 1)
+
+
+async def test_without_health_by_line_a_note_says_that_paths_of_fastest_are_not_tried(tmp_path: Path) -> None:
+    documents = [Settings(), *map(server, "ab"), *name_with("www", "a", "b", policy="fastest")]
+    async with running(tmp_path, documents) as harness:
+        result = await find_weak_points(harness.node)
+    assert "paths_of_fastest" in [note.reason.code for note in result.notes]
 
 
 async def test_too_many_pairs_are_refused(tmp_path: Path) -> None:

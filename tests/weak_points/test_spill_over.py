@@ -10,7 +10,7 @@ import pytest
 
 from tests.support.waiting import wait_until
 from tests.weak_points.sites import name_with, running, server
-from trunkline.control.weak_points.run import find_weak_points
+from trunkline.control.diagnostics.weak_points import find_weak_points
 from trunkline.health.demand import Demand
 from trunkline.node.loops.loop import Now
 from trunkline.node.node import Node
@@ -53,3 +53,19 @@ async def test_an_overload_recommends_spill_over_only_where_it_is_off(
     async with main_and_standby(tmp_path, 300, spill_over=spill_over) as node:
         (finding,) = (await node.overload.step(Now(0.0, 0.0))).findings
     assert str(finding.reason).endswith(ending)
+
+
+async def test_names_with_equal_settings_overload_a_server_together(tmp_path: Path) -> None:
+    servers = server("main", capacity=100), server("standby", capacity=50), server("last", capacity=10)
+    *pools, www = name_with("www", ["main"], ["standby"], ["last"], spill_over=True, ttl=3600)
+    shop = www.model_copy(update={"name": "shop.example.com"})
+    quiet = name_with("quiet", ["main"], ["last"])
+    rates = {"www": {"default": 60}, "shop": {"default": 60}}
+    async with running(tmp_path, [*servers, *pools, www, shop, *quiet], rates) as harness:
+        node = harness.node
+        node.agreement.decide(Demand({(key, ("default",)): (60,) for key in (KEY, shop.key)}))
+        await wait_until(lambda: node.published.compiled.spill.spilling)
+        result = await find_weak_points(node, ["server"])
+    loads = {point.failures[0].name: {load.name: round(load.rate) for load in point.loads} for point in result.points}
+    assert loads == {"main": {"standby": 100, "last": 20}, "standby": {"main": 109, "last": 11}}
+    assert {point.count for point in result.points} == {2}

@@ -14,12 +14,12 @@ from compare.servers.trunkline import Sections, Trunkline
 from compare.workload import Workload, plain_question
 from trunkline.documents.config import Config
 from trunkline.documents.reading.read import read_data
-from trunkline.health.availability import Availability
 from trunkline.health.demand import Demand
-from trunkline.lines.custom_lines import apply_custom_lines
 from trunkline.lines.table import LineTable
-from trunkline.snapshot.compile import Compiler, steered_key
+from trunkline.snapshot.advance import advance
+from trunkline.snapshot.compile import steered_key
 from trunkline.snapshot.format import encode, whole
+from trunkline.snapshot.state import EngineState
 
 CAPACITY = 1_000_000
 """Queries per second of each line's address. The load generator sends fewer."""
@@ -66,15 +66,13 @@ class SpillEngine(Server):
     def prepare(self) -> None:
         """Compiles the snapshot."""
         config = Config.of(written.document for sections in self._node.documents() for written in read_data(sections))
-        compiler = Compiler(apply_custom_lines(self._table, config.lines.values()))
-        availability = Availability.of(config, {})
-        compiled = compiler.compile(config, availability)
+        state = advance(EngineState.empty(self._table), config=config).state
         rate_of_line = {line: CAPACITY * (1.5 if line in self._full_lines else 0.1) for line in LINES}
         rates = {}
         for key in config.access_domains:
-            lines = compiled.snapshot.steered[steered_key(key)].plan.lines
+            lines = state.compiled.snapshot.steered[steered_key(key)].plan.lines
             rates[key, lines] = [rate_of_line[line] for line in lines]
-        compiled = compiler.recompile(compiled, config, availability, (), Demand(rates))
+        compiled = advance(state, demand=Demand(rates)).state.compiled
         self.snapshot.write_bytes(encode(whole(compiled.snapshot)))
 
     def command(self) -> list[str]:

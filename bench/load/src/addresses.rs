@@ -35,13 +35,13 @@ pub fn unconnected(from: IpAddr) -> anyhow::Result<UdpSocket> {
     Ok(socket)
 }
 
-/// A non-blocking socket that is connected to `to`. Without `from`, the system chooses the source address.
-pub fn connected(from: Option<IpAddr>, to: SocketAddr) -> anyhow::Result<UdpSocket> {
+/// A non-blocking socket that is connected to `to`.
+pub fn connected(to: SocketAddr) -> anyhow::Result<UdpSocket> {
     let unspecified = match to {
         SocketAddr::V4(_) => Ipv4Addr::UNSPECIFIED.into(),
         SocketAddr::V6(_) => Ipv6Addr::UNSPECIFIED.into(),
     };
-    let socket = unconnected(from.unwrap_or(unspecified))?;
+    let socket = unconnected(unspecified)?;
     socket
         .connect(to)
         .with_context(|| format!("cannot send to {to}"))?;

@@ -136,7 +136,7 @@ impl<'q> Sender<'q> {
         let flow = || match destination {
             // Each query has its own source address.
             Some(_) => unconnected(Ipv4Addr::UNSPECIFIED.into()),
-            None => connected(None, options.to),
+            None => connected(options.to),
         };
         let flows = (0..options.flows)
             .map(|_| flow())

@@ -54,18 +54,6 @@ pub fn ticks_per_second() -> f64 {
     unsafe { libc::sysconf(libc::_SC_CLK_TCK) as f64 }
 }
 
-/// Raises this process's limit of open file descriptors to the maximum, and returns it.
-pub fn raise_descriptors() -> io::Result<usize> {
-    // SAFETY: two plain numbers, for which zero is a value, that live through both calls.
-    unsafe {
-        let mut limit: libc::rlimit = zeroed();
-        checked(libc::getrlimit(libc::RLIMIT_NOFILE, &mut limit))?;
-        limit.rlim_cur = limit.rlim_max;
-        checked(libc::setrlimit(libc::RLIMIT_NOFILE, &limit))?;
-        Ok(usize::try_from(limit.rlim_cur).unwrap_or(usize::MAX))
-    }
-}
-
 /// Sets the size of the socket's receive buffer, above the system's limit if this process is permitted to.
 pub fn set_receive_buffer(socket: &UdpSocket, bytes: c_int) -> io::Result<()> {
     let set = |option| {

@@ -2,7 +2,8 @@
 
     a node ──► assignments ──► scheduler ──► an outbox for each node ──► reports ──► all nodes
 
-The agent keeps checking while no node can be reached, and afterwards sends all its reports again.
+The assignments name all nodes. The agent keeps checking while no node can be reached, and afterwards sends
+all its reports again.
 """
 
 from __future__ import annotations
@@ -11,7 +12,7 @@ import asyncio
 import signal
 import time
 from collections import deque
-from collections.abc import Iterable, Mapping, Sequence, Set
+from collections.abc import Callable, Iterable, Mapping, Sequence, Set
 from contextlib import ExitStack, suppress
 from dataclasses import dataclass, field, replace
 from itertools import islice
@@ -19,12 +20,8 @@ from typing import Any
 
 import uvloop
 
-from trunkline.client import Client, Json, plain_http_warning
-from trunkline.documents.host import Host
-from trunkline.errors import NotFound, NotReady, StoreUnreadable, TrunklineError, Unreachable
-from trunkline.health.lookup import Lookup
-from trunkline.health.observation import Report, Task
-from trunkline.probes.agent_protocol import (
+from trunkline.agents.learned_urls import UrlRules
+from trunkline.checks.agent_protocol import (
     MAX_REPORTS,
     CheckReport,
     LookupReport,
@@ -32,14 +29,20 @@ from trunkline.probes.agent_protocol import (
     decode_hosts,
     previous_tallies,
 )
-from trunkline.probes.assignment import Assignment
-from trunkline.probes.host_query import HostResolver, Question, ResolverAddress
-from trunkline.probes.local_cause import raise_descriptor_limit
-from trunkline.probes.lookup_scheduler import LookupScheduler, Resolve, resolve_nothing
-from trunkline.probes.prober import NetworkProber, Prober
-from trunkline.probes.scheduler import MAX_CONCURRENT_CHECKS, CheckScheduler
+from trunkline.checks.host_query import HostResolver, Question, ResolverAddress
+from trunkline.checks.local_cause import raise_descriptor_limit
+from trunkline.checks.lookup_scheduler import LookupScheduler, Resolve, resolve_nothing
+from trunkline.checks.numbering import Numbering
+from trunkline.checks.prober import NetworkProber, Prober
+from trunkline.checks.scheduler import MAX_CONCURRENT_CHECKS, CheckScheduler
+from trunkline.client import Client, Json, plain_http_warning
+from trunkline.documents.host import Host
+from trunkline.errors import NotFound, NotReady, StoreUnreadable, TrunklineError, Unreachable
+from trunkline.health.assignment import Assignment
+from trunkline.health.lookup import Lookup
+from trunkline.health.observation import Report, Task
 from trunkline.results.checks import TaskState
-from trunkline.runtime.destinations import Destinations
+from trunkline.runtime.destinations import Destinations, shown_url
 from trunkline.runtime.logs import log, set_up_logs
 from trunkline.runtime.threads import in_daemon_thread
 
@@ -56,6 +59,9 @@ MIN_ASSIGNMENT_GAP = 0.5
 """Minimum seconds between two requests for assignments, if the agent looks up host names. The IP addresses of the hosts
 may change all the time, and each change would otherwise cause a request at once."""
 
+HEAD_START = 1.0
+"""Seconds that a node has to respond to a starting agent before the next node is asked too."""
+
 RETRY_DELAY = 1.0
 """Seconds between attempts while the node cannot be reached."""
 
@@ -70,35 +76,44 @@ def run_agent(
     resolvers: Sequence[ResolverAddress],
     log_format: str,
     insecure: bool,
+    is_token_local: bool = False,
 ) -> None:
     """Runs an agent until SIGTERM or SIGINT. Raises the node's error if the node does not know the location or
     rejects the token.
 
     `urls` belong to nodes that share their documents. `prober_options` are the arguments of NetworkProber. With
-    `insecure`, there is no warning if the token is sent over plain HTTP.
+    `insecure`, there is no warning if the token is sent over plain HTTP. For `is_token_local`, see UrlRules.
     """
     set_up_logs(log_format)
-    if token and not insecure and (warning := plain_http_warning(urls)):
+    warns_of_plain_http = bool(token) and not insecure
+    if warns_of_plain_http and (warning := plain_http_warning(urls)):
         log.warning(warning)
     raise_descriptor_limit()
     resolve = HostResolver(resolvers).resolve
-    uvloop.run(_run(location, urls, token, NetworkProber(*prober_options), checks_at_once, resolve))
+    _, destinations = prober_options
+    rules = UrlRules(destinations, is_token_local, warns_of_plain_http)
+    uvloop.run(_run(location, urls, token, NetworkProber(*prober_options), checks_at_once, resolve, rules))
 
 
 async def _run(
-    location: str, urls: Sequence[str], token: str | None, prober: Prober, checks_at_once: int, resolve: Resolve
+    location: str,
+    urls: Sequence[str],
+    token: str | None,
+    prober: NetworkProber,
+    checks_at_once: int,
+    resolve: Resolve,
+    rules: UrlRules,
 ) -> None:
     with ExitStack() as stack:
 
-        def connect(url: str, timeout: float) -> Client:
-            return stack.enter_context(Client(url, token, timeout=timeout))
+        def connect(url: str) -> NodeLink:
+            reading = stack.enter_context(Client(url, token, timeout=LONG_POLL_TIMEOUT + REQUEST_TIMEOUT))
+            sending = stack.enter_context(Client(url, token, timeout=REQUEST_TIMEOUT))
+            return NodeLink(location, reading, sending, url.rstrip("/"))
 
-        links = []
-        for url in urls:
-            reading = connect(url, LONG_POLL_TIMEOUT + REQUEST_TIMEOUT)
-            sending = connect(url, REQUEST_TIMEOUT)
-            links.append(NodeLink(location, reading, sending))
-        running = asyncio.create_task(Agent(location, links, prober, checks_at_once, resolve).run())
+        agent = Agent(location, [connect(url) for url in urls], prober, checks_at_once, resolve, connect, rules)
+        prober.reach.node_urls = agent.node_urls
+        running = asyncio.create_task(agent.run())
         for number in (signal.SIGTERM, signal.SIGINT):
             asyncio.get_running_loop().add_signal_handler(number, running.cancel)
         with suppress(asyncio.CancelledError):
@@ -116,7 +131,16 @@ class Agent:
         prober: Prober,
         checks_at_once: int = MAX_CONCURRENT_CHECKS,
         resolve: Resolve = resolve_nothing,
+        connect: Callable[[str], NodeLink] | None = None,
+        rules: UrlRules | None = None,
     ) -> None:
+        """`connect` creates the link to a node that another node names, if the `rules` allow its URL."""
+        self._connect = connect
+        self._rules = rules or UrlRules()
+        self._given_urls = {node.url for node in nodes}
+        self._unused_urls: set[str] = set()
+        self._sending: dict[NodeLink, asyncio.Task[None]] = {}
+        self._numbering = Numbering()
         self._location = location
         self._nodes = deque(nodes)
         self._scheduler = CheckScheduler(prober, location, self._put, at_once=checks_at_once)
@@ -128,36 +152,64 @@ class Agent:
 
         Raises NotFound, Unauthorized and the like if a node refuses the first request.
         """
-        response = await self._first_assignments()
+        node, response = await self._first_assignments()
+        self._nodes.rotate(-self._nodes.index(node))
         async with self._scheduler.running(), asyncio.TaskGroup() as group:
-            self._adopt(response)
-            for node in self._nodes:
-                group.create_task(node.send_reports())
+            self._adopt(response, node, group)
             group.create_task(self._lookups.run())
-            group.create_task(self._follow_assignments())
+            group.create_task(self._follow_assignments(group))
+
+    def node_urls(self) -> list[str]:
+        """The URLs of all nodes that get the reports."""
+        return [node.url for node in self._nodes]
 
     async def _put(self, report: Report) -> None:
+        report = self._numbering.numbered(report)
         for node in self._nodes:
             node.outbox.put(report)
 
     def _put_lookup(self, lookup: Lookup) -> None:
+        lookup = self._numbering.numbered(lookup)
         for node in self._nodes:
             node.outbox.put_lookup(lookup)
 
-    async def _first_assignments(self) -> tuple[Json, str]:
+    async def _first_assignments(self) -> tuple[NodeLink, tuple[Json, str]]:
+        """The first response of any node. Each node is asked a little after the one before, which may hang."""
+        failures = [asyncio.Event() for _ in self._nodes]
+        requests = [
+            asyncio.create_task(self._ask_until_answered(node, failures[position], failures[:position]))
+            for position, node in enumerate(self._nodes)
+        ]
+        try:
+            done, _ = await asyncio.wait(requests, return_when=asyncio.FIRST_COMPLETED)
+            return min(done, key=lambda request: request.exception() is not None).result()
+        finally:
+            for request in requests:
+                request.cancel()
+
+    async def _ask_until_answered(
+        self, node: NodeLink, failure: asyncio.Event, earlier_failures: Sequence[asyncio.Event]
+    ) -> tuple[NodeLink, tuple[Json, str]]:
+        """Sets `failure` if the node cannot be reached. Raises its refusal only once the nodes before it have failed,
+        because it may be a replica that does not have the new token or location yet."""
+        await asyncio.sleep(len(earlier_failures) * HEAD_START)
         while True:
-            node = self._nodes[0]
             try:
                 response = await in_daemon_thread(node.reading.assignments, self._location)
             except (Unreachable, NotReady, StoreUnreadable) as error:
                 node.note_unreachable(error, "retrying")
-                await self._try_next()
+                failure.set()
+                await asyncio.sleep(RETRY_DELAY)
+            except TrunklineError:
+                for earlier_failure in earlier_failures:
+                    await earlier_failure.wait()
+                raise
             else:
                 assert response is not None, "the first request has no ETag"
                 node.note_reachable()
-                return response
+                return node, response
 
-    async def _follow_assignments(self) -> None:
+    async def _follow_assignments(self, group: asyncio.TaskGroup) -> None:
         """Requests the assignments in a loop. The node responds when they change."""
         while True:
             node = self._nodes[0]
@@ -174,7 +226,7 @@ class Agent:
             else:
                 node.note_reachable()
                 if response:
-                    self._adopt(response)
+                    self._adopt(response, node, group)
                 if response and self._lookups.hosts:
                     await asyncio.sleep(MIN_ASSIGNMENT_GAP)
 
@@ -182,9 +234,41 @@ class Agent:
         self._nodes.rotate(-1)
         await asyncio.sleep(RETRY_DELAY)
 
-    def _adopt(self, response: tuple[Json, str]) -> None:
+    def _learn_nodes(self, urls: Iterable[str], source: NodeLink) -> None:
+        """Adds the nodes that `source` names, and drops the learned nodes that it no longer names."""
+        named_urls = {url.rstrip("/") for url in urls}
+        kept_urls = {*named_urls, *self._given_urls, source.url}  # a primary may not know its own URL
+        for node in [node for node in self._nodes if node.url not in kept_urls]:
+            log.info(f"no longer reporting to {shown_url(node.url)}")
+            self._nodes.remove(node)
+            self._sending.pop(node).cancel()
+        for url in sorted(named_urls - {node.url for node in self._nodes}):
+            objection = self._rules.objection(url, source.url) or self._add_node(url, source)
+            if objection and url not in self._unused_urls:
+                log.warning(f"the node at {shown_url(url)} gets no reports: {objection}")
+                self._unused_urls.add(url)
+
+    def _add_node(self, url: str, source: NodeLink) -> str:
+        """Begins to report to a node. Returns why that is impossible, or an empty text."""
+        assert self._connect, "only an agent that can connect learns nodes"
+        try:
+            node = self._connect(url)
+        except TrunklineError as error:
+            return str(error)
+        node.outbox.copy_from(source.outbox)
+        self._nodes.append(node)
+        log.info(f"also reporting to {shown_url(url)}")
+        if self._rules.warns_of_plain_http and (warning := plain_http_warning([url])):
+            log.warning(warning)
+        return ""
+
+    def _adopt(self, response: tuple[Json, str], source: NodeLink, group: asyncio.TaskGroup) -> None:
         body, self._etag = response
+        if self._connect and "nodes" in body:  # older nodes name none
+            self._learn_nodes(body["nodes"], source)
         for node in self._nodes:
+            if node not in self._sending:
+                self._sending[node] = group.create_task(node.send_reports())
             node.outbox.with_reasons = bool(body.get("reasons"))  # older nodes refuse reports with this field
         assignments, warnings = decode_assignments(body)
         # The node sends the last reports of this location. They fill in the tallies that this agent lacks, for example
@@ -243,6 +327,13 @@ class Outbox:
         unchanged_tasks = {task for task in continued_tasks if former[task].endpoint == assignments[task].endpoint}
         self._latest = {task: report for task, report in self._latest.items() if task in unchanged_tasks}
         self._unsent &= self._latest.keys()
+
+    def copy_from(self, other: Outbox) -> None:
+        """Takes all reports and lookups of another outbox, as unsent."""
+        self._assignments = other._assignments
+        self._latest = other._latest.copy()
+        self._lookups = other._lookups.copy()
+        self.put_all_back()
 
     def put(self, report: Report) -> None:
         """Replaces the previous report on the task.
@@ -303,6 +394,7 @@ class NodeLink:
     location: str
     reading: Client
     sending: Client
+    url: str = ""
     outbox: Outbox = field(default_factory=Outbox)
     _last_error: str = ""
 

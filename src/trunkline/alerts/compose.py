@@ -31,11 +31,11 @@ from trunkline.health.events import (
 )
 from trunkline.health.status import Health
 from trunkline.health.utilisation import Overload
+from trunkline.impact.moved_load import MovedLoad
 from trunkline.lines.catalogue import DEFAULT, chain
 from trunkline.reasons.reason import Reason
-from trunkline.results.problem_kinds import kind_of
+from trunkline.results.problem_types import ProblemType
 from trunkline.runtime.logs import log
-from trunkline.snapshot.moved_load import MovedLoad
 
 NODE = "node"
 """The kind of the alerts that a node sends about itself."""
@@ -90,11 +90,13 @@ def alerts_for(changes: Iterable[StatusChange], situation: Situation, gate: Gate
     return alerts
 
 
-def node_alert(event: Event, node: str, key: str, problem: Reason, config: Config, at: float) -> Alert:
+def node_alert(
+    event: Event, node: str, key: str, problem_type: ProblemType, reason: Reason, config: Config, at: float
+) -> Alert:
     """The alert that a problem of a node has begun or ended."""
-    severity = Severity.CRITICAL if kind_of(problem).severity == "critical" else Severity.WARNING
+    severity = Severity(problem_type.kind.severity)
     groups = _subscribed_groups(node_recipients(event, config), event, severity, config)
-    message = node_message(event, node, problem)
+    message = node_message(event, node, reason)
     return Alert.of(next(_temporary_numbers), at, event, NODE, key, message, groups, severity)
 
 

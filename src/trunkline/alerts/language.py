@@ -9,6 +9,7 @@ from typing import Any
 
 from trunkline.documents.contact_group import LanguageCode
 from trunkline.documents.line_names import lines_in, name_of_line
+from trunkline.reasons.chinese import chinese_language
 from trunkline.reasons.reason import ENGLISH, Language
 
 
@@ -19,8 +20,6 @@ def alert_language(code: LanguageCode, time_zone: tzinfo | None) -> Language:
     formatters |= dict.fromkeys(("line", "lines", "carrier"), partial(_line_name, code))
     if code == "en":
         return Language(ENGLISH.templates, formatters)
-    from trunkline.reasons.chinese_language import chinese_language  # imported late, so that a node starts sooner
-
     return chinese_language(formatters)
 
 

@@ -64,7 +64,7 @@ async def read_changes(
         if not has_changed:
             return not_modified(etag)
     touched = _changed_rows(request, node) if rows else None
-    result = Changes(node.config.revision, node_status(node), touched)
+    result = Changes(node.stored.revision, node_status(node), touched)
     return respond(result, etag=_etag(request, node.change_feed.count))
 
 

@@ -12,8 +12,10 @@ from trunkline.api.access import Caller, ThisNode
 from trunkline.api.activity import Wait, until_shutdown
 from trunkline.api.bodies import UNCHANGED, encode, json_response, matches_etag, not_modified, read_json
 from trunkline.api.errors import client_address
+from trunkline.api.nodes import members_of
 from trunkline.api.pagination import Page, list_of, page
 from trunkline.api.router import JSON, Schemas, V1Router
+from trunkline.checks.agent_protocol import Assignments, Reports
 from trunkline.control.agents import (
     accept_reports,
     assignments_for,
@@ -25,7 +27,6 @@ from trunkline.control.agents import (
 from trunkline.control.roles import AGENTS, REPLICAS, VIEWERS, require_location
 from trunkline.documents.reading.read import read_document
 from trunkline.errors import DocumentError
-from trunkline.probes.agent_protocol import Assignments, Reports
 from trunkline.results.checks import AcceptedReports, LocationStatus
 
 router = V1Router("agents")
@@ -58,12 +59,14 @@ async def read_assignments(
     not change within `wait` seconds, the status is 304. The response includes the last reports of the location, but the
     ETag does not cover them."""
     require_location(caller, place)
+    members = members_of(request)
     clock = asyncio.get_running_loop().time
     deadline = clock() + wait
     while True:
         note_contact(node, place)
         has_changed = assignments_watch(node)
-        assignments = assignments_for(node, place)
+        assignments = assignments_for(node, place).model_copy(update={"nodes": members.urls_for_agents()})
+        members.note_agent(place)
         etag = sha256(await _json(assignments)).hexdigest()[:32]
         if not matches_etag(request, etag):
             return json_response(await _json(with_reports(node, assignments)), etag)
@@ -88,6 +91,7 @@ async def take_reports(request: Request, node: ThisNode, caller: Caller) -> Acce
         raise DocumentError(error.problems[:MAX_REPORTED_PROBLEMS]) from None
     require_location(caller, reports.place)
     accepted = accept_reports(node, reports)
+    members_of(request).note_agent(reports.place)
     node.location_lines.note(reports.place, client_address(request))
     return accepted
 

@@ -32,14 +32,9 @@ from trunkline.api import (
 from trunkline.api.errors import AccessLog, translate_errors
 from trunkline.api.metrics import Metrics
 from trunkline.api.pagination import RowCache, SelectedKeys
+from trunkline.api.parts import Parts
 from trunkline.api.sign_in_limits import SignInLimits
-from trunkline.control.diagnostics.delegation_watch import DelegationWatch
 from trunkline.control.problems import ProblemReader
-from trunkline.control.secondary.announce import Announcements
-from trunkline.control.sign_in.watch import ProviderWatch
-from trunkline.node.node import Node
-from trunkline.replication.members import Members
-from trunkline.runtime.destinations import DEFAULT, Destinations
 from trunkline.runtime.memory import Latest
 
 DESCRIPTION = """Authoritative DNS that answers each client on its own carrier's line, with health checks and failover.
@@ -85,13 +80,30 @@ contain slashes, so /zones/{name} would swallow /zones/{name}/delegation if it c
 OPENAPI_PATH = "/openapi.json"
 
 
-def create_app(node: Node, process: str = "", destinations: Destinations = DEFAULT) -> FastAPI:
-    """Creates the application for a node.
+def create_app(parts: Parts) -> FastAPI:
+    """Creates the application for a node. One process may run several applications."""
+    app = create_bare_app()
+    app.state.node = parts.node
+    app.state.members = parts.members
+    app.state.dns_client = parts.dns_client
+    app.state.announcements = parts.announcements
+    app.state.delegations = parts.delegations
+    app.state.provider_watch = parts.provider_watch
+    app.state.stopping = parts.stopping
+    app.state.access_log = AccessLog()
+    app.state.metrics_need_token = False
+    app.state.metrics = Metrics(parts.node, parts.members, app.state.access_log)
+    app.state.sign_in_limits = SignInLimits()
+    app.state.process_id = token_hex(4)
+    app.state.rows = RowCache()
+    app.state.problems = ProblemReader()
+    app.state.selected_keys = SelectedKeys()
+    app.state.domains_by_zone = Latest()
+    return app
 
-    One process may run several applications. `process` identifies this process (see Members).
 
-    Set the event `app.state.stopping` to end the requests that wait for a change.
-    """
+def create_bare_app() -> FastAPI:
+    """Creates an application with all routes but no node, which is enough to describe the API."""
     app = FastAPI(
         title="trunkline",
         version=__version__,
@@ -101,23 +113,6 @@ def create_app(node: Node, process: str = "", destinations: Destinations = DEFAU
         license_info={"name": "Apache-2.0", "identifier": "Apache-2.0"},
         routes=[route for router in ROUTERS for route in router.routes],
     )
-    members = Members(node, process)
-    app.state.node = node
-    app.state.members = members
-    app.state.access_log = AccessLog()
-    app.state.metrics_need_token = False
-    app.state.metrics = Metrics(node, members, app.state.access_log)
-    app.state.announcements = Announcements(node, destinations)
-    app.state.delegations = DelegationWatch(node, destinations)
-    app.state.provider_watch = ProviderWatch(node, destinations)
-    app.state.sign_in_limits = SignInLimits()
-    app.state.destinations = destinations
-    app.state.stopping = asyncio.Event()
-    app.state.process_id = token_hex(4)
-    app.state.rows = RowCache()
-    app.state.problems = ProblemReader()
-    app.state.selected_keys = SelectedKeys()
-    app.state.domains_by_zone = Latest()
     app.add_route(OPENAPI_PATH, read_description, include_in_schema=False)
     translate_errors(app)
     return app

@@ -23,7 +23,8 @@ from trunkline.documents.reading.json_text import DECODER, has_escaped_surrogate
 from trunkline.documents.reading.text_length import MAX_BODY
 from trunkline.documents.zones.zone_file import keep_fields, read_zone_file
 from trunkline.errors import BadRequest, Problem
-from trunkline.node.node import Node
+from trunkline.node.store_session import StoreSession
+from trunkline.reasons.reason import Reason
 
 MAX_BYTES_IN_LOOP = 8192
 """A body of up to this size is parsed in the event loop, because handing it to a thread would take longer."""
@@ -70,11 +71,18 @@ async def take_bytes(request: Request) -> bytes:
     return body
 
 
-def _too_large(limit: int) -> HTTPException:
+class BodyTooLarge(HTTPException):
+    """The body of a request exceeds a limit."""
+
+    def __init__(self, reason: Reason) -> None:
+        super().__init__(HTTPStatus.REQUEST_ENTITY_TOO_LARGE, str(reason))
+        self.reason = reason
+
+
+def _too_large(limit: int) -> BodyTooLarge:
     if limit < MAX_BODY:
-        return HTTPException(413, f"the body has more than {limit:,} bytes")
-    message = f"the body has more than {MAX_BODY:,} bytes ({MAX_BODY >> 20} MiB): send it in parts"
-    return HTTPException(HTTPStatus.REQUEST_ENTITY_TOO_LARGE, message)
+        return BodyTooLarge(Reason("body_over_limit", size=limit))
+    return BodyTooLarge(Reason("body_too_large", size=MAX_BODY, mib=MAX_BODY >> 20))
 
 
 async def read_json(request: Request) -> Any:
@@ -89,12 +97,12 @@ def is_zone_file(request: Request) -> bool:
     return media_type.strip().lower() == ZONE_FILE
 
 
-async def zone_from_file(request: Request, node: Node, name: str) -> tuple[Document, tuple[Problem, ...]]:
+async def zone_from_file(request: Request, documents: StoreSession, name: str) -> tuple[Document, tuple[Problem, ...]]:
     """Parses the zone file in the body. Returns the zone and warnings. If the zone exists already, the fields that a
     zone file cannot express keep their current values."""
     text = await asyncio.to_thread(decode_text, await read_bytes(request), keep_bytes=True)
     parsed = await asyncio.to_thread(read_zone_file, text, name, "zone file")
-    stored_zone = node.config.zones.get(name)
+    stored_zone = documents.config.zones.get(name)
     zone = await asyncio.to_thread(keep_fields, parsed.zone, stored_zone) if stored_zone else parsed.zone
     return zone, parsed.warnings
 
@@ -103,7 +111,7 @@ def parse_json(body: bytes) -> Any:
     """Parses strict JSON (RFC 8259), without NaN, duplicate keys or unpaired surrogates. Raises BadRequest."""
     text = decode(body)
     if not text.strip():
-        raise BadRequest("the body is empty: send JSON")
+        raise BadRequest(Reason("body_empty"))
     try:
         value = DECODER.decode(text)
         if has_escaped_surrogate(text):
@@ -112,23 +120,29 @@ def parse_json(body: bytes) -> Any:
     except json.JSONDecodeError as error:
         if mistake := json_mistake(text, is_strict=True):
             line_number, description = mistake
-            raise BadRequest(f"broken JSON in line {line_number}: {description}") from None
-        character = text[error.pos : error.pos + 1]
-        detail = f", not {character!r}" if character else "; the text ends at this position"
-        raise BadRequest(f"broken JSON in line {error.lineno}, column {error.colno}: {error.msg}{detail}") from None
+            raise BadRequest(Reason("body_json_mistake", number=line_number, cause=description)) from None
+        raise BadRequest(_syntax_error(error)) from None
     except UnicodeEncodeError:
-        raise BadRequest("broken JSON: a surrogate without its pair is not a character") from None
+        raise BadRequest(Reason("body_lone_surrogate")) from None
     except RecursionError:
-        raise BadRequest("broken JSON: it is nested too deeply") from None
+        raise BadRequest(Reason("body_too_deep")) from None
     except ValueError as error:
-        raise BadRequest(f"broken JSON: {error}") from None
+        raise BadRequest(Reason("body_invalid_json", error=str(error))) from None
+
+
+def _syntax_error(error: json.JSONDecodeError) -> Reason:
+    character = error.doc[error.pos : error.pos + 1]
+    if not character:
+        return Reason("body_json_ends", number=error.lineno, column=error.colno, error=error.msg)
+    given = repr(character)
+    return Reason("body_json_unexpected", number=error.lineno, column=error.colno, error=error.msg, character=given)
 
 
 def decode(body: bytes) -> str:
     """The text of a body; BadRequest names the line of an invalid byte."""
     text = decode_text(body)
     if problem := undecoded_problem(text, "body"):
-        raise BadRequest(str(problem))
+        raise BadRequest(problem.located_reason)
     return text
 
 

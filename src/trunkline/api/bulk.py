@@ -93,11 +93,11 @@ async def _read_change(
     matching_keys = await selected_keys(
         request, node, AccessDomain.kind, document_filter, status_filter, mentions=mentions
     )
-    require_access_domains(node.config, edit.without)
+    require_access_domains(node.stored, edit.without)
     excluded = set(edit.without)
     has_filter = bool(mentions) or not document_filter.is_empty or status_filter != StatusFilter()
     if edit.keys is not None and has_filter:
         # Exclude the existing access domains that do not match. Unknown keys stay, so that they are refused later.
-        excluded |= node.config.access_domains.keys() - set(matching_keys)
+        excluded |= node.stored.access_domains.keys() - set(matching_keys)
     candidate_keys = matching_keys if edit.keys is None else dict.fromkeys(edit.keys)
     return edit_access_domains([key for key in candidate_keys if key not in excluded], edit)

@@ -22,6 +22,7 @@ from trunkline.control.tokens import LOCAL, local_name
 from trunkline.documents.config import Key
 from trunkline.documents.sign_in import SIGN_IN_AUTHOR
 from trunkline.errors import BadRequest
+from trunkline.reasons.reason import Reason
 from trunkline.results.documents import ApplyResult
 from trunkline.store.contract import IdempotencyKey
 
@@ -61,7 +62,7 @@ async def _read_idempotency_key(
     key = key_for(caller.name)
     # A promotion renames the token of the first primary from LOCAL to a name that contains the node's name. A request
     # that was first sent under the former name must still be recognized.
-    if caller.name in map(local_name, node.config.nodes):
+    if caller.name in map(local_name, node.stored.nodes):
         return replace(key, former_digest=key_for(LOCAL).digest)
     return key
 
@@ -90,7 +91,7 @@ class ChangeRequest:
 
         So a preview does not become outdated just because a colleague signs in.
         """
-        newest = self.node.config.revision
+        newest = self.node.stored.revision
         if expected.store_revision is None or expected.store_revision >= newest:
             return expected
         changes = await self.node.store.history(limit=1, changes=1, before=newest + 1, not_by=SIGN_IN_AUTHOR)
@@ -104,10 +105,10 @@ class ChangeRequest:
         if_match = self.http.headers.get("if-match")
         if_none_match = self.http.headers.get("if-none-match")
         if if_match is not None and if_none_match is not None:
-            raise BadRequest("If-Match and If-None-Match exclude each other: send one")
+            raise BadRequest(Reason("preconditions_exclusive"))
         if if_none_match is not None:
             if if_none_match.strip() != "*":
-                raise BadRequest(f"If-None-Match: {if_none_match} is not supported: send * to create only")
+                raise BadRequest(Reason("if_none_match_invalid", given=if_none_match))
             return Precondition(key=key, object_revision=0)
         if if_match is None:
             return NO_PRECONDITION
@@ -115,9 +116,7 @@ class ChangeRequest:
             return Precondition(key=key, must_exist=True)
         etag = _ETAG.fullmatch(if_match.strip())
         if etag is None:
-            raise BadRequest(
-                f'If-Match: {if_match} is not an ETag of this API: send the one from GET, such as "12", or *'
-            )
+            raise BadRequest(Reason("if_match_invalid", given=if_match))
         return Precondition(key=key, object_revision=int(etag[1]))
 
 

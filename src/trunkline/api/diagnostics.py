@@ -19,17 +19,16 @@ from trunkline.api.router import Seconds, V1Router
 from trunkline.control.diagnostics.explain import explain, explain_at
 from trunkline.control.diagnostics.probe import probe
 from trunkline.control.diagnostics.simulate import Failing, simulate
-from trunkline.control.line_table.status import table_in_use
+from trunkline.control.diagnostics.weak_points import find_weak_points
 from trunkline.control.lookup import dependencies, find_key, references
 from trunkline.control.object_status import STATUSES
 from trunkline.control.roles import VIEWERS, Principal
-from trunkline.control.weak_points.run import find_weak_points
 from trunkline.documents.config import Config, Key
 from trunkline.documents.document import Document
 from trunkline.documents.kind_names import SECTION_OF
 from trunkline.documents.kinds import KINDS
 from trunkline.documents.line import CustomLine
-from trunkline.errors import DocumentError, NotReady, Problem
+from trunkline.errors import DocumentError, Problem
 from trunkline.lines.catalogue import ALIASES, DEFAULT, Category, Line, catalogue
 from trunkline.lines.provinces import known_shares
 from trunkline.node.node import Node
@@ -132,7 +131,7 @@ async def read_references(
     key: Annotated[str, Query(description="its name; of an access domain with the type", examples=["Mobile"])],
 ) -> References:
     """Direct and indirect references: everything that a change of the object could affect."""
-    return references(node.config, kind, find_key(node.config, kind, key))
+    return references(node.stored, kind, find_key(node.stored, kind, key))
 
 
 @router.add("GET /dependencies", VIEWERS, "Read objects with everything that they use", response_model=Dependencies)
@@ -147,7 +146,7 @@ async def read_dependencies(
 ) -> Response:
     """The objects, everything that they refer to directly or indirectly, the overrides of the addresses among them, and
     the status of each. Objects that do not exist are left out. The ETag is the revision of the store."""
-    config = node.config
+    config = node.stored
     keys = dependencies(config, [(kind, name) for name in key])
     documents = [_encode_document(config.documents[object_key], caller, config) for object_key in keys]
     statuses = await _encode_statuses(node, keys)
@@ -158,8 +157,8 @@ async def read_dependencies(
 @router.add("GET /catalogue", VIEWERS, "All lines that pools may serve")
 async def read_catalogue(node: ThisNode) -> list[CatalogueLine]:
     """Custom lines come first, then the standard lines. A wider line comes before the narrower lines within it."""
-    lines = [*map(_custom_line, node.config.lines.values()), *map(_published_line, catalogue().values())]
-    matched_codes = await asyncio.to_thread(lambda: table_in_use(node).matched)
+    lines = [*map(_custom_line, node.stored.lines.values()), *map(_published_line, catalogue().values())]
+    matched_codes = await asyncio.to_thread(lambda: node.publisher.compiler.table.matched)
     shares = known_shares(matched_codes)
     return [replace(line, matched=line.code in matched_codes, known=shares.get(line.code)) for line in lines]
 
@@ -185,17 +184,10 @@ async def _encode_statuses(node: Node, keys: Sequence[Key]) -> list[Row]:
     for number, (kind, name) in enumerate(keys, start=1):
         if number % ROWS_AT_ONCE == 0:
             await asyncio.sleep(0)
-        if kind in STATUSES and _is_published(node, (kind, name)):
+        if kind in STATUSES and (kind, name) in node.answering.documents:
             status_type, read_status = STATUSES[kind]
             rows.append(Row(kind, encode(read_status(node, name), status_type)))
     return rows
-
-
-def _is_published(node: Node, key: Key) -> bool:
-    try:
-        return key in node.published.compiled.config.documents
-    except NotReady:
-        return False
 
 
 def _by_section(rows: Sequence[Row]) -> bytes:

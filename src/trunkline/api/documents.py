@@ -66,7 +66,7 @@ NewName = Annotated[str, Query(alias="to", description="its new name", examples=
 async def read_documents(node: ThisNode, caller: Caller, secrets: Secrets = True) -> Response:
     """All sections that the token may read, at one revision. The ETag is that revision; pass it to `apply?expected=` to
     apply only if nothing has changed since."""
-    config = node.config
+    config = node.stored
     body = await asyncio.to_thread(_encode_documents, config, caller, secrets=secrets)
     return json_response(body, config.revision)
 
@@ -210,6 +210,6 @@ def _respond(result: ApplyResult | Plan) -> Response:
 async def _read_apply(request: Request, node: Node, caller: Principal, *, prune: bool) -> Change:
     """The change that writes the objects in the body of the request."""
     parsed = await asyncio.to_thread(read_sections, await take_bytes(request))
-    documents = await parse_large_zones([entry.document for entry in parsed], node.config)
+    documents = await parse_large_zones([entry.document for entry in parsed], node.stored)
     warnings = [warning for entry in parsed for warning in entry.warnings]
     return apply(documents, prune=prune, warnings=warnings, teams=caller.teams)

@@ -19,7 +19,7 @@ from starlette.requests import ClientDisconnect
 from starlette.routing import Match
 
 from trunkline import errors
-from trunkline.api.bodies import encode
+from trunkline.api.bodies import BodyTooLarge, encode
 from trunkline.documents.ip_text import unmap_ipv4
 from trunkline.documents.reading.secret_values import shown_path
 from trunkline.documents.reading.value_errors import value_error
@@ -122,16 +122,16 @@ async def _routing_error(request: Request, error: Exception) -> Response:
     assert isinstance(error, HTTPException)
     status = HTTPStatus(error.status_code)
     if status is HTTPStatus.NOT_FOUND:
-        return await _known_error(
-            request, errors.NotFound(f"there is no route {request.url.path}: /openapi.json lists all routes")
-        )
-    sentence = f"{request.method} {request.url.path}: {error.detail}"
+        return await _known_error(request, errors.NotFound(Reason("route_not_found", path=request.url.path)))
+    cause = error.reason if isinstance(error, BodyTooLarge) else text(error.detail)
     headers = error.headers
+    allowed = None
     if status is HTTPStatus.METHOD_NOT_ALLOWED:
-        allowed = ", ".join(_methods_at(request))
-        headers = {"Allow": allowed}
-        sentence = f"{sentence}: use {allowed}"
-    return _response(status, error_body("BadRequest", sentence), headers)
+        cause = Reason("method_not_allowed")
+        allowed = tuple(_methods_at(request))
+        headers = {"Allow": ", ".join(allowed)}
+    reason = Reason("request_refused", method=request.method, path=request.url.path, cause=cause, methods=allowed)
+    return _response(status, error_body("BadRequest", reason), headers)
 
 
 def _methods_at(request: Request) -> list[str]:
@@ -147,17 +147,17 @@ def _methods_at(request: Request) -> list[str]:
 
 async def _client_gone(request: Request, error: Exception) -> Response:
     """Handles a client that has disconnected. Nobody gets this response; it only keeps a traceback out of the log."""
-    return await _known_error(request, errors.BadRequest("the connection ended before the body did"))
+    return await _known_error(request, errors.BadRequest(Reason("body_incomplete")))
 
 
 async def _internal_error(request: Request, error: Exception) -> Response:
-    sentence = f"internal error: {type(error).__name__} (see the node's log)"
-    return _response(HTTPStatus.INTERNAL_SERVER_ERROR, error_body("TrunklineError", sentence))
+    reason = Reason("request_internal_error", error=type(error).__name__)
+    return _response(HTTPStatus.INTERNAL_SERVER_ERROR, error_body("TrunklineError", reason))
 
 
-def error_body(error: str, sentence: str) -> ErrorBody:
-    """The body for an error that has only a sentence, and no reason code."""
-    return ErrorBody(error, sentence, reasons=(text(sentence),))
+def error_body(error: str, reason: Reason) -> ErrorBody:
+    """The body for a failure that is not a TrunklineError. `error` is the class that clients raise for it."""
+    return ErrorBody(error, str(reason), reasons=(reason,))
 
 
 def _response(status: HTTPStatus, body: ErrorBody, headers: Mapping[str, str] | None = None) -> Response:

@@ -33,7 +33,7 @@ async def read_life() -> Alive:
 async def read_answering(node: ThisNode) -> Answering:
     """For anycast: 503 if the node gets no answer, or a wrong one, when it queries its own DNS port. A failed store
     does not cause a 503."""
-    return Answering(await query_self(node))
+    return Answering(await query_self(node.network, node.publisher))
 
 
 @router.get(
@@ -45,7 +45,7 @@ async def read_answering(node: ThisNode) -> Answering:
 async def read_readiness(node: ThisNode) -> Response:
     """200 if ready, otherwise 503, both with the reason. A node that answers queries is ready even if another part of
     it does not work."""
-    readiness = Ready(node.ready, node.because, problems(node), node.config.revision)
+    readiness = Ready(node.ready, node.because, problems(node), node.stored.revision)
     return respond(readiness, status=200 if node.ready else 503)
 
 

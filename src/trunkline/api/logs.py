@@ -65,7 +65,7 @@ async def read_history(
     """The newest write comes first. With `kind` and `key`, only the changes of that object are listed. In a change,
     `before` and `after` are empty if the token may not read the object."""
     filters = {"kind": kind, "key": key, "by": by, "since": since, "until": until, "limit": limit, "before": before}
-    return await history(node, reader=caller, changes=changes, contains=contains, **filters)
+    return await history(node.documents, reader=caller, changes=changes, contains=contains, **filters)
 
 
 @router.add("GET /logs/moments", VIEWERS, "Changed answers, counted for each time at which some changed")
@@ -78,7 +78,7 @@ async def read_changed_answers(
     before: Annotated[int | None, Query(ge=1, le=2**53 - 1, description="only entries numbered below this")] = None,
 ) -> tuple[LoggedMoment, ...]:
     """The newest entry comes first. `/logs/switches` lists the same changes one by one."""
-    return await read_moments(node, first=first, limit=limit, since=since, until=until, before=before)
+    return await read_moments(node.store, first=first, limit=limit, since=since, until=until, before=before)
 
 
 def _add_log(name: str, entry: type[Logged], summary: str) -> None:
@@ -88,7 +88,7 @@ def _add_log(name: str, entry: type[Logged], summary: str) -> None:
     @router.add(f"GET /logs/{name}", VIEWERS, summary, response_model=shape, name=f"read_{name}")
     async def read_entries(node: ThisNode, search: Annotated[Search, Depends()]) -> tuple[Logged, ...]:
         """Newest first."""
-        return await read_log(node, entry, **asdict(search))
+        return await read_log(node.store, entry, **asdict(search))
 
 
 _add_log("alerts", LoggedAlert, "Alerts, and the contact groups that they were sent to")

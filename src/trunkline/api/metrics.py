@@ -21,15 +21,17 @@ from trunkline.control.traffic import present_loads
 from trunkline.documents.config import Config
 from trunkline.errors import NotReady
 from trunkline.health.status import Status
-from trunkline.node.engine_state import EngineState
+from trunkline.impact.analyses import domain_statuses_of, spills_of
+from trunkline.impact.spilled_lines import spilled_lines
 from trunkline.node.node import Node
-from trunkline.node.series_recorder import MAX_NAMES, traffic
+from trunkline.node.problems import NodeProblem
+from trunkline.node.traffic.series_recorder import MAX_NAMES, traffic
 from trunkline.replication.members import Members
 from trunkline.results.answers import Traffic
 from trunkline.results.problem_kinds import KINDS
 from trunkline.results.status import StatusCount
 from trunkline.runtime.memory import Latest
-from trunkline.snapshot.spilled_lines import spilled_lines
+from trunkline.snapshot.state import EngineState
 
 MAX_DOMAINS = 10_000
 """Up to this many access domains, each has its own series. With more, only the unavailable ones and the busiest ones
@@ -185,7 +187,7 @@ class _CurrentMetrics(Collector):
         yield gauge("address_utilisation_ratio", help_text, self.node.stated_loads.utilisation, "address")
 
     def _spills(self) -> Iterator[Metric]:
-        spills = self.published.spills
+        spills = spills_of(self.published)
         keys = spills.keys if spills else ()
         yield gauge("access_domains_spilling", "Access domains in which spill-over moves clients.", len(keys))
         full = dict.fromkeys(spills.full_addresses if spills else (), 1.0)
@@ -201,15 +203,19 @@ class _CurrentMetrics(Collector):
         compiled = self.published.compiled
         yield gauge("ready", "1 if the node answers queries.", node.ready)
         yield gauge("stale", "1 if its answers may be outdated.", node.stale)
-        problems = {problem.code: 1.0 for problem in node.problems.present}
+        present = node.problems.present
+        problems = {problem.code: 1.0 for problem in present}
         yield gauge("problem", "1 for each part of the node that does not work now.", problems, "code")
+        properties = {_problem_labels(problem): 1.0 for problem in present}
+        help_text = "The kind and severity of each of these problems, and whether several nodes share it."
+        yield gauge("problem_info", help_text, properties, "code", "kind", "severity", "shared")
         listed = node.problem_lister.list(node.problem_sources)
         counts = {(kind.name, kind.severity): listed.kinds.get(kind.name, 0) for kind in KINDS}
         yield gauge("problems", "The number of problems of each kind, as Home lists them.", counts, "kind", "severity")
         help_text = "Names without a working server for all or some lines, and disabled names that get empty answers."
         yield gauge("names_down", help_text, listed.names_down)
         yield gauge("revision", "The revision that the node answers from.", compiled.config.revision)
-        yield gauge("store_revision", "The newest revision known.", node.config.revision)
+        yield gauge("store_revision", "The newest revision known.", node.stored.revision)
 
     def _nodes(self) -> Iterator[Metric]:
         """The metrics of each node that shares this configuration. A node that runs alone has none of them."""
@@ -253,6 +259,11 @@ class _CurrentMetrics(Collector):
         available = {(domain.name, domain.type): statuses[domain.key].available for domain in domains}
         help_text = "1 if it answers from available pools, 0 if it is disabled or uses a fallback."
         yield gauge("access_domain_available", help_text, available, "name", "type")
+
+
+def _problem_labels(problem: NodeProblem) -> tuple[str, ...]:
+    kind = problem.type.kind
+    return problem.code, kind.name, kind.severity, "true" if problem.type.shared else "false"
 
 
 def _spill_shares(keys: Iterable[str], published: EngineState) -> Iterator[tuple[tuple[str, ...], float]]:
@@ -299,7 +310,7 @@ class StatusText:
 
 
 def _status_text(published: EngineState, node: Node) -> StatusText:
-    domains = published.domain_statuses
+    domains = domain_statuses_of(published)
     down = [key for key, status in domains.items() if not status.available and not status.is_disabled]
     return StatusText(generate_latest(_StatusMetrics(published, status_counts(node))), domains, down)
 

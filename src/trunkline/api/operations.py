@@ -35,17 +35,19 @@ async def read_brake(node: ThisNode) -> BrakeStatus:
     return brake_status(node)
 
 
-@router.add("POST /brake/release", OPERATORS, "Release the changes that the brake holds")
+@router.add(
+    "POST /brake/release", OPERATORS, "Release the changes that the brake holds", team_refusal="brake_of_all_teams"
+)
 async def release(request: Writing) -> Released:
     """Releases the changes on every node. The status is 404 if nothing is held on the node that gets the request."""
-    result = await request.submit(release_brake(request.node))
+    result = await request.submit(release_brake(request.node.publisher))
     return Released(result.revision)
 
 
 @router.add("GET /cookies", VIEWERS, "Whether clients get DNS cookies")
 async def read_cookies(node: ThisNode) -> CookieStatus:
     """The response also says since when the current secret is used. The secret itself is never shown."""
-    return cookie_status(node)
+    return cookie_status(node.stored)
 
 
 @router.add("POST /cookies/roll", ADMINS, "Rotate the secret for DNS cookies")
@@ -69,9 +71,9 @@ async def try_unsaved_contact_group(request: Request, node: ThisNode, caller: Ca
     if caller.teams:
         # A body that equals a stored group changes nothing, so `prepare` would accept it, even if another team owns the
         # variables that it uses. So ownership of the stored group is checked first.
-        if stored := node.config.contact_groups.get(group.name):
-            require_owned(caller, stored, node.config)
-        await asyncio.to_thread(prepare, node, apply([group], teams=caller.teams), caller, node.config)
+        if stored := node.stored.contact_groups.get(group.name):
+            require_owned(caller, stored, node.stored)
+        await asyncio.to_thread(prepare, node.cluster, apply([group], teams=caller.teams), caller, node.stored)
     return await send_test(group, send=node.send_alert)
 
 
@@ -79,9 +81,9 @@ async def try_unsaved_contact_group(request: Request, node: ThisNode, caller: Ca
 async def try_contact_group(node: ThisNode, caller: Caller, name: str) -> tuple[DeliveryResult, ...]:
     """Makes one attempt for each channel of the contact group, and returns the results. A team may test its own and
     shared groups."""
-    group = node.config.contact_groups.get(name)
+    group = node.stored.contact_groups.get(name)
     if group is None:
         raise NotFound(Reason("not_found", kind="contact_group", name=name))
     if group.team:
-        require_owned(caller, group, node.config)
+        require_owned(caller, group, node.stored)
     return await send_test(group, send=node.send_alert)

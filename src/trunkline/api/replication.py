@@ -15,12 +15,14 @@ from trunkline.api.activity import MAX_WAIT, until_shutdown
 from trunkline.api.bodies import read_bytes, respond
 from trunkline.api.nodes import members_of
 from trunkline.api.router import V1Router
+from trunkline.checks.agent_protocol import Reports
+from trunkline.control.agents import accept_relayed
 from trunkline.control.roles import REPLICAS
 from trunkline.documents.config import Config
 from trunkline.documents.kinds import KINDS
 from trunkline.documents.node_documents import Promotion
 from trunkline.errors import BadRequest, Conflict, LineTableUnreadable, StoreUnreadable
-from trunkline.probes.agent_protocol import Reports
+from trunkline.reasons.reason import Reason, reason_of
 from trunkline.replication.demand_messages import (
     DEMAND_NEWS,
     KNOWN_DEMAND,
@@ -45,8 +47,9 @@ from trunkline.replication.history import (
 )
 from trunkline.replication.membership import join_with_replica
 from trunkline.replication.promote import roles_of
-from trunkline.replication.remote_node import DIFFS_HEADER, MEMBER, PROMOTION, SINCE_HEADER, TAKE_OVER_HEADER
+from trunkline.replication.remote_node import DIFFS_HEADER, MEMBER, PROMOTION, REPORTS, SINCE_HEADER, TAKE_OVER_HEADER
 from trunkline.replication.source import SENT_REQUEST, Copy, DiffRequest, SentWrite, Writes
+from trunkline.replication.unwritten_messages import SENT_CHANGES, SentChange, changes_to_send, take_changes
 from trunkline.results.nodes import Member, NodeRole
 from trunkline.runtime.threads import is_set_within
 from trunkline.store.contract import Edit, IdempotencyKey, Revision, Write
@@ -113,8 +116,8 @@ async def write(request: Request, node: ThisNode) -> Revision:
         try:
             forwarded = await apply_request_diffs(node, forwarded)
         except DiffMismatch as mismatch:
-            raise BadRequest(f"{mismatch}: send whole objects") from None
-    await asyncio.to_thread(_refuse_unreadable, forwarded.edits, node.config)
+            raise BadRequest(Reason("diff_refused", cause=reason_of(mismatch))) from None
+    await asyncio.to_thread(_refuse_unreadable, forwarded.edits, node.stored)
     return await write_for_other(node, forwarded)
 
 
@@ -168,8 +171,8 @@ async def note_replica(request: Request, node: ThisNode) -> tuple[Member, ...]:
     members = members_of(request)
     if replica.name == node.place:
         members.note_running(replica)
-        raise Conflict(f"both nodes are named {node.place}: start the replica with another --place")
-    is_listed = replica.name in node.config.nodes
+        raise Conflict(Reason("replica_same_name", name=node.place))
+    is_listed = replica.name in node.stored.nodes
     is_joining = replica.role is NodeRole.REPLICA and members.role is not NodeRole.REPLICA
     # If a replica is ahead but not listed, this node has lost documents. Until an operator has decided what to do, this
     # node must not write, not even to add the replica.
@@ -205,7 +208,15 @@ async def read_reports(
         members.requeue(name)
     if not queue.due.is_set():
         await until_shutdown(request, is_set_within(queue.due, wait))
-    return await asyncio.to_thread(respond, queue.take(node.applied, node.place), shape=tuple[Reports, ...])
+    return await asyncio.to_thread(respond, queue.take(node.allowed, node.place), shape=tuple[Reports, ...])
+
+
+@router.add("POST /replication/reports", REPLICAS, "Send reports to a node that cannot fetch them", audit=None)
+async def take_relayed_reports(
+    request: Request, node: ThisNode, name: Annotated[str, Query(description="the name of the sending node")]
+) -> None:
+    """The body has one message for each location. This node passes on the reports that are new to it."""
+    accept_relayed(node, await _read(request, REPORTS), name)
 
 
 @router.add(
@@ -240,6 +251,13 @@ async def take_demand(request: Request, node: ThisNode) -> KnownDemand:
     return known_demand(node)
 
 
+@router.add("POST /replication/unwritten", REPLICAS, "Exchange the overrides that the store lacks", audit=None)
+async def exchange_unwritten(request: Request, node: ThisNode) -> tuple[SentChange, ...]:
+    """Of two changes of an override, the later one is kept. The response has what this node has afterwards."""
+    await take_changes(node, await _read(request, SENT_CHANGES))
+    return changes_to_send(node)
+
+
 @router.add(
     "GET /replication/line_table",
     REPLICAS,
@@ -264,11 +282,11 @@ async def take_line_table(
     """The table is used only if it was chosen later than this node's table. The response is the time at which the newer
     of the two tables was chosen."""
     if since > time.time() + MAX_CLOCK_LEAD:
-        raise BadRequest("the line table was chosen in the future: set the clocks of both nodes")
+        raise BadRequest(Reason("line_table_from_future"))
     try:
         await take_shared_table(node, await read_bytes(request), since, "a replica")
     except LineTableUnreadable as error:
-        raise BadRequest(str(error)) from None
+        raise BadRequest(reason_of(error)) from None
     return node.line_tables.chosen_since
 
 
@@ -284,11 +302,11 @@ def _refuse_unreadable(edits: Sequence[Edit], config: Config) -> None:
             if document.key != edit.key:
                 raise ValueError(f"{edit.kind} {edit.key} has another name in its body")
     except (ValueError, TypeError, AttributeError, StoreUnreadable) as error:
-        raise BadRequest(f"this is not a valid write of a replica: {error}") from None
+        raise BadRequest(Reason("replica_write_invalid", cause=reason_of(error))) from None
 
 
 async def _read(request: Request, shape: TypeAdapter[T]) -> T:
     try:
         return await asyncio.to_thread(shape.validate_json, await read_bytes(request))
     except ValidationError as error:
-        raise BadRequest(f"this is not a valid message of a replica: {error}") from None
+        raise BadRequest(Reason("replica_message_invalid", error=str(error))) from None

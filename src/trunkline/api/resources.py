@@ -50,7 +50,7 @@ class Resource:
 
     async def read(self, request: Request, node: ThisNode, caller: Caller) -> Response:
         """The ETag is the revision of the object. An address can also be found by its endpoint."""
-        config = node.config
+        config = node.stored
         key = self.model.kind, find_key(config, self.model.kind, self._name_in(request))
         document = require_document(config, key)
         if caller.role not in readers(document.kind):
@@ -66,11 +66,11 @@ class Resource:
         """The body is the whole object."""
         name = self._name_in(request.http)
         if self.model is Zone and bodies.is_zone_file(request.http):
-            document, warnings = await bodies.zone_from_file(request.http, request.node, name)
+            document, warnings = await bodies.zone_from_file(request.http, request.node.documents, name)
         else:
             data = await bodies.read_json(request.http)
             document, warnings = await off_loop(lambda: self._parse(data, request.http), self._size_of(data))
-        documents = await parse_large_zones([document], request.node.config)
+        documents = await parse_large_zones([document], request.node.stored)
         return await self._write(request, apply(documents, warnings=warnings, teams=request.caller.teams))
 
     async def patch(self, request: Writing) -> Response:
@@ -88,11 +88,11 @@ class Resource:
 
         # Patching a large zone takes many seconds. So it is done before the change is submitted, while other changes
         # can still be made. The result is used only if the zone is still the same by then.
-        stored_earlier = request.node.config.documents.get(key)
+        stored_earlier = request.node.stored.documents.get(key)
         patched_earlier = None
         if isinstance(stored_earlier, Zone) and stored_earlier.is_large:
-            document, warnings = await asyncio.to_thread(patched, stored_earlier, request.node.config)
-            (document,) = await parse_large_zones([document], request.node.config)
+            document, warnings = await asyncio.to_thread(patched, stored_earlier, request.node.stored)
+            (document,) = await parse_large_zones([document], request.node.stored)
             patched_earlier = document, warnings
 
         def derive(config: Config) -> Draft:
@@ -116,7 +116,7 @@ class Resource:
         key = self.model.kind, self._name_in(request.http)
         result = await request.submit(change, request.precondition_for(key))
         is_created = any(written.what is ChangeKind.CREATED for written in result.documents)
-        revision = request.node.config.revisions.get(key, 0)
+        revision = request.node.stored.revisions.get(key, 0)
         etag = revision if revision <= result.revision else None
         return bodies.respond(result, status=201 if is_created else 200, etag=etag)
 
@@ -178,7 +178,7 @@ def _add_list(section: str, model: type[Document]) -> None:
         matching: Filter = selected_filter,
     ) -> Response:
         """A page of the objects that match, in order of key. The ETag is the revision of the store."""
-        config = node.config
+        config = node.stored
         keys = config.sorted_keys(kind)
         if not matching.is_empty:
             key_cache: SelectedKeys = request.app.state.selected_keys

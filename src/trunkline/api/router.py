@@ -72,6 +72,7 @@ class V1Router(APIRouter):
         body: Body | None = None,
         *,
         teams: bool = False,
+        team_refusal: str = "route_of_all_teams",
         audit: Audit | Literal["if it changes"] | None = "if it changes",
         **options: Any,
     ) -> Callable[[F], F]:
@@ -81,7 +82,8 @@ class V1Router(APIRouter):
         write is checked later, by `submit`. `body` describes the request body for OpenAPI.
 
         Operators of teams may use the routes that are open to viewers, and also the routes with `teams`. A route with
-        `teams` must limit these operators to what their teams own, as `submit` does.
+        `teams` must limit these operators to what their teams own, as `submit` does. Other routes refuse them with the
+        reason code `team_refusal`.
 
         By default, requests are in the audit log if the route may change something, which means that it is not a GET
         and is closed to viewers. To log them differently, pass another dependency as `audit`. To log nothing, pass
@@ -92,7 +94,7 @@ class V1Router(APIRouter):
             if _admits(caller, roles, teams=teams):
                 return
             if caller.role in roles:
-                raise Forbidden(Reason("route_of_all_teams", name=caller.name, teams=caller.teams))
+                raise Forbidden(Reason(team_refusal, name=caller.name, teams=caller.teams))
             raise refusal(caller, ADMINS if route in FORWARDED_BY_REPLICAS else roles)
 
         method, path = route.split()

@@ -15,8 +15,9 @@ from trunkline.api.change_request import Writing
 from trunkline.api.documents import Documents
 from trunkline.api.router import JSON, V1Router
 from trunkline.control.documents.prepare import key_of, prepare
-from trunkline.control.documents.scenario import remaining_steps, set_up
+from trunkline.control.documents.scenario import advising_on_within, notes, remaining_steps, set_up
 from trunkline.control.roles import VIEWERS
+from trunkline.documents.config import Config
 from trunkline.documents.document import Document
 from trunkline.documents.kind_names import SECTION_OF
 from trunkline.results.documents import ApplyResult, Preset
@@ -31,10 +32,11 @@ DryRun = Annotated[bool, Query(description="only check and return the objects; w
 ScenarioSetUp: type[BaseModel] = create_model(
     "ScenarioSetUp",
     __config__=ConfigDict(frozen=True),
-    __doc__="The objects of a scenario, the result of the write (unless it was a dry run), and the remaining steps.",
+    __doc__="The objects of a scenario, the result of the write (unless it was a dry run), next steps and notes.",
     documents=(Documents, ...),
     applied=(ApplyResult | None, None),
     next_steps=(tuple[str, ...], ()),
+    notes=(tuple[str, ...], ()),
 )
 
 
@@ -57,24 +59,27 @@ def _add_scenario(code: str, model: type[Scenario]) -> None:
         node = request.node
         scenario = await asyncio.to_thread(read_scenario, code, await read_json(request.http))
         change = set_up(scenario, request.caller.teams)
-        if dry_run:
-            prepared = await asyncio.to_thread(prepare, node, change, request.caller, node.config)
-            documents = prepared.draft.put
-            return _respond(documents, result=None, next_steps=remaining_steps(node.config, scenario, documents))
-        result = await request.submit(change)
+        with advising_on_within(scenario):
+            if dry_run:
+                prepared = await asyncio.to_thread(prepare, node.cluster, change, request.caller, node.stored)
+                return _respond(node.stored, scenario, prepared.draft.put, result=None)
+            result = await request.submit(change)
         written_keys = {(written.kind, written.key) for written in result.documents}
-        all_documents = scenario.documents(node.config.zones)
-        stored = node.config.documents  # the stored objects have their team
+        all_documents = scenario.documents(node.stored.zones)
+        stored = node.stored.documents  # the stored objects have their team
         created = [stored.get(key_of(new), new) for new in all_documents if key_of(new) in written_keys]
-        return _respond(created, result, remaining_steps(node.config, scenario, created))
+        return _respond(node.stored, scenario, created, result)
 
 
-def _respond(documents: Sequence[Document], result: ApplyResult | None, next_steps: tuple[str, ...]) -> Response:
+def _respond(config: Config, scenario: Scenario, documents: Sequence[Document], result: ApplyResult | None) -> Response:
     sections: dict[str, Any] = defaultdict(tuple)
     for document in documents:
         sections[SECTION_OF[document.kind]] += (document,)
     body = ScenarioSetUp.model_construct(
-        documents=Documents.model_construct(**sections), applied=result, next_steps=next_steps
+        documents=Documents.model_construct(**sections),
+        applied=result,
+        next_steps=remaining_steps(config, scenario, documents),
+        notes=notes(config, documents),
     )
     return respond(body, etag=result.revision if result else None)
 

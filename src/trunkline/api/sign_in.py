@@ -23,12 +23,12 @@ from trunkline.control.sign_in.provider import Provider, connect, quoted
 from trunkline.control.sign_in.terminal import Ticket, invite, read_ticket
 from trunkline.control.sign_in.user_tokens import has_token, issue_token, remove_token
 from trunkline.control.tokens import hash_of, new_secret
+from trunkline.documents.config import Config
 from trunkline.documents.document import Part
 from trunkline.documents.reading.read import read_document
 from trunkline.documents.sign_in import Rights, SignIn
 from trunkline.documents.token import Token, User
 from trunkline.errors import BadRequest, NotReady, Unauthorized
-from trunkline.node.node import Node
 from trunkline.reasons.reason import Reason, reason_of
 from trunkline.results.sign_in import SignedIn, SignInOffer, SignInStart, TerminalInvitation, TerminalRequest
 
@@ -87,7 +87,7 @@ def _with_body(model: type[Part]) -> dict[str, Any]:
 @public_router.get("", summary="The identity provider")
 async def read_offer(node: ThisNode) -> SignInOffer:
     """The provider's name for the login page; empty if sign-in is off."""
-    settings = node.config.settings.sign_in
+    settings = node.stored.settings.sign_in
     if not settings.issuer:
         return SignInOffer("")
     return SignInOffer(settings.title or urlsplit(settings.issuer).netloc)
@@ -97,7 +97,7 @@ async def read_offer(node: ThisNode) -> SignInOffer:
 async def start_sign_in(request: Request, node: ThisNode) -> SignInStart:
     """The console sends the browser to `url`, and keeps `verifier` in a cookie."""
     departure = await _read(request, Departure)
-    settings = browser.settings_of(node.config)
+    settings = browser.settings_of(node.stored)
     with recorded(request, SignInAttempt("sign-in")):
         redirect_uri = browser.return_url(settings, departure.console_url)
         async with _provider(request, settings) as provider:
@@ -108,7 +108,7 @@ async def start_sign_in(request: Request, node: ThisNode) -> SignInStart:
 async def finish_sign_in(request: Request, node: ThisNode) -> SignedIn:
     """Any node can finish a sign-in that another node has begun. The secret is returned only once."""
     arrival = await _read(request, Arrival)
-    settings = browser.settings_of(node.config)
+    settings = browser.settings_of(node.stored)
     with recorded(request, SignInAttempt("sign-in")) as attempt:
         redirect_uri = browser.return_url(settings, arrival.console_url)
         if arrival.error or not arrival.code:
@@ -117,7 +117,7 @@ async def finish_sign_in(request: Request, node: ThisNode) -> SignedIn:
             identified = await browser.identify(provider, arrival.code, arrival.verifier, redirect_uri)
         request.app.state.provider_watch.note_sign_in(failure=None)
         attempt.user = identified.user
-        rights = browser.require_rights(identified, browser.settings_of(node.config))
+        rights = browser.require_rights(identified, browser.settings_of(node.stored))
         secret = new_secret()
         expires = time.time() + settings.hours * 3600
         attempt.token = await issue_token(node, identified.user, rights, hash_of(secret), expires)
@@ -129,15 +129,15 @@ async def invite_terminal(request: Request, node: ThisNode) -> TerminalInvitatio
     """The secret becomes valid when a user confirms the code at `url`, within ten minutes."""
     terminal = await _read(request, NewTerminal)
     ticket = Ticket(terminal.secret_hash, quoted(terminal.client), client_address(request), int(time.time()))
-    return invite(node.config, ticket)
+    return invite(node.stored, ticket)
 
 
 @public_router.post("/terminal/status", summary="Who asks with a ticket", openapi_extra=_with_body(TerminalTicket))
 async def read_terminal(request: Request, node: ThisNode) -> TerminalRequest:
     """The command repeats this request until the ticket is confirmed."""
     body = await _read(request, TerminalTicket)
-    ticket = read_ticket(node.config, body.ticket, time.time())
-    return TerminalRequest(ticket.client, ticket.address, ticket.created, has_token(node.config, ticket.secret_hash))
+    ticket = read_ticket(node.stored, body.ticket, time.time())
+    return TerminalRequest(ticket.client, ticket.address, ticket.created, has_token(node.stored, ticket.secret_hash))
 
 
 @router.add(
@@ -153,9 +153,9 @@ async def confirm_terminal(request: Request, node: ThisNode, caller: Caller) -> 
     """The terminal gets a token with the user, role, teams and expiry of the caller, who must have signed in."""
     confirmation = await _read(request, Confirmation)
     with recorded(request, SignInAttempt("sign-in of a terminal")) as attempt:
-        token, user = _signed_in_token(node, caller)
+        token, user = _signed_in_token(node.stored, caller)
         attempt.user = user
-        ticket = read_ticket(node.config, confirmation.ticket, time.time(), confirmation.code)
+        ticket = read_ticket(node.stored, confirmation.ticket, time.time(), confirmation.code)
         rights = Rights(token.role, token.teams)
         attempt.token = await issue_token(node, user, rights, ticket.secret_hash, token.expires or 0, token)
 
@@ -164,15 +164,15 @@ async def confirm_terminal(request: Request, node: ThisNode, caller: Caller) -> 
 async def sign_out(request: Request, node: ThisNode, caller: Caller) -> None:
     """Revokes the caller's token, which must come from a sign-in. The user's other tokens stay valid."""
     with recorded(request, SignInAttempt("sign-out")) as attempt:
-        token, user = _signed_in_token(node, caller)
+        token, user = _signed_in_token(node.stored, caller)
         attempt.user = user
         await remove_token(node, token.name)
         attempt.token = token
 
 
-def _signed_in_token(node: Node, caller: Principal) -> tuple[Token, User]:
+def _signed_in_token(config: Config, caller: Principal) -> tuple[Token, User]:
     """The caller's token and its user. Raises BadRequest if the token does not come from a sign-in."""
-    token = node.config.tokens.get(caller.token_name)
+    token = config.tokens.get(caller.token_name)
     if token is None or token.user is None:
         raise BadRequest(Reason("not_signed_in", name=caller.name))
     return token, token.user
@@ -191,7 +191,7 @@ async def _provider(request: Request, settings: SignIn) -> AsyncIterator[Provide
     state = request.app.state
     with state.sign_in_limits.connection():
         try:
-            async with connect(settings, state.destinations) as provider:
+            async with connect(settings, state.node.network.destinations) as provider:
                 yield provider
         except (NotReady, Unauthorized) as error:
             state.provider_watch.note_sign_in(reason_of(error))

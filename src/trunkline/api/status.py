@@ -18,12 +18,12 @@ from trunkline.api.mentions import Mentions, Search
 from trunkline.api.pagination import DomainPage, Order, Page, RowCache, SelectedKeys, StatusPage, list_of, page
 from trunkline.api.router import V1Router
 from trunkline.control import status
-from trunkline.control.diagnostics.delegation_watch import DelegationWatch
+from trunkline.control.delegation.watch import DelegationWatch
 from trunkline.control.object_status import STATUSES, access_domain, domain_dependencies
 from trunkline.control.roles import ALL, VIEWERS
-from trunkline.control.secondary.announce import Announcements
 from trunkline.control.status import domains_by_zone, zone_status
 from trunkline.control.traffic import present_loads
+from trunkline.control.transfers.announce import Announcements
 from trunkline.documents.access_domain import AccessDomain
 from trunkline.documents.document import Document
 from trunkline.documents.kind_names import SECTION_OF
@@ -31,7 +31,7 @@ from trunkline.documents.monitors.monitor import Monitor
 from trunkline.documents.pool import Address, Pool
 from trunkline.documents.zones.zone import Zone
 from trunkline.node.node import Node
-from trunkline.node.series_recorder import traffic
+from trunkline.node.traffic.series_recorder import traffic
 from trunkline.results.answers import Traffic
 from trunkline.results.status import DomainStatus, NodeStatus, Summary, ZoneStatus
 from trunkline.results.traffic import Loads
@@ -82,7 +82,7 @@ async def read_zones(
     request: Request, node: ThisNode, selection: Annotated[Page, Depends()], matching: Annotated[Filter, Depends()]
 ) -> Response:
     """A page of the zones that match, in order of name, with the numbers of their record sets and access domains."""
-    config = node.config
+    config = node.stored
     latest_counts: Latest[Mapping[str, int]] = request.app.state.domains_by_zone
     inputs = config.access_domains, config.zones
     counts = await asyncio.to_thread(latest_counts.of, inputs, lambda: domains_by_zone(config))
@@ -120,7 +120,9 @@ def _add_list(model: type[Document]) -> None:
         rows: RowCache = request.app.state.rows
 
         def row(key: str) -> bytes:
-            dependencies = domain_dependencies(node, key) if model is AccessDomain else None
+            dependencies = domain_dependencies(node.published, key) if model is AccessDomain else None
+            if dependencies:
+                dependencies += (node.pace.older_agents,)  # they lengthen the time of a failover
             return rows.row(key, dependencies, lambda: encode(read_status(node, key), status_type))
 
         order: Order = "severity" if selection.order == "severity" else "key"
@@ -136,7 +138,7 @@ for _model in (Monitor, Address, Pool, AccessDomain):
 
 async def _page_with_rates(request: Request, node: Node, selection: DomainPage, keys: Sequence[str]) -> Response:
     """A page of access domains with their query rates. Rates change all the time, so nothing here is cached."""
-    config = node.compiled_config
+    config = node.answering
     reading = await asyncio.to_thread(node.queries.meter.read)
     queries: defaultdict[str, float] = defaultdict(float)
 
@@ -148,7 +150,7 @@ async def _page_with_rates(request: Request, node: Node, selection: DomainPage, 
         return keys
 
     ordered_keys = await asyncio.to_thread(count_and_order)
-    newest_config = node.compiled_config
+    newest_config = node.answering
     if newest_config is not config:  # access domains may have been deleted while the threads ran
         ordered_keys = [key for key in ordered_keys if key in newest_config.access_domains]
 
@@ -189,7 +191,7 @@ async def selected_keys(
     key_cache: SelectedKeys = request.app.state.selected_keys
     filters = kind, document_filter, status_filter, mentions, order
     keys = await key_cache.find(compiled, filters, search, len(all_keys))
-    newest_config = node.compiled_config
+    newest_config = node.answering
     if newest_config is config:
         return keys
     # Objects may have been deleted during the search.

@@ -58,7 +58,7 @@ def _body() -> Schemas:
 @router.add("GET /me", ALL, "The caller's token")
 async def read_me(request: Request, node: ThisNode, caller: Caller) -> Holder:
     """The token's name, its role and teams, when it expires, and what it may do."""
-    teams = [team for name, team in node.config.teams.items() if name in caller.teams]
+    teams = [team for name, team in node.stored.teams.items() if name in caller.teams]
     permissions = Permissions(
         writable_kinds=writable_kinds(caller) if teams or not caller.teams else (),
         routes=allowed_routes(request.app.routes, caller),
@@ -86,13 +86,13 @@ async def record_login(request: Request, caller: Caller) -> None:
 @router.add("GET /tokens", VIEWERS, "List tokens, without their secrets")
 async def read_tokens(node: ThisNode) -> tuple[TokenInfo, ...]:
     """In order of name."""
-    return list_tokens(node)
+    return list_tokens(node.stored, node.token_uses)
 
 
 @router.add("POST /tokens", ADMINS, "Create a token", status_code=201, body=_body)
 async def make_token(request: Writing) -> MadeToken:
     """The secret is returned only once; the store keeps its hash."""
-    token = _read_new_token(await read_json(request.http), request.node.config)
+    token = _read_new_token(await read_json(request.http), request.node.stored)
     secret = new_secret()
     await request.submit(
         create_token(
@@ -100,7 +100,7 @@ async def make_token(request: Writing) -> MadeToken:
         )
     )
     # A request that is repeated with its idempotency key stores nothing, so its new secret is not the token's secret.
-    is_first_request = has_secret(request.node.config, token.name, secret)
+    is_first_request = has_secret(request.node.stored, token.name, secret)
     returned_secret = secret if is_first_request else None
     return MadeToken(token.name, token.expires, returned_secret, token.role, token.place, token.teams)
 

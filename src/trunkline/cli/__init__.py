@@ -1,1 +1,1 @@
-"""The command line: a client of the HTTP API and nothing more. `app.py` lists the commands."""
+"""The command line: a client of the HTTP API and nothing more. `command_table.py` lists the commands."""

@@ -114,7 +114,8 @@ def delete_each(client: NodeClient, kind: str, names: Sequence[str], reason: str
         print_undo(earlier_result)
     documents = tuple(document for result in results for document in result.documents)
     published = all(result.published for result in results)
-    return client.replace(results[-1], documents=documents, published=published)
+    warnings = tuple(warning for result in results for warning in result.warnings)
+    return client.replace(results[-1], documents=documents, published=published, warnings=warnings)
 
 
 def statuses_of(client: Client, names: Sequence[str]) -> Mapping[str, AddressStatus]:

@@ -8,10 +8,10 @@ from typing import Annotated
 import typer
 
 from trunkline import __version__
-from trunkline.cli.command_list import create_root_class
-from trunkline.cli.commands import Groups, all_groups
+from trunkline.cli.command_table import Groups, all_groups
 from trunkline.cli.errors import EXIT_CODES
 from trunkline.cli.help_text import SHARED_OPTIONS, parameter_rows, section
+from trunkline.cli.root_command import create_root_class
 from trunkline.cli.usage import CONTEXT_SETTINGS
 
 ABOUT = "Authoritative DNS: each user gets a healthy address on their carrier's network."

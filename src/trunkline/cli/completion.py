@@ -14,7 +14,7 @@ import sys
 from collections.abc import Callable, Iterable, Mapping
 from typing import TYPE_CHECKING
 
-from trunkline.cli.commands import Entry
+from trunkline.cli.command_table import Entry
 
 if TYPE_CHECKING:
     import typer

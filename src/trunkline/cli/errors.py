@@ -39,6 +39,9 @@ TEST_FAILED = 11
 NOT_CONFIRMED = 14
 """The exit code if the user did not confirm a harmful change on a terminal."""
 
+DRAIN_UNCERTAIN = 15
+"""The exit code of `drain --wait` if caches have expired, but users may get the server in another way."""
+
 
 @contextmanager
 def exit_codes() -> Iterator[None]:
@@ -80,6 +83,7 @@ EXIT_CODES: Mapping[int, str] = {
     12: "the token's role does not permit this",
     13: "compare: the other name server left queries unanswered",
     14: "on a terminal: a change that takes names off the air was not confirmed",
+    15: "drain --wait: caches have expired, but a silent node, a secondary server or another address may lead to it",
 }
 """Every exit code, with its meaning."""
 

@@ -65,19 +65,6 @@ def read_paths(paths: Sequence[Path], origin: str | None = None) -> tuple[Parsed
     return _with_warnings(tuple(parsed), list(_ignored_zone_files(paths)))
 
 
-def regular_files(paths: Sequence[Path]) -> list[Path] | None:
-    """The files that `read_paths` would read.
-
-    Returns None if a file cannot be read twice, such as standard input, or if a folder causes an error or a warning.
-    """
-    problems: list[Problem] = []
-    files = list(dict.fromkeys(_files(paths, problems)))
-    problems += _ignored_zone_files(paths)
-    if problems or STDIN in files or not all(map(Path.is_file, files)):
-        return None
-    return files
-
-
 def documents_of(parsed: Iterable[ParsedDocument]) -> list[Document]:
     """The plain documents, without the files and lines that they come from."""
     return [item.document for item in parsed]

@@ -11,13 +11,13 @@ from pathlib import Path
 import typer
 
 from trunkline.cli.completion import offered
-from trunkline.cli.local_transport import transport_for
 from trunkline.cli.node_address import DEFAULT_STATE, DEFAULT_URL, find_node, given_token, token_for
 from trunkline.cli.saved_logins import saved_login
 from trunkline.client import Client
 from trunkline.client.http import PAGE
 from trunkline.documents.kind_names import ACCESS_DOMAIN_TYPES, OPERATIONS, SECTION_OF
 from trunkline.errors import NotFound, TrunklineError
+from trunkline.reasons.reason import Reason, reason_of
 from trunkline.reasons.shell import shell_word
 
 CAN_BE_DISABLED = ("access_domain", "pool", "address")
@@ -102,7 +102,7 @@ def _access_domain_key(client: Client, key: str) -> str:
         return key
     matches = list(_existing_keys(client, "access_domain", key))
     if not matches:
-        raise NotFound(f"there is no access domain {key}")
+        raise NotFound(Reason("not_found", kind="access domain", name=key))
     if len(matches) > 1:
         raise typer.BadParameter(f"there are two access domains {key}: write {' or '.join(map(shell_word, matches))}")
     return matches[0]
@@ -121,8 +121,7 @@ def find_by_name(client: Client, name: str, kinds: Sequence[str] = CAN_BE_DISABL
     """Kind and key of the document of this name. Raises NotFound, or a usage error if several match."""
     matches = [(kind, key) for kind in kinds for key in _existing_keys(client, kind, name)]
     if not matches:
-        noun = "access domain, pool or address" if kinds == CAN_BE_DISABLED else "object"
-        raise NotFound(f"there is no {noun} {name}")
+        raise NotFound(Reason("no_steered_object" if kinds == CAN_BE_DISABLED else "no_object", name=name))
     if len(matches) > 1:
         choices = " or ".join(f"{kind} {shell_word(key)}" for kind, key in matches)
         raise typer.BadParameter(f"several objects are named {name}: write {choices}")
@@ -143,7 +142,9 @@ def with_suggestion(client: Client, error: NotFound) -> NotFound:
     # If the user left out the type of an access domain, the keys are compared without their types too.
     key_by_name = {key if has_type else key.partition("/")[0]: key for key in keys}
     similar_names = get_close_matches(name, key_by_name, n=1)
-    return NotFound(f"{error}: did you mean {key_by_name[similar_names[0]]}?") if similar_names else error
+    if not similar_names:
+        return error
+    return NotFound(Reason("not_found_but_similar", cause=reason_of(error), close=key_by_name[similar_names[0]]))
 
 
 def _existing_keys(client: Client, kind: str, key: str) -> Iterator[str]:
@@ -225,14 +226,7 @@ def _fetch_names(context: typer.Context, kinds: Sequence[str], incomplete: str) 
     node = find_node(context, context.params.get("url") or DEFAULT_URL, state)
     explicit_token = given_token(context, context.params.get("token"), context.params.get("token_file"))
     token = token_for(node, explicit_token or saved_login(node.url), state)
-    with Client(
-        node.url,
-        token,
-        timeout=COMPLETION_TIMEOUT,
-        transport=transport_for(node.url),
-        direct=node.is_from_folder,
-        keeps_json=False,
-    ) as client:
+    with Client(node.url, token, timeout=COMPLETION_TIMEOUT, direct=node.is_from_folder, keeps_json=False) as client:
         for kind in kinds:
             query = {"after": _just_before(incomplete), "limit": MAX_COMPLETIONS}
             names = (body["name"] for body in client.json("GET", f"/v1/{SECTION_OF[kind]}", query))

@@ -4,12 +4,13 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from trunkline.cli.changes import changed_objects
+from trunkline.cli.change_output import changed_objects
 from trunkline.cli.output import Output, format_time, grid
 from trunkline.cli.session import Session
 from trunkline.client import Client
 from trunkline.documents.kind_names import SECTION_OF
 from trunkline.errors import NotFound
+from trunkline.reasons.reason import Reason
 
 if TYPE_CHECKING:
     from trunkline.results.documents import HistoryEntry
@@ -39,9 +40,9 @@ def _last_change(client: Client) -> HistoryEntry:
             if write.by != NODE_ITSELF and any(change.kind in SECTION_OF for change in write.changes):
                 return write
         if len(writes) < PAGE:
-            raise NotFound("the history has no change that can be undone")
+            raise NotFound(Reason("history_without_changes"))
         before = writes[-1].revision
-    raise NotFound(f"none of the last {PAGE * MAX_PAGES:,} writes is a change by a user: see `trunkline history`")
+    raise NotFound(Reason("no_recent_change_by_user", count=PAGE * MAX_PAGES))
 
 
 def _render(write: HistoryEntry) -> Output:

@@ -20,6 +20,7 @@ from urllib.parse import urlsplit
 import typer
 
 from trunkline.errors import Unauthorized, Unreachable
+from trunkline.reasons.reason import Reason
 from trunkline.reasons.shell import shell_word
 from trunkline.runtime.destinations import is_local, shown_url
 
@@ -44,7 +45,6 @@ STATE_FILTERS = {
 }
 """For each state that `show` prints: the option that lists only objects in that state."""
 
-OR_LOGIN = "; with an identity provider, run `trunkline login`"
 
 RETRY_DELAY = 1.0
 """Seconds between two attempts to find a running node."""
@@ -117,11 +117,8 @@ def token_for(node: NodeAddress, token: str | None, state: Path) -> str | None:
         return token
     saved_token = _saved_token(state)
     if saved_token and not (node.is_given or node.is_from_folder):
-        raise Unreachable(
-            f"no node runs with the state folder {state}: "
-            f"start it with `trunkline serve --state {shell_word(str(state))}`, "
-            f"or give its URL, such as --url {shown_url(node.url)}"
-        )
+        command = f"serve --state {shell_word(str(state))}"
+        raise Unreachable(Reason("no_node_in_folder", folder=str(state), command=command, url=shown_url(node.url)))
     return saved_token
 
 
@@ -152,12 +149,11 @@ def read_other_nodes(urls: Sequence[str], token: str | None) -> tuple[str, ...]:
     return node_urls
 
 
-def missing_token(node: NodeAddress, state: Path) -> str:
+def missing_token(node: NodeAddress, state: Path) -> Reason:
     """The message that no token was found: where it was expected, and how to give one."""
     if node.is_from_folder or is_local(node.url):
-        remedy = "give --state or --token, or set TRUNKLINE_STATE or TRUNKLINE_TOKEN"
-        return f"no token in {state / 'token'}: {remedy} (a node writes this file when it first starts)"
-    return f"no token for {shown_url(node.url)}: give --token or --token-file, or set TRUNKLINE_TOKEN{OR_LOGIN}"
+        return Reason("no_token_in_folder", path=str(state / "token"))
+    return Reason("no_token_for_url", url=shown_url(node.url))
 
 
 def _saved_token(state: Path) -> str | None:
@@ -185,8 +181,8 @@ def _read_token(state: Path) -> str | None:
     except FileNotFoundError:
         return None
     except (OSError, UnicodeDecodeError) as error:
-        remedy = "; run the command with sudo, or give --url and --token" if isinstance(error, PermissionError) else ""
-        raise Unauthorized(f"the token in {state / 'token'} cannot be read: {error}{remedy}") from None
+        code = "saved_token_forbidden" if isinstance(error, PermissionError) else "saved_token_unreadable"
+        raise Unauthorized(Reason(code, path=str(state / "token"), error=str(error))) from None
 
 
 def read_token_file(path: str | Path) -> str:

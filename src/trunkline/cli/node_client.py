@@ -13,7 +13,6 @@ from typing import TYPE_CHECKING, Any, TypeVar
 import httpx
 
 from trunkline.cli.errors import print_error
-from trunkline.cli.local_transport import transport_for
 from trunkline.cli.node_address import POLL_INTERVAL, START_TIMEOUT, NodeAddress
 from trunkline.client import ONCE, Client, Json
 from trunkline.client.json_results import join
@@ -43,10 +42,7 @@ class NodeClient(Client):
     """A client for one command. With `keeps_json`, results can be printed as the node sent them."""
 
     def __init__(self, node: NodeAddress, token: str | None, *, timeout: float, keeps_json: bool = False) -> None:
-        transport = transport_for(node.url)
-        super().__init__(
-            node.url, token, timeout=timeout, transport=transport, direct=node.is_from_folder, keeps_json=keeps_json
-        )
+        super().__init__(node.url, token, timeout=timeout, direct=node.is_from_folder, keeps_json=keeps_json)
         self._timeout = timeout
         self._has_printed_notice = False
 
@@ -94,13 +90,9 @@ class NodeClient(Client):
     def _error_after(self, timeout: httpx.TimeoutException) -> Unreachable:
         if isinstance(timeout, httpx.ConnectTimeout):
             return super()._error_after(timeout)
-        cause = f"{self.url} accepted the connection, but did not respond within {self._timeout:g} s"
         is_write = ONCE in timeout.request.headers
-        if is_write:
-            remedy = "The change may still be applied: see `trunkline history` before you repeat it"
-        else:
-            remedy = "Try again later, or see its log"
-        return NodeTooSlow(f"{cause}: the node is busy or hangs. {remedy}")
+        code = "write_too_slow" if is_write else "read_too_slow"
+        return NodeTooSlow(Reason(code, url=self.url, seconds=self._timeout))
 
     def _print_notice(self) -> None:
         """Prints what the command waits for. On a terminal, an empty line separates the notice from the output."""
@@ -118,4 +110,4 @@ def with_origin(node: NodeAddress) -> Iterator[None]:
     except NodeTooSlow:
         raise
     except (Unreachable, NotTrunkline) as error:
-        raise type(error)(f"{error}; {node.origin}") from None
+        raise type(error)(Reason("with_origin_of_url", cause=reason_of(error), origin=node.origin)) from None

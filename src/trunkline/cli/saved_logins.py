@@ -7,6 +7,7 @@ from pathlib import Path
 from urllib.parse import quote
 
 from trunkline.errors import Unauthorized
+from trunkline.reasons.reason import Reason
 from trunkline.runtime.destinations import shown_url
 
 
@@ -35,5 +36,4 @@ def save_login(url: str, token: str) -> None:
         path.chmod(0o600)
         path.write_text(f"{token}\n")
     except OSError as error:
-        remedy = "set XDG_STATE_HOME to a folder that you can write"
-        raise Unauthorized(f"the login cannot be saved in {path}: {error.strerror}; {remedy}") from None
+        raise Unauthorized(Reason("login_not_saved", path=str(path), error=str(error.strerror))) from None

@@ -84,7 +84,7 @@ class Session:
     def refuse_without_token(self) -> None:
         """Raises Unauthorized early, for commands that read many files before their first request."""
         if not self.has_token:
-            raise Unauthorized("no token")
+            raise Unauthorized(Reason("no_token_given"))
 
     def print(self, result: object, parts: Iterable[RenderableType]) -> None:
         """Prints `result` as JSON if the user gave `--json`. Otherwise prints `parts`, the same result for people.

@@ -102,6 +102,8 @@ def _address_reason(address: AddressStatus) -> str:
     else:
         reasons = [output.reason_beside(address.health, address.because)]
     reasons = [*(str(note) for note in (address.flapping, address.overload) if note), *reasons]
+    if address.check_warning:
+        reasons.append("warning: passes with an unexpected status")
     if address.override:
         reasons += _override_details(address.override)
     return "; ".join(reason for reason in reasons if reason)
@@ -113,6 +115,7 @@ def _override_details(override: OverrideStatus) -> Iterator[str]:
         yield f"expires from caches at {output.format_time(override.drained_at)}"
     if override.still_answered:
         yield f"still answered for {', '.join(override.still_answered)}"
+    yield from (gap.because for gap in override.gaps)
     if override.expires:
         yield f"until {output.format_time(override.expires)}"
 
@@ -181,7 +184,7 @@ def health_filter(text: str) -> str:
 
 
 def _settings(rows: Iterable[Json]) -> RenderableType:
-    from trunkline.cli.export import to_yaml  # slow to import
+    from trunkline.cli.commands.export import to_yaml  # slow to import
 
     rows = list(rows)
     if not rows:
@@ -225,6 +228,7 @@ FORMATS: Mapping[str, Callable[[Any], str | Text]] = {
     "ttl": output.format_seconds,
     "interval": output.format_seconds,
     "timeout": output.format_seconds,
+    "retry_interval": output.format_seconds,
     "records": lambda records: f"{len(records):,}",
     "state": output.state_text,
     "since": output.time_cell,
@@ -244,6 +248,7 @@ COLUMNS: Mapping[str, Mapping[str, str]] = {
         "interval": "interval",
         "timeout": "timeout",
         "failures until down": "evaluation_count",
+        "retry after": "retry_interval",
         "remark": "remark",
     },
     "line": {"line": "name", "title": "title", "networks": "networks", "AS numbers": "asns"},

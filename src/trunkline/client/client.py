@@ -18,6 +18,7 @@ from trunkline.client.sign_in import SignInClient
 from trunkline.documents.kind_names import SECTION_OF
 from trunkline.documents.role import Role
 from trunkline.errors import NotFound
+from trunkline.reasons.reason import Reason
 from trunkline.results.series import DEFAULT_RANGE, Day
 
 T = TypeVar("T")
@@ -389,7 +390,7 @@ def _status_type(kind: type[Any] | str) -> type[Any]:
         return kind
     types = results.status_types.STATUS_TYPES
     if kind not in types:
-        raise NotFound(f"there is no status of the kind {kind}: write one of {', '.join(types)}")
+        raise NotFound(Reason("kind_without_status", given=kind, choices=tuple(types)))
     return types[kind]
 
 

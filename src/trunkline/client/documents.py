@@ -280,7 +280,7 @@ def _revision(response: httpx.Response) -> int:
     """
     if tag := _ETAG.fullmatch(response.headers.get("etag", "")):
         return int(tag[1])
-    raise NotTrunkline(f"{response.request.url} returns no revision: is it a trunkline node?")
+    raise NotTrunkline(Reason("response_without_revision", url=str(response.request.url)))
 
 
 def path_of(kind: str, key: str) -> str:

@@ -245,9 +245,7 @@ def error_of(response: httpx.Response) -> TrunklineError:
         problems = read_problems(body["problems"], reasons)
     except (ValueError, KeyError, TypeError):
         status = f"{response.status_code} {response.reason_phrase}"
-        return NotTrunkline(
-            f"{shown_url(str(response.request.url))} returns {status} in another format: is it a trunkline node?"
-        )
+        return NotTrunkline(Reason("response_in_other_format", url=shown_url(str(response.request.url)), status=status))
     if name == DocumentError.__name__:
         return DocumentError(problems)
     error_class = _ERRORS.get(name, TrunklineError)
@@ -275,7 +273,7 @@ def body_of(response: httpx.Response) -> Json:
 
 
 def _not_json(response: httpx.Response) -> NotTrunkline:
-    return NotTrunkline(f"{shown_url(str(response.request.url))} does not return JSON: is it a trunkline node?")
+    return NotTrunkline(Reason("response_not_json", url=shown_url(str(response.request.url))))
 
 
 def idempotency_key() -> dict[str, str]:
@@ -291,7 +289,7 @@ def _authorization(token: str | None) -> dict[str, str]:
     if not token:
         return {}
     if not (token.isascii() and token.isprintable()):
-        raise Unauthorized("the token contains characters that are not valid in a token: copy it again")
+        raise Unauthorized(Reason("token_malformed"))
     return {"Authorization": f"Bearer {token}"}
 
 

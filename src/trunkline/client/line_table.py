@@ -9,6 +9,7 @@ from pathlib import Path
 
 from trunkline.client.http import HttpConnection, Json
 from trunkline.errors import LayerRefused
+from trunkline.reasons.reason import text
 from trunkline.results.line_table import JobStatus
 
 POLL_INTERVAL = 0.2
@@ -72,5 +73,5 @@ def _wait_for_job(http: HttpConnection, job: JobStatus, progress: Progress) -> J
         time.sleep(POLL_INTERVAL)
         job = http.read(JobStatus, "GET", f"/v1/line_table/acts/{job.id}")
     if job.state == "failed":
-        raise LayerRefused(job.error)
+        raise LayerRefused(job.error_reason or text(job.error))
     return job

@@ -8,15 +8,16 @@ from trunkline.reasons.reason import Reason
 from trunkline.results import problem_kinds as kinds
 from trunkline.results.answers import Incident, Incidents
 from trunkline.results.problem_kinds import Kind
+from trunkline.results.problem_types import CERTIFICATE_EXPIRES, TYPES
 from trunkline.results.problems import ListedProblem, ProblemList
-from trunkline.results.status import NodeStatus
+from trunkline.results.status import NodeStatus, ProblemStatus
 
 
 def problems_of_older_node(status: NodeStatus, incidents: Incidents) -> ProblemList:
     """One row for each incident and each node problem, without a headline."""
     problems = [*map(_row, incidents.incidents)]
     for problem in status.problems:
-        kind = kinds.kind_of(problem.reason, problem.code)
+        kind = _kind_of_node_problem(problem)
         problems.append(kind.problem(problem.code, problem.reason, since=problem.since))
     if status.held_reason:
         problems.append(kinds.NODE.problem("brake", Reason("brake_holds", cause=status.held_reason)))
@@ -25,6 +26,14 @@ def problems_of_older_node(status: NodeStatus, incidents: Incidents) -> ProblemL
     problems.sort(key=kinds.rank)
     count = len(problems) + incidents.count - len(incidents.incidents)
     return ProblemList(count, tuple(problems), Counter(problem.kind for problem in problems))
+
+
+def _kind_of_node_problem(problem: ProblemStatus) -> Kind:
+    """The kind for the code that the node has sent. Unknown codes have the kind `node`."""
+    if problem.reason.code == "certificate_ends":  # two types have the code "certificate"
+        return CERTIFICATE_EXPIRES.kind
+    code = problem.code.partition(":")[0]
+    return next((problem_type.kind for problem_type in TYPES if problem_type.code == code), kinds.NODE)
 
 
 def _row(incident: Incident) -> ListedProblem:

@@ -11,6 +11,7 @@ import ssl
 import httpx
 
 from trunkline.errors import Unreachable
+from trunkline.reasons.reason import Reason
 
 AUTHORITIES = "TRUNKLINE_CA_CERT"
 """The environment variable that names a PEM file with the only certificate authorities to trust.
@@ -30,13 +31,15 @@ def tls_context() -> ssl.SSLContext:
         context = _context_trusting(authorities) if authorities else httpx.create_ssl_context(trust_env=True)
     except OSError as error:
         variable = AUTHORITIES if authorities else "SSL_CERT_FILE"
-        raise Unreachable(f"cannot read the trusted certificates: {error} (is {variable} correct?)") from None
+        raise Unreachable(Reason("authorities_unreadable", error=str(error), variable=variable)) from None
     if certificate:
         try:
             context.load_cert_chain(certificate)
         except OSError as error:
-            message = f"cannot use the client certificate {certificate}: {error} (is {CLIENT_CERTIFICATE} correct?)"
-            raise Unreachable(message) from None
+            reason = Reason(
+                "client_certificate_unusable", path=certificate, error=str(error), variable=CLIENT_CERTIFICATE
+            )
+            raise Unreachable(reason) from None
     return context
 
 

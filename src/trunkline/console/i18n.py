@@ -14,12 +14,11 @@ from zoneinfo import ZoneInfo, ZoneInfoNotFoundError
 from trunkline.console import locale_zh
 from trunkline.documents.line_names import lines_in
 from trunkline.errors import Conflict, DocumentError, Problem
-from trunkline.reasons.chinese import AUTOMATIC_CHANGE_REASONS
-from trunkline.reasons.chinese import REASONS as CHINESE_REASONS
-from trunkline.reasons.chinese_language import chinese_language
+from trunkline.reasons.catalogue import CHINESE_TEMPLATES, TEMPLATES
+from trunkline.reasons.chinese import chinese_language
 from trunkline.reasons.direction import without_direction_marks
-from trunkline.reasons.english import TEMPLATES
 from trunkline.reasons.reason import ENGLISH, Language, Reason, reason_of
+from trunkline.reasons.stored_changes import read_change_reason
 from trunkline.results.line_table import CatalogueLine
 
 LANGUAGES: Mapping[str, str] = {"en": "English", "zh": "中文"}
@@ -63,7 +62,7 @@ ENGLISH_REASONS = {
 """The English templates of reasons. `choose_prefix` gets another text, because its usual text mentions a command-line
 option, and the console has an input field instead."""
 
-REASONS: Mapping[str, Mapping[str, str]] = {"en": ENGLISH_REASONS, "zh": CHINESE_REASONS}
+REASONS: Mapping[str, Mapping[str, str]] = {"en": ENGLISH_REASONS, "zh": CHINESE_TEMPLATES}
 """Language → reason code → template."""
 
 
@@ -102,9 +101,10 @@ class Translator:
         """Date and time in the user's time zone. `at` is Unix time."""
         return datetime.fromtimestamp(at, UTC).astimezone(self.zone).strftime(form)
 
-    def change_reason(self, reason: str) -> str:
+    def change_reason(self, stored_text: str) -> str:
         """Translates the reason of a write if a node generated it. Reasons that users typed stay as they are."""
-        return AUTOMATIC_CHANGE_REASONS.get(reason, reason) if self.language == "zh" else reason
+        reason = read_change_reason(stored_text) if self.language == "zh" else None
+        return self.reason(reason) if reason else stored_text
 
     @cached_property
     def _reasons(self) -> Language:

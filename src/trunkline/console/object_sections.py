@@ -38,9 +38,9 @@ from trunkline.documents.kinds import KINDS
 from trunkline.documents.pool import Address, Pool
 from trunkline.documents.reference import MonitorReference
 from trunkline.policies import find_policy
-from trunkline.reasons.reason import several
+from trunkline.reasons.reason import Reason, several
 from trunkline.results.documents import HistoryEntry
-from trunkline.results.status import AddressStatus, MonitorStatus
+from trunkline.results.status import AddressStatus, DomainStatus, MonitorStatus
 
 LINKS_PER_PAGE = 10
 
@@ -148,18 +148,22 @@ def draw_settings(session: DraftSession, id: DocumentId) -> Update:
     """Draws the object's settings, and how soon a failure is detected."""
     t = session.ctx.t
     shown_revision = -1
+    from_documents: Reason | None = None
     Text("h3", t("Settings"))
     settings_list = MarkupElement("dl", classes="facts")
     failover_text = Text("p", classes="failover")
 
     def show(state: ConsoleState) -> None:
-        nonlocal shown_revision
-        if state.revision == shown_revision:
-            return
-        shown_revision = state.revision
-        body = values_of(state.documents[id])
-        settings_list.show(facts(dict(main_settings(t, id.kind, body))))
-        reason = failover_time(id.kind, body, RelatedDocuments(state, Draft()))
+        nonlocal shown_revision, from_documents
+        if state.revision != shown_revision:
+            shown_revision = state.revision
+            body = values_of(state.documents[id])
+            settings_list.show(facts(dict(main_settings(t, id.kind, body))))
+            from_documents = failover_time(id.kind, body, RelatedDocuments(state, Draft()))
+        row = state.rows.get(id)
+        # Only the node knows of older agents.
+        from_node = row.failover if isinstance(row, AddressStatus | DomainStatus | MonitorStatus) else None
+        reason = from_node or from_documents
         failover_text.set_text(t.reason(reason) if reason else "")
 
     return show
@@ -172,6 +176,22 @@ def draw_results(session: DraftSession, id: DocumentId) -> Update | None:
         return draw_checks(session.ctx.t, id, section)
     session.tasks.append(draw_monitor_checks(session.ctx, id.key, section))
     return None
+
+
+def draw_check_warning(session: DraftSession, id: DocumentId) -> Update:
+    """Draws the warning about checks that pass with an unexpected status. Hidden while there is none."""
+    t = session.ctx.t
+    section = ui.context.slot.parent.set_visibility(False)
+    content = MarkupElement("p", classes="warned check-warning")
+
+    def show(state: ConsoleState) -> None:
+        row = state.rows.get(id)
+        warning = row.check_warning if isinstance(row, AddressStatus) else None
+        section.set_visibility(warning is not None)
+        if warning:
+            content.show(icon("warning"), span(t.reason(warning)))
+
+    return show
 
 
 def draw_utilisation(session: DraftSession, id: DocumentId) -> Update:
@@ -290,6 +310,7 @@ Section = Callable[[DraftSession, DocumentId], Update | None]
 SECTIONS: Mapping[str, tuple[Section, ...]] = {
     "pool": (draw_members, draw_traffic, draw_users, draw_settings, draw_health_history, draw_history),
     "address": (
+        draw_check_warning,
         draw_hosts,
         draw_utilisation,
         draw_traffic,

@@ -43,6 +43,7 @@ LABELS = {
     "overload": State("down", "speed", "Overloaded"),
     "dnstap": State("partly", "error", "Log incomplete"),
     "delegation": State("partly", "error", "Delegation"),
+    "unexpected_status": State("partly", "error", "Doubtful check"),
     "flapping": FLAPPING,
     "failover": FAILED_OVER,
     "spill_over": SPILLING,

@@ -20,6 +20,7 @@ from trunkline.console.pacing import Pacing
 from trunkline.documents.ip_text import join_host_port
 from trunkline.errors import AddressInUse
 from trunkline.reasons.reason import Reason
+from trunkline.results.problem_types import ProblemType
 from trunkline.runtime.logs import log, set_up_logs
 from trunkline.runtime.memory import tune_gc
 from trunkline.runtime.tls import Certificate
@@ -109,11 +110,11 @@ def run_console(settings: Settings) -> None:
         asyncio.run(serve())
 
 
-def _problem_logger() -> Callable[[Reason | None], None]:
+def _problem_logger() -> Callable[[ProblemType, Reason | None], None]:
     """Returns a callback that logs each certificate problem once, although the problem is reported every second."""
     last_problem: Reason | None = None
 
-    def report(problem: Reason | None) -> None:
+    def report(_: ProblemType, problem: Reason | None) -> None:
         nonlocal last_problem
         if problem and problem != last_problem:
             log.error(str(problem))

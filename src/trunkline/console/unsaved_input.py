@@ -4,6 +4,12 @@ from __future__ import annotations
 
 from nicegui import app, ui
 
+LAST_WARNINGS = "last_warnings"
+"""The key under which the texts of the last write's warnings are kept for the next page."""
+
+SHOWN_WARNINGS = "shown_warnings"
+"""The key under which a page keeps the warnings that its last preview has shown."""
+
 LAST_WRITE = "last_write"
 """The name under which a page stores the revision that it offers to undo. The browser's storage carries it to the next
 page."""
@@ -58,6 +64,7 @@ def leave_page(path: str | None = None) -> None:
     ui.run_javascript(FORGET_INPUT_SCRIPT)
     if revision := ui.context.client.storage.get(LAST_WRITE):
         app.storage.user[LAST_WRITE] = revision
+        app.storage.user[LAST_WARNINGS] = ui.context.client.storage.get(LAST_WARNINGS, [])
     if path is None:
         ui.navigate.reload()
     else:

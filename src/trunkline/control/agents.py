@@ -6,16 +6,17 @@ import time
 from collections import Counter
 from collections.abc import Callable, Iterable, Iterator, Sequence
 
+from trunkline.checks.agent_protocol import Assignments, CheckReport, Reports, encode_assignments
 from trunkline.documents.failover_time import lasts
 from trunkline.documents.monitors.monitor import Location
 from trunkline.errors import DocumentError, NotFound, Problem
 from trunkline.health.address_status import tasks_of
+from trunkline.health.assignment import assignment_of, assignments_of, runs_at
 from trunkline.health.by_line import lines_of_location
 from trunkline.health.lookup import HostNews, SerialOffset
 from trunkline.health.observation import Report
+from trunkline.health.report_order import is_new_report
 from trunkline.node.node import Node
-from trunkline.probes.agent_protocol import Assignments, CheckReport, Reports, encode_assignments
-from trunkline.probes.assignment import assignment_of, assignments_of, runs_at
 from trunkline.reasons.reason import Reason
 from trunkline.results.checks import AcceptedReports, CheckedTask, LocationStatus
 
@@ -23,20 +24,20 @@ from trunkline.results.checks import AcceptedReports, CheckedTask, LocationStatu
 def assignments_for(node: Node, location: str) -> Assignments:
     """The checks for the agent at that location. Raises NotFound, or DocumentError for the node's own location."""
     _require_agent(node, location)
-    assignments = assignments_of(node.applied, location, resolutions=node.hosts.resolutions)
+    assignments = assignments_of(node.allowed, location, resolutions=node.hosts.resolutions)
     return encode_assignments(location, assignments, node.hosts.usage)
 
 
 def assignments_watch(node: Node) -> Callable[[], bool]:
     """Returns a function that says whether the assignments of any agent may have changed since this call."""
-    config = node.applied
+    config = node.allowed
     hosts = node.hosts.usage.keys()
     resolutions = node.hosts.resolutions
     has_checked_ips = any(address.monitors for address in config.flattened.values())
 
     def has_changed() -> bool:
         ips_have_changed = has_checked_ips and node.hosts.resolutions is not resolutions
-        return node.applied is not config or ips_have_changed or node.hosts.usage.keys() != hosts
+        return node.allowed is not config or ips_have_changed or node.hosts.usage.keys() != hosts
 
     return has_changed
 
@@ -52,19 +53,39 @@ def with_reports(node: Node, assignments: Assignments) -> Assignments:
     return assignments.model_copy(update={"reports": tuple(reports)})
 
 
-def accept_reports(node: Node, message: Reports, *, pass_on: bool = True) -> AcceptedReports:
-    """Accepts the reports of an agent. Raises the same errors as `assignments_for`.
+def accept_reports(node: Node, message: Reports) -> AcceptedReports:
+    """Accepts the reports of an agent, and passes them on to the other nodes. Raises the same errors as
+    `assignments_for`.
 
     Reports are ignored if the agent's location does not run the check, or if they are about a former endpoint.
-    `pass_on` forwards the reports to the other nodes; it is false for reports that came from another node.
     """
     _require_agent(node, message.place)
     reports = list(_reports(node, message, time.time()))
-    node.checks.take(reports, pass_on=pass_on)
-    node.hosts.take(_host_news(node, message, time.time()), pass_on=pass_on)
-    if pass_on:  # otherwise another node has relayed the reports, and may have had them for a long time
-        note_contact(node, message.place)
+    node.checks.take([report for report in reports if not report.sequence or _is_new(node, report)])
+    node.hosts.take(_host_news(node, message, time.time()))
+    note_contact(node, message.place)
     return AcceptedReports(taken=len(reports), ignored=len(message.reports) - len(reports))
+
+
+def accept_relayed(node: Node, messages: Iterable[Reports], sender: str) -> None:
+    """Accepts the reports that the node `sender` relays, and passes on to the other nodes those that are new here.
+
+    Unknown locations are skipped, because the two nodes may be at different revisions.
+    """
+    for message in messages:
+        if message.place == node.place or message.place not in node.stored.locations:
+            continue
+        now = node.checks.now()
+        reports = [report for report in _reports(node, message, now) if _is_new(node, report)]
+        node.checks.take(reports, pass_on=False)
+        host_news = node.hosts.take(filter(node.hosts.is_new, _host_news(node, message, now)), pass_on=False)
+        # A report that this node has not stored would be new each time, and could circle among the nodes.
+        stored_reports = [report for report in reports if not _is_new(node, report)]
+        node.checks.pass_on([*stored_reports, *host_news], sender)
+
+
+def _is_new(node: Node, report: Report) -> bool:
+    return is_new_report(report, node.health.reports.get(report.task, {}).get(report.place))
 
 
 def note_contact(node: Node, location: str) -> None:
@@ -74,7 +95,7 @@ def note_contact(node: Node, location: str) -> None:
 
 def location_statuses(node: Node) -> dict[str, LocationStatus]:
     """The status of every location, by name. Each node is a location too, even if no object declares it."""
-    config = node.config
+    config = node.stored
     locations = {name: Location(name=name) for name in (node.place, *config.nodes)}
     locations.update(config.location_documents)
     monitors = []  # one entry for each health check
@@ -102,7 +123,7 @@ def location_statuses(node: Node) -> dict[str, LocationStatus]:
 def checks(node: Node, addresses: Sequence[str], last: int) -> tuple[CheckedTask, ...]:
     """The newest results for these addresses: up to `last` results per check and location. Raises NotFound."""
     for name in addresses:
-        if name not in node.config.addresses:
+        if name not in node.stored.addresses:
             raise NotFound(Reason("not_found", kind="address", name=name))
     return tuple(task for name in addresses for task in _results(node, name, last))
 
@@ -110,13 +131,13 @@ def checks(node: Node, addresses: Sequence[str], last: int) -> tuple[CheckedTask
 def _require_agent(node: Node, location: str) -> None:
     if location == node.place:
         raise DocumentError([Problem(f"place {location}", "", Reason("checked_by_node"))])
-    if location not in node.config.locations:
-        raise NotFound(f"there is no location {location}: add it to `places` in the configuration first")
+    if location not in node.stored.locations:
+        raise NotFound(Reason("location_not_found", name=location))
 
 
 def _reports(node: Node, message: Reports, now: float) -> Iterable[Report]:
     for report in message.reports:
-        assignment = assignment_of(report.task, node.applied, message.place)
+        assignment = assignment_of(report.task, node.allowed, message.place)
         if assignment and assignment.endpoint == report.endpoint:
             yield report.report(message.place, now, lasts(assignment.monitor))
 
@@ -127,7 +148,7 @@ def _host_news(node: Node, message: Reports, now: float) -> Iterator[HostNews]:
     Only nodes make lookups with a client subnet, and only nodes change serials. If an agent sends such a lookup or an
     offset, it is ignored.
     """
-    is_node = message.place in node.config.nodes
+    is_node = message.place in node.stored.nodes
     for report in message.lookups:
         if is_node or not report.line:
             yield report.lookup(message.place, now)
@@ -136,6 +157,6 @@ def _host_news(node: Node, message: Reports, now: float) -> Iterator[HostNews]:
 
 
 def _results(node: Node, name: str, last: int) -> Iterator[CheckedTask]:
-    for task in tasks_of(node.config.addresses[name], node.config, node.hosts.resolutions):
+    for task in tasks_of(node.stored.addresses[name], node.stored, node.hosts.resolutions):
         for location, results in node.health.recent.of(task, last).items():
             yield CheckedTask(name, task.monitor, task.port, location, results, task.ip or None)

@@ -8,10 +8,11 @@ from typing import NamedTuple
 
 import dns.rdataset
 
-from trunkline.control.diagnostics import parent_zone
-from trunkline.control.diagnostics.delegation import delegated_elsewhere
+from trunkline.control.delegation import parent_zone
+from trunkline.control.delegation.check import delegated_elsewhere
+from trunkline.control.delegation.moves.check import check_move
+from trunkline.control.dns_client import Lookup
 from trunkline.control.documents.change import Change, Draft
-from trunkline.control.moves.check import check_move
 from trunkline.documents.config import Config
 from trunkline.documents.dns_name import text_to_wire
 from trunkline.documents.zones.keys import ZoneKeys
@@ -21,7 +22,6 @@ from trunkline.documents.zones.signing_schedule import ds_from, longest_ttl
 from trunkline.documents.zones.zone import Zone
 from trunkline.errors import DocumentError, Problem
 from trunkline.node.loops.signing_keys import new_key
-from trunkline.node.node import Node
 from trunkline.reasons.reason import Reason
 from trunkline.results.diagnostics import ParentDs
 from trunkline.results.security import KeyStatus, MoveStatus, OtherKey, ZoneSigningStatus
@@ -37,9 +37,8 @@ class Retirement(NamedTuple):
     """When the key is deleted, in seconds since the epoch."""
 
 
-def signing_status(node: Node, name: str) -> ZoneSigningStatus:
-    """The keys of a zone and the next step, according to the newest configuration. Raises NotFound."""
-    config = node.config
+def signing_status(config: Config, name: str) -> ZoneSigningStatus:
+    """The keys of a zone and the next step. Raises NotFound."""
     zone = parent_zone.hosted_zone(config, name)
     keys = parent_zone.keys_in_use(config, zone)
     next_step = parent_zone.signing_step(zone, keys, config, time.time())
@@ -63,14 +62,13 @@ def _move_status(zone: Zone, keys: ZoneKeys) -> MoveStatus | None:
     return MoveStatus(zone.move.direction, zone.move.nameservers, published, keys.move.began if keys.move else None)
 
 
-async def check_parent(node: Node, name: str, lookup: parent_zone.Lookup) -> ParentDs:
+async def check_parent(config: Config, zone: Zone, lookup: Lookup) -> ParentDs:
     """The DS records at the parent, and the next step. For a moving zone, this is the full check of the move, but its
-    progress is not stored. Raises NotFound."""
-    zone = parent_zone.hosted_zone(node.config, name)
+    progress is not stored."""
     if zone.move:
-        checked = await check_move(node, name, lookup, stores=False)
+        checked = await check_move(config, zone, lookup, stores=False)
         return checked.result
-    result = await parent_zone.check_parent_ds(node, name, lookup)
+    result = await parent_zone.check_parent_ds(config, zone, lookup)
     has_foreign_ds = result.ds and not result.in_order
     if has_foreign_ds and (nameservers := await delegated_elsewhere(zone, lookup)):
         # Another provider still serves and signs the zone, so the next step is a move, not a new DS record.
@@ -102,14 +100,15 @@ def roll_key(name: str) -> Change:
     return Change(derive)
 
 
-async def retire_old_key(node: Node, name: str, lookup: parent_zone.Lookup) -> Retirement:
+async def retire_old_key(config: Config, zone: Zone, lookup: Lookup) -> Retirement:
     """Schedules the deletion of the old key for the time when no cache needs it any more. By then the old DS record has
     expired from caches, and so have the records that only the old key signed (RFC 7583 sections 3.2.2 and 3.3.1).
 
     Queries every server of the parent zone. Raises DocumentError if no server answers, or if any server still has the
-    old DS record or lacks the new one. Raises NotFound for an unknown zone.
+    old DS record or lacks the new one.
     """
-    keys = _require_keys(node.config, name)
+    name = zone.name
+    keys = _require_keys(config, name)
     if len(keys.keys) == 1:
         raise _refusal(name, Reason("one_key", name=name))
     oldest_key = keys.keys[0]
@@ -120,8 +119,6 @@ async def retire_old_key(node: Node, name: str, lookup: parent_zone.Lookup) -> R
         raise _refusal(name, ds_sets)
     for ds_set in ds_sets:
         _require_new_ds_only(name, keys, ds_set)
-    config = node.config
-    zone = parent_zone.hosted_zone(config, name)
     zone_ttl = await off_loop(lambda: longest_ttl(zone, config), len(config.access_domains))
     ds_ttl = max((ds_set.ttl for ds_set in ds_sets if ds_set), default=parent_zone.DEFAULT_DS_TTL)
     ends = time.time() + max(zone_ttl, ds_ttl)

@@ -12,7 +12,8 @@ from trunkline.documents.node_documents import BrakeRelease, CookieSecret
 from trunkline.documents.token import Token
 from trunkline.errors import NotFound
 from trunkline.node.loops.cookie_secret import new_cookie_secret
-from trunkline.node.node import Node
+from trunkline.node.publisher import Publisher
+from trunkline.reasons.reason import Reason
 from trunkline.results.security import CookieStatus
 from trunkline.store.contract import Edit, Store
 from trunkline.store.document_codec import edit_of
@@ -24,19 +25,19 @@ async def create_internal_documents(store: Store, secret: str, name: str = LOCAL
     A starting node may wait for this before it answers from its saved snapshot, so no other documents are read.
     """
     contents = await store.read(Token.kind, CookieSecret.kind)
-    edits: dict[str, Edit] = {}
+    edits: dict[Reason, Edit] = {}
     if token := missing_token(contents, secret, name):
-        edits["token of the state folder"] = token
+        edits[Reason("change_folder_token")] = token
     if not any(stored.kind == CookieSecret.kind for stored in contents.documents):
-        edits["secret of cookies"] = edit_of(CookieSecret(present=new_cookie_secret(), made=time.time()))
+        edits[Reason("change_cookie_secret")] = edit_of(CookieSecret(present=new_cookie_secret(), made=time.time()))
     if edits:
-        await store.write([*edits.values()], by=LOCAL, why=", ".join(edits), at=time.time())
+        await store.write([*edits.values()], by=LOCAL, why=", ".join(map(str, edits)), at=time.time())
 
 
-def cookie_status(node: Node) -> CookieStatus:
+def cookie_status(config: Config) -> CookieStatus:
     """Whether DNS cookies are on, and since when their secret is used."""
-    secret = node.config.cookie_secret
-    return CookieStatus(node.config.settings.dns.cookies, secret.made if secret else None)
+    secret = config.cookie_secret
+    return CookieStatus(config.settings.dns.cookies, secret.made if secret else None)
 
 
 def rotate_cookie_secret() -> Change:
@@ -44,21 +45,21 @@ def rotate_cookie_secret() -> Change:
 
     def derive(present: Config) -> Draft:
         if present.cookie_secret is None:
-            raise NotFound("there is no cookie secret yet: a node makes one at its start")
+            raise NotFound(Reason("no_cookie_secret"))
         return Draft(put=[present.cookie_secret.rotated(new_cookie_secret(), time.time())])
 
     return Change(derive)
 
 
-def release_brake(node: Node) -> Change:
+def release_brake(publisher: Publisher) -> Change:
     """Releases the changes that the brake holds, on all nodes.
 
     It is refused with NotFound if the brake holds no changes at this node.
     """
 
     def derive(present: Config) -> Draft:
-        if node.publisher.held is None:
-            raise NotFound("the brake holds nothing")
+        if publisher.held is None:
+            raise NotFound(Reason("brake_holds_nothing"))
         return Draft(put=[BrakeRelease(at=time.time())])
 
     return Change(derive)

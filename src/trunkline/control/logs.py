@@ -19,9 +19,8 @@ from trunkline.documents.role import Role
 from trunkline.documents.secrets import body_without_private_key, body_without_secrets
 from trunkline.documents.sign_in import SIGN_IN_AUTHOR
 from trunkline.documents.team import Team
-from trunkline.node.moments import moment_entry
-from trunkline.node.node import Node
-from trunkline.node.publisher import MAX_CHANGES
+from trunkline.node.events.moments import moment_entry
+from trunkline.node.store_session import StoreSession
 from trunkline.reasons.reason import read_reason
 from trunkline.results.answers import AnswerChange
 from trunkline.results.documents import ChangeGroup, HistoryEntry, RecordedChange
@@ -35,7 +34,20 @@ from trunkline.results.logs import (
     LoggedSwitch,
     LoggedTable,
 )
-from trunkline.store.contract import ALERT, DELIVERY, MOMENT, STATUS, SWITCH, TABLE, Body, LogEntry, StoredChange, Write
+from trunkline.snapshot.advance import MAX_CHANGES
+from trunkline.store.contract import (
+    ALERT,
+    DELIVERY,
+    MOMENT,
+    STATUS,
+    SWITCH,
+    TABLE,
+    Body,
+    LogEntry,
+    Store,
+    StoredChange,
+    Write,
+)
 from trunkline.store.json_object import fields_of
 
 T = TypeVar("T", bound=Logged)
@@ -71,10 +83,10 @@ _LOGS: Mapping[type[Logged], _Log] = {
 }
 
 
-async def read_log(node: Node, entry_type: type[T], **filters: Any) -> tuple[T, ...]:
+async def read_log(store: Store, entry_type: type[T], **filters: Any) -> tuple[T, ...]:
     """The entries of this type, newest first. The `filters` are those of `Store.read_log`."""
     log = _LOGS[entry_type]
-    stored_entries = await node.store.read_log(log.name, **filters)
+    stored_entries = await store.read_log(log.name, **filters)
     entries: tuple[T, ...] = log.adapter.validate_python([_fields(log, entry) for entry in stored_entries])
     return entries
 
@@ -88,13 +100,12 @@ def _fields(log: _Log, entry: LogEntry) -> dict[str, Any]:
     return fields
 
 
-async def read_moments(node: Node, *, first: str | None, limit: int, **filters: Any) -> tuple[LoggedMoment, ...]:
+async def read_moments(store: Store, *, first: str | None, limit: int, **filters: Any) -> tuple[LoggedMoment, ...]:
     """The moments at which answers changed, newest first. Access domains whose name contains `first` are listed first.
 
     Earlier releases logged no moments, only the change of each single answer (a switch). For that period, the moments
     are built from the switches.
     """
-    store = node.store
     moments = list(await store.read_log(MOMENT, limit=limit, **filters))
     if moments:
         filters["until"] = _just_before(moments[-1].at)
@@ -157,7 +168,7 @@ def _changed_answers(group: Mapping[str, Any], preferred_text: str, max_names: i
 
 
 async def history(
-    node: Node, *, reader: Principal, changes: int | None = None, **filters: Any
+    documents: StoreSession, *, reader: Principal, changes: int | None = None, **filters: Any
 ) -> tuple[HistoryEntry, ...]:
     """The last writes, newest first. The `filters` are those of `Store.history`. Sign-ins are left out.
 
@@ -167,29 +178,29 @@ async def history(
     """
 
     def history_entry(write: Write) -> HistoryEntry:
-        visible_changes = [_visible_change(change, reader, node.config) for change in write.changes]
+        visible_changes = [_visible_change(change, reader, documents.config) for change in write.changes]
         if changes is not None:
             visible_changes = [_without_equal_fields(change) for change in visible_changes]
         return HistoryEntry(write.revision, write.at, write.by, write.why, tuple(visible_changes), write.left_out)
 
-    writes = await node.store.history(changes=changes, not_by=SIGN_IN_AUTHOR, **filters)
+    writes = await documents.store.history(changes=changes, not_by=SIGN_IN_AUTHOR, **filters)
     selects_objects = any(filters.get(name) for name in ("kind", "key", "contains"))
     if changes is None or selects_objects:
         return tuple(map(history_entry, writes))
-    return tuple([replace(history_entry(write), groups=await _groups_of(node, write, reader)) for write in writes])
+    return tuple([replace(history_entry(write), groups=await _groups_of(documents, write, reader)) for write in writes])
 
 
-async def _groups_of(node: Node, write: Write, reader: Principal) -> tuple[ChangeGroup, ...]:
+async def _groups_of(documents: StoreSession, write: Write, reader: Principal) -> tuple[ChangeGroup, ...]:
     if len(write.changes) + write.left_out < MIN_GROUPED_CHANGES:
         return ()
-    config = node.config
+    config = documents.config
     team_revisions = [config.revisions[Team.kind, name] for name in config.teams] if reader.teams else []
     cache_key = write.revision, write.at, reader.role, reader.teams, tuple(team_revisions)
     if cache_key in _groups_by_write:
         return _groups_by_write[cache_key]
     changes = write.changes
     if write.left_out:
-        writes = await node.store.history(before=write.revision + 1, limit=1, changes=MAX_GROUPED_CHANGES)
+        writes = await documents.store.history(before=write.revision + 1, limit=1, changes=MAX_GROUPED_CHANGES)
         changes = writes[0].changes if writes else ()  # the write may have been pruned meanwhile
 
     def reduce(change: StoredChange) -> RecordedChange:

@@ -11,27 +11,31 @@ from collections import Counter
 from collections.abc import Callable, Iterator, Mapping, Set
 from dataclasses import replace
 
+from trunkline.control.other_ways import other_ways
 from trunkline.control.resolved_hosts import hosts_of_address
 from trunkline.documents.access_domain import AccessDomain
 from trunkline.documents.capacity import states_utilisation
 from trunkline.documents.config import Config, Key
-from trunkline.documents.failover_time import domain_failover
+from trunkline.documents.failover_time import address_failover, domain_failover, monitor_failover
 from trunkline.documents.monitors.monitor import Monitor
 from trunkline.documents.pool import Address, Pool
-from trunkline.health.address_status import checked_endpoints, tasks_of
+from trunkline.health.address_status import Verdicts, checked_endpoints, tasks_of
 from trunkline.health.observation import Report, Task
 from trunkline.health.status import Health, Status
 from trunkline.health.tally import CANNOT_CHECK, UNKNOWN
+from trunkline.health.unexpected_status import find_unexpected, warning_of
 from trunkline.health.utilisation import figure_of
-from trunkline.node.engine_state import EngineState
+from trunkline.impact.analyses import dead_ends_of, domain_statuses_of, once_per_state
 from trunkline.node.node import Node
-from trunkline.reasons.reason import Reason, several
+from trunkline.reasons.reason import Reason
 from trunkline.results.checks import TaskState
 from trunkline.results.status import (
     AddressStatus,
     ChangedStatuses,
     DirectReferrers,
     DomainStatus,
+    DrainGap,
+    GapKind,
     LineHealth,
     LineStatus,
     LocationReport,
@@ -40,6 +44,7 @@ from trunkline.results.status import (
     PoolStatus,
     TaskStatus,
 )
+from trunkline.snapshot.state import EngineState
 from trunkline.steering.candidates import active_member
 
 MAX_NAMED_REFERRERS = 3
@@ -51,9 +56,10 @@ _PLACEHOLDER_REASON = Reason("not_checked")
 
 def monitor(node: Node, name: str) -> MonitorStatus:
     """A monitor with the results of its checks."""
-    config = node.published.compiled.config
+    published = node.published
+    config = published.compiled.config
     document = config.monitors[name]
-    states = _count_states(node, config, name)
+    states = _count_states(published, node.health.verdicts, name)
     return MonitorStatus(
         name=name,
         protocol=document.protocol,
@@ -65,6 +71,7 @@ def monitor(node: Node, name: str) -> MonitorStatus:
         failing=states[TaskState.ALERT],
         referrers=direct_referrers(config, "monitor", name),
         team=document.team,
+        failover=monitor_failover(document, node.pace.older_agents),
     )
 
 
@@ -72,24 +79,25 @@ def address(node: Node, name: str) -> AddressStatus:
     """An address with each of its health checks."""
     published = node.published
     config = published.compiled.config
-    status = published.dead_ends.addresses.get(name) or published.availability.addresses[name]
+    status = dead_ends_of(published).addresses.get(name) or published.availability.addresses[name]
     document = config.addresses[name]
-    held_reason = _held_reason(node, name)
-    reason = several([status.reason, held_reason]) if held_reason else status.reason
+    held_reason = _held_reason(published, name)
+    reason = held_reason or status.reason
     endpoints = checked_endpoints(document, config, published.availability.resolutions)
     tasks = tuple(_task(node, task, _other_endpoint(task, endpoint, document)) for task, endpoint in endpoints.items())
     flaps = node.flapping.get(name)
+    older_agents = node.pace.older_agents
     return AddressStatus(
         name=name,
         endpoint=document.endpoint,
         enabled=document.enabled,
         health=str(status.health),
-        available=status.available,
+        available=status.available or held_reason is not None,
         because=str(reason),
         reason=reason,
         tasks=tasks,
         held=held_reason is not None,
-        override=override(published, name),
+        override=_override_everywhere(node, name),
         referrers=direct_referrers(config, "address", name),
         lines=_lines(status),
         unchecked=any(task.stale or task.reason.code in CANNOT_CHECK for task in tasks),
@@ -100,7 +108,17 @@ def address(node: Node, name: str) -> AddressStatus:
         utilisation=node.stated_loads.utilisation.get(name),
         ignored_load=node.stated_loads.ignored.get(name),
         team=document.team,
+        check_warning=check_warning(node, name),
+        failover=address_failover(document, config.monitors, older_agents) if older_agents else None,
     )
+
+
+def check_warning(node: Node, name: str) -> Reason | None:
+    """The warning about the checks of an address that pass with an unexpected status; None if there are none."""
+    published = node.published
+    config = published.compiled.config
+    tasks = tasks_of(config.addresses[name], config, published.availability.resolutions)
+    return warning_of(find_unexpected(tasks, node.health, config, time.time()))
 
 
 def _other_endpoint(task: Task, endpoint: str, address: Address) -> str | None:
@@ -114,7 +132,7 @@ def pool(node: Node, name: str) -> PoolStatus:
     """A pool and its status."""
     published = node.published
     config = published.compiled.config
-    status = published.dead_ends.pools.get(name) or published.availability.pools[name]
+    status = dead_ends_of(published).pools.get(name) or published.availability.pools[name]
     document = config.pools[name]
     return PoolStatus(
         name=name,
@@ -134,17 +152,17 @@ def pool(node: Node, name: str) -> PoolStatus:
     )
 
 
-def domain_dependencies(node: Node, key: str) -> tuple[object, ...] | None:
+def domain_dependencies(published: EngineState, key: str) -> tuple[object, ...] | None:
     """The Python objects from which an access domain's status is computed; None if they are unknown. A cached status
     stays valid as long as these are the same objects.
 
     `choices` covers the domain's pools, their addresses, their health and the line table, because any change of these
     creates new choices. Monitors decide how long a failover takes. `dead_end` says whether a CNAME leads nowhere.
     """
-    compiled = node.published.compiled
+    compiled = published.compiled
     choices = compiled.choices.get(key)
     config = compiled.config
-    dead_end = node.published.dead_ends.access_domains.get(key)
+    dead_end = dead_ends_of(published).access_domains.get(key)
     return None if choices is None else (choices, config.access_domains[key], config.monitors, config.teams, dead_end)
 
 
@@ -153,7 +171,7 @@ def access_domain(node: Node, key: str) -> DomainStatus:
     published = node.published
     config = published.compiled.config
     domain = config.access_domains[key]
-    status = published.domain_statuses[key]
+    status = domain_statuses_of(published)[key]
     answers: dict[LineStatus, None] = {}  # several views can give the same row
     for view, choice in published.compiled.choices.get(key, {}).items():
         line = view[0] if view else "any"
@@ -174,7 +192,7 @@ def access_domain(node: Node, key: str) -> DomainStatus:
         pools=tuple(ref.pool for ref in domain.pools),
         answers=tuple(sorted(answers, key=lambda row: row.line)),
         on_duty=active_member(domain, config),
-        failover=domain_failover(domain, config),
+        failover=domain_failover(domain, config, older_agents=node.pace.older_agents),
         team=config.team_of(domain),
     )
 
@@ -206,14 +224,14 @@ STATUSES: Mapping[str, tuple[type, Callable[[Node, str], object]]] = {
 """For each kind: the type of its status, and the function that returns the status of one object."""
 
 
-def monitor_statuses(node: Node) -> Mapping[str, Status]:
+def monitor_statuses(published: EngineState, verdicts: Verdicts) -> Mapping[str, Status]:
     """The health of every monitor. Thread-safe."""
-    config = node.published.compiled.config
+    config = published.compiled.config
     status_by_health = {
         health: Status(health, available=health is not Health.EXCEPTIONAL, reason=_PLACEHOLDER_REASON)
         for health in Health
     }
-    return {name: status_by_health[_health(_count_states(node, config, name))] for name in config.monitors}
+    return {name: status_by_health[_health(_count_states(published, verdicts, name))] for name in config.monitors}
 
 
 def direct_referrers(config: Config, kind: str, key: str) -> DirectReferrers:
@@ -242,6 +260,44 @@ def override(published: EngineState, name: str) -> OverrideStatus | None:
     return replace(status, drained_at=document.since + longest_ttl)
 
 
+def _override_everywhere(node: Node, name: str) -> OverrideStatus | None:
+    """Like `override`, but for a drain with what is known about the other nodes and names."""
+    published = node.published
+    status = override(published, name)
+    if status is None or status.state != "drain":
+        return status
+    ways = other_ways(published.compiled.config, published.availability.resolutions)
+    gaps = (*_gaps_of_needed_addresses(published, name, ways.sharing(name)), *ways.gaps(name))
+    progress = node.cluster.drain_progress(name, status.since)
+    if progress is None or status.drained_at is None:
+        return replace(status, gaps=gaps)
+    kinds = {gap.kind for gap in progress.gaps}
+    drained_at: float | None = progress.expires
+    if GapKind.ANSWERED in kinds:
+        drained_at = None
+    elif GapKind.WAITING in kinds:
+        longest_ttl = status.drained_at - status.since
+        drained_at = time.time() + longest_ttl
+    return replace(status, drained_at=drained_at, gaps=(*progress.gaps, *gaps))
+
+
+def _gaps_of_needed_addresses(published: EngineState, name: str, sharing: Set[str]) -> Iterator[DrainGap]:
+    """The gap that other addresses of the same server leave, if they are taken out but still answered."""
+    config = published.compiled.config
+    if not any(other in config.overrides for other in sharing):
+        return
+    if needed := tuple(sorted(sharing & _answered_despite_override(published))):
+        reason = Reason("drain_same_endpoint_needed", endpoint=config.addresses[name].endpoint, names=needed)
+        yield DrainGap.of(GapKind.UNCERTAIN, reason)
+
+
+@once_per_state
+def _answered_despite_override(published: EngineState) -> frozenset[str]:
+    """The addresses that are drained or forced down, but stay in answers because nothing else is available."""
+    statuses = {name: override(published, name) for name in published.compiled.config.overrides}
+    return frozenset(name for name, status in statuses.items() if status and status.still_answered)
+
+
 def _answered_with(published: EngineState, key: str) -> Iterator[str]:
     """The names of the addresses that this access domain answers with, for any of its clients."""
     for choice in published.compiled.choices.get(key, {}).values():
@@ -255,21 +311,19 @@ def _lines(status: Status) -> tuple[LineHealth, ...]:
     )
 
 
-def _held_reason(node: Node, name: str) -> Reason | None:
-    """If the brake holds an address at its earlier status: what the address's checks find now. Otherwise None."""
-    held = node.publisher.held
-    checked_status = node.publisher.current.addresses.get(name)
+def _held_reason(published: EngineState, name: str) -> Reason | None:
+    """If the brake keeps a failing address in answers: the sentence that says so. Otherwise None."""
+    held = published.held
+    checked_status = published.current.addresses.get(name)
     if held is None or checked_status is None or name not in held.statuses:
         return None
-    return Reason(
-        "held_failing" if checked_status.health is Health.EXCEPTIONAL else "held_passing", cause=checked_status.reason
-    )
+    return Reason("held_failing", cause=checked_status.reason)
 
 
 def _task(node: Node, task: Task, endpoint: str | None) -> TaskStatus:
     now = time.time()
     verdict = node.health.verdict_at(task, now)
-    document = node.published.compiled.config.monitors.get(task.monitor)
+    document = node.answering.monitors.get(task.monitor)
     reports = tuple(_report(report, document, counts, now) for report, counts in node.health.reports_on(task, now))
     since = max((report.since for report in reports if report.since), default=None)
     return TaskStatus(
@@ -292,10 +346,10 @@ def _report(report: Report, document: Monitor | None, counts: bool, now: float) 
     return LocationReport(report.place, str(report.state), report.detail, report.reason, since, counts, utilisation)
 
 
-def _count_states(node: Node, config: Config, monitor_name: str) -> Counter[TaskState]:
+def _count_states(published: EngineState, verdicts: Verdicts, monitor_name: str) -> Counter[TaskState]:
     """How many checks of a monitor are in each state."""
-    verdicts = node.health.verdicts
-    resolutions = node.published.availability.resolutions
+    config = published.compiled.config
+    resolutions = published.availability.resolutions
     return Counter(
         verdicts.get(task, UNKNOWN).state
         for name in config.addresses_of_monitor.get(monitor_name, ())

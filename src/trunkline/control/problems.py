@@ -7,6 +7,7 @@ import time
 from dataclasses import replace
 
 from trunkline.health.address_status import tasks_of
+from trunkline.impact.analyses import incidents_of
 from trunkline.node.node import Node
 from trunkline.results.answers import Incident, Incidents
 from trunkline.results.checks import TaskState
@@ -29,7 +30,7 @@ class ProblemReader:
         """The worst incidents, at most `limit`. Raises NotReady before the first publication."""
         async with self._lock:
             published = node.published
-            incidents = await asyncio.to_thread(lambda: published.incidents)
+            incidents = await asyncio.to_thread(incidents_of, published)
         worst = tuple(replace(incident, since=_incident_start(node, incident)) for incident in incidents[:limit])
         return Incidents(len(incidents), worst)
 
@@ -50,7 +51,7 @@ def _incident_start(node: Node, incident: Incident) -> float | None:
 def _address_start(node: Node, name: str) -> float | None:
     """When an operator set the address's override, or else the latest time at which one of its checks began to
     fail."""
-    config = node.publisher.compiled.config
+    config = node.answering
     address = config.addresses.get(name)
     if address is None:
         return None

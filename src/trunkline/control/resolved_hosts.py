@@ -6,9 +6,11 @@ from collections.abc import Iterator, Sequence
 
 from trunkline.documents.host import Host
 from trunkline.documents.pool import Address
+from trunkline.health.availability import Availability
 from trunkline.health.resolution import HostResult, Resolution
 from trunkline.health.status import Status
 from trunkline.lines.catalogue import DEFAULT, chain
+from trunkline.node.host_lookups import HostLookups
 from trunkline.node.node import Node
 from trunkline.reasons.reason import Reason, several
 from trunkline.results.hosts import ResolvedHost
@@ -24,27 +26,35 @@ def hosts_of_address(node: Node, address: Address) -> Iterator[ResolvedHost]:
         lines = [line for line, _ in resolution.results] or [DEFAULT]
         for line in lines:
             same_for = resolution.same_for if line == DEFAULT else ()
-            yield _described(node, host, address.name, client_lines=chain(line), same_for=same_for)
+            yield _described(
+                published.availability, node.hosts, host, address.name, client_lines=chain(line), same_for=same_for
+            )
 
 
-def host_for_client(node: Node, host: Host, address: str, client_lines: Sequence[str]) -> ResolvedHost:
+def host_for_client(
+    availability: Availability, lookups: HostLookups, host: Host, address: str, client_lines: Sequence[str]
+) -> ResolvedHost:
     """The result for a client on these lines. `address` is the name of the flattened address; empty for an ALIAS."""
-    resolution = node.published.availability.resolutions.of(host)
+    resolution = availability.resolutions.of(host)
     result_line = resolution.line_for(client_lines)
     narrower_lines = client_lines[: client_lines.index(result_line)]  # the most specific lines come first
     same_for = [line for line in narrower_lines if line in resolution.same_for]
-    return _described(node, host, address, client_lines, same_for)
+    return _described(availability, lookups, host, address, client_lines, same_for)
 
 
 def _described(
-    node: Node, host: Host, address: str, client_lines: Sequence[str], same_for: Sequence[str]
+    availability: Availability,
+    lookups: HostLookups,
+    host: Host,
+    address: str,
+    client_lines: Sequence[str],
+    same_for: Sequence[str],
 ) -> ResolvedHost:
     """What the host resolves to for a client on these lines.
 
     `same_for` lists the lines that have no result of their own, because a lookup with their client subnet gave the same
     result. These lines are mentioned in the returned reason.
     """
-    availability = node.published.availability
     resolution = availability.resolutions.of(host)
     line = resolution.line_for(client_lines)
     result = resolution.on(client_lines)
@@ -53,7 +63,7 @@ def _described(
         return ResolvedHost(host.name, host.type, line, str(reason), reason, stale=resolution.failure is not None)
     ips = result.ips if result.exists else ()
     left_out = _down_among(ips, availability.addresses.get(address), client_lines)
-    resolved_at = _time_of(node, host, line, result)
+    resolved_at = _time_of(lookups, host, line, result)
     reason = Reason(
         "host_resolved",
         host=host.name,
@@ -101,13 +111,13 @@ def _down_among(ips: Sequence[str], status: Status | None, client_lines: Sequenc
     return tuple(ip for ip, ip_status in down_ips if ip in ips and not ip_status.on(client_lines).available)
 
 
-def _time_of(node: Node, host: Host, line: str, result: HostResult) -> float | None:
+def _time_of(lookups: HostLookups, host: Host, line: str, result: HostResult) -> float | None:
     """When the lookup behind a result last succeeded.
 
     The time is not stored in the result, so that a result changes only when its IP addresses do.
     """
     subnet_line = line if result.by_subnet else ""
-    for lookup in node.hosts.lookups_of(host):
+    for lookup in lookups.lookups_of(host):
         if (lookup.location, lookup.line) == (result.location, subnet_line):
             return lookup.resolved
     return None

@@ -17,9 +17,10 @@ from trunkline.documents.kind_names import SECTION_OF
 from trunkline.documents.pool import Address, Pool
 from trunkline.errors import NotReady
 from trunkline.health.address_status import tasks_of
+from trunkline.health.assignment import runs_at
 from trunkline.health.status import Health, Status
+from trunkline.impact.analyses import dead_ends_of, domain_statuses_of
 from trunkline.node.node import Node
-from trunkline.probes.assignment import runs_at
 from trunkline.reasons.reason import Reason
 from trunkline.results.status import (
     BrakeStatus,
@@ -44,16 +45,16 @@ def node_status(node: Node) -> NodeStatus:
         because=node.because,
         reason=node.reason,
         stale=node.stale,
-        revision=node.publisher.compiled.config.revision,
+        revision=node.answering.revision,
         line_table=node.line_tables.current.table.version,
         documents=_count_objects(node),
-        dns=tuple(join_host_port(host, port) for host, port in node.dns),
+        dns=tuple(join_host_port(host, port) for host, port in node.network.dns),
         held=str(held.reason) if held else "",
         held_reason=held.reason if held else None,
         problems=problems(node),
         dns_xdp=tuple(XdpStatus(state.interface, state.mode, state.queues) for state in xdp_interfaces),
-        dns_proxy=tuple(join_host_port(host, port) for host, port in node.dns_proxy),
-        dns_proxy_from=node.trusted_proxies,
+        dns_proxy=tuple(join_host_port(host, port) for host, port in node.network.dns_proxy),
+        dns_proxy_from=node.network.trusted_proxies,
     )
 
 
@@ -67,7 +68,7 @@ def problems(node: Node) -> tuple[ProblemStatus, ...]:
 def brake_status(node: Node) -> BrakeStatus:
     """What the brake holds, and its settings."""
     held = node.publisher.held
-    brake = node.config.settings.brake
+    brake = node.stored.settings.brake
     if held is None:
         return BrakeStatus(
             held=False, since=None, because="", reason=None, addresses=(), per_cent=brake.per_cent, window=brake.window
@@ -86,7 +87,7 @@ def brake_status(node: Node) -> BrakeStatus:
 def summary(node: Node) -> Summary:
     """Counts the objects in the newest configuration, and the statuses in the configuration that the node answers
     from."""
-    config = node.config
+    config = node.stored
     locations = {node.place, *config.locations}
     location_counts = {
         name: len([location for location in locations if runs_at(monitor, location)])
@@ -104,12 +105,12 @@ def statuses(node: Node, kind: str) -> Mapping[str, Status]:
     published = node.published
     match kind:
         case "address":
-            return {**published.availability.addresses, **published.dead_ends.addresses}
+            return {**published.availability.addresses, **dead_ends_of(published).addresses}
         case "pool":
-            return {**published.availability.pools, **published.dead_ends.pools}
+            return {**published.availability.pools, **dead_ends_of(published).pools}
         case "monitor":
-            return monitor_statuses(node)
-    return published.domain_statuses
+            return monitor_statuses(node.published, node.health.verdicts)
+    return domain_statuses_of(published)
 
 
 def by_severity(status_by_key: Mapping[str, Status]) -> list[str]:
@@ -136,7 +137,7 @@ def status_counts(node: Node) -> dict[str, StatusCount]:
     return {
         SECTION_OF[Address.kind]: _status_count((status, 1) for status in addresses.values()),
         SECTION_OF[Pool.kind]: _status_count((status, 1) for status in pools.values()),
-        SECTION_OF[AccessDomain.kind]: _status_count(published.domain_statuses.counted()),
+        SECTION_OF[AccessDomain.kind]: _status_count(domain_statuses_of(published).counted()),
     }
 
 
@@ -154,7 +155,7 @@ def _status_count(object_counts: Iterable[tuple[Status, int]]) -> StatusCount:
 
 
 def _count_objects(node: Node) -> dict[str, int]:
-    return {section: node.config.count(kind) for kind, section in SECTION_OF.items()}
+    return {section: node.stored.count(kind) for kind, section in SECTION_OF.items()}
 
 
 def zone_status(

@@ -16,6 +16,7 @@ from trunkline.documents.config import Config
 from trunkline.documents.role import Role
 from trunkline.documents.token import Token
 from trunkline.errors import Conflict, NotFound, StillReferenced, StoreUnreadable, Unauthorized
+from trunkline.node.disk.saved_state import TokenUses
 from trunkline.node.node import Node
 from trunkline.reasons.reason import Reason
 from trunkline.results.security import TokenInfo
@@ -42,13 +43,13 @@ async def authenticate(node: Node, secret: str | None) -> Principal:
     """
     if not secret:
         raise Unauthorized(Reason("token_missing"))
-    if not node.config.revision:
+    if not node.stored.revision:
         raise StoreUnreadable(Reason("documents_not_read", cause=node.reason))
     secret_hash = hash_of(secret)
-    for token in node.config.tokens.values():
+    for token in node.stored.tokens.values():
         if not hmac.compare_digest(token.hash, secret_hash):
             continue
-        if token.is_from_other_provider(node.config.settings.sign_in.issuer):
+        if token.is_from_other_provider(node.stored.settings.sign_in.issuer):
             break  # as good as revoked: a loop deletes it
         principal = _principal_of(token)
         if _has_expired(token):
@@ -85,7 +86,7 @@ def create_token(
             raise Conflict(Reason("token_taken", name=name))
         return Draft(put=[_token(name, secret, expires, role, location, teams)])
 
-    return Change(derive, reason="token created", revision_only=True)
+    return Change(derive, reason=str(Reason("change_token_created")), revision_only=True)
 
 
 def has_secret(config: Config, name: str, secret: str) -> bool:
@@ -97,19 +98,19 @@ def has_secret(config: Config, name: str, secret: str) -> bool:
     return token is not None and token.hash == hash_of(secret)
 
 
-def list_tokens(node: Node) -> tuple[TokenInfo, ...]:
+def list_tokens(config: Config, uses: TokenUses) -> tuple[TokenInfo, ...]:
     """All tokens, in order of name."""
-    tokens = sorted(node.config.tokens.values(), key=lambda token: token.name)
-    return tuple(_describe(node, token) for token in tokens)
+    tokens = sorted(config.tokens.values(), key=lambda token: token.name)
+    return tuple(_describe(token, uses) for token in tokens)
 
 
-def _describe(node: Node, token: Token) -> TokenInfo:
+def _describe(token: Token, uses: TokenUses) -> TokenInfo:
     info = TokenInfo(
         token.name, token.created, token.expires, _has_expired(token), token.role, token.place, teams=token.teams
     )
     if token.user:
         info = replace(info, user=token.user.name, issuer=token.user.issuer, subject=token.user.subject)
-    last_use = node.token_uses.last(token.name, token.created)
+    last_use = uses.last(token.name, token.created)
     return replace(info, last_used=last_use.at, last_address=last_use.address) if last_use else info
 
 
@@ -119,10 +120,7 @@ def revoke_token(name: str) -> Change:
 
     def derive(present: Config) -> Draft:
         if name == LOCAL:
-            raise StillReferenced(
-                f"the token {LOCAL} is in the file `token` of the state folder, which the node reads again at its next "
-                "start: remove that file and restart the node, which creates a new one"
-            )
+            raise StillReferenced(Reason("folder_token_not_revocable", name=LOCAL))
         names = _tokens_of_user(present, name)
         if name in present.tokens:
             names.append(name)
@@ -130,7 +128,7 @@ def revoke_token(name: str) -> Change:
             raise _nothing_to_revoke(present, name)
         return Draft(deleted=[(Token.kind, token_name) for token_name in names])
 
-    return Change(derive, reason="token revoked", revision_only=True)
+    return Change(derive, reason=str(Reason("change_token_revoked")), revision_only=True)
 
 
 def _nothing_to_revoke(config: Config, name: str) -> NotFound:
@@ -163,7 +161,7 @@ def local_secret(path: Path) -> str:
             path.chmod(0o600)  # an existing empty file may have been readable for all
             path.write_text(f"{secret}\n")
     except (OSError, UnicodeDecodeError) as error:
-        raise StoreUnreadable(f"the token file {path} cannot be used: {error} (remove it to get a new one)") from None
+        raise StoreUnreadable(Reason("token_file_unusable", path=str(path), error=str(error))) from None
     return secret
 
 

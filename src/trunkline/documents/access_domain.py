@@ -9,9 +9,10 @@ from weakref import WeakValueDictionary
 
 from pydantic import Field, model_validator
 
+from trunkline.documents.compact import construct, fields_from
 from trunkline.documents.contact_group import DOMAIN_EVENTS, DomainEvent, Groups
 from trunkline.documents.dns_name import DomainName
-from trunkline.documents.document import Document, Part, construct, fields_from
+from trunkline.documents.document import Document, Part
 from trunkline.documents.endpoint import Endpoint, EndpointType, endpoint_type
 from trunkline.documents.reference import (
     DEFAULT_POLICY,
@@ -143,7 +144,7 @@ class AccessDomain(SteeringSettings, Document):
         """A copy with another name, which must be valid. Unlike `model_copy`, it keeps the cached `settings`."""
         fields = self.__dict__.copy()
         fields["name"] = name
-        return construct(AccessDomain, fields, self.__pydantic_fields_set__)
+        return construct(AccessDomain, fields, self.model_fields_set)
 
     @cached_property
     def settings(self) -> SharedSettings:

@@ -9,7 +9,7 @@ from __future__ import annotations
 from bisect import bisect_left, insort
 from collections.abc import Collection, Iterable, KeysView, Mapping, Sequence
 from dataclasses import dataclass, field
-from functools import cached_property
+from functools import cached_property, partial
 from itertools import chain
 from types import MappingProxyType
 from typing import NamedTuple, TypeVar, cast
@@ -32,8 +32,11 @@ from trunkline.documents.settings import DEFAULT_SETTINGS, Settings
 from trunkline.documents.silence import Silence
 from trunkline.documents.team import NameOwners, Team, team_of
 from trunkline.documents.token import Token
+from trunkline.documents.zones.chains import Chains
+from trunkline.documents.zones.hosted_names import look_up
 from trunkline.documents.zones.keys import ZoneKeys
 from trunkline.documents.zones.zone import Zone
+from trunkline.reasons.reason import Reason
 
 D = TypeVar("D", bound=Document)
 
@@ -233,6 +236,11 @@ class Config:
         """The addresses with `flatten`, by name."""
         return self._index.flattened
 
+    @property
+    def cname_addresses(self) -> Mapping[str, Address]:
+        """The addresses that are answered as a CNAME, by name."""
+        return self._index.cname_addresses
+
     def hosts_of(self, address: Address) -> tuple[Host, ...]:
         """The hosts to resolve for a flattened address: its name with the record type of each pool that it is in, or
         with the type A if it is in no pool."""
@@ -290,6 +298,20 @@ class Config:
     def locations(self) -> frozenset[str]:
         """The names of all locations that run health checks: those with a document, and the nodes."""
         return frozenset({*self.location_documents, *self.nodes})
+
+    def why_no_address(self, name: str) -> Reason | None:
+        """Why a name leads to no IP address, whatever the health of servers. None if it may lead to one."""
+
+        def steered(key: str) -> tuple[()] | None:
+            domain = self.access_domains.get(key)
+            return () if domain and domain.enabled else None
+
+        step = partial(look_up, self, steered, steered, "CNAME")
+        return Chains(step, self._chain_ends).why_no_address(name)
+
+    @cached_property
+    def _chain_ends(self) -> dict[str, Reason | None]:
+        return {}
 
     @property
     def keeps_tie(self) -> bool:
@@ -436,11 +458,20 @@ def with_other_hosts(before: Config, after: Config) -> list[str]:
     return [name for name, address in after.flattened.items() if before.hosts_of(address) != after.hosts_of(address)]
 
 
+def _with_other_ends(before: Config, after: Config) -> list[str]:
+    """The names of the addresses that are hosted names, and whose names have lost or gained their IP addresses."""
+    if before.zones is after.zones and before.access_domains is after.access_domains:
+        return []
+    hosts = ((name, address.endpoint) for name, address in after.cname_addresses.items())
+    return [name for name, host in hosts if before.why_no_address(host) != after.why_no_address(host)]
+
+
 def affected_names(before: Config, after: Config) -> dict[str, Names]:
     """The documents that differ between two configs, and all documents that refer to them in either config, directly or
     indirectly. Returns their keys grouped by kind."""
     changed = [*differences(before, after)]
     changed += [(Address.kind, name) for name in with_other_hosts(before, after)]
+    changed += [(Address.kind, name) for name in _with_other_ends(before, after)]
     names = after.dependent_names(changed)
     keys_that_existed = [key for key in changed if key in before.documents]
     for kind, former_names in before.dependent_names(keys_that_existed).items():

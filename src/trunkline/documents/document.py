@@ -2,12 +2,13 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection, Iterator, Mapping
-from functools import cache, lru_cache
-from typing import Annotated, Any, ClassVar, NamedTuple, Self, TypeVar, get_args
+from collections.abc import Iterator, Mapping
+from functools import cache
+from typing import Annotated, Any, ClassVar, Self, get_args
 
 from pydantic import BaseModel, BeforeValidator, ConfigDict, Field, StringConstraints
 
+from trunkline.documents.compact import compact_copy, make_compact
 from trunkline.documents.line_names import code_of_line
 from trunkline.documents.new_fields import omit_new_defaults
 from trunkline.documents.reading.text_length import REMARK
@@ -52,9 +53,6 @@ Ttl = Annotated[int, Field(strict=True, ge=0, le=2_147_483_647)]
 """Seconds; RFC 2181 section 8 gives the upper bound."""
 
 
-P = TypeVar("P", bound="Part")
-
-
 class Part(BaseModel):
     """A value inside a document."""
 
@@ -71,19 +69,10 @@ class Part(BaseModel):
         omit_new_defaults(cls)
 
     def compact(self) -> Self:
-        """Makes this object and its parts use less memory, and returns it. A node can have millions of parts.
-
-        Pydantic creates a dictionary and a set of field names for each object. After this call, objects of the same
-        class share the keys of their dictionaries (PEP 412), and objects with equal sets share one set. This is safe
-        because documents are immutable.
-        """
-        empty_fields, fields_with_parts = _layout(type(self))
-        fields = empty_fields.copy()
-        fields.update(self.__dict__)
-        _set_fields(self, fields)
-        _set_explicit_names(self, _shared_set(frozenset(self.__pydantic_fields_set__)))
-        for name in fields_with_parts:
-            value = fields[name]
+        """Makes this object and its parts use less memory, and returns it. A node can have millions of parts."""
+        make_compact(self)
+        for name in _fields_with_parts(type(self)):
+            value = self.__dict__[name]
             if isinstance(value, tuple):
                 for member in value:
                     member.compact()
@@ -101,11 +90,7 @@ class Part(BaseModel):
         not inherit the values of cached properties."""
         if deep:
             return super().model_copy(update=update, deep=True)
-        changes = update or {}
-        explicit_names = _shared_set(frozenset({*self.model_fields_set, *changes}))
-        fields = fields_from(type(self), self)
-        fields.update(changes)
-        return construct(type(self), fields, explicit_names)
+        return compact_copy(self, update or {})
 
 
 class Document(Part):
@@ -134,32 +119,6 @@ class Document(Part):
         return None
 
 
-# Parts refuse assignments, so these functions write to Pydantic's slots directly.
-_set_fields = vars(BaseModel)["__dict__"].__set__
-_set_explicit_names = vars(BaseModel)["__pydantic_fields_set__"].__set__
-_set_extra = vars(BaseModel)["__pydantic_extra__"].__set__
-_set_private = vars(BaseModel)["__pydantic_private__"].__set__
-
-
-def construct(model: type[P], fields: dict[str, Any], explicit_names: Collection[str]) -> P:
-    """A part with these values, without validation. `explicit_names` are the fields that were set explicitly."""
-    part = object.__new__(model)
-    _set_fields(part, fields)
-    _set_explicit_names(part, explicit_names)
-    _set_extra(part, None)
-    _set_private(part, None)
-    return part
-
-
-def fields_from(model: type[Part], source: Part) -> dict[str, Any]:
-    """The values that `source` has for the fields of `model`, in a compact dictionary."""
-    values = source.__dict__
-    fields = _layout(model).empty_fields.copy()
-    for name in fields:
-        fields[name] = values[name]
-    return fields
-
-
 def parts_in(annotation: Any) -> Iterator[type[Part]]:
     """The classes of parts that occur in a type annotation."""
     if isinstance(annotation, type) and issubclass(annotation, Part):
@@ -168,36 +127,7 @@ def parts_in(annotation: Any) -> Iterator[type[Part]]:
         yield from parts_in(argument)
 
 
-@lru_cache(1000)
-def _shared_set(names: frozenset[str]) -> set[str]:
-    return set(names)
-
-
-class _Layout(NamedTuple):
-    """What `Part.compact` needs to know about a class."""
-
-    empty_fields: dict[str, Any]
-    """A dictionary with None for each field of the class. Its copies share their keys, which saves memory."""
-    fields_with_parts: tuple[str, ...]
-    """The names of the fields whose values can contain other parts."""
-
-
 @cache
-def _layout(model: type[Part]) -> _Layout:
-    fields_with_parts = tuple(name for name, field in model.model_fields.items() if any(parts_in(field.annotation)))
-    return _Layout(_dictionary_with_shared_keys(model.model_fields), fields_with_parts)
-
-
-def _dictionary_with_shared_keys(keys: Collection[str]) -> dict[str, Any]:
-    """A dictionary whose copies share their keys.
-
-    Python shares keys only among the attribute dictionaries of instances of one class. In the first 30 or so instances
-    it also reserves room for further attributes. So this creates 33 instances, and returns the dictionary of the last.
-    """
-    plain_class = type("Fields", (), {})
-    for _ in range(33):
-        instance = plain_class()
-        for key in keys:
-            setattr(instance, key, None)
-    attributes: dict[str, Any] = vars(instance)
-    return attributes
+def _fields_with_parts(model: type[Part]) -> tuple[str, ...]:
+    """The names of the fields whose values can contain other parts."""
+    return tuple(name for name, field in model.model_fields.items() if any(parts_in(field.annotation)))

@@ -14,6 +14,9 @@ from trunkline.reasons.reason import Reason
 
 EndpointType = Literal["IPv4", "IPv6", "domain"]
 
+RECORD_TYPE_OF = {"IPv4": "A", "IPv6": "AAAA", "domain": "CNAME"}
+"""The type of the record that answers with an endpoint, by the type of the endpoint."""
+
 BROADCAST = IPv4Address("255.255.255.255")
 
 _HOST = re.compile(r"[a-z0-9_-]+(\.[a-z0-9_-]+)+")

@@ -5,7 +5,7 @@ It takes longer if the checking process lacks CPU time, and up to two seconds lo
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterable, Iterator, Mapping, Set
 from math import ceil
 
 from trunkline.documents.access_domain import AccessDomain
@@ -21,29 +21,52 @@ always running at the same moment."""
 MAX_MISSED_INTERVALS = 3
 """Number of intervals without a report after which a location no longer counts."""
 
+SLOW_FAILOVER = 120
+"""A failover that may take longer than this many seconds, with the TTL, is worth a hint."""
+
 
 def lasts(monitor: Monitor) -> float:
     """For how many seconds a location's report on a task of this monitor stays valid."""
     return MAX_MISSED_INTERVALS * monitor.interval + monitor.timeout
 
 
-def detection_time(interval: float, timeout: float, evaluation_count: int) -> int:
+def detection_time(interval: float, timeout: float, evaluation_count: int, retry_interval: float | None = None) -> int:
     """The seconds until a failure is detected, rounded up.
 
     In the worst case, the server fails just after a successful check. The last of the required failed checks begins
     `evaluation_count` intervals later, plus the jitter, and ends at its timeout. By then every location has found the
     server down, so neither the number of locations nor the monitor's failure rate matters.
+
+    With a `retry_interval`, only the first failed check waits for its interval. Each of the others begins after that
+    pause, and all may last until their timeout.
     """
-    return ceil(round((evaluation_count + JITTER) * interval + timeout, 3))
+    if retry_interval is None:
+        seconds = (evaluation_count + JITTER) * interval + timeout
+    else:
+        seconds = (1 + JITTER) * interval + evaluation_count * timeout + (evaluation_count - 1) * retry_interval
+    return ceil(round(seconds, 3))
 
 
-def monitor_failover(monitor: Monitor) -> Reason:
+def monitor_detection_time(monitor: Monitor, older_agents: Set[str] = frozenset()) -> int:
+    """The seconds until this monitor detects a failure; see `detection_time`.
+
+    `older_agents` check without `retry_interval`. If one of them runs the monitor, the longer time applies.
+    """
+    seconds = detection_time(monitor.interval, monitor.timeout, monitor.evaluation_count, monitor.retry_interval)
+    if _agents_without_retry(monitor, older_agents):
+        return max(seconds, detection_time(monitor.interval, monitor.timeout, monitor.evaluation_count))
+    return seconds
+
+
+def monitor_failover(monitor: Monitor, older_agents: Set[str] = frozenset()) -> Reason:
     """How soon this monitor detects a failure, as a sentence."""
-    seconds = detection_time(monitor.interval, monitor.timeout, monitor.evaluation_count)
-    return Reason("detected_within", seconds=seconds)
+    bound = Reason("detected_within", seconds=monitor_detection_time(monitor, older_agents))
+    return _naming_older_agents(bound, [monitor], older_agents)
 
 
-def address_detection_time(address: Address, monitors: Mapping[str, Monitor]) -> int | None:
+def address_detection_time(
+    address: Address, monitors: Mapping[str, Monitor], older_agents: Set[str] = frozenset()
+) -> int | None:
     """The seconds from the failure of a server until its address is down; None if health checks do not decide that.
 
     The address's `judgement` decides how many of its monitors must have detected the failure.
@@ -51,30 +74,61 @@ def address_detection_time(address: Address, monitors: Mapping[str, Monitor]) ->
     if address.mode == "manual" or not address.monitors:
         return None
     used_monitors = [monitors[reference.monitor] for reference in address.monitors]
-    times = sorted(
-        detection_time(monitor.interval, monitor.timeout, monitor.evaluation_count) for monitor in used_monitors
-    )
+    times = sorted(monitor_detection_time(monitor, older_agents) for monitor in used_monitors)
     failed_count = 1
     while address.judgement.met(good=len(times) - failed_count, total=len(times)):
         failed_count += 1
     return times[failed_count - 1]  # the monitor whose failure takes the address down
 
 
-def domain_failover(domain: AccessDomain, config: Config, old_ttl: int = 0) -> Reason:
+def address_failover(address: Address, monitors: Mapping[str, Monitor], older_agents: Set[str] = frozenset()) -> Reason:
+    """How soon a failure takes this address down, as a sentence."""
+    seconds = address_detection_time(address, monitors, older_agents)
+    if seconds is None:
+        return Reason("no_failover")
+    used_monitors = (monitors[reference.monitor] for reference in address.monitors)
+    return _naming_older_agents(Reason("detected_within", seconds=seconds), used_monitors, older_agents)
+
+
+def domain_failover(
+    domain: AccessDomain, config: Config, old_ttl: int = 0, older_agents: Set[str] = frozenset()
+) -> Reason:
     """How soon clients of an access domain get another answer when any of its addresses fails, as a sentence.
 
     If the TTL is being changed, `old_ttl` is the TTL before the change. Caches keep their present answers that long.
     """
-    times = {address.name: address_detection_time(address, config.monitors) for address in _addresses(domain, config)}
+    addresses = list(_addresses(domain, config))
+    times = {address.name: address_detection_time(address, config.monitors, older_agents) for address in addresses}
     detection_times = [time for time in times.values() if time is not None]
     if not detection_times:
         return Reason("no_failover")
     unchecked = len(times) - len(detection_times)
     ttl = max(old_ttl, domain.ttl)
     new_ttl = domain.ttl if domain.ttl < ttl else None
-    return Reason(
+    bound = Reason(
         "failover_within", seconds=max(detection_times), ttl=ttl, new_ttl=new_ttl, unchecked=unchecked or None
     )
+    monitors = (config.monitors[reference.monitor] for address in addresses for reference in address.monitors)
+    return _naming_older_agents(bound, monitors, older_agents)
+
+
+def slow_failover_hint(domain: AccessDomain, config: Config) -> Reason | None:
+    """How to make the failover of an access domain quicker; None unless it takes longer than SLOW_FAILOVER."""
+    times = (address_detection_time(address, config.monitors) for address in _addresses(domain, config))
+    seconds = max((time + domain.ttl for time in times if time is not None), default=0)
+    return Reason("slow_failover", seconds=seconds) if seconds > SLOW_FAILOVER else None
+
+
+def _agents_without_retry(monitor: Monitor, older_agents: Set[str]) -> Set[str]:
+    """The older agents that run this monitor, if it has a `retry_interval`."""
+    if monitor.retry_interval is None:
+        return frozenset()
+    return older_agents & set(monitor.places) if monitor.places else older_agents
+
+
+def _naming_older_agents(bound: Reason, monitors: Iterable[Monitor], older_agents: Set[str]) -> Reason:
+    agents = {agent for monitor in monitors for agent in _agents_without_retry(monitor, older_agents)}
+    return Reason("without_retry", bound=bound, places=tuple(sorted(agents))) if agents else bound
 
 
 def _addresses(domain: AccessDomain, config: Config) -> Iterator[Address]:

@@ -10,6 +10,7 @@ from typing import Any
 from trunkline.documents.access_domain import AccessDomain
 from trunkline.documents.copy_on_write import with_changes
 from trunkline.documents.document import Document
+from trunkline.documents.endpoint import endpoint_type
 from trunkline.documents.large_sort import sorted_in_steps
 from trunkline.documents.monitors.monitor import Location, Monitor
 from trunkline.documents.pool import Address, Pool
@@ -65,12 +66,14 @@ class Index:
     """The references, by the kind that they point to."""
     flattened: Mapping[str, Address]
     """The addresses with `flatten`, by name."""
+    cname_addresses: Mapping[str, Address]
+    """The addresses that are answered as a CNAME, by name."""
 
     @classmethod
     def of(cls, documents: Mapping[Key, Document]) -> Index:
         """The index of these documents."""
         no_referrers: dict[str, Referrers] = {target_kind: {} for target_kind, _ in _TARGETS.values()}
-        empty_index = cls(kinds={}, referrers=no_referrers, flattened={})
+        empty_index = cls(kinds={}, referrers=no_referrers, flattened={}, cname_addresses={})
         return empty_index.changed(put=documents, removed=())
 
     def changed(self, put: Mapping[Key, Document], removed: Iterable[Key]) -> Index:
@@ -89,13 +92,9 @@ class Index:
             if kind in _TARGETS:
                 target_kind, targets_of = _TARGETS[kind]
                 referrers[target_kind] = _update_referrers(referrers[target_kind], targets_of, before, changes)
-        return Index(kinds, referrers, self._flattened_after(by_kind.get(Address.kind, {})))
-
-    def _flattened_after(self, changes: Mapping[str, Document | None]) -> Mapping[str, Address]:
-        """The flattened addresses after the `changes`, which map names to written addresses, or to None if removed."""
-        put = {name: address for name, address in changes.items() if isinstance(address, Address) and address.flatten}
-        removed = [name for name in changes if name in self.flattened and name not in put]
-        return with_changes(self.flattened, put, removed) if put or removed else self.flattened
+        addresses = by_kind.get(Address.kind, {})
+        flattened = _subset_after(self.flattened, addresses, lambda address: address.flatten)
+        return Index(kinds, referrers, flattened, _subset_after(self.cname_addresses, addresses, _is_cname))
 
 
 def _update_referrers(
@@ -132,3 +131,16 @@ def _update_referrers(
     for target in unreferenced:
         del updated[target]
     return with_changes(referrers, updated, unreferenced)
+
+
+def _subset_after(
+    subset: Mapping[str, Address], changes: Mapping[str, Document | None], belongs: Callable[[Address], bool]
+) -> Mapping[str, Address]:
+    """A subset of the addresses after the `changes`, which map names to written addresses, or to None if removed."""
+    put = {name: address for name, address in changes.items() if isinstance(address, Address) and belongs(address)}
+    removed = [name for name in changes if name in subset and name not in put]
+    return with_changes(subset, put, removed) if put or removed else subset
+
+
+def _is_cname(address: Address) -> bool:
+    return not address.flatten and endpoint_type(address.endpoint) == "domain"

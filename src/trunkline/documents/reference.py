@@ -93,7 +93,7 @@ def number_shares(members: Any, validate: Callable[[Any], tuple[S, ...]]) -> tup
             numbered.append(share)
         elif is_sequence and share is not members[index]:  # just created from data
             share.__dict__["serial"] = index + 1
-            share.__pydantic_fields_set__.add("serial")
+            share.model_fields_set.add("serial")
             numbered.append(share)
         else:
             numbered.append(share.model_copy(update={"serial": index + 1}))

@@ -208,7 +208,7 @@ class Settings(Document):
         None,
         description="the status of a server that exactly half of the locations find down: down, or keep for its "
         "previous status. The default is down with one node. With several nodes it is keep, so that one node's broken "
-        "uplink takes no server out of answers",
+        "uplink takes no server out of answers, unless a location with reference addresses finds it down",
     )
     by_line: bool = Field(
         False,

@@ -22,6 +22,11 @@ def applies_later(config: Config, node: str) -> bool:
     return bool(first_nodes) and node not in first_nodes and len(config.nodes) > 1
 
 
+def must_wait(allowed: Config, newest: Config, node: str) -> bool:
+    """Whether a node that answers from `allowed` has to wait for the first nodes before it uses `newest`."""
+    return applies_later(newest, node) and bool(staged_changes(allowed, newest))
+
+
 def is_staged(kind: str) -> bool:
     """Whether changes of this kind wait for the first nodes. Overrides, maintenance, silences, tokens and the documents
     that nodes write take effect at once."""

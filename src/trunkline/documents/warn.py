@@ -14,6 +14,7 @@ from trunkline.documents.dns_name import parse_name
 from trunkline.documents.document import Document
 from trunkline.documents.field_problem import FieldProblem, FieldProblems, run_rule
 from trunkline.documents.large_sort import sorted_in_steps
+from trunkline.documents.monitors.monitor import Monitor
 from trunkline.documents.pool import Address, Pool
 from trunkline.documents.reference import Share
 from trunkline.documents.settings import DEFAULT_SETTINGS, Settings
@@ -76,6 +77,8 @@ def _warnings_of_document(
     match document:
         case Address():
             return _warnings_of_address(document)
+        case Monitor():
+            return _warnings_of_monitor(document, config)
         case Pool():
             return _warnings_of_pool(document, config)
         case AccessDomain():
@@ -91,6 +94,13 @@ def _warnings_of_address(address: Address) -> Sequence[FieldProblem]:
     if address.mode == "auto" and address.manual_status == "unavailable":
         return [FieldProblem("manual_status", Reason("manual_status_ignored"))]
     return ()
+
+
+def _warnings_of_monitor(monitor: Monitor, config: Config) -> FieldProblems:
+    """With two locations, every disagreement is a tie. Adding a node changes what a tie means."""
+    locations = sorted(monitor.places or config.locations)
+    if len(locations) == 2 and monitor.failure_rate == 50 and config.keeps_tie and config.settings.tie is None:
+        yield FieldProblem("failure_rate", Reason("tie_of_two", locations=tuple(locations)))
 
 
 def _warnings_of_pool(pool: Pool, config: Config) -> FieldProblems:

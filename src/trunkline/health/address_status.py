@@ -20,6 +20,8 @@ from trunkline.results.checks import TaskState
 
 Verdicts = Mapping[Task, Verdict]
 
+NO_VERDICTS: Verdicts = {}
+
 NOT_MONITORED = Reason("not_monitored")
 
 UNMONITORED_ADDRESS = Status(Health.OK_NO_MONITOR, True, NOT_MONITORED)
@@ -96,6 +98,8 @@ def address_status(
         status_by_ip = {ip: _checked_status(address, tasks, verdicts) for ip, tasks in by_ip.items()}
         unchecked_status = _NOT_CHECKED if address.monitors else UNMONITORED_ADDRESS
         checked_status = flattened_health(config.hosts_of(address), resolutions, status_by_ip, unchecked_status)
+    elif address.name in config.cname_addresses and (dead_end := config.why_no_address(address.endpoint)):
+        checked_status = Status(Health.EXCEPTIONAL, False, dead_end)
     elif address.monitors:
         checked_status = _checked_status(address, tasks_of(address, config), verdicts)
     else:

@@ -12,6 +12,7 @@ from typing import NamedTuple
 from zlib import crc32
 
 from trunkline.reasons.reason import Reason, several
+from trunkline.results.problem_types import DELEGATION_BROKEN, DELEGATION_FAULTY, DELEGATION_UNCHECKED, ProblemType
 
 INTERVAL = 600
 """Seconds between two checks."""
@@ -25,14 +26,11 @@ CONFIRMATIONS = 3
 MAX_INCOMPLETE_CHECKS = 6
 """A problem is reported after more than this many incomplete checks in a row, an hour after the first of them."""
 
-BROKEN = "delegation_broken"
+BROKEN = DELEGATION_BROKEN.code
 """The code for faults that keep resolvers from resolving the zone."""
 
-FAULTY = "delegation_faulty"
+FAULTY = DELEGATION_FAULTY.code
 """The code for the other faults."""
-
-UNCHECKED = "delegation_unchecked"
-"""The code for a delegation that could not be checked for a long time."""
 
 DS_FAULTS = ("parent_with_ds", "parent_with_other_ds")
 """The reason codes which say that the parent's DS records do not match the zone's keys."""
@@ -108,19 +106,20 @@ class DelegationState:
         into_interval = (self.checked - crc32(zone.encode())) % INTERVAL
         return self.checked - into_interval + INTERVAL
 
-    def problems(self, zone: str) -> dict[str, DelegationProblem]:
-        """The problems to report, by their codes."""
+    def problems(self, zone: str) -> dict[ProblemType, DelegationProblem]:
+        """The problems to report, by their types."""
         problems = {}
-        for code in (BROKEN, FAULTY):
+        for problem_type in (DELEGATION_BROKEN, DELEGATION_FAULTY):
+            code = problem_type.code
             confirmed = [(fault, since) for fault, since in self.faults.values() if fault.code == code]
             if confirmed:
                 cause = several([fault.reason for fault, _ in confirmed])
                 keys = [fault.key for fault, _ in confirmed]
                 oldest = min(since for _, since in confirmed)
-                problems[code] = DelegationProblem(Reason(code, zone=zone, cause=cause), keys, oldest)
+                problems[problem_type] = DelegationProblem(Reason(code, zone=zone, cause=cause), keys, oldest)
         if self.incomplete_checks > MAX_INCOMPLETE_CHECKS:
-            reason = Reason(UNCHECKED, zone=zone, at=self.incomplete_since, cause=self.obstacle)
-            problems[UNCHECKED] = DelegationProblem(reason, [UNCHECKED], self.incomplete_since)
+            reason = Reason(DELEGATION_UNCHECKED.code, zone=zone, at=self.incomplete_since, cause=self.obstacle)
+            problems[DELEGATION_UNCHECKED] = DelegationProblem(reason, [reason.code], self.incomplete_since)
         return problems
 
 

@@ -47,7 +47,7 @@ class StatusRecord:
     enabled: bool
     reason: Reason
     held: bool = False
-    """Whether the brake holds this address, so that answers use an earlier status."""
+    """Whether the brake keeps this failing address in answers."""
     at: float = field(default=0.0, compare=False)
     planned: bool = False
     """Whether the status is due to maintenance, or silenced; see `in_maintenance`."""
@@ -297,7 +297,7 @@ def _title(change: StatusChange, impact: Impact) -> Reason:
 
 def _status_sentences(change: StatusChange) -> Iterator[Reason]:
     """The sentences of an alert about the present status."""
-    kind, _ = change.subject
+    kind, key = change.subject
     status = change.status
     if status.lines:
         yield Reason("it_is", cause=status.reason)
@@ -306,7 +306,10 @@ def _status_sentences(change: StatusChange) -> Iterator[Reason]:
     elif status.available:
         yield Reason("still_available" if change.event in BAD else "is_available", cause=status.reason)
     else:
-        yield Reason("is_down", cause=status.reason)
+        cause = Reason("held_failing", cause=status.reason) if status.held else status.reason
+        yield Reason("it_is" if status.held else "is_down", cause=cause)
+    if status.held:
+        yield Reason("drain_passes_brake", address=key)
 
 
 def _related_object_sentences(kind: Subject, key: str, config: Config, users: Users) -> Iterator[Reason]:

@@ -12,9 +12,11 @@ from math import inf
 
 from trunkline.documents.endpoint import endpoint_type
 from trunkline.health.line_verdicts import LineRules
+from trunkline.health.lost_locations import Deadlines, next_review, without_lost_votes
 from trunkline.health.observation import Report, Task, predecessors
 from trunkline.health.recent import Recent
-from trunkline.health.tally import UNKNOWN, Verdict, counts, judge
+from trunkline.health.report_order import sequence_gap
+from trunkline.health.tally import RECOVERING, UNKNOWN, Verdict, counts, judge
 from trunkline.reasons.reason import Reason
 from trunkline.results.checks import TaskState
 
@@ -42,10 +44,25 @@ class ExpectedTask:
     a failure."""
     by_line: LineRules | None = None
     """How the locations on each line judge the task; None if all locations together decide for all clients."""
+    deadlines: Deadlines | None = None
+    """How quickly the locations report; None if there is only one, which can neither outvote nor be outvoted."""
+    references_break_tie: bool = False
+    """Whether a tie counts as down, despite `keeps_tie`, if a location with reference addresses sees the failure."""
+
+    def valid_reports(self, reports: Sequence[Report], now: float) -> Sequence[Report]:
+        """The reports as they are judged; see `without_lost_votes`."""
+        return without_lost_votes(reports, self.deadlines, now, self.places) if self.deadlines else reports
+
+    def _keeps_tie(self, reports: Sequence[Report], now: float) -> bool:
+        if not (self.keeps_tie and self.references_break_tie):
+            return self.keeps_tie
+        failures = (report for report in reports if report.state is TaskState.ALERT)
+        return not any(report.has_references and counts(report, now, self.places) for report in failures)
 
     def verdict(self, reports: Sequence[Report], before: Verdict, now: float) -> Verdict:
         """The verdict that follows from these reports."""
-        tied = before if self.keeps_tie else _DOWN
+        reports = self.valid_reports(reports, now)
+        tied = before if self._keeps_tie(reports, now) else _DOWN
         verdict = judge(reports, self.failure_rate, now, self.places, tied.state)
         return self.by_line.with_lines(verdict, reports, tied, now) if self.by_line else verdict
 
@@ -53,20 +70,35 @@ class ExpectedTask:
 _DOWN = Verdict(TaskState.ALERT)
 
 
+@dataclass(slots=True)
+class _Return:
+    """A location is heard again after a loss of contact. `has_failure` says that it has reported a failure since."""
+
+    at: float
+    has_failure: bool = False
+
+
 class HealthState:
     """The latest reports by task and location, and the verdict on each task.
 
     `pending` are the tasks of this location that have not been run yet. `last_contact` is when each location last
-    reported, in seconds since the epoch. `recent` are the results of the last checks.
+    reported, in seconds since the epoch. `recent` are the results of the last checks. `location` is that of this node.
     """
 
-    def __init__(self) -> None:
+    def __init__(self, location: str = "") -> None:
+        self._location = location
         self.verdicts: dict[Task, Verdict] = {}
-        self.reports: dict[Task, dict[str, Report]] = {}
+        self.reports: dict[Task, Mapping[str, Report]] = {}
+        """The reports on a task are replaced as a whole, so that `copy` need not copy them."""
         self.pending: set[Task] = set()
         self.last_contact: dict[str, float] = {}
         self.recent = Recent()
         self._expected: dict[Task, ExpectedTask] = {}
+        self.review_at = inf
+        """When `review` must be called next, in seconds since the epoch."""
+        self._reviews: dict[Task, float] = {}
+        self._returns: dict[Task, dict[str, _Return]] = {}
+        """The locations that are back after a loss of contact, until they have begun and reported a new check."""
 
     @property
     def expected(self) -> Mapping[Task, ExpectedTask]:
@@ -99,6 +131,8 @@ class HealthState:
         for task in removed:
             self.verdicts.pop(task, None)
             self.reports.pop(task, None)
+            self._reviews.pop(task, None)
+            self._returns.pop(task, None)
         changed = [task for task, rules in expected.items() if task in self.reports and former_tasks.get(task) != rules]
         return removed, {task.address for task in changed if self._judge(task, now)}
 
@@ -141,39 +175,49 @@ class HealthState:
         """
         return {report.task.address for report in reports if self._add(report, now)}
 
+    def review(self, now: float) -> set[str]:
+        """Judges the tasks again on which an "up" has stopped counting. Returns the addresses with a new verdict."""
+        due_tasks = [task for task, due in self._reviews.items() if due <= now]
+        changed = {task.address for task in due_tasks if self._judge(task, now)}
+        self.review_at = min(self._reviews.values(), default=inf)
+        return changed
+
     def follow_clock(self, step: float) -> None:
         """Shifts the times in all reports after the clock has jumped by `step` seconds.
 
         Otherwise the report of a silent location could count for days, and new reports would seem older than the
         stored reports.
         """
-        for by_location in self.reports.values():
-            for location, report in by_location.items():
-                checked = report.checked + step if report.checked else 0.0
-                by_location[location] = replace(report, expires=report.expires + step, checked=checked)
 
-    def predict(self, expected: Mapping[Task, ExpectedTask], now: float) -> Mapping[Task, Verdict]:
-        """The verdicts that would apply if `expected` replaced the current tasks. May be called from another thread."""
-        verdicts = dict(self.verdicts)
-        for task, rules in expected.items():
-            if task in verdicts and rules != self._expected.get(task):
-                reports = tuple(self.reports.get(task, {}).values())
-                verdicts[task] = rules.verdict(reports, verdicts[task], now)
-        taken_over = _predecessors(dict(self._expected), expected)
-        return verdicts | {task: verdicts[earlier] for task, earlier in taken_over.items() if earlier in verdicts}
+        def shifted(report: Report) -> Report:
+            checked = report.checked + step if report.checked else 0.0
+            return replace(report, expires=report.expires + step, checked=checked)
+
+        for task, by_location in self.reports.items():
+            self.reports[task] = {location: shifted(report) for location, report in by_location.items()}
+        self._reviews = {task: due + step for task, due in self._reviews.items()}
+        self.review_at += step
+        self._returns.clear()
+
+    def copy(self) -> HealthState:
+        """The tasks, reports and verdicts as they are now, for previews. The copy has no response times."""
+        copy = HealthState()
+        copy.verdicts = self.verdicts.copy()
+        copy.reports = self.reports.copy()
+        copy._expected = self._expected.copy()
+        return copy
 
     def unconfirmed(self, expected: Mapping[Task, ExpectedTask]) -> frozenset[Task]:
         """The tasks in `expected` that would be down only because they take over a verdict.
 
         The verdict comes from a present task whose request or endpoint is different, so no check has confirmed it for
-        the new task. May be called from another thread.
+        the new task.
         """
-        verdicts = dict(self.verdicts)
-        present = dict(self._expected)
+        present = self._expected
         origins = {task: task for task in expected if task in present} | _predecessors(present, expected)
         unconfirmed = set()
         for task, origin in origins.items():
-            is_down = verdicts.get(origin, UNKNOWN).state is TaskState.ALERT
+            is_down = self.verdicts.get(origin, UNKNOWN).state is TaskState.ALERT
             if is_down and present[origin].request != expected[task].request:
                 unconfirmed.add(task)
         return frozenset(unconfirmed)
@@ -216,9 +260,11 @@ class HealthState:
     def reports_on(self, task: Task, now: float) -> tuple[tuple[Report, bool], ...]:
         """The latest report of each location on that task, ordered by location, and whether it still counts."""
         expected = self._expected.get(task)
-        by_location = self.reports.get(task, {}).copy()
-        locations = expected.places if expected else ()
-        return tuple((report, counts(report, now, locations)) for _, report in sorted(by_location.items()))
+        reports = [report for _, report in sorted(self.reports.get(task, {}).items())]
+        if not expected:
+            return tuple((report, False) for report in reports)
+        is_counted = [counts(report, now, expected.places) for report in expected.valid_reports(reports, now)]
+        return tuple(zip(reports, is_counted, strict=True))
 
     def reporting_locations(self, now: float) -> set[str]:
         """The locations with a current report on a task that they run. A report that they cannot check counts too."""
@@ -235,9 +281,11 @@ class HealthState:
         self._note_contact(report, now)
         if task not in self._expected or report.place not in self._expected[task].places:
             return False
-        by_location = self.reports.setdefault(task, {})
+        by_location = self.reports.get(task, {})
         last_report = by_location.get(report.place)
         if _is_outdated(report, last_report, now):
+            return False
+        if last_report and self._must_be_repeated(report, last_report, now):
             return False
         if not _is_undecided(report):
             self.pending.discard(task)
@@ -249,12 +297,36 @@ class HealthState:
             report = replace(report, checked=last_report.checked or min(last_report.expires, now))
         if last_report and _is_undecided(report) and last_report.state is not TaskState.NO_DATA:
             return False
-        by_location[report.place] = report
+        self.reports[task] = {**by_location, report.place: report}
         newly_unable = report.unable and not (
             last_report and last_report.unable and last_report.detail == report.detail
         )
         able_again = last_report is not None and last_report.unable and not report.unable
         return self._judge(task, now) or newly_unable or able_again
+
+    def _must_be_repeated(self, report: Report, last_report: Report, now: float) -> bool:
+        """Whether a report has a failure that its location found while contact with it was lost, and that a location in
+        contact does not see. Such a failure counts once a check that began after the return has confirmed it."""
+        task = report.task
+        expected = self._expected[task]
+        deadlines = expected.deadlines
+        if not deadlines or report.place == self._location or last_report.state is not TaskState.OK:
+            return False
+        back = self._returns.get(task, {}).get(report.place)
+        if now >= deadlines.overdue_at(last_report) and not (back and back.has_failure):
+            back = _Return(now)
+            self._returns.setdefault(task, {})[report.place] = back
+        if back is None:
+            return False
+        is_new_check = not report.checked or report.checked > back.at + deadlines.timeout
+        if is_new_check and report.reason.code not in RECOVERING:
+            del self._returns[task][report.place]
+            return False
+        back.has_failure = report.state is TaskState.ALERT
+        others = (other for other in self.reports[task].values() if other.place != report.place)
+        return back.has_failure and any(
+            other.state is TaskState.OK and deadlines.is_current(other, now, expected.places) for other in others
+        )
 
     def _note_contact(self, report: Report, now: float) -> None:
         """Updates `last_contact`. An expired report comes from the disk or from another node, so the contact was at the
@@ -269,7 +341,17 @@ class HealthState:
         before = self.verdicts.get(task, UNKNOWN)
         after = self.verdict_at(task, now)
         self.verdicts[task] = after
+        self._plan_review(task, now)
         return _outline(after) != _outline(before)
+
+    def _plan_review(self, task: Task, now: float) -> None:
+        deadlines = self._expected[task].deadlines
+        due = next_review(tuple(self.reports[task].values()), deadlines, now) if deadlines else inf
+        if due < inf:
+            self._reviews[task] = due
+            self.review_at = min(self.review_at, due)
+        else:
+            self._reviews.pop(task, None)
 
 
 def _sibling_key(task: Task) -> tuple[Task, str]:
@@ -318,10 +400,12 @@ def _is_undecided(report: Report) -> bool:
 
 
 def _is_outdated(report: Report, known: Report | None, now: float) -> bool:
-    """Whether `report` is about an earlier check than the `known` report of the same location.
+    """Whether `report` repeats the `known` report of the same location, or is about an earlier check.
 
-    If `known` has expired and `report` has not, the result is always False.
+    Sequence numbers decide if they can. Otherwise the result is False if `known` has expired and `report` has not.
     """
+    if known and (gap := sequence_gap(report, known)) is not None:
+        return gap <= 0
     if known is None or known.expires <= now < report.expires:
         return False
     return 0 < report.checked < known.checked - CHECK_TIME_TOLERANCE

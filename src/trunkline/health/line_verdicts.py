@@ -77,7 +77,7 @@ class LineRules:
     def _verdict(self, reports: Sequence[Report], tie: TaskState) -> Verdict:
         failed = [report for report in reports if report.state is TaskState.ALERT]
         if not is_down(len(failed), len(reports), self.failure_rate, tie):
-            return Verdict(TaskState.OK, reason_of_verdict(reports, failed, alert=False))
+            return Verdict(TaskState.OK, reason_of_verdict(reports, failed))
         first = min(failed, key=lambda report: report.place)
         reason = Reason("at_locations", failing=len(failed), count=len(reports), cause=first.reason)
         return Verdict(TaskState.ALERT, reason)

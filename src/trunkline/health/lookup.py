@@ -39,6 +39,8 @@ class Lookup:
     """The time of the latest attempt."""
     former_ips: tuple[str, ...] = ()
     """If the host exists but has no A record: the IP addresses of the last lookup that had any."""
+    sequence: int = 0
+    """Rises with each lookup of the process that makes them; 0 if unknown. See `report_order`."""
 
     @property
     def has_result(self) -> bool:
@@ -51,7 +53,7 @@ class Lookup:
         if earlier is None:
             return self
         if self.failure and self.resolved < earlier.resolved:
-            return replace(earlier, failure=self.failure, attempted=self.attempted)
+            return replace(earlier, failure=self.failure, attempted=self.attempted, sequence=self.sequence)
         if self.ips:
             return self
         last_ips = earlier.ips or earlier.former_ips
@@ -61,7 +63,9 @@ class Lookup:
 
     def as_failure(self, failure: Reason) -> Lookup:
         """This attempt as a failure, for when its result must not be used."""
-        return Lookup(self.host, self.location, self.line, failure=failure, attempted=self.attempted)
+        return Lookup(
+            self.host, self.location, self.line, failure=failure, attempted=self.attempted, sequence=self.sequence
+        )
 
     def shifted(self, seconds: float) -> Lookup:
         """This lookup with its times shifted, after the clock has jumped forward by `seconds`."""

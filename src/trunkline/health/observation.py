@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Mapping
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 
 from trunkline.reasons.reason import Reason
 from trunkline.results.checks import TaskState
@@ -58,6 +58,10 @@ class Observation:
     latency: float | None = None
     load: str | None = None
     """The value of the monitor's `load_header`; empty if the response lacks it, None if it was not read."""
+    is_isolated: bool = False
+    """Whether neither the server nor anything else has responded, so that this location may be cut off."""
+    has_references: bool = False
+    """Whether reference addresses would have shown if the network of this location were the cause of a failure."""
 
     @property
     def detail(self) -> str:
@@ -84,10 +88,20 @@ class Report:
     """Whether the location cannot run the check now. `state` is then the result of its last check."""
     checked: float = 0.0
     """The time of the last check; 0 if there was none."""
+    is_isolated: bool = field(default=False, kw_only=True)
+    """See Observation. It is never true of a report that was received: its location has reached a node."""
+    has_references: bool = field(default=False, kw_only=True)
+    """See Observation."""
     latency: float | None = None
     """The seconds that the response to the last check took; None if there was no response."""
     load: str | None = None
     """The value of the monitor's `load_header`; empty if the response lacks it, None if it was not read."""
+    sequence: int = 0
+    """Rises with each report of the process that runs the checks; 0 if unknown. See `report_order`."""
+    late: float = 0.0
+    """The seconds by which the most overdue check of the location, of any task, was late; 0 if all were on time."""
+    retries: bool = False
+    """Whether the location uses a `retry_interval` for the task."""
 
     @property
     def detail(self) -> str:

@@ -54,6 +54,11 @@ class Status:
         return next((status for _, status in self.lines if status.available), self)
 
     @property
+    def is_available_everywhere(self) -> bool:
+        """Whether the object is available on all lines, with all its IP addresses and record types."""
+        return self.available and not (self.lines or self.down_ips or self.types)
+
+    @property
     def is_split(self) -> bool:
         """Whether the object is available for some lines and not for others."""
         if not self.lines:

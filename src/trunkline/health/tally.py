@@ -20,6 +20,9 @@ NOT_CHECKED = Reason("not_checked")
 CANNOT_CHECK = ("cannot_check", "cannot_check_error")
 """The reason codes with which a location reports that it is unable to run a check."""
 
+RECOVERING = ("recovering", "recovering_until")
+"""The reason codes of a task that is still down, although its last check has passed."""
+
 HALF_IN_PER_CENT = 50
 """The only failure rate at which a tie is possible: exactly half of the locations find a task down."""
 
@@ -146,7 +149,7 @@ def judge(
         return Verdict(TaskState.NO_DATA, unable[0].reason) if unable else UNKNOWN
     failed = [report for report in counted if report.state is TaskState.ALERT]
     alert = is_down(len(failed), len(counted), failure_rate, tied)
-    return Verdict(TaskState.ALERT if alert else TaskState.OK, reason_of_verdict(counted, failed, alert), stale)
+    return Verdict(TaskState.ALERT if alert else TaskState.OK, reason_of_verdict(counted, failed), stale)
 
 
 def is_down(failed: int, counted: int, failure_rate: int, tied: TaskState) -> bool:
@@ -163,13 +166,12 @@ def counts(report: Report, now: float, locations: Container[str]) -> bool:
     return has_result and report.place in locations and report.expires > now
 
 
-def reason_of_verdict(counted: Sequence[Report], failed: Sequence[Report], alert: bool) -> Reason:
-    """The reason for a verdict, taken from a location that agrees with the verdict: the one whose name sorts first.
+def reason_of_verdict(counted: Sequence[Report], failed: Sequence[Report]) -> Reason:
+    """The reason for a verdict, taken from the location whose name sorts first. A failure is preferred to a success.
 
     If there are several locations and some see a failure, the reason also says how many see a failure.
     """
-    agreeing = failed if alert else [report for report in counted if report.state is TaskState.OK]
-    first = min(agreeing, key=lambda report: report.place)
+    first = min(failed or counted, key=lambda report: report.place)
     if len(counted) == 1 or not failed:
         return first.reason
     return Reason("failing_at", cause=first.reason, failing=len(failed), count=len(counted))

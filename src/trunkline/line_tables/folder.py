@@ -18,6 +18,7 @@ from pydantic import TypeAdapter
 
 from trunkline.errors import LineTableUnreadable
 from trunkline.line_tables.generation import read_info, read_json_file, write_file
+from trunkline.reasons.reason import reason_of
 from trunkline.runtime.disk import sync_folder
 
 EMBEDDED = 0
@@ -71,10 +72,10 @@ class Folder:
             return read_json_file(self.path / "in_use.json", _IN_USE)
         except FileNotFoundError as error:
             if self._numbers():
-                raise LineTableUnreadable(str(error)) from error
+                raise LineTableUnreadable(reason_of(error)) from error
             return InUse()
         except OSError as error:
-            raise LineTableUnreadable(str(error)) from error
+            raise LineTableUnreadable(reason_of(error)) from error
 
     @property
     def in_use_since(self) -> float:

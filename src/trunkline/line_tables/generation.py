@@ -25,6 +25,7 @@ from trunkline.lines.embedded import embedded_layers, embedded_sources, manifest
 from trunkline.lines.layer import Layer
 from trunkline.lines.table import LineTable, separate_private
 from trunkline.lines.table_file import layer_from_bytes, layer_to_bytes, table_from_bytes, table_to_bytes
+from trunkline.reasons.reason import Reason, reason_of
 from trunkline.results.line_table import TableInfo
 from trunkline.runtime.disk import sync_folder
 
@@ -38,7 +39,7 @@ def read_info(folder: Path) -> TableInfo:
     try:
         return read_json_file(folder / "made.json", _INFO)
     except OSError as error:
-        raise LineTableUnreadable(str(error)) from error
+        raise LineTableUnreadable(reason_of(error)) from error
 
 
 def read_json_file(path: Path, adapter: TypeAdapter[Parsed]) -> Parsed:
@@ -46,7 +47,7 @@ def read_json_file(path: Path, adapter: TypeAdapter[Parsed]) -> Parsed:
     try:
         return adapter.validate_json(path.read_bytes())
     except ValidationError as error:
-        raise LineTableUnreadable(f"{path}: {error.errors()[0]['msg']}") from error
+        raise LineTableUnreadable(Reason("located", where=str(path), cause=error.errors()[0]["msg"])) from error
 
 
 def read_table(folder: Path) -> LineTable:
@@ -156,7 +157,7 @@ def _read(path: Path, parse: Callable[[memoryview], Parsed]) -> Parsed:
     try:
         return parse(_mapped(path))
     except (OSError, ValueError, LineTableUnreadable) as error:
-        raise LineTableUnreadable(f"{path}: {error}") from error
+        raise LineTableUnreadable(Reason("located", where=str(path), cause=reason_of(error))) from error
 
 
 def _mapped(path: Path) -> memoryview:
@@ -189,7 +190,7 @@ def unpack_table(archive: bytes, folder: Path) -> None:
                 is_expected = member.isreg() and _GENERATION_FILE_NAME.fullmatch(member.name)
                 content = tar.extractfile(member) if is_expected else None
                 if content is None:
-                    raise LineTableUnreadable(f"{member.name!r} is not part of a line table")
+                    raise LineTableUnreadable(Reason("not_part_of_line_table", name=repr(member.name)))
                 (folder / member.name).write_bytes(content.read())
     except tarfile.TarError as error:
-        raise LineTableUnreadable(f"the line table of another node cannot be read: {error}") from None
+        raise LineTableUnreadable(Reason("shared_table_unreadable", error=str(error))) from None

@@ -8,13 +8,14 @@ import time
 from collections.abc import Iterator
 from dataclasses import dataclass, field, replace
 from secrets import token_hex
-from typing import Literal
+from typing import Any, Literal
 
 from pydantic import TypeAdapter
 
 from trunkline.documents.line import CustomLine
 from trunkline.errors import NotFound
 from trunkline.lines.table_diff import LineTableDiff
+from trunkline.reasons.reason import Reason
 from trunkline.results.line_table import FileComparison, Progress, State
 
 Kind = Literal["import", "remove", "compose", "diff", "agreement"]
@@ -89,7 +90,9 @@ class JobResult:
     diff: LineTableDiff | None = None
     comparison: FileComparison | None = None
     error: str = ""
-    """Why the job could not be done."""
+    """Why the job could not be done, in English."""
+    error_reason: dict[str, Any] | None = None
+    """The error as JSON. After an upgrade, the worker may have codes that the running node does not know."""
     waits: bool = False
     """Whether this node starts to use the new table only after other nodes use it."""
 
@@ -111,7 +114,7 @@ class Job:
     state: State = "running"
     progress: Progress = field(default_factory=Progress)
     result: JobResult | None = None
-    error: str = ""
+    error: Reason | None = None
     started: float = 0.0
     finished: float | None = None
 
@@ -136,7 +139,7 @@ class Jobs:
         """Records the progress of a running job."""
         self._jobs[job_id] = replace(self._jobs[job_id], progress=progress)
 
-    def finish(self, job_id: str, state: State, result: JobResult | None = None, error: str = "") -> None:
+    def finish(self, job_id: str, state: State, result: JobResult | None = None, error: Reason | None = None) -> None:
         """Records the end of a job."""
         job = self._jobs[job_id]
         self._jobs[job_id] = replace(job, state=state, result=result, error=error, finished=time.time())
@@ -144,7 +147,7 @@ class Jobs:
     def find(self, job_id: str) -> Job:
         """The job with this id; raises NotFound."""
         if job_id not in self._jobs:
-            raise NotFound(f"there is no line table job {job_id}; a restart of the node clears the list")
+            raise NotFound(Reason("job_not_found", id=job_id))
         return self._jobs[job_id]
 
     def __iter__(self) -> Iterator[Job]:
@@ -155,7 +158,7 @@ class Jobs:
 def check_layer_name(name: str) -> str:
     """Returns the name if it is a valid name for a layer. Otherwise raises ValueError with the reason."""
     if not re.fullmatch(r"[A-Za-z0-9_-]{1,40}", name) or not name.strip("-_"):
-        raise ValueError("a layer's name consists of letters, digits, - and _, at most 40 of them")
+        raise ValueError(Reason("layer_name_invalid"))
     if name.lower() in ("special", "supernets", "own", "embedded", "current", "previous"):
-        raise ValueError(f"{name} is reserved and cannot be replaced")
+        raise ValueError(Reason("layer_name_reserved", name=name))
     return name

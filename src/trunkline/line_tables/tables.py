@@ -25,7 +25,7 @@ from trunkline.line_tables.jobs import EXIT_NO_RESULT, REQUEST_JSON, RESULT_JSON
 from trunkline.lines.embedded import manifest, provinces, read_embedded, with_provinces
 from trunkline.lines.layer import Layer
 from trunkline.lines.table import LineTable
-from trunkline.reasons.reason import Reason
+from trunkline.reasons.reason import Reason, read_reason
 from trunkline.results.line_table import Progress, TableInfo
 from trunkline.runtime.logs import log
 
@@ -109,14 +109,14 @@ class LineTables:
             await asyncio.to_thread(self._save_in_use)
             await asyncio.to_thread((job_folder / "request.json").write_bytes, REQUEST_JSON.dump_json(request))
         except OSError as error:
-            raise LayerRefused(f"the node cannot save the table: {error}") from error
+            raise LayerRefused(Reason("table_not_saved", error=str(error))) from error
         exit_code, stderr = await _run_worker(self._folder.path, job_folder, on_progress)
         try:
             result = RESULT_JSON.validate_json((job_folder / "result.json").read_bytes())
         except FileNotFoundError:
             raise LayerRefused(request.file, _failure(exit_code, stderr)) from None
         if result.error:
-            raise LayerRefused(result.error)
+            raise LayerRefused(read_reason(result.error_reason, result.error))
         return result
 
     async def load(self, number: int) -> LoadedTable:
@@ -140,8 +140,8 @@ class LineTables:
         """When the current table was chosen, in seconds since the epoch; 0 if no table was ever chosen."""
         return self._since
 
-    @in_use_since.setter
-    def in_use_since(self, at: float) -> None:
+    def record_choice_time(self, at: float) -> None:
+        """Sets `in_use_since`, on disk too."""
         self._folder.in_use_since = at
         self._since = at
 
@@ -161,7 +161,7 @@ class LineTables:
         # Nodes adopt the most recent choice, so this choice must be later than that of the waiting table.
         since = max(now, self.chosen_since + 0.001)
         self._save_in_use()
-        self.in_use_since = since
+        self.record_choice_time(since)
         self._save_waiting(None)
         self._folder.delete_unused()
 
@@ -270,7 +270,7 @@ async def _run_worker(folder: Path, job_folder: Path, on_progress: Callable[[Pro
                     on_progress(Progress(**json.loads(line)))
                 exit_code = await process.wait()
         except TimeoutError:
-            raise LayerRefused(f"stopped, because it took more than {JOB_TIMEOUT / 60:g} minutes") from None
+            raise LayerRefused(Reason("job_timeout", minutes=JOB_TIMEOUT / 60)) from None
         finally:
             if process.returncode is None:
                 process.kill()
@@ -279,13 +279,13 @@ async def _run_worker(folder: Path, job_folder: Path, on_progress: Callable[[Pro
     return exit_code, stderr_text[-MAX_STDERR_LENGTH:]
 
 
-def _failure(exit_code: int, stderr: str) -> str:
+def _failure(exit_code: int, stderr: str) -> Reason:
     """Why a worker process ended without a result."""
     if exit_code == EXIT_NO_RESULT:
-        return "the result cannot be written: the disk is full or broken"
+        return Reason("job_result_not_written")
     lines = stderr.strip().splitlines()
     detail = lines[-1] if lines else f"exit code {exit_code}"
     was_killed_by_signal = exit_code < 0
     if "MemoryError" in stderr or was_killed_by_signal:
-        return f"the process that read it ended ({detail}): it needed too much memory, or was killed"
-    return f"internal error: {detail}"
+        return Reason("job_process_ended", detail=detail)
+    return Reason("job_internal_error", error=detail)

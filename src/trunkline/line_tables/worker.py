@@ -24,10 +24,10 @@ from pathlib import Path
 from select import select
 
 from trunkline.errors import LayerRefused, LineTableUnreadable, TrunklineError
-from trunkline.imports import formats, open_rows, sniff
-from trunkline.imports.format import Format, ImportOptions
 from trunkline.line_tables import generation
 from trunkline.line_tables.folder import EMBEDDED, Folder
+from trunkline.line_tables.formats import formats, open_rows, sniff
+from trunkline.line_tables.formats.format import Format, ImportOptions
 from trunkline.line_tables.jobs import EXIT_NO_RESULT, REQUEST_JSON, RESULT_JSON, JobRequest, JobResult
 from trunkline.lines.compose import ASN, COUNTRY, SPECIAL, SUPERNETS, compose
 from trunkline.lines.custom_lines import apply_custom_lines
@@ -39,6 +39,7 @@ from trunkline.lines.layer import Layer, Row, Source, build_layer, keep_fields
 from trunkline.lines.provinces import PROVINCE, rows_of_provinces
 from trunkline.lines.table import LineTable, separate_private
 from trunkline.lines.table_diff import LineTableDiff, diff_tables, limited_to
+from trunkline.reasons.reason import Reason, reason_of
 
 EMBEDDED_NAMES = COUNTRY, ASN, SUPERNETS, SPECIAL
 
@@ -69,14 +70,14 @@ def _run_catching_errors(request: JobRequest, folder: Folder, job_folder: Path) 
     try:
         return run(request, folder, job_folder)
     except LineTableUnreadable as error:
-        remedy = "`trunkline lines rollback` replaces a damaged table"
-        return JobResult(error=f"{error}; answers have not changed, and {remedy}")
+        reason = Reason("job_table_damaged", cause=reason_of(error))
     except TrunklineError as error:
-        return JobResult(error=str(error))
+        reason = reason_of(error)
     except OSError as error:
-        return JobResult(error=f"the node cannot save the table: {error}")
+        reason = Reason("table_not_saved", error=str(error))
     except MemoryError:
-        return JobResult(error=f"{request.file}: this needs more than {MAX_MEMORY >> 30} GiB of memory")
+        reason = Reason("job_needs_memory", file=request.file, gib=MAX_MEMORY >> 30)
+    return JobResult(error=str(reason), error_reason=reason.as_json())
 
 
 def _exit_when_node_exits() -> None:
@@ -191,8 +192,7 @@ def _read_layer(request: JobRequest, options: ImportOptions) -> tuple[Layer, str
     path = Path(request.path)
     format_ = _format(request, path)
     if request.line and format_.name != "cidr":
-        remedy = "omit --line, or add --format cidr if it is a plain list of networks"
-        raise LayerRefused(request.file, f"a file of the format {format_.name} names the lines itself", remedy)
+        raise LayerRefused(request.file, Reason("format_names_lines", format=format_.name))
     is_province = request.name == PROVINCE and format_.name == "mmdb"
     row_count = 0
 
@@ -223,7 +223,7 @@ def _format(request: JobRequest, path: Path) -> Format:
     if not request.format:
         return sniff(path)
     if request.format not in formats():
-        raise LayerRefused(request.file, f"there is no format {request.format}", f"formats are {', '.join(formats())}")
+        raise LayerRefused(request.file, Reason("format_not_found", format=request.format, formats=tuple(formats())))
     return formats()[request.format]
 
 
@@ -236,7 +236,7 @@ def _named_table(name: str, folder: Folder) -> LineTable:
     in_use = folder.in_use()
     number = {"embedded": EMBEDDED, "current": in_use.current, "previous": in_use.previous}[name]
     if number is None:
-        raise LayerRefused("there is no previous table: nothing has been imported yet")
+        raise LayerRefused(Reason("no_previous_table"))
     return embedded() if number == EMBEDDED else generation.read_table(folder.of(number))
 
 

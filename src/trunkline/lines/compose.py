@@ -29,6 +29,7 @@ from trunkline.lines.networks import IPAddress
 from trunkline.lines.ranges import ClientClasses, Labels, Ranges, ranges_of
 from trunkline.lines.splice import CLASS_LIMIT
 from trunkline.lines.table import LineTable
+from trunkline.reasons.reason import Reason
 
 SPECIAL = "special"
 SUPERNETS = "supernets"
@@ -101,8 +102,7 @@ def compose(layers: Sequence[Layer], version: str, base: BaseTable = EMPTY) -> L
         client_class = class_by_lines.setdefault(matching_lines(facts), len(class_by_lines))
         class_of_facts.append(client_class)
     if len(class_by_lines) > CLASS_LIMIT:
-        too_many = f"more than {CLASS_LIMIT:,} combinations of lines"
-        raise LayerRefused("the line table", too_many, "import fewer files")
+        raise LayerRefused(Reason("too_many_line_combinations", count=CLASS_LIMIT))
     halves = []
     for bits, (starts, fact_indexes) in zip((32, 128), combined.halves, strict=True):
         classes = array("H", map(class_of_facts.__getitem__, fact_indexes))

@@ -11,6 +11,7 @@ from typing import Any
 from trunkline.errors import LayerRefused
 from trunkline.lines.networks import IPAddress, to_address
 from trunkline.lines.ranges import LOW_64_BITS, Ranges
+from trunkline.reasons.reason import Reason
 
 NO_CARRIER = "-"
 """The value of `Facts.carrier` for a network that is known to belong to no carrier."""
@@ -118,8 +119,7 @@ def build_layer(name: str, rows: Iterable[Row], source: Source | None = None) ->
         if row_class is None:
             row_class = class_by_facts.setdefault(facts, len(class_by_facts))
             if row_class == MAX_DISTINCT_FACTS:
-                too_many = f"more than {MAX_DISTINCT_FACTS:,} different facts"
-                raise LayerRefused(f"layer {name}", too_many, "import less of it")
+                raise LayerRefused(Reason("too_many_facts", name=name, count=MAX_DISTINCT_FACTS))
         rows_by_bits[bits].add(first, last, row_class)
     v4 = rows_by_bits[32].ranges()
     v6 = rows_by_bits[128].ranges()

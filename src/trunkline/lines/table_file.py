@@ -30,6 +30,7 @@ from trunkline.errors import LineTableUnreadable
 from trunkline.lines.layer import NO_FACTS, Facts, Layer, source_from_json, source_to_json
 from trunkline.lines.ranges import ClientClasses, Ranges
 from trunkline.lines.table import LineTable
+from trunkline.reasons.reason import Reason, reason_of
 
 MAGIC = b"trunkline flat 3\n"
 
@@ -72,7 +73,7 @@ def layer_from_bytes(content: bytes | memoryview) -> Layer:
         header, columns = _parse(content, "layer")
         facts = tuple(Facts(*map(sys.intern, row)) for row in header["facts"])
         if facts[0] != NO_FACTS:
-            raise ValueError("the first entry is not empty")
+            raise ValueError(Reason("table_first_entry"))
         v4, v6 = _halves(columns)
         return Layer(str(header["name"]), facts, v4, v6, source_from_json(header["source"]))
 
@@ -162,10 +163,10 @@ def _parse(content: bytes | memoryview, kind: str) -> tuple[Header, Sequence[mem
     view = _verify_checksum(memoryview(content))
     header, offset = _read_header(view)
     if header["kind"] != kind:
-        raise ValueError("it has another type")
+        raise ValueError(Reason("table_other_type"))
     layout = list(_columns(header, offset))
     if layout[-1].end != len(view) or not header["v4"] or not header["v6"]:
-        raise ValueError("it is too short or too long")
+        raise ValueError(Reason("table_wrong_length"))
     columns = [view[column.begin : column.end].cast(cast(Any, column.typecode)) for column in layout]
     if header["order"] != sys.byteorder:
         return header, [_swapped(column) for column in columns]
@@ -194,9 +195,9 @@ def _swapped(column: memoryview) -> memoryview:
 def _verify_checksum(view: memoryview) -> memoryview:
     """The content without the checksum; raises ValueError if it is wrong."""
     if view[: len(MAGIC)] != MAGIC:
-        raise ValueError("unknown format or version")
+        raise ValueError(Reason("table_unknown_format"))
     if zlib.crc32(view[:-CRC_BYTES]) != int.from_bytes(view[-CRC_BYTES:], "little"):
-        raise ValueError("its checksum is wrong")
+        raise ValueError(Reason("table_wrong_checksum"))
     return view[:-CRC_BYTES]
 
 
@@ -204,7 +205,7 @@ def _read_header(view: memoryview) -> tuple[Header, int]:
     """The header, and the offset of the data after it."""
     line = _HEADER_LINE.match(view, len(MAGIC))
     if not line:
-        raise ValueError("it ends too early")
+        raise ValueError(Reason("table_ends_early"))
     return json.loads(line[0]), line.end()
 
 
@@ -214,4 +215,4 @@ def _reading() -> Iterator[None]:
     try:
         yield
     except (lzma.LZMAError, zlib.error, LookupError, TypeError, ValueError, AttributeError) as error:
-        raise LineTableUnreadable(f"not a line table file, or a damaged one: {error}") from error
+        raise LineTableUnreadable(Reason("table_file_damaged", cause=reason_of(error))) from error

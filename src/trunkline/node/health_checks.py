@@ -2,27 +2,34 @@
 
 from __future__ import annotations
 
+import asyncio
 import time
 from collections.abc import Callable, Collection, Iterable, Mapping
 from dataclasses import replace
 from functools import partial
+from math import inf
 from typing import NamedTuple
 
+from trunkline.checks.numbering import Numbering
+from trunkline.checks.prober import Prober
+from trunkline.checks.scheduler import MAX_CONCURRENT_CHECKS, CheckScheduler, Tallies
 from trunkline.documents.config import Config, count_changes
 from trunkline.documents.failover_time import lasts
 from trunkline.health.address_status import checked_endpoints
+from trunkline.health.assignment import Assignment, addresses_with_changed_checks, assignments_of, expected_of
 from trunkline.health.health_state import ExpectedTask, HealthState
 from trunkline.health.lookup import HostNews
+from trunkline.health.lost_locations import Deadlines
 from trunkline.health.observation import Report, Task
 from trunkline.health.resolution import NOTHING_RESOLVED, Resolutions
-from trunkline.probes.assignment import Assignment, addresses_with_changed_checks, assignments_of, expected_of
-from trunkline.probes.prober import Prober
-from trunkline.probes.scheduler import MAX_CONCURRENT_CHECKS, CheckScheduler, Tallies
 from trunkline.results.checks import TaskState
 from trunkline.runtime.threads import off_loop
 
 MIN_CLOCK_STEP = 0.5
 """A jump of the clock counts only if it is larger than this many seconds."""
+
+REVIEW_GAP = 0.05
+"""The shortest time in seconds between two reviews of verdicts. A lost location makes thousands of them due."""
 
 
 News = Report | HostNews
@@ -76,17 +83,20 @@ class HealthChecks:
         on_report: Callable[[], None],
         max_concurrent_checks: int = MAX_CONCURRENT_CHECKS,
     ) -> None:
-        self.health = HealthState()
+        self.health = HealthState(location)
         self.changed: set[str] = set()
         """The names of the addresses whose verdicts have changed since the last publication."""
         self.scheduler = CheckScheduler(prober, location, self._take_own, at_once=max_concurrent_checks)
-        self.listeners: list[Callable[[Collection[News]], None]] = []
-        """The functions that receive the reports and lookup results that this node passes on."""
+        self.listeners: list[Callable[[Collection[News], str], None]] = []
+        """The functions that receive the reports and lookup results that this node passes on; see `pass_on`."""
+        self._numbering = Numbering()
         self._on_report = on_report
         self.location = location
         self._clock_offset = time.time() - time.monotonic()
         self._loaded_reports: tuple[Report, ...] = ()
         self._assigned: _Basis | None = None
+        self._review_timer: asyncio.TimerHandle | None = None
+        self._review_at = inf
         self.on_clock_jump: Callable[[float], None] = lambda step: None
         """A function that is called with the seconds by which the clock has jumped."""
 
@@ -98,8 +108,9 @@ class HealthChecks:
     def begin(self, config: Config, resolutions: Resolutions = NOTHING_RESOLVED) -> None:
         """Starts the checks. The loaded verdicts count until each task has been checked."""
         self.assign(config, resolutions)
-        self.take(self.scheduler.last_reports())
-        self.take(self._earlier_reports(config))
+        others = self._earlier_reports(config)
+        # A tie may keep the verdict, so the reports are judged in the order in which their states began.
+        self.take(sorted([*self._own_earlier_reports(others), *others], key=lambda report: report.since))
         self.health.expect_first_results()
 
     @property
@@ -148,12 +159,13 @@ class HealthChecks:
         self.changed |= self.health.add_reports(reports, self.now())
         if pass_on:
             self.pass_on(reports)
+        self._plan_review()
         self._on_report()
 
-    def pass_on(self, news: Collection[News]) -> None:
-        """Gives news to all `listeners`."""
+    def pass_on(self, news: Collection[News], sender: str = "") -> None:
+        """Gives news to all `listeners`. `sender` is the node that has relayed them, and so does not need them."""
         for listener in self.listeners:
-            listener(news)
+            listener(news, sender)
 
     def now(self) -> float:
         """The time in seconds since the epoch. If the clock has jumped, the times in all reports are shifted first."""
@@ -186,7 +198,23 @@ class HealthChecks:
         return tallies, self.health.reports_of_others(self.location, endpoints)
 
     async def _take_own(self, report: Report) -> None:
-        self.take([report])
+        self.take([self._numbering.numbered(report)])
+
+    def _plan_review(self) -> None:
+        """Sets a timer for the moment at which a lost location stops counting: no report announces that."""
+        if self.health.review_at >= self._review_at:
+            return
+        if self._review_timer:
+            self._review_timer.cancel()
+        self._review_at = self.health.review_at
+        delay = max(self._review_at - time.time(), REVIEW_GAP)
+        self._review_timer = asyncio.get_running_loop().call_later(delay, self._review)
+
+    def _review(self) -> None:
+        self._review_at = inf
+        self.changed |= self.health.review(self.now())
+        self._plan_review()
+        self._on_report()
 
     def _down_first(self, assignments: Mapping[Task, Assignment]) -> Mapping[Task, Assignment]:
         """Orders the assignments so that servers that were down are checked first: they may have recovered."""
@@ -197,12 +225,23 @@ class HealthChecks:
 
         return {task: assignments[task] for task in sorted(assignments, key=is_up)}
 
+    def _own_earlier_reports(self, others: Collection[Report]) -> list[Report]:
+        """The loaded reports of this location. They have expired, unless one of the `others` disagrees: such a report
+        counts until the first check, or the restart would change the outcome of the vote."""
+        by_task = {report.task: report for report in self.scheduler.last_reports()}
+        for other in others:
+            report = by_task.get(other.task)
+            if report and report.state is not other.state and not report.checked:
+                expires = max(other.expires, report.expires)
+                by_task[other.task] = replace(report, checked=report.expires, expires=expires)
+        return list(by_task.values())
+
     def _earlier_reports(self, config: Config) -> list[Report]:
         """The loaded reports of other locations, with new expiry times.
 
         Without these reports, the first location to report after a start would decide alone. So each report gets a new
-        lifetime. The exception is a location that was already silent: if its report expired while other locations still
-        checked the task, the report stays expired.
+        lifetime. The exception is a location that was already silent: if its report was overdue while other locations
+        still checked the task, the report stays expired.
         """
         loaded = self._loaded_reports
         self._loaded_reports = ()
@@ -215,7 +254,7 @@ class HealthChecks:
         reports = []
         for report in loaded:
             if monitor := config.monitors.get(report.task.monitor):
-                was_silent = report.expires < last_check[report.task]
+                was_silent = Deadlines.of(monitor).overdue_at(report) < last_check[report.task]
                 expires = min(report.expires, now) if was_silent else now + lasts(monitor)
                 reports.append(replace(report, expires=expires))
         return reports

@@ -13,12 +13,16 @@ import time
 from collections.abc import Callable, Collection, Iterable, Iterator, Mapping
 from dataclasses import replace
 
+from trunkline.checks.host_query import Question
+from trunkline.checks.lookup_scheduler import LookupScheduler, Resolve
+from trunkline.checks.numbering import Numbering
 from trunkline.documents.config import Config
 from trunkline.documents.endpoint import is_one_host
 from trunkline.documents.host import Host
 from trunkline.health.by_line import lines_of_location
 from trunkline.health.host_status import why_without_ips
 from trunkline.health.lookup import HostNews, Lookup, SerialOffset
+from trunkline.health.report_order import is_new_lookup, sequence_gap
 from trunkline.health.resolution import (
     MAX_PERIOD,
     NOTHING_RESOLVED,
@@ -28,8 +32,6 @@ from trunkline.health.resolution import (
     resolution_of,
 )
 from trunkline.lines.catalogue import DEFAULT
-from trunkline.probes.host_query import Question
-from trunkline.probes.lookup_scheduler import LookupScheduler, Resolve
 from trunkline.reasons.reason import Reason
 from trunkline.runtime.destinations import Destinations
 from trunkline.snapshot.compile import Compiler
@@ -70,7 +72,8 @@ class HostLookups:
         """Whether new hosts are still being looked up for the first time."""
         self.incomplete: set[Host] = set()
         """The hosts for which a lookup has failed, or has found that the name or its A record does not exist."""
-        self.scheduler = LookupScheduler(resolve, location, lambda lookup: self.take([lookup]))
+        self._numbering = Numbering()
+        self.scheduler = LookupScheduler(resolve, location, self._take_own)
         self._location = location
         self._destinations = destinations
         self._changed = changed
@@ -152,8 +155,14 @@ class HostLookups:
             used = {host: resolution for host, resolution in self.resolutions.hosts.items() if host in self.usage}
             self.resolutions = replace(self.resolutions, hosts=used)
 
-    def take(self, news: Iterable[HostNews], *, pass_on: bool = True) -> None:
-        """Adds lookups of any location, and offsets of other nodes."""
+    def is_new(self, news: HostNews) -> bool:
+        """Whether a lookup or an offset that another node relays is later than what this node has."""
+        if isinstance(news, SerialOffset):
+            return news.offset > self._serial_offsets.get(news.zone, 0)
+        return is_new_lookup(news, self._lookups.get(news.host, {}).get((news.location, news.line)))
+
+    def take(self, news: Iterable[HostNews], *, pass_on: bool = True) -> list[HostNews]:
+        """Adds lookups of any location, and offsets of other nodes. Returns those that were accepted."""
         accepted: list[HostNews] = []
         for item in news:
             if isinstance(item, SerialOffset):
@@ -168,6 +177,10 @@ class HostLookups:
             self._changed()
         elif accepted and self._timer is None:
             self._timer = asyncio.get_running_loop().call_later(COMBINE_DELAY, self._combine)
+        return accepted
+
+    def _take_own(self, lookup: Lookup) -> None:
+        self.take([self._numbering.numbered(lookup)])
 
     def follow_clock(self, step: float) -> None:
         """Shifts the times in all lookups after the clock has jumped by `step` seconds."""
@@ -178,7 +191,7 @@ class HostLookups:
         """Stores a lookup, and returns it as it is stored. Returns None if a later lookup is stored already."""
         lookups = self._lookups.setdefault(lookup.host, {})
         earlier = lookups.get((lookup.location, lookup.line))
-        if earlier and lookup.attempted < min(earlier.attempted, time.time()) - ATTEMPT_TIME_TOLERANCE:
+        if earlier and _is_outdated(lookup, earlier):
             return None
         lookup = self._checked(lookup).after(earlier)
         lookups[lookup.location, lookup.line] = lookup
@@ -252,6 +265,13 @@ class HostLookups:
             return []
         self._serial_offsets = {**self._serial_offsets, news.zone: news.offset}
         return [news]
+
+
+def _is_outdated(lookup: Lookup, known: Lookup) -> bool:
+    """Whether `lookup` repeats the `known` lookup, or is an earlier one."""
+    if (gap := sequence_gap(lookup, known)) is not None:
+        return gap <= 0
+    return lookup.attempted < min(known.attempted, time.time()) - ATTEMPT_TIME_TOLERANCE
 
 
 def _is_incomplete(host: Host, resolution: Resolution, lookups: Iterable[Lookup]) -> bool:

@@ -1,11 +1,14 @@
 """A running node: documents and health reports in, snapshots out to the engine.
 
-    store ──► StoreSession ──► StoreFollower ──► config ──┐
+    store ──► StoreSession ──► StoreFollower ──► stored ──┐
       ▲                                                   ├──► PublishLoop ──► engine, and the snapshot on disk
       │                     checks, agents ──► verdicts ──┘         │
       └───────────────────── loops that derive state ◄──────────────┘
 
 A report has the result of health checks at one location. A verdict combines the reports of all locations.
+
+A node has three configurations, which are the same once a change is complete. `stored` is the newest in the store.
+`allowed` is what a staged rollout lets this node use. `answering` is what the engine answers with.
 
 StoreSession and PublishLoop do not wait for each other: without a store, the node continues to check and to answer with
 the last documents that it knows.
@@ -19,25 +22,29 @@ from __future__ import annotations
 import asyncio
 import platform
 import time
-from collections.abc import Awaitable, Callable, Iterable, Mapping, Sequence, Set
+from collections.abc import Awaitable, Callable, Mapping, Sequence, Set
 from functools import partial
 from pathlib import Path
 
 from trunkline.alerts.attempt import Send, send
 from trunkline.alerts.delivery import Delivery
+from trunkline.checks.lookup_scheduler import Resolve, resolve_nothing
+from trunkline.checks.prober import Prober
+from trunkline.checks.scheduler import MAX_CONCURRENT_CHECKS
 from trunkline.documents.config import Config
-from trunkline.documents.document import Document
 from trunkline.documents.staged import applies_later
 from trunkline.engine import Engine
-from trunkline.errors import NotReady, Problem
+from trunkline.errors import NotReady
 from trunkline.line_tables.tables import LineTables
 from trunkline.lines.table import LineTable
-from trunkline.node.agreed_demand import Agreement
-from trunkline.node.alert_situation import live_situation
 from trunkline.node.change_feed import ChangeFeed
-from trunkline.node.documents_file import DOCUMENTS, DocumentsFile
-from trunkline.node.engine_state import EngineState, EngineUpdate
-from trunkline.node.event_log import EventLog
+from trunkline.node.cluster import Alone, Cluster
+from trunkline.node.disk.documents_file import DOCUMENTS, DocumentsFile
+from trunkline.node.disk.restart_state import RestartState
+from trunkline.node.disk.state_file import HealthChange
+from trunkline.node.engine_update import EngineUpdate
+from trunkline.node.events.alert_situation import live_situation
+from trunkline.node.events.log import EventLog
 from trunkline.node.health_checks import HealthChecks
 from trunkline.node.host_lookups import HostLookups
 from trunkline.node.loops.active_members import ActiveMembers
@@ -52,6 +59,7 @@ from trunkline.node.loops.location_lines import LocationLines
 from trunkline.node.loops.loop import Loop, Trigger
 from trunkline.node.loops.overload import LostQueryWatch, OverloadWatch, lost_queries
 from trunkline.node.loops.overrides import MaintenanceStarts, OverrideEnds, SilenceEnds
+from trunkline.node.loops.pace import PaceWatch
 from trunkline.node.loops.proxy_drops import ProxyDropWatch
 from trunkline.node.loops.query_readings import QueryReadings
 from trunkline.node.loops.rankings import Rankings
@@ -61,31 +69,30 @@ from trunkline.node.loops.serials import SerialCorrections
 from trunkline.node.loops.signing_keys import SigningKeys
 from trunkline.node.loops.spill_over import DemandSteps, MissingDemandWatch, SpillPreparation, SpillWatch
 from trunkline.node.loops.stated_loads import StatedLoads
+from trunkline.node.loops.unexpected_statuses import UnexpectedStatusWatch
 from trunkline.node.loops.writer import DerivedWriter
+from trunkline.node.network import Network
 from trunkline.node.problem_list import ProblemLister, ProblemSources
-from trunkline.node.problems import DELEGATION_PROBLEMS, NOT_PUBLISHED, ROLLOUT, NodeProblem, Problems
+from trunkline.node.problems import NodeProblem, Problems
 from trunkline.node.publish_loop import Phase, PublishLoop
 from trunkline.node.publisher import Publisher
 from trunkline.node.query_log import write_query_log
-from trunkline.node.query_rates import QueryMeter
-from trunkline.node.query_sum import QuerySum
-from trunkline.node.restart_state import RestartState
 from trunkline.node.revisions import Revisions
-from trunkline.node.series_recorder import SERIES, SeriesRecorder
 from trunkline.node.staged_documents import StagedDocuments
-from trunkline.node.state_file import HealthChange
 from trunkline.node.store_follower import StoreFollower
 from trunkline.node.store_session import SYSTEM_USER, StoreSession
+from trunkline.node.traffic.agreed_demand import Agreement
+from trunkline.node.traffic.query_rates import QueryMeter
+from trunkline.node.traffic.query_sum import QuerySum
+from trunkline.node.traffic.series_recorder import SERIES, SeriesRecorder
 from trunkline.node.write_lock import WriteLock
-from trunkline.probes.lookup_scheduler import Resolve, resolve_nothing
-from trunkline.probes.prober import Prober
-from trunkline.probes.scheduler import MAX_CONCURRENT_CHECKS
 from trunkline.reasons.flapping import Flaps
 from trunkline.reasons.reason import Reason, several
 from trunkline.results.logs import DeliveryResult
-from trunkline.runtime.destinations import DEFAULT, Destinations
+from trunkline.results.problem_types import BRAKE, NOT_PUBLISHED, ROLLOUT
 from trunkline.runtime.supervise import restart_on_error
 from trunkline.snapshot.server_options import NO_IDENTITY, ServerIdentity
+from trunkline.snapshot.state import EngineState
 from trunkline.store.contract import Edit, Store
 from trunkline.store.watch import Notifier
 
@@ -93,11 +100,11 @@ from trunkline.store.watch import Notifier
 class Node:
     """Connects the parts of a node and runs them. Use it only in the event loop's thread.
 
-    saved        the file of the last snapshot; the node keeps its other files next to it
-    takes_over   this process replaces an old process that still answers, and so must not start without the store
-    answering    the engine already answers from the saved snapshot, and that snapshot is up to date
-    is_restored  the store comes from a backup
-    resolve      looks up flattened hosts; IP addresses that `destinations` does not allow are ignored
+    saved         the file of the last snapshot; the node keeps its other files next to it
+    takes_over    this process replaces an old process that still answers, and so must not start without the store
+    is_answering  the engine already answers from the saved snapshot, and that snapshot is up to date
+    is_restored   the store comes from a backup
+    resolve       looks up flattened hosts; IP addresses that `network` does not allow are ignored
     """
 
     def __init__(
@@ -107,29 +114,23 @@ class Node:
         line_tables: LineTables,
         prober: Prober,
         saved: Path,
+        network: Network,
         place: str = "here",
         checks_at_once: int = MAX_CONCURRENT_CHECKS,
         identity: ServerIdentity = NO_IDENTITY,
         *,
         takes_over: bool = False,
-        answering: bool = False,
+        is_answering: bool = False,
         is_restored: bool = False,
         send_alert: Send = send,
         resolve: Resolve = resolve_nothing,
-        destinations: Destinations = DEFAULT,
     ) -> None:
         self.place = place
         """The name of this node, which is also the name of its location."""
-        self.dns: tuple[tuple[str, int], ...] = ()
-        """The addresses and ports at which the engine listens."""
-        self.dns_proxy: tuple[tuple[str, int], ...] = ()
-        """The addresses and ports at which the engine listens for proxies."""
-        self.trusted_proxies: tuple[str, ...] = ()
-        """The networks that may send to `dns_proxy`."""
-        self.known_addresses: Sequence[str] = ()
-        """The source addresses that other name servers accept for NOTIFY and transfer requests. Empty means any."""
-        self.resolvers: Sequence[tuple[str, int]] = ()
-        """The addresses and ports of the resolvers that the operator has chosen; empty for those of the system."""
+        self.network = network
+        """Where this node listens, and how it reaches other machines."""
+        self.cluster: Cluster = Alone()
+        """The other nodes; see `join`."""
         self.state_folder = saved.parent
         """The folder with the files of this node."""
         self.problems = Problems(self._problem_changed, self.send_status)
@@ -145,8 +146,6 @@ class Node:
         """The store and its newest documents."""
         self.writing = WriteLock(self.problems)
         """Hold this lock to write documents."""
-        self.unreadable_by_others: Callable[[Iterable[Document]], Sequence[Problem]] = lambda documents: ()
-        """Finds the parts of these objects that nodes of older releases could not read. Replication sets it."""
         self.staged = StagedDocuments(place)
         """The documents that this node may answer with during a staged rollout."""
 
@@ -155,14 +154,14 @@ class Node:
         """Runs the health checks of this location, and takes the reports of the others."""
         self.health = self.checks.health
         """The reports of all locations, and the verdicts that follow from them."""
-        self.hosts = HostLookups(resolve, place, destinations, self._hosts_resolved, self.checks.pass_on)
+        self.hosts = HostLookups(resolve, place, network.destinations, self._hosts_resolved, self.checks.pass_on)
         """The lookups of flattened hosts at all locations, and the resolutions that follow from them."""
         self.checks.on_clock_jump = self.hosts.follow_clock
 
         # Query counts
         self.demand_news = Notifier()
         """Wakes the tasks that send query counts and the agreed demand to other nodes."""
-        self.queries = QuerySum(QueryMeter(engine), place, lambda: self.config.nodes, self.demand_news.notify)
+        self.queries = QuerySum(QueryMeter(engine), place, lambda: self.stored.nodes, self.demand_news.notify)
         """The queries of the last minute at all nodes."""
         self.agreement = Agreement(self._demand_agreed)
         """The demand from which all nodes compute the shares of spill-over."""
@@ -189,7 +188,7 @@ class Node:
         """Saves and loads the state that the next process needs to continue."""
         self.token_uses = self._restart_state.token_uses
         """When each token was last used at this node."""
-        self._answers_from_start = answering
+        self._answers_from_start = is_answering
         self.publishing = PublishLoop(
             self.publisher,
             self.staged,
@@ -217,21 +216,22 @@ class Node:
         """Samples the counters for charts and query rates."""
 
         # Loops that derive state
+        self.pace = PaceWatch(self.health, lambda: self.answering, self.place, lambda: self.checks.scheduler.lateness)
         self.stated_loads = StatedLoads(
-            self.health, self._published_config, lambda: self.hosts.resolutions, self._addresses_changed
+            self.health, lambda: self.answering, lambda: self.hosts.resolutions, self._addresses_changed
         )
         """The utilisation that servers state in their health checks."""
         self.overload = OverloadWatch(self.queries, self._engine_state, lambda: self.stated_loads.overloads)
         """Finds the addresses that get more queries than their capacity."""
-        self.location_lines = LocationLines(self.documents, self.publisher, place, lambda: self.dns)
+        self.location_lines = LocationLines(self.documents, self.publisher, place, network.dns)
         """Finds the lines of locations from their addresses."""
         self.rankings = Rankings(self.publisher, self.health)
         """Orders the members of lists with the policy `fastest`."""
-        self._disabled_names = DisabledNameWatch(engine, self._published_config)
+        self._disabled_names = DisabledNameWatch(engine, lambda: self.answering)
         self._active_members = ActiveMembers(self.publisher)
         self._serials = SerialCorrections(self.documents, lacks_writes=is_restored)
         writer = DerivedWriter(self.documents, self.staged, self.writing, self.write)
-        self.loops = LoopRunner(writer.write, self.problems, self.checks.now)
+        self.loops = LoopRunner(writer.write, self.problems, lambda: self.cluster, self.checks.now)
         """Runs the loops that derive state."""
         self.loops.add(*self._all_loops())
 
@@ -242,7 +242,15 @@ class Node:
         """Sends alerts, and repeats failed attempts."""
         name = platform.node() if place == "here" else place
         situation = live_situation(self.publisher, self.health, self.hosts, self.queries, self.overload)
-        self._event_log = EventLog(self._delivery, lambda: self.config, self.problems, node=name, situation=situation)
+        self._event_log = EventLog(
+            self._delivery,
+            lambda: self.stored,
+            self.problems,
+            node=name,
+            situation=situation,
+            is_sender=lambda: self.cluster.is_responsible(),
+            console_url=network.console_url,
+        )
         """Turns changes of health, answers and problems into alerts and log entries."""
         self.alerts = self._event_log.alerts
         """Decides whether this node sends an alert, or leaves it to another node."""
@@ -265,7 +273,7 @@ class Node:
         self.documents.tasks = self._event_log.keep, self._run_loops_with_store
 
     def _all_loops(self) -> Sequence[Loop]:
-        """The loops that derive state. `serve.server` adds those that belong to a higher layer."""
+        """The loops that derive state. `serve.assembly` adds those that belong to a higher layer."""
         check_problems = CheckProblems(self.checks.scheduler)
         return (
             self._active_members,
@@ -280,8 +288,10 @@ class Node:
             Retention(self.documents),
             ExpiredSignIns(self.documents),
             check_problems,
+            self.pace,
             HostProblems(self.hosts),
-            BlindSpotWatch(self.health, self._published_config, self.place, check_problems.has_fault),
+            BlindSpotWatch(self.health, lambda: self.answering, self.place, check_problems.has_fault),
+            UnexpectedStatusWatch(self.health, lambda: self.answering, self._addresses_changed),
             self.stated_loads,
             QueryReadings(self.queries),
             DemandSteps(self.agreement, self.queries, self._engine_state, lambda: self.stated_loads.utilisation),
@@ -294,6 +304,14 @@ class Node:
             ProxyDropWatch(self.engine.proxy_drops),
             DnstapWatch(self.engine.dnstap_status),
         )
+
+    def join(self, cluster: Cluster) -> None:
+        """Makes this node one of several. Call it before `run`.
+
+        The cluster is no argument of the constructor, because it describes this node to the others and so needs it.
+        """
+        self.cluster = cluster
+        self.staged.first_nodes = cluster.first_nodes
 
     async def run(self) -> None:
         """Runs until cancelled. Raises StoreUnreadable if there is neither a store nor a saved state to start with."""
@@ -327,19 +345,24 @@ class Node:
     # The state of the node
 
     @property
-    def config(self) -> Config:
-        """The newest documents."""
+    def stored(self) -> Config:
+        """The newest documents in the store."""
         return self.documents.config
 
     @property
-    def applied(self) -> Config:
-        """The documents that this node may answer with: `config`, unless other nodes have to apply it first."""
-        return self.staged.config if self.staged.has_documents else self.config
+    def allowed(self) -> Config:
+        """The documents that this node may answer with: `stored`, unless other nodes have to apply it first."""
+        return self.staged.config if self.staged.has_documents else self.stored
+
+    @property
+    def answering(self) -> Config:
+        """The documents that the engine answers with; empty before the first publication."""
+        return self.publisher.compiled.config
 
     @property
     def must_wait(self) -> bool:
         """Whether other nodes apply changes before this one."""
-        return self.staged.first_nodes is not None and applies_later(self.config, self.place)
+        return self.cluster.first_nodes is not None and applies_later(self.stored, self.place)
 
     @property
     def store(self) -> Store:
@@ -369,9 +392,9 @@ class Node:
         """
         problems = self.problems.present
         reasons = [self.publishing.reason, self.documents.handover]
-        if not any(problem.code == ROLLOUT for problem in problems):
+        if not any(problem.type is ROLLOUT for problem in problems):
             reasons.append(self.staged.reason)
-        reasons.extend(problem.reason for problem in problems if problem.base_code not in DELEGATION_PROBLEMS)
+        reasons.extend(problem.reason for problem in problems if not problem.zone)
         return several([reason for reason in reasons if reason])
 
     @property
@@ -379,7 +402,7 @@ class Node:
         """The present input for the list of problems. Any thread may read it."""
         return ProblemSources(
             published=self.publisher.published,
-            config=self.config,
+            config=self.stored,
             not_ready=None if self.ready else self.publishing.reason,
             node_problems=self.problems.present,
             overloads=self.overload.present,
@@ -394,14 +417,14 @@ class Node:
     @property
     def failure(self) -> Reason | None:
         """The internal error that prevents this node from publishing its documents, line table or health."""
-        reasons = (problem.reason for problem in self.problems.present if problem.code == NOT_PUBLISHED)
+        reasons = (problem.reason for problem in self.problems.present if problem.type is NOT_PUBLISHED)
         return self.publishing.failure or next(reasons, None)
 
     @property
     def published(self) -> EngineState:
         """What the engine answers with; raises NotReady before the first publication."""
         if not self.publishing.published:
-            raise NotReady(self.because)
+            raise NotReady(self.reason)
         return self.publisher.published
 
     @property
@@ -409,22 +432,10 @@ class Node:
         """The line table in use, without custom lines."""
         return self.publisher.table
 
-    @property
-    def compiled_config(self) -> Config:
-        """The documents that the engine answers with; raises NotReady before the first publication."""
-        return self.published.compiled.config
-
-    @property
-    def asked_at(self) -> tuple[str, int]:
-        """The address and port at which this machine can query this node."""
-        host, port = self.dns[0]
-        loopback_for_wildcard = {"0.0.0.0": "127.0.0.1", "::": "::1"}
-        return loopback_for_wildcard.get(host, host), port
-
     # Called by the higher layers
 
     async def write(self, edits: Sequence[Edit], reason: str, by: str = SYSTEM_USER) -> int:
-        """Writes documents without validating them. Returns the new revision as soon as `config` includes the write.
+        """Writes documents without validating them. Returns the new revision as soon as `stored` includes the write.
         The caller must hold the lock `writing`."""
         revision = await self.documents.write_unchecked(edits, reason, by)
         await self.revisions.wait_for(revision, published=False)
@@ -451,9 +462,6 @@ class Node:
     def _engine_state(self) -> EngineState:
         return self.publisher.published
 
-    def _published_config(self) -> Config:
-        return self.publisher.compiled.config
-
     def _report_received(self) -> None:
         self.publishing.report_received()
 
@@ -469,11 +477,18 @@ class Node:
 
     def _engine_updated(self, update: EngineUpdate) -> None:
         self._restart_state.note_published()
+        self._note_brake()
         self.publishing.touch(update)
         if self.publisher.compiled.choices:
             self.queries.meter.note_names()
         self._active_members.note_recompiled(update.keys)
         self.loops.wake(Trigger.PUBLICATION)
+
+    def _note_brake(self) -> None:
+        if held := self.publisher.held:
+            self.problems.report(BRAKE, Reason("brake_holds", cause=held.reason), log_update=False)
+        else:
+            self.problems.clear(BRAKE)
 
     def _log_update(self, update: EngineUpdate) -> None:
         self._event_log.take(update)

@@ -11,16 +11,18 @@ from threading import Lock
 
 from trunkline.documents.config import Config
 from trunkline.health.utilisation import Overload
-from trunkline.node.engine_state import EngineState
-from trunkline.node.problems import DISABLED_NAMES, OVERLOAD, SPILLING, NodeProblem
+from trunkline.impact.analyses import incidents_of, outages_of, spills_of
+from trunkline.impact.incidents import MAX_EXAMPLES
+from trunkline.impact.maintenance import outage_while_drained
+from trunkline.impact.server_problems import first_names, headline, server_problems
+from trunkline.node.problems import NodeProblem
 from trunkline.reasons.flapping import Flaps
 from trunkline.reasons.reason import Reason
 from trunkline.results import problem_kinds as kinds
+from trunkline.results.problem_types import BRAKE, DISABLED_NAMES, OVERLOAD, SPILLING, ProblemType
 from trunkline.results.problems import ListedProblem, ProblemList
 from trunkline.runtime.memory import Latest
-from trunkline.snapshot.incidents import MAX_EXAMPLES
-from trunkline.snapshot.outages import names_that_depend_on
-from trunkline.snapshot.server_problems import first_names, headline, server_problems
+from trunkline.snapshot.state import EngineState
 
 MAINTENANCE_NOTICE = 7 * 86_400
 """Maintenance is listed from this many seconds before its start."""
@@ -39,13 +41,13 @@ class ProblemSources:
     overloads: Sequence[Overload]
     flapping: Mapping[str, Flaps]
 
-    def node_problem(self, code: str) -> NodeProblem | None:
-        """The node's problem with this code, if it exists."""
-        return next((problem for problem in self.node_problems if problem.code == code), None)
+    def node_problem(self, problem_type: ProblemType) -> NodeProblem | None:
+        """The node's problem of this type, if it exists."""
+        return next((problem for problem in self.node_problems if problem.type is problem_type), None)
 
-    def since(self, code: str) -> float | None:
-        """When the node's problem with this code began, if it exists."""
-        problem = self.node_problem(code)
+    def since(self, problem_type: ProblemType) -> float | None:
+        """When the node's problem of this type began, if it exists."""
+        problem = self.node_problem(problem_type)
         return problem.since if problem else None
 
 
@@ -55,7 +57,7 @@ class _ServerProblems:
     names_down: int
     headline: Reason | None
     outage_without: Callable[[frozenset[str]], Reason | None]
-    """`_outage_without` for this publication, with a cache."""
+    """`outage_while_drained` for this publication, with a cache."""
 
 
 class ProblemLister:
@@ -72,7 +74,7 @@ class ProblemLister:
         problems = [
             *servers.problems,
             *_node_problems(sources),
-            *_brake(sources.published, servers.problems),
+            *_brake(sources, servers.problems),
             *_overloads(sources),
             *_spills(sources),
             *_maintenance(sources.config, time.time(), servers),
@@ -94,17 +96,11 @@ class ProblemLister:
 
 def _examine(sources: ProblemSources) -> _ServerProblems:
     published = sources.published
-    outages = published.outages
-    problems = server_problems(outages, published.incidents, sources.flapping, published.compiled.config)
+    outages = outages_of(published)
+    problems = server_problems(outages, incidents_of(published), sources.flapping, published.compiled.config)
     names_down, title = headline(outages)
-    outage_without = cache(partial(_outage_without, published))
+    outage_without = cache(partial(outage_while_drained, published))
     return _ServerProblems(problems, names_down, title, outage_without)
-
-
-def _outage_without(published: EngineState, addresses: frozenset[str]) -> Reason | None:
-    """Which names would have no working server without these addresses; None if there are none."""
-    names = names_that_depend_on(addresses, published.compiled, published.availability)
-    return Reason("no_working_server", name=min(names), more=len(names) - 1 or None) if names else None
 
 
 def _with_disabled_names(names_down: int, disabled: Reason) -> tuple[int, Reason]:
@@ -121,17 +117,17 @@ def _node_problems(sources: ProblemSources) -> Iterator[ListedProblem]:
     if sources.not_ready:
         yield kinds.ANSWERING.problem("not_ready", Reason("not_answering", cause=sources.not_ready))
     for problem in sources.node_problems:
-        if problem.code not in (OVERLOAD, SPILLING):  # `_overloads` and `_spills` make their rows
-            kind = kinds.kind_of(problem.reason, problem.code)
-            advice = Reason("disabled_names_advice") if problem.code == DISABLED_NAMES else None
-            yield kind.problem(problem.code, problem.reason, advice, since=problem.since)
+        if problem.type not in (BRAKE, OVERLOAD, SPILLING):  # `_brake`, `_overloads` and `_spills` make their rows
+            yield problem.type.kind.problem(problem.code, problem.reason, problem.type.advice, since=problem.since)
 
 
-def _brake(published: EngineState, listed: Iterable[ListedProblem]) -> Iterator[ListedProblem]:
+def _brake(sources: ProblemSources, listed: Iterable[ListedProblem]) -> Iterator[ListedProblem]:
     """The row for a brake that holds, unless another row already says that the brake keeps dead servers in answers."""
-    held = published.held
-    if held and not any("brake_keeps_failing" in problem.summary_reason.codes for problem in listed):
-        yield kinds.NODE.problem("brake", Reason("brake_holds", cause=held.reason), since=held.since)
+    problem = sources.node_problem(BRAKE)
+    if problem and not any("brake_keeps_failing" in row.summary_reason.codes for row in listed):
+        held = sources.published.held
+        since = held.since if held else problem.since  # a hold may have begun before the node started
+        yield BRAKE.kind.problem(BRAKE.code, problem.reason, since=since)
 
 
 def _overloads(sources: ProblemSources) -> Iterator[ListedProblem]:
@@ -139,17 +135,17 @@ def _overloads(sources: ProblemSources) -> Iterator[ListedProblem]:
     for load in sources.overloads:
         if load.warning:
             is_overridden = load.name in sources.config.overrides
-            yield kinds.OVERLOAD.problem(
+            yield OVERLOAD.kind.problem(
                 load.name, load.warning, since=since, addresses=[load.name], overridden=is_overridden
             )
 
 
 def _spills(sources: ProblemSources) -> Iterator[ListedProblem]:
-    if spills := sources.published.spills:
-        yield kinds.SPILL_OVER.problem(
-            SPILLING,
+    if spills := spills_of(sources.published):
+        yield SPILLING.kind.problem(
+            SPILLING.code,
             spills.reason,
-            Reason("spill_advice"),
+            SPILLING.advice,
             since=sources.since(SPILLING),
             addresses=spills.full_addresses,
             access_domains=len(spills.keys),

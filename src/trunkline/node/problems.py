@@ -6,95 +6,9 @@ import time
 from collections.abc import Callable, Collection, Iterable
 from dataclasses import dataclass
 
-from trunkline.health import delegation
 from trunkline.reasons.reason import Reason
+from trunkline.results.problem_types import ProblemType
 from trunkline.runtime.logs import log
-
-NOT_PUBLISHED = "publishing"
-"""The code for an internal error that prevents changes from being published."""
-
-NOT_COMPILED = "compiling"
-"""The code for zones and access domains that keep their former answers because of an internal error."""
-
-LOOP_FAILING = "loop_failing"
-"""The code for repeated failures of the loops that derive state."""
-
-ROLLOUT = "rollout"
-"""The code for a staged rollout that is held."""
-
-CLOCKS = "clocks_differ"
-"""The code for nodes whose clocks differ."""
-
-CANNOT_CHECK = "cannot_check"
-"""The code for checks that no location can run."""
-
-LOCATIONS_SILENT = "locations_silent"
-"""The code for locations without reports."""
-
-LOCATIONS_CUT_OFF = "locations_cut_off"
-"""The code for locations that reach no server."""
-
-MONITORS_SKIPPED = "monitors_skipped"
-"""The code for agents that are running but send no results for some monitors."""
-
-OVERLOAD = "overload"
-"""The code for addresses that get more queries than their capacity."""
-
-SPILLING = "spilling"
-"""The code for full addresses whose clients spill over to other addresses."""
-
-LOAD_IGNORED = "load_ignored"
-"""The code for servers that state an invalid utilisation, or none."""
-
-DEMAND_INCOMPLETE = "demand_incomplete"
-"""The code for nodes whose query counts are missing, although spill-over needs them."""
-
-DISABLED_NAMES = "disabled_names"
-"""The code for disabled access domains that are still queried, and have no records."""
-
-DNS_OVERLOAD = "dns_overload"
-"""The code for more queries than this node can answer."""
-
-DNS_PROXY = "dns_proxy"
-"""The code for messages that are dropped at the addresses for proxies."""
-
-DNSTAP = "dnstap"
-"""The code for dnstap messages that cannot be written, or are lost."""
-
-HOSTS_UNRESOLVED = "hosts_unresolved"
-"""The code for flattened host names that cannot be resolved."""
-
-MOVE_OVERDUE = "move_overdue"
-"""The code for signed zones whose move from or to another provider was never finished."""
-
-SIGN_IN = "sign_in"
-"""The code for an identity provider that is down, or does not fit the settings."""
-
-DELEGATION_PROBLEMS = (delegation.BROKEN, delegation.FAULTY, delegation.UNCHECKED)
-"""The codes for the delegation of a zone. Each zone has its own problems, so `:ZONE` follows the code."""
-
-SHARED = frozenset(
-    {
-        ROLLOUT,
-        CLOCKS,
-        CANNOT_CHECK,
-        LOCATIONS_SILENT,
-        LOCATIONS_CUT_OFF,
-        MONITORS_SKIPPED,
-        HOSTS_UNRESOLVED,
-        LOAD_IGNORED,
-        SPILLING,
-        MOVE_OVERDUE,
-        SIGN_IN,
-        DEMAND_INCOMPLETE,
-        *DELEGATION_PROBLEMS,
-    }
-)
-"""Problems that several nodes have at the same time. Only one node sends the alert."""
-
-ALERT_DELAYS = {LOCATIONS_SILENT: 55.0, **dict.fromkeys(DELEGATION_PROBLEMS, 0.0)}
-"""Seconds for which these problems must last before an alert is sent. The delay for silent locations is longer
-than a restart of an agent. Problems of a delegation need no delay, because they are reported only when confirmed."""
 
 PRIMARY_GONE = frozenset({"node_silent", "node_unreachable"})
 """The reason codes with which a replica reports that it cannot reach the primary. Such problems cause no alert of their
@@ -105,19 +19,21 @@ own, because one node already sends an alert that the primary is gone."""
 class NodeProblem:
     """A part of the node that does not work. `since` is when the problem began, in seconds since the epoch.
 
-    `code` identifies the part, such as "store". `reason` says what is broken, why, and what still works.
+    `reason` says what is broken, why, and what still works.
     """
 
-    code: str
+    type: ProblemType
     reason: Reason
     since: float
     is_resumed: bool = False
     """Whether an earlier process has found the problem, and has sent its alert."""
+    zone: str = ""
+    """The zone, if each zone has its own problem of this type."""
 
     @property
-    def base_code(self) -> str:
-        """The code without the name of an object, which may follow a colon."""
-        return self.code.partition(":")[0]
+    def code(self) -> str:
+        """Identifies the problem, such as "store" or "delegation_broken:example.com"."""
+        return _code(self.type, self.zone)
 
     @property
     def message(self) -> str:
@@ -129,18 +45,20 @@ class NodeProblem:
 class Finding:
     """A problem as a loop finds it. For `subjects`, see `Problems.note_about`."""
 
-    code: str
+    type: ProblemType
     reason: Reason
     subjects: Collection[str] = ()
     resumed_since: float | None = None
     """When the problem began, if an earlier process has found it and has sent its alert."""
+    zone: str = ""
+    """The zone, if each zone has its own problem of this type."""
 
 
 class Problems:
     """The current problems, one for each code. Use it only in the event loop's thread.
 
-    `changed` is called with True when a problem begins or spreads, and with False when it ends. `updated` is called
-    when only the reason of a problem has changed.
+    `changed` is called with True when a problem begins, spreads or changes its type, and with False when it ends.
+    `updated` is called when only the reason of a problem has changed.
     """
 
     def __init__(
@@ -159,40 +77,43 @@ class Problems:
         """All current problems, the oldest first."""
         return tuple(self._known.values())
 
-    def report(self, code: str, reason: Reason, *, log_update: bool = True) -> None:
+    def report(self, problem_type: ProblemType, reason: Reason, *, zone: str = "", log_update: bool = True) -> None:
         """Adds a problem, or updates its reason. An update is logged unless `log_update` is False."""
+        code = _code(problem_type, zone)
         existing = self._known.get(code)
         if existing and existing.reason == reason:
             return
-        problem = NodeProblem(code, reason, existing.since if existing else time.time())
+        problem = NodeProblem(problem_type, reason, existing.since if existing else time.time(), zone=zone)
         self._known[code] = problem
-        if existing is None or log_update:
+        is_new = existing is None or existing.type is not problem_type
+        if is_new or log_update:
             log.error(str(reason))
-        if existing is None:
+        if is_new:
             self._changed(problem, True)
         else:
             self._updated()
 
-    def note(self, code: str, reason: Reason | None) -> None:
+    def note(self, problem_type: ProblemType, reason: Reason | None) -> None:
         """Reports a problem. If `reason` is None, ends the problem instead."""
         if reason:
-            self.report(code, reason)
+            self.report(problem_type, reason)
         else:
-            self.clear(code)
+            self.clear(problem_type)
 
-    def note_about(self, code: str, subjects: Collection[str], reason: Reason) -> None:
+    def note_about(self, problem_type: ProblemType, subjects: Collection[str], reason: Reason, zone: str = "") -> None:
         """Reports a problem of some `subjects`, such as addresses or locations. Without subjects, ends the problem.
 
         Each time the problem spreads to a new subject, it is logged and causes an alert again. Otherwise a problem that
         operators tolerate for one subject would hide the same problem for others.
         """
+        code = _code(problem_type, zone)
         if not subjects:
-            self.clear(code)
+            self._end(code)
             return
         known_subjects = self._subjects.setdefault(code, set())
         has_spread = bool(known_subjects) and not known_subjects.issuperset(subjects)
         known_subjects.update(subjects)
-        self.report(code, reason, log_update=has_spread)
+        self.report(problem_type, reason, zone=zone, log_update=has_spread)
         if has_spread:
             self._changed(self._known[code], True)
 
@@ -200,27 +121,34 @@ class Problems:
         """Reports these findings of a source, and ends the problems that the source reported before but not now."""
         codes = set()
         for finding in findings:
-            codes.add(finding.code)
+            codes.add(_code(finding.type, finding.zone))
             if finding.resumed_since is not None:
                 self._resume(finding, finding.resumed_since)
             elif finding.subjects:
-                self.note_about(finding.code, finding.subjects, finding.reason)
+                self.note_about(finding.type, finding.subjects, finding.reason, finding.zone)
             else:
-                self.report(finding.code, finding.reason)
+                self.report(finding.type, finding.reason, zone=finding.zone)
         for code in self._codes_by_source.get(source, set()) - codes:
-            self.clear(code)
+            self._end(code)
         self._codes_by_source[source] = codes
 
     def _resume(self, finding: Finding, since: float) -> None:
-        problem = NodeProblem(finding.code, finding.reason, since, is_resumed=True)
-        self._known[finding.code] = problem
-        self._subjects[finding.code] = set(finding.subjects)
+        problem = NodeProblem(finding.type, finding.reason, since, is_resumed=True, zone=finding.zone)
+        self._known[problem.code] = problem
+        self._subjects[problem.code] = set(finding.subjects)
         log.error(f"as before the start: {problem.message}")
         self._changed(problem, True)
 
-    def clear(self, code: str) -> None:
-        """Removes a problem, if it exists."""
+    def clear(self, problem_type: ProblemType) -> None:
+        """Removes the problem with the code of this type, if it exists."""
+        self._end(problem_type.code)
+
+    def _end(self, code: str) -> None:
         self._subjects.pop(code, None)
         if problem := self._known.pop(code, None):
             log.info(f"over: {problem.message}")
             self._changed(problem, False)
+
+
+def _code(problem_type: ProblemType, zone: str) -> str:
+    return f"{problem_type.code}:{zone}" if zone else problem_type.code

@@ -25,16 +25,17 @@ from trunkline.documents.config import Config, Key
 from trunkline.documents.staged import with_urgent_changes
 from trunkline.errors import NotReady
 from trunkline.lines.table import LineTable
-from trunkline.node.agreed_demand import Agreement
 from trunkline.node.change_feed import ChangeFeed
-from trunkline.node.engine_state import EngineUpdate
+from trunkline.node.disk.state_file import StateFile
+from trunkline.node.engine_update import EngineUpdate
 from trunkline.node.health_checks import HealthChecks
 from trunkline.node.host_lookups import HostLookups
-from trunkline.node.problems import NOT_COMPILED, NOT_PUBLISHED, Problems
+from trunkline.node.problems import Problems
 from trunkline.node.publisher import Publisher
 from trunkline.node.staged_documents import StagedDocuments
-from trunkline.node.state_file import StateFile
+from trunkline.node.traffic.agreed_demand import Agreement
 from trunkline.reasons.reason import Reason
+from trunkline.results.problem_types import NOT_COMPILED, NOT_PUBLISHED
 from trunkline.runtime import supervise
 from trunkline.runtime.logs import log
 from trunkline.runtime.memory import ignore_present_objects
@@ -201,7 +202,7 @@ class PublishLoop:
         error.
         """
         if not self.published:
-            raise NotReady(str(self.reason))
+            raise NotReady(self.reason)
         done = asyncio.get_running_loop().create_future()
         self._table_request = _TableRequest(table, done)
         self._work.set()

@@ -16,7 +16,7 @@ from dataclasses import dataclass, replace
 from typing import NamedTuple, Protocol
 
 from trunkline.documents.config import Config, Key, differences
-from trunkline.documents.staged import applies_later, delayed, is_staged, staged_changes, with_urgent_changes
+from trunkline.documents.staged import applies_later, delayed, is_staged, must_wait, staged_changes, with_urgent_changes
 from trunkline.reasons.reason import Reason, several
 from trunkline.runtime.logs import log
 
@@ -207,9 +207,9 @@ class StagedDocuments:
         return delayed(keys, self.config, self._newest) if self.waits else set()
 
     def _must_wait(self, newest: Config) -> bool:
-        if self.first_nodes is None or not applies_later(newest, self._node):
+        if self.first_nodes is None:
             return False
-        return not self.has_documents or bool(staged_changes(self.config, newest))
+        return must_wait(self.config, newest, self._node) if self.has_documents else applies_later(newest, self._node)
 
     def _note_urgent(self, former: Config, newest: Config) -> bool:
         if not newest.settings.rollout.first or not former.revision:

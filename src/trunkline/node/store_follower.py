@@ -7,14 +7,14 @@ import asyncio
 from trunkline.documents.staged import applies_later
 from trunkline.errors import NotFound, StoreUnreadable
 from trunkline.node.change_feed import ChangeFeed
+from trunkline.node.disk.restart_state import RestartState
 from trunkline.node.loops.loop import Trigger
 from trunkline.node.loops.runner import LoopRunner
 from trunkline.node.loops.serials import SerialCorrections
 from trunkline.node.publish_loop import PublishLoop
-from trunkline.node.restart_state import RestartState
-from trunkline.node.series_recorder import SeriesRecorder
 from trunkline.node.staged_documents import StagedDocuments
 from trunkline.node.store_session import StoreSession, config_reusing
+from trunkline.node.traffic.series_recorder import SeriesRecorder
 from trunkline.reasons.reason import Reason
 from trunkline.runtime.logs import log
 from trunkline.store.contract import Store

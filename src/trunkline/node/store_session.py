@@ -13,18 +13,23 @@ from contextlib import asynccontextmanager, suppress
 from functools import partial
 from typing import Protocol, TypeVar
 
+from trunkline.checks.time_limit import TimeLimit
 from trunkline.documents.config import Config, Key
 from trunkline.documents.document import Document
 from trunkline.errors import Conflict, StoreInUse, StoreNotWritable, StoreReplaced, StoreUnreadable
-from trunkline.node.documents_file import DocumentsFile
+from trunkline.node.disk.documents_file import DocumentsFile
+from trunkline.node.late_writes import is_orphan, next_write, read_last_writes
 from trunkline.node.problems import Problems
-from trunkline.node.unwritten_changes import UnwrittenChanges
+from trunkline.node.unwritten_changes import SYSTEM_USER as SYSTEM_USER
+from trunkline.node.unwritten_changes import StoredVersion, UnwrittenChange, UnwrittenChanges
 from trunkline.reasons.reason import Reason, reason_of
+from trunkline.results.problem_types import STORE_FAILS
 from trunkline.runtime.logs import log
 from trunkline.runtime.supervise import restart_on_error
 from trunkline.runtime.threads import MAX_OBJECTS_IN_LOOP, off_loop
 from trunkline.store.contract import Contents, Edit, IdempotencyKey, Recheck, Revision, Store, Write
 from trunkline.store.document_codec import Parsed, config_after, config_of
+from trunkline.store.watch import Notifier
 
 T = TypeVar("T", bound=Exception)
 
@@ -32,7 +37,8 @@ RETRY_DELAY = 5.0
 """Seconds between attempts to open a store that cannot be used."""
 
 OPEN_TIMEOUT = 5.0
-"""Seconds that a starting node waits for the store before it begins with the saved documents."""
+"""Seconds that a starting node waits for the store before it begins with the saved documents. These may be older
+than the store's, so pauses of the process do not count."""
 
 CHECK_INTERVAL = 1.0
 """Seconds between checks that the store works."""
@@ -42,11 +48,6 @@ SILENCE_TIMEOUT = 15.0
 
 CONFLICT_DELAY = 0.1
 """Seconds to wait after a conflict, before the unwritten changes are compared with the store again."""
-
-SYSTEM_USER = "trunkline"
-"""The author of changes that the node itself writes, as shown in the history."""
-
-PROBLEM = "store"
 
 HANDOVER = Reason("handing_over")
 
@@ -89,6 +90,8 @@ class StoreSession:
     def __init__(self, open_store: Callable[[], Awaitable[Store]], saved: DocumentsFile, problems: Problems) -> None:
         self.config = Config()
         """The newest documents, with the changes that were made without the store."""
+        self.unwritten = UnwrittenChanges()
+        """The changes in `config` that the store lacks. Only this class changes them."""
         self.has_documents = False
         """Whether documents have been read, from the store or from their saved copy."""
         self.written = 0.0
@@ -106,8 +109,8 @@ class StoreSession:
         self._handover = asyncio.Event()
         self._parsed: Parsed = {}
         self._candidate: Config | None = None
-        self._unwritten = UnwrittenChanges()
         self._has_new_changes = asyncio.Event()
+        self._followed = Notifier()
 
     @property
     def store(self) -> Store:
@@ -119,7 +122,7 @@ class StoreSession:
     @property
     def has_unwritten_changes(self) -> bool:
         """Whether changes are in effect on this node that are not yet in the store."""
-        return bool(self._unwritten.by_key)
+        return bool(self.unwritten.by_key)
 
     @property
     def handover(self) -> Reason | None:
@@ -137,10 +140,14 @@ class StoreSession:
 
     async def run(self) -> None:
         """Runs until cancelled. Raises StoreUnreadable if the store fails and there are no other documents to use."""
+        this_task = asyncio.current_task()
+        assert this_task
         while True:
-            self._failure = await self._run_with_store()
-            if isinstance(self._failure, HandoverRequested):
-                continue
+            # A TaskGroup drops a cancellation that coincides with a failure, and may miscount those of its own task.
+            # So it gets another task, and the count of this one shows whether it was cancelled.
+            await asyncio.create_task(self._run_until_failure(this_task))
+            if this_task.cancelling():
+                raise asyncio.CancelledError
             if self.follower.needs_store:
                 raise self._failure
             await self._run_without_store()
@@ -181,16 +188,35 @@ class StoreSession:
         """Writes documents that the node has made itself, and that need no validation against the others."""
         return await self.store.write(edits, by=by, why=reason, at=time.time())
 
-    async def change_without_store(self, put: Iterable[Document], deleted: Iterable[Key]) -> None:
+    def require_written(self, keys: Iterable[Key]) -> None:
+        """Raises StoreNotWritable if one of these documents has a shared change that is unwritten. The next change must
+        then take the same way: written directly, it would be overtaken by the earlier one."""
+        if not {change.key for change in self.unwritten.shared}.isdisjoint(keys):
+            raise StoreNotWritable(Reason("earlier_change_unwritten"))
+
+    async def change_without_store(
+        self, put: Iterable[Document], deleted: Iterable[Key], *, by: str = SYSTEM_USER, why: str = ""
+    ) -> None:
         """Changes documents while the store cannot be written.
 
-        The changes take effect on this node at once, and are written to the store when it works again.
+        The changes take effect on this node at once, and are written to the store when it works again. What the node
+        itself derives, such as an expiry, replaces only the change that it knows, and never an operator's other change.
         """
-        put = tuple(put)
-        deleted = tuple(deleted)
-        self._unwritten.add(put, deleted, self.config.revisions)
-        self.config = self.config.changed(put, deleted, self.config.revision)
+        documents: dict[Key, Document | None] = {(document.kind, document.key): document for document in put}
+        documents.update(dict.fromkeys(deleted))
+        at = 0.0 if by == SYSTEM_USER else time.time()
+        self.unwritten.add(documents, self.config, by=by, why=why, at=at)
         self._has_new_changes.set()
+        await self._apply_unwritten()
+
+    async def take_unwritten(self, changes: Iterable[UnwrittenChange]) -> None:
+        """Like `change_without_store`, for the changes that another node has passed on."""
+        if self.has_documents and self.unwritten.merge(changes, self.config):
+            self._has_new_changes.set()
+            await self._apply_unwritten()
+
+    async def _apply_unwritten(self) -> None:
+        self.config = self.unwritten.applied_to(self.config)
         await self.follower.documents_changed()
 
     @asynccontextmanager
@@ -206,6 +232,16 @@ class StoreSession:
                 yield
         finally:
             self._handover.clear()
+
+    async def _run_until_failure(self, caller: asyncio.Task[object]) -> None:
+        """Uses the store until it fails, or `caller` is cancelled.
+
+        At a handover, no other task runs before this one has noted the cause and waits for the store again.
+        """
+        while True:
+            self._failure = await self._run_with_store()
+            if caller.cancelling() or not isinstance(self._failure, HandoverRequested):
+                return
 
     async def _run_with_store(self) -> StoreUnreadable:
         """Waits until no other process uses the store, then opens and follows it until a failure, which is returned."""
@@ -223,7 +259,9 @@ class StoreSession:
     @asynccontextmanager
     async def _opened(self) -> AsyncIterator[Store]:
         opening = asyncio.ensure_future(self._open_store())
-        await asyncio.wait({opening}, timeout=OPEN_TIMEOUT)
+        with suppress(TimeoutError):
+            async with TimeLimit(OPEN_TIMEOUT):
+                await asyncio.wait({opening})
         if not (opening.done() or self.follower.needs_store):
             self._failure = StoreUnreadable(Reason("store_not_opened"))
             with suppress(StoreUnreadable):  # raised if no documents are saved; then just keep waiting for the store
@@ -256,7 +294,7 @@ class StoreSession:
         while True:
             with suppress(StoreReplaced):
                 async for write in store.watch(self.config.revision):
-                    self.config = await self._config_after(write)
+                    await self._take_write(write)
                     self._parsed = {}
                     self._candidate = None
                     self.written = write.at
@@ -264,6 +302,19 @@ class StoreSession:
                     await self.follower.documents_changed()
                 return
             await self._adopt(await store.read())
+
+    async def _take_write(self, write: Write) -> None:
+        """Updates `config` with a write. The unwritten changes that outlast the write stay in effect."""
+        before = None
+        while before is not self.config:  # an unwritten change has arrived meanwhile
+            before = self.config
+            config = await self._config_after(write)
+        if self.unwritten.by_key:
+            for change in write.changes:
+                key = change.kind, change.key
+                self.unwritten.note_stored(key, StoredVersion(config.documents.get(key), write.revision, write.by))
+        self.config = self.unwritten.applied_to(config)
+        self._followed.notify()
 
     async def _config_after(self, write: Write) -> Config:
         """The documents after a write.
@@ -280,36 +331,63 @@ class StoreSession:
         """Writes the changes that were made without the store."""
         while True:
             self._has_new_changes.clear()
-            kinds = {kind for kind, _ in self._unwritten.by_key}
-            if kinds:
-                contents = await store.read(*kinds)
-                if contents.revision >= self.config.revision:  # on a full disk, the store may lack the newest writes
-                    self._unwritten.drop_outdated(contents)
-            if changes := dict(self._unwritten.by_key):
-                edits = [change.edit(key) for key, change in changes.items()]
-                try:
-                    await self.write_unchecked(edits, "made while the store could not be written")
-                except Conflict:  # the write of another node may arrive during the delay
-                    await asyncio.sleep(CONFLICT_DELAY)
-                else:
-                    self._unwritten.drop_written(changes, await store.read(*kinds))
-            if not self._unwritten.by_key:
+            if not self.unwritten.by_key:
                 await self._has_new_changes.wait()
+                continue
+            try:
+                await self._write_next_changes(store)
+            except Conflict:  # the write of another node may arrive during the delay
+                await asyncio.sleep(CONFLICT_DELAY)
+
+    async def _write_next_changes(self, store: Store) -> None:
+        await self._wait_for_revision(await store.catch_up())
+        checked = await self._end_outdated_changes(store)
+        write = None if checked is None else next_write(self.unwritten, checked, self.config)
+        if write is None:
+            return
+        before = self.config.revision
+        revision = await store.write(write.edits, by=write.by, why=write.why, at=time.time(), expected=write.expected)
+        if revision > before:
+            write.audit(revision)
+        await self._wait_for_revision(revision)
+        await self._end_changes(write.completed)
+
+    async def _end_outdated_changes(self, store: Store) -> Sequence[UnwrittenChange] | None:
+        """Compares the shared changes with the history, and returns them. None if the store has changed meanwhile."""
+        revision = self.config.revision
+        changes = self.unwritten.shared
+        last_writes = await read_last_writes(store, changes, revision)
+        if self.config.revision != revision:
+            return None
+        for key, version in last_writes.items():
+            self.unwritten.note_stored(key, version)
+        await self._end_changes([change for change in changes if is_orphan(change, self.config)])
+        return changes if self.config.revision == revision else None
+
+    async def _end_changes(self, changes: Iterable[UnwrittenChange]) -> None:
+        for change in changes:
+            self.unwritten.end(change)
+        if self.unwritten.has_just_ended:
+            await self._apply_unwritten()
+
+    async def _wait_for_revision(self, revision: Revision) -> None:
+        while self.config.revision < revision:
+            await self._followed.next_event().wait()
 
     async def _wait_for_handover(self) -> None:
         await self._handover.wait()
-        raise HandoverRequested(str(HANDOVER))
+        raise HandoverRequested(HANDOVER)
 
     async def _watch_store(self, store: Store) -> None:
         silent = Reason("without_store", cause=Reason("store_silent"))
         while True:
-            timer = asyncio.get_running_loop().call_later(SILENCE_TIMEOUT, self._problems.report, PROBLEM, silent)
+            timer = asyncio.get_running_loop().call_later(SILENCE_TIMEOUT, self._problems.report, STORE_FAILS, silent)
             try:
                 await store.check()
             except StoreNotWritable as failure:
                 self._report("store_not_writable", failure)
             else:
-                self._problems.clear(PROBLEM)
+                self._problems.clear(STORE_FAILS)
             finally:
                 timer.cancel()
             await asyncio.sleep(CHECK_INTERVAL)
@@ -335,15 +413,14 @@ class StoreSession:
         self._report("store_unusable", self._failure)
 
     def _report(self, code: str, error: Exception) -> None:
-        self._problems.report(PROBLEM, Reason("without_store", cause=Reason(code, error=reason_of(error))))
+        self._problems.report(STORE_FAILS, Reason("without_store", cause=Reason(code, error=reason_of(error))))
 
     async def _adopt(self, contents: Contents) -> None:
         """Replaces `config`, and applies the changes that are not yet in the store."""
         config = await asyncio.to_thread(config_reusing, contents, self.config)
-        if config is not self.config:
-            self._unwritten.drop_outdated(contents)
-            config = self._unwritten.applied_to(config)
-        self.config = config
+        self.unwritten.note_all_stored(config)
+        self.config = self.unwritten.applied_to(config)
+        self._followed.notify()
         self.has_documents = True
         self.written = 0.0
         await self.follower.documents_changed()

@@ -1,89 +1,220 @@
-"""The changes that a node has made while its store could not be written, such as overrides."""
+"""The changes that are in effect although the store does not have them yet, such as overrides during an outage.
+
+Nodes pass some of them on to each other, so two rules decide which change of a document counts:
+
+- Of two unwritten changes, the later one counts.
+- A write to the store that the change's author did not know takes precedence over the change.
+"""
 
 from __future__ import annotations
 
+import hashlib
+import math
+import secrets
 from collections.abc import Iterable, Mapping
 from dataclasses import dataclass, replace
+from typing import NamedTuple
 
 from trunkline.documents.config import Config, Key
 from trunkline.documents.document import Document
+from trunkline.documents.maintenance import Maintenance
+from trunkline.documents.pool import Override
 from trunkline.runtime.logs import log
-from trunkline.store.contract import Contents, Edit, Revision, StoredDocument
-from trunkline.store.document_codec import edit_of
+from trunkline.store.contract import Revision
+
+SYSTEM_USER = "trunkline"
+"""The author of changes that the node itself writes, as shown in the history."""
+
+SHARED_KINDS = frozenset({Override.kind, Maintenance.kind})
+"""The kinds whose unwritten changes are passed on to other nodes. Maintenance is among them, so that a node does not
+start an occurrence again that has been started and ended elsewhere."""
 
 MAX_SUPERSEDED_CHANGES = 10
 """While the store cannot be written, at most this many earlier changes of each document are remembered."""
 
+MAX_ENDED_CHANGES = 10_000
+"""The number of ended changes that are remembered, so that they are not taken from another node again."""
+
+
+class Stamp(NamedTuple):
+    """Identifies a change, and orders the changes of one document."""
+
+    at: float
+    nonce: str
+
 
 @dataclass(frozen=True, slots=True)
 class UnwrittenChange:
-    """A change that is in effect on this node but not yet in the store.
+    """A change that is in effect but not yet in the store.
 
-    `document` is None for a deletion. `replaces` is the revision at which the replaced document was written.
-    `superseded` has this node's earlier unwritten versions of the document. One of them may still reach the store, for
-    example through a request that timed out.
+    `document` is None for a deletion. `base` is the revision of the store that its author knew. `superseded` has
+    earlier unwritten versions of the document, the newest first. One of them may still reach the store, from another
+    node or through a request that timed out.
     """
 
+    key: Key
     document: Document | None
-    replaces: Revision
+    base: Revision
+    stamp: Stamp
+    by: str
+    why: str
     superseded: tuple[Document | None, ...] = ()
 
-    def edit(self, key: Key) -> Edit:
-        """The edit for the store. The store refuses it if the document was written after the revision `replaces`."""
-        return edit_of(self.document, self.replaces) if self.document else Edit(*key, None, self.replaces)
+    @property
+    def is_shared(self) -> bool:
+        """Whether the change is passed on to other nodes."""
+        kind, _ = self.key
+        return kind in SHARED_KINDS
 
-    def may_have_written(self, stored: StoredDocument | None) -> bool:
-        """Whether the stored document is the result of this change, or of a superseded change."""
-        stored_body = stored.body if stored else None
-        bodies = [edit_of(document).body if document else None for document in (self.document, *self.superseded)]
-        return stored_body in bodies
+    def superseding(self, earlier: UnwrittenChange) -> UnwrittenChange:
+        """This change, with the versions of an earlier change among those that it supersedes."""
+        versions = list(self.superseded)
+        for version in (earlier.document, *earlier.superseded):
+            if version not in versions:
+                versions.append(version)
+        return replace(self, superseded=tuple(versions[:MAX_SUPERSEDED_CHANGES]))
+
+    def is_outdated_by(self, stored: StoredVersion) -> bool:
+        """Whether others have written the document since. The expiry of an earlier override does not count."""
+        if stored.revision <= self.base or stored.document in (self.document, *self.superseded):
+            return False
+        is_expiry = self.is_shared and stored.document is None and stored.by == SYSTEM_USER
+        return not is_expiry
+
+    def is_written_as(self, stored: StoredVersion) -> bool:
+        """Whether that version is the result of this change."""
+        return stored.revision > self.base and stored.document == self.document
+
+
+class StoredVersion(NamedTuple):
+    """A document as the store has it, and the write that made it so. `by` is empty if the author is not known."""
+
+    document: Document | None
+    revision: Revision
+    by: str = ""
+
+    @classmethod
+    def in_config(cls, config: Config, key: Key) -> StoredVersion:
+        """The version in a config that has no unwritten change of that document."""
+        return cls(config.documents.get(key), config.revisions.get(key, 0))
 
 
 class UnwrittenChanges:
-    """Keeps the last change of each document, until it is stored or others have written that document."""
+    """Keeps the last change of each document, until it is stored or others have written that document.
+
+    Call `applied_to` after the methods that add or end changes.
+    """
 
     def __init__(self) -> None:
         self.by_key: dict[Key, UnwrittenChange] = {}
+        self.stored: dict[Key, StoredVersion] = {}
+        """What the store has in the place of each change, and of the changes that have just ended."""
+        self._ended: dict[Stamp, None] = {}
 
-    def add(self, put: Iterable[Document], deleted: Iterable[Key], revisions: Mapping[Key, Revision]) -> None:
-        """Notes new changes. `revisions` has the revision at which each present document was written."""
-        changes: dict[Key, Document | None] = {(document.kind, document.key): document for document in put}
-        changes.update(dict.fromkeys(deleted))
-        for key, document in changes.items():
-            if earlier := self.by_key.get(key):
-                superseded = (earlier.document, *earlier.superseded)[:MAX_SUPERSEDED_CHANGES]
-                self.by_key[key] = UnwrittenChange(document, earlier.replaces, superseded)
-            else:
-                self.by_key[key] = UnwrittenChange(document, revisions.get(key, 0))
+    @property
+    def shared(self) -> list[UnwrittenChange]:
+        """The changes that are passed on to other nodes."""
+        return [change for change in self.by_key.values() if change.is_shared]
+
+    @property
+    def has_just_ended(self) -> bool:
+        """Whether changes have ended since the last call of `applied_to`."""
+        return len(self.stored) > len(self.by_key)
+
+    @property
+    def digest(self) -> str:
+        """A text that is equal at nodes that have the same shared changes."""
+        nonces = sorted(change.stamp.nonce for change in self.shared)
+        return hashlib.sha256(" ".join(nonces).encode()).hexdigest()[:16]
+
+    def add(self, documents: Mapping[Key, Document | None], config: Config, *, by: str, why: str, at: float) -> None:
+        """Notes changes that are made at this node, at the time `at`. None stands for a deletion.
+
+        A change is later than the one that it replaces, whatever the clocks say.
+        """
+        for key, document in documents.items():
+            earlier = self.by_key.get(key)
+            just_after_earlier = math.nextafter(earlier.stamp.at, math.inf) if earlier else 0.0
+            stamp = Stamp(max(at, just_after_earlier), secrets.token_hex(8))
+            base = max(config.revision, earlier.base if earlier else 0)
+            change = UnwrittenChange(key, document, base, stamp, by, why)
+            self._keep(change.superseding(earlier) if earlier else change, config)
+
+    def merge(self, changes: Iterable[UnwrittenChange], config: Config) -> bool:
+        """Takes those changes of another node that count. Returns whether there were any."""
+        has_taken = False
+        for change in changes:
+            present = self.by_key.get(change.key)
+            if change.stamp in self._ended or (present and present.stamp == change.stamp):
+                continue
+            if present and present.stamp > change.stamp:
+                self.by_key[present.key] = present.superseding(change)
+                self._remember_end(change)
+                continue
+            merged = change.superseding(present) if present else change
+            stored = self.stored.get(change.key) or StoredVersion.in_config(config, change.key)
+            if merged.is_outdated_by(stored) or (merged.is_written_as(stored) and not present):
+                self._remember_end(change)
+                continue
+            self._keep(merged, config)
+            has_taken = True
+        return has_taken
+
+    def note_stored(self, key: Key, stored: StoredVersion) -> None:
+        """Notes a write to the store. It ends the change of that document, if it is the change or outdates it."""
+        change = self.by_key.get(key)
+        if change is None:
+            return
+        self.stored[key] = stored
+        if change.is_outdated_by(stored):
+            kind, name = key
+            log.warning(f"dropped a change of {kind} {name} made without the store: others have changed it since")
+            self.end(change)
+        elif change.is_written_as(stored):
+            self.end(change)
+
+    def note_all_stored(self, config: Config) -> None:
+        """Like `note_stored`, for all documents of a store that has been read again.
+
+        A missing document does not end a shared change that puts it: only the history shows whether it has expired.
+        """
+        for key, change in list(self.by_key.items()):
+            if key in config.documents:
+                self.note_stored(key, StoredVersion.in_config(config, key))
+            elif change.is_shared and change.document:
+                self.stored[key] = StoredVersion.in_config(config, key)
+            elif self.stored[key].document:
+                self.note_stored(key, StoredVersion(None, config.revision))
+
+    def end(self, change: UnwrittenChange) -> None:
+        """Lets the stored document count again, unless a later change has replaced this one."""
+        present = self.by_key.get(change.key)
+        if present and present.stamp == change.stamp:
+            del self.by_key[change.key]
+            self._remember_end(change)
 
     def applied_to(self, config: Config) -> Config:
-        """The documents of `config` with these changes."""
-        put = [change.document for change in self.by_key.values() if change.document]
-        deleted = [key for key, change in self.by_key.items() if change.document is None]
-        return config.changed(put, deleted, config.revision) if put or deleted else config
+        """The documents of `config` with these changes, and with the stored documents where changes have ended."""
+        wanted = {key: change.document for key, change in self.by_key.items()}
+        differing = {key: document for key, document in wanted.items() if config.documents.get(key) != document}
+        revisions = {}
+        for key in self.stored.keys() - self.by_key.keys():
+            document, revision, _ = self.stored.pop(key)
+            if config.documents.get(key) != document or (document and config.revisions[key] != revision):
+                differing[key] = document
+                revisions[key] = revision
+        put = [document for document in differing.values() if document]
+        deleted = [key for key, document in differing.items() if document is None]
+        return config.changed(put, deleted, config.revision, revisions) if differing else config
 
-    def drop_written(self, written: Mapping[Key, UnwrittenChange], contents: Contents) -> None:
-        """Drops the changes that are stored now. A change made during the write stays, and is written next."""
-        revisions = {(document.kind, document.key): document.revision for document in contents.documents}
-        for key in written.keys() & self.by_key.keys():
-            change = self.by_key[key]
-            if change is written[key]:
-                del self.by_key[key]
-            else:
-                self.by_key[key] = replace(change, replaces=revisions.get(key, 0))
+    def _keep(self, change: UnwrittenChange, config: Config) -> None:
+        if earlier := self.by_key.get(change.key):
+            self._remember_end(earlier)
+        self.stored.setdefault(change.key, StoredVersion.in_config(config, change.key))
+        self.by_key[change.key] = change
 
-    def drop_outdated(self, contents: Contents) -> None:
-        """Drops changes to documents that others have written since: what is in the store takes precedence."""
-        if not self.by_key:
-            return
-        stored = {(document.kind, document.key): document for document in contents.documents}
-        current: dict[Key, UnwrittenChange] = {}
-        for key, change in self.by_key.items():
-            present = stored.get(key)
-            revision = present.revision if present else 0
-            if revision == change.replaces or change.may_have_written(present):
-                current[key] = replace(change, replaces=revision)
-            else:
-                kind, name = key
-                log.warning(f"dropped a change of {kind} {name} made without the store: others have changed it since")
-        self.by_key = current
+    def _remember_end(self, change: UnwrittenChange) -> None:
+        if change.is_shared:
+            self._ended[change.stamp] = None
+        if len(self._ended) > MAX_ENDED_CHANGES:
+            del self._ended[next(iter(self._ended))]

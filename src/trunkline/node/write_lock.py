@@ -8,11 +8,10 @@ from typing import Literal
 from trunkline.errors import WriteTimeout
 from trunkline.node.problems import Problems
 from trunkline.reasons.reason import Reason
+from trunkline.results.problem_types import WRITES_BLOCKED
 
 LOCK_TIMEOUT = 50.0
 """Seconds that a change waits for earlier changes. Clients give up after 60 s, and must learn the cause before that."""
-
-PROBLEM = "writes_blocked"
 
 
 class WriteLock(asyncio.Lock):
@@ -29,12 +28,12 @@ class WriteLock(asyncio.Lock):
             async with asyncio.timeout(self._timeout):
                 return await super().acquire()
         except TimeoutError:
-            reason = Reason(PROBLEM, seconds=round(self._timeout))
+            reason = Reason(WRITES_BLOCKED.code, seconds=round(self._timeout))
             if self.locked():
-                self._problems.report(PROBLEM, reason)
+                self._problems.report(WRITES_BLOCKED, reason)
             raise WriteTimeout(reason) from None
 
     def release(self) -> None:
         """Lets the next change begin."""
         super().release()
-        self._problems.clear(PROBLEM)
+        self._problems.clear(WRITES_BLOCKED)

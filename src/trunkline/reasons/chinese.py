@@ -1,26 +1,34 @@
-"""Every reason in Chinese, by its code: the templates of `english`.
+"""Writes reasons in Chinese, including the parameters that are English words, such as a kind or a state."""
 
-The texts take time to load, so import them only where Chinese is written.
-"""
+from __future__ import annotations
 
-from trunkline.reasons.chinese_alerts import ALERT_REASONS
-from trunkline.reasons.chinese_delegation import DELEGATION_REASONS
-from trunkline.reasons.chinese_dnstap import DNSTAP_REASONS
-from trunkline.reasons.chinese_errors import ERRORS
-from trunkline.reasons.chinese_file_problems import FILE_PROBLEMS
-from trunkline.reasons.chinese_harm import HARM_REASONS
-from trunkline.reasons.chinese_hosts import HOST_REASONS
-from trunkline.reasons.chinese_moves import MOVE_REASONS
-from trunkline.reasons.chinese_problem_list import PROBLEM_LIST_REASONS
-from trunkline.reasons.chinese_problems import PROBLEMS
-from trunkline.reasons.chinese_sign_in import SIGN_IN_REASONS
-from trunkline.reasons.chinese_spill import SPILL_REASONS
-from trunkline.reasons.chinese_teams import TEAM_REASONS
-from trunkline.reasons.chinese_traffic import TRAFFIC_REASONS
-from trunkline.reasons.chinese_utilisation import UTILISATION_REASONS
-from trunkline.reasons.chinese_weak_points import WEAK_POINT_REASONS
-from trunkline.reasons.chinese_xdp import XDP_REASONS
-from trunkline.reasons.chinese_zones import ZONE_REASONS
+from collections.abc import Callable, Mapping
+from typing import Any
+
+from trunkline.reasons.catalogue import CHINESE_TEMPLATES
+from trunkline.reasons.reason import Language, Reason
+from trunkline.reasons.stored_changes import read_change_reason
+
+KINDS = {
+    "zone": "区域",
+    "monitor": "监控",
+    "address": "地址",
+    "pool": "地址池",
+    "access_domain": "接入域名",
+    "line": "线路",
+    "override": "强制状态",
+    "maintenance": "维护",
+    "silence": "静默",
+    "place": "探测点",
+    "contact_group": "联系人",
+    "team": "团队",
+    "settings": "设置",
+    "token": "令牌",
+}
+"""The kinds of objects, as nouns in a sentence."""
+
+JUDGEMENTS = {"any_ok": "至少一个", "p30_ok": "至少 30%", "p50_ok": "至少 50%", "p70_ok": "至少 70%", "all_ok": "全部"}
+"""Judgement → how many members must be up."""
 
 STATES = {"up": "上线", "down": "下线"}
 """The states of an override."""
@@ -35,347 +43,23 @@ CERTIFICATE_ERRORS = {
 }
 """The most common messages of OpenSSL about certificates."""
 
-AUTOMATIC_CHANGE_REASONS = {
-    "the silence expired": "静默已到期",
-    "the override expired": "强制状态已到期",
-    "planned maintenance starts": "计划内维护开始",
-    "failover drill": "故障切换演练",
-    "the drill ended": "演练结束",
-    "token created": "创建令牌",
-    "token revoked": "吊销令牌",
-    "token of the state folder": "状态目录的令牌",
-    "secret of cookies": "Cookie 密钥",
-    "token of the state folder, secret of cookies": "状态目录的令牌、Cookie 密钥",
-    "new active members or last available addresses": "当前成员或最后可用地址有变化",
-    "scheduled rotation of the cookie secret": "定期更换 Cookie 密钥",
-    "previous cookie secret expired": "删除已失效的旧 Cookie 密钥",
-    # The next two keys are earlier wordings of the two above. A stored history may still contain them.
-    "the secret of cookies: it served for long": "定期更换 Cookie 密钥",
-    "the secret of cookies: no cookie of the one before is good any more": "删除已失效的旧 Cookie 密钥",
-    "the lines of locations": "探测点所在的线路有变化",
-    "the fastest members": "最快的成员有变化",
-    "keys of signed zones": "已签名区域的密钥",
-    "progress of a move": "迁移进度",
-    "a node joined": "有节点加入",
-    "a node was upgraded": "有节点已升级",
-    "a node was downgraded": "有节点已降级",
-    "the node is gone": "节点已移除",
-    "kept while the store took no writes": "存储无法写入期间保留的变更",
-    "made while the store could not be written": "存储无法写入期间保留的变更",
-}
-"""The reasons of changes that trunkline itself makes."""
 
-REASONS = {
-    **PROBLEMS,
-    **FILE_PROBLEMS,
-    **ERRORS,
-    **DELEGATION_REASONS,
-    **HOST_REASONS,
-    **SIGN_IN_REASONS,
-    **SPILL_REASONS,
-    **TRAFFIC_REASONS,
-    **PROBLEM_LIST_REASONS,
-    **HARM_REASONS,
-    **WEAK_POINT_REASONS,
-    **TEAM_REASONS,
-    **UTILISATION_REASONS,
-    **XDP_REASONS,
-    **DNSTAP_REASONS,
-    **ZONE_REASONS,
-    **MOVE_REASONS,
-    **ALERT_REASONS,
-    # General
-    "text": "{text}",
-    "with_remedy": "{message}（{remedy}）",
-    "steps": "{steps: → }",
-    "several": "{reasons:；}",
-    # The steps that lead to an answer: policies and fallback rules
-    "line": "{line}线路",
-    "no_line_matches": "没有匹配的线路",
-    "default_line": "全局默认线路",
-    "default_line_unavailable": "全局默认线路不可用",
-    "selected": "{name}",
-    "first_available": "首个可用：{name}",
-    "stays_active": "{name} 仍为当前成员，虽然 {other} 排在前面",
-    "fastest": "[{line}]访问最快：{name}",
-    "not_measured": "尚无[{line}的]耗时数据，取第一个可用的：{name}",
-    "not_ranked": "尚未按耗时排序，取第一个可用的：{name}（{time}）",
-    "with_time": "{cause}（{time}）",
-    "kept_until_gain_lasts": "继续使用 {name}（{time}），直到 {other} 的优势持续足够长的时间：{cause}",
-    "faster_for": "{time}，已持续更快 {seconds} 秒（需要 {needed} 秒）",
-    "time_from_line": "{line}访问耗时 {milliseconds} 毫秒",
-    "time_from_all": "所有探测点访问耗时 {milliseconds} 毫秒",
-    "no_time": "没有测得耗时",
-    "unreached_from": "{line}无法访问",
-    "nothing_for_line": "此线路没有可用的地址池，改按其他线路探测点的结果",
-    "in_turn": "轮询：{names:、}",
-    "by_weight": "从 {shares:、}中选一个",
-    "by_network": "从 {shares:、}中选一个，并保持会话",
-    "network_gets": "{network} 解析到 {name}",
-    "share": "{name}（权重 {weight}）",
-    "nothing_available": "全部不可用",
-    "first_pool": "首个地址池：{name}",
-    "all_addresses": "全部地址",
-    "all_addresses_but_forced": "除强制下线以外的全部地址",
-    "last_available": "与最后可用时相同",
-    "nothing_on_own_lines": "客户端所在线路和默认线路均不可用",
-    "as_if_up": "按全部服务器正常处理",
-    "given_records": "指定的记录",
-    "servfail": "SERVFAIL",
-    "empty_answer": "空应答（NODATA）",
-    # Why a member was not chosen, or why there is no answer
-    "other_lines": "可用，但服务于{lines:、}线路，而非{line}线路",
-    "no_lines": "可用，但未设置线路，不服务于{line}线路",
-    "others_active": "可用，但当前成员是 {names:、}",
-    "comes_after": "可用，但排在 {names:、} 之后（序号 {serial}）",
-    "for_other_networks": "可用，但 {network} 固定解析到 {name}",
-    "not_faster": "可用，但没有明显快于 {names:、}",
-    "no_zone": "{name} 不在区域内",
-    "no_access_domain": "没有接入域名 {name}/{type}",
-    "wildcard_hidden": "{access_domain} 不适用，因为 {name} 已存在",
-    "access_domain_disabled": "接入域名 {access_domain} 已停用",
-    "access_domain_empty": "接入域名 {access_domain} 没有已启用的地址",
-    "deleted": "已删除",
-    "zone_records": "区域[ {zone} ]的记录",
-    "drain_or_disable": "{pools:、}摘除或不可用时，该客户端解析到 {drained:、}；停用时解析到 {disabled:、}",
-    # The health of addresses, pools and access domains
-    "disabled": "已停用",
-    "not_monitored": "未监控",
-    "not_checked": "尚未检查",
-    "pool_down": "地址池 {pool} 不可用（{cause}）",
-    "pools_down": "地址池 {pools:、} 不可用（{cause}）",
-    "address_down": "{address} 不可用（{cause}）",
-    "addresses_down": "{addresses:、} 不可用（{cause}）",
-    "up_for": "对{lines:、}正常",
-    "down_for": "对{lines:、}异常：{cause}",
-    "for_line": "对{line}：{cause}",
-    "address_down_for": "{address} 对{lines:、}异常",
-    "pool_down_for": "地址池 {pool} 对{lines:、}异常",
-    "monitor_result": "{monitor}：{cause}",
-    "judgement_met": "{cause}；仍然可用，因为只需{judgement}检查通过",
-    "forced": "[由 {by} ]强制{state}：{why}[；检查失败（{cause}）]",
-    "silenced": "{cause}；已[由 {by} ]静默至 {at}：{why}",
-    "draining": "[自 {at} 起][由 {by} ]摘除：{why}[；检查失败（{cause}）]",
-    "manual": "手动设为 {status}[；检查失败（{cause}）]",
-    "no_enabled_address": "没有已启用的地址",
-    "all_addresses_available": "全部地址可用",
-    "some_addresses_available": "{count} 个地址中 {up} 个可用：{cause}",
-    "judgement_not_met": "{count} 个地址中 {up} 个可用，但要求{judgement}可用：{cause}",
-    "no_pool": "没有地址池",
-    "all_pools_available": "全部地址池可用",
-    "some_pools_down": "不可用的地址池：{pools:、}",
-    "fallback_active": "全部不可用，正在返回兜底应答",
-    "fallback_active_for": "{lines:、}[ 和另外 {more} 条线路]全部不可用，正在返回兜底应答",
-    "available_last": "最后已知状态为可用",
-    "down_last": "最后已知状态为不可用",
-    "assumed": "假设故障",
-    # How long a failover takes
-    "detected_within": "{seconds} 秒内发现故障",
-    "not_enabled": "未启用，仍由区域的记录应答",
-    "caches_follow": "缓存在 {ttl} 秒内更新",
-    "caches_follow_later": "今后的变更在 {ttl} 秒内到达缓存",
-    "failover_within": "{seconds} 秒内发现故障，此后缓存在 {ttl} 秒内更新[（旧 TTL 过期后为 {new_ttl} 秒）][；{unchecked} 个地址没有故障切换]",
-    "no_failover": "没有故障切换：没有地址由健康检查决定",
-    # The brake: a limit on how many answers may change within a time window
-    "brake_limit": "应答将在 {seconds} 秒内改变 {changing} 次[（已改变 {changed} 次）]，而切换保护阈值为接入域名 {count} 条线路的 {per_cent}%",
-    "held_failing": "因切换保护保持原状态，目前检查失败（{cause}）",
-    "held_passing": "因切换保护保持原状态，目前检查正常（{cause}）",
-    "was_held": "曾因切换保护保持原状态；检查结果：{cause}",
-    # What is wrong now, and what clients get because of it
-    "set_by_hand": "{why}[（{by}）][；检查失败（{cause}）]",
-    "effect_unused": "未被任何接入域名使用",
-    "effect_none": "应答没有变化",
-    "effect": "影响 {count} 个接入域名[，其中 {unavailable} 个没有可用地址][：{changes:；}][；另有 {more} 种变化]",
-    "effect_unavailable": "{count} 个接入域名没有可用地址[：{changes:；}][；另有 {more} 种变化]",
-    "left_without_address": "{count} 个接入域名将没有可用地址：{name}[ 和另外 {more} 个]。"
-    "将向用户返回兜底应答，默认是异常或已摘除的地址",
-    "clients_now_get": "{lines:、}[和另外 {other_lines} 条]线路的用户现在解析到 {after:、}[ 和另外 {more} 个地址]"
-    "[（其中 {count} 个）]",
-    "clients_still_get": "{lines:、}[和另外 {other_lines} 条]线路的用户仍然解析到 {after:、}[ 和另外 {more} 个地址]"
-    "[（其中 {count} 个）]",
-    "all_now_get": "所有用户现在解析到 {after:、}[ 和另外 {more} 个地址][（其中 {count} 个）]",
-    "all_still_get": "所有用户仍然解析到 {after:、}[ 和另外 {more} 个地址][（其中 {count} 个）]",
-    # What checks found
-    "failing_at": "{cause}（{count} 个探测点中 {failing} 个失败）",
-    "at_locations": "{count} 个探测点中有 {failing} 个失败，{cause}",
-    "stale_verdict": "{cause}；结果已过期，最后一次检查于 {at}",
-    "recovering": "恢复响应：{count} 次正常检查中已有 {good} 次",
-    "recovering_until": "恢复响应，{seconds} 秒后计入",
-    "no_answer": "{seconds} 秒内无响应",
-    "no_answer_yet": "尚无响应",
-    "at_addresses": "{addresses:、}：{cause}",
-    "not_refused": "{seconds} 秒内无响应，也未被拒绝",
-    "connected": "已连接，用时 {milliseconds} ms",
-    "answered": "已响应，用时 {milliseconds} ms",
-    "other_answer": "收到 {size} 字节的响应，其开头与预期不符",
-    "tcp_other_reply": "[{seconds} 秒内]收到 {received}（预期：{expected}）",
-    "tcp_no_reply": "已连接，但 {seconds} 秒内没有回复（预期：{expected}）",
-    "tcp_closed": "对方未回复即断开（预期：{expected}）",
-    "expected_beginning": "回复以 {wanted} 开头",
-    "expected_match": "匹配正则表达式 {pattern}",
-    "expected_no_match": "不匹配正则表达式 {pattern}",
-    "expected_reply": "任意回复",
-    "packets_back": "{sent} 个数据包返回 {received} 个，平均 {milliseconds} ms",
-    "packets_lost": "{sent} 个数据包丢失 {lost} 个，达到 {per_cent}% 即为失败",
-    "no_packet": "{seconds} 秒内没有数据包返回[：{cause}]",
-    "http_ok": "HTTP {status}，用时 {milliseconds} ms",
-    "http_status": "HTTP {status}（预期低于 {threshold}）",
-    "http_without_text": "HTTP {status}，但前 64 KiB 中没有文本 {wanted}",
-    "http_text_late": "HTTP {status}，但 {seconds} 秒内收到的内容中没有文本 {wanted}",
-    "http_status_unlisted": "HTTP {status}（预期：{codes:、}）",
-    "http_with_text": "HTTP {status}，但正文中有不应出现的文本 {unwanted}",
-    "http_with_pattern": "HTTP {status}，但响应匹配了不应出现的正则表达式 {pattern}",
-    "http_without_pattern": "HTTP {status}，但[ {seconds} 秒内收到的]前 {size:,} 字节不匹配正则表达式 {pattern}",
-    "http_body_late": "HTTP {status}，但正文在 {seconds} 秒内没有结束，其余部分可能含有不应出现的内容",
-    "http_encoded": "HTTP {status}，但响应体的编码方式不支持查找文本",
-    "certificate_expired": "证书已过期",
-    "certificate_expires_today": "证书将在一天内过期",
-    "certificate_expires": "证书将在 {days} 天后过期",
-    "dns_ok": "{rcode}，用时 {milliseconds} ms",
-    "dns_rcode": "{rcode}，期望 {expected}",
-    "dns_answer": "{rcode}，但响应的 {count} 条记录中没有 {expected}[，且响应被截断（{truncated}）]",
-    "not_dns": "响应不是 DNS：{error}",
-    "dns_other_question": "响应对应的是另一个查询",
-    "grpc_state": "{state}",
-    "grpc_ok": "SERVING，用时 {milliseconds} ms",
-    "grpc_http": "HTTP {status}：对方不是 gRPC 服务",
-    "grpc_status": "gRPC 状态 {status}",
-    "grpc_no_service": "gRPC 状态 {status}：服务器没有该服务",
-    "grpc_no_health": "gRPC 状态 {status}：服务器没有健康检查服务（grpc.health.v1）",
-    "not_grpc": "响应不是 gRPC",
-    "not_grpc_health": "响应不是 HealthCheckResponse",
-    # Why a check got no answer
-    "refused": "连接被拒绝",
-    "connection_reset": "连接被重置",
-    "connection_closed": "连接被关闭",
-    "connection_lost": "连接中断",
-    "network_unreachable": "网络不可达",
-    "host_unreachable": "主机不可达",
-    "router_forbids": "途中的路由器禁止访问",
-    "certificate_untrusted": "其证书不受信任：{error}",
-    "certificate_not_yet_valid": "证书尚未生效",
-    "certificate_self_signed": "证书为自签名",
-    "certificate_of_unknown_authority": "此检查信任的证书颁发机构都没有签发该证书，或服务器没有发送中间证书",
-    "certificate_of_other_name": "证书不适用于“{name}”",
-    "port_without_tls": "该端口不使用 TLS",
-    "port_speaks_tls": "该端口使用 TLS，而监控没有使用",
-    "tls_closed": "对方在 TLS 握手过程中关闭了连接",
-    "tls_name_refused": "对方拒绝了 TLS 握手中的主机名（SNI）：监控的 host 是否正确？",
-    "tls_version_refused": "对方不支持此检查允许的任何 TLS 版本",
-    "tls_handshake_refused": "对方拒绝了 TLS 握手：可能需要主机名（SNI）、客户端证书或其他加密套件",
-    "tls_client_certificate": "对方要求客户端证书",
-    "tls_client_certificate_refused": "对方拒绝了客户端证书",
-    "client_certificate_expired": "监控的客户端证书已过期：请续期",
-    "certificates_unusable": "OpenSSL 不接受监控的证书或私钥：{error}",
-    "tls_failed": "TLS 握手失败：{error}",
-    "name_unknown": "其域名无法解析：{error}",
-    "name_late": "其域名未能及时解析，而其他域名可以解析",
-    "not_http": "响应不是 HTTP，或已中断：{error}",
-    "header_without_colon": "响应头中有一行没有冒号：{given}",
-    "invalid_length": "Content-Length 无效：{given}",
-    "different_lengths": "有多个不同的 Content-Length：{given}",
-    "invalid_chunk_size": "分块大小无效：{given}",
-    "not_http_start": "响应不是 HTTP，或已中断：状态行无效",
-    "http_switches": "响应不是 HTTP，或已中断：对方切换到了其他协议",
-    "http_long_head": "响应不是 HTTP，或已中断：其头部超过 {kib} KiB",
-    "http_cut_short": "响应不是 HTTP，或已中断：对方提前关闭了连接",
-    "hung_up": "对方未响应即断开",
-    "not_http2": "响应不是 HTTP/2，或已中断",
-    "http2_long_frame": "响应不是 HTTP/2：帧过长",
-    "http1_only": "对方使用 HTTP/1，而非 HTTP/2",
-    "http2_aborted": "对方中断了响应：{error}",
-    "http2_shutdown": "对方正在关闭，不再响应",
-    "http2_refused": "对方未处理即拒绝了请求",
-    "http_impossible": "无法这样请求：{error}",
-    "redirects": "重定向超过 {count} 次",
-    "redirect_invalid": "重定向的 URL 无效，或不是 HTTP",
-    "redirect_without_host": "重定向的 URL 没有主机名",
-    # Why this machine cannot check
-    "cannot_check": "无法检查：{cause}",
-    "cannot_check_error": "因内部错误无法检查：{error}",
-    "no_port": "地址和监控 {monitor} 都没有指定端口",
-    "header_variable_missing": "本机没有设置请求头 {header} 使用的环境变量 {name}",
-    "header_variable_invalid": "请求头 {header} 使用的环境变量 {name} 含有请求头不允许的字符",
-    "no_transport": "本进程无法执行 {protocol} 检查：{kind}",
-    "may_not_ping": "本进程无权 ping：请授予 CAP_NET_RAW，或用 net.ipv4.ping_group_range 允许其用户组",
-    "no_descriptors": "本进程没有空闲的文件描述符：请提高上限（ulimit -n）",
-    "no_descriptors_here": "本机没有空闲的文件描述符：请提高 fs.file-max",
-    "no_buffers": "本机没有缓冲区空间",
-    "no_memory": "本机内存不足",
-    "no_threads": "本机无法启动更多线程",
-    "no_free_port": "本机没有空闲端口：请扩大 net.ipv4.ip_local_port_range",
-    "no_free_udp_port": "本机没有空闲的 UDP 端口：请扩大 net.ipv4.ip_local_port_range",
-    "no_address_family": "本机不支持该协议族",
-    "not_permitted": "本机不允许：是否被防火墙禁止？",
-    "no_route": "本机没有到 {address} 的路由",
-    "destination_denied": "本进程不得连接 {address}：启动选项禁止访问 {network}",
-    "process_paused": "检查期间本进程曾停顿，且{cause}",
-    "resolver_busy": "本机正在解析的域名中，响应缓慢的过多",
-    "resolver_silent": "本机的 DNS 解析器没有响应",
-    "resolver_failed": "本机的 DNS 解析器未能解析其域名：{error}",
-    "reference_silent": "参考地址 {address} 同样无响应",
-    "references_silent": "参考地址 {addresses:、} 同样无响应",
-    # The state of the node
-    "answering": "按配置版本 {revision} 应答[，在 {count} 项检查任务完成首轮检查之前沿用先前的健康状态][；配置版本 {rejected} 因内部错误无法使用]",
-    "answering_snapshot": "按 {at} 的快照应答",
-    "first_round": "正在等待 {count} 项检查任务的首轮检查，例如 {task}",
-    "revision_unusable": "配置版本 {revision} 因内部错误无法用于应答：{error}",
-    "handing_over": "另一进程正在接管存储，期间继续应答",
-    "store_not_open": "存储尚未打开",
-    "store_being_read": "正在读取存储",
-    # What does not work, and what still does
-    "without_store": "{cause}；恢复之前拒绝写入，也不记录日志；DNS 应答、健康检查和故障切换照常进行",
-    "store_unusable": "存储无法使用：{error}",
-    "store_not_writable": "存储无法写入：{error}",
-    "store_silent": "存储没有响应：磁盘或其他程序使其等待",
-    "log_not_writable": "目前无法写入日志；事件暂存于内存，稍后写入；告警和查询应答照常：{error}",
-    "documents_not_saved": "配置无法保存到 {path}：{error}；仅在没有存储时启动才需要该副本",
-    "state_not_saved": "状态无法保存到 {path}：{error}；应答和健康检查照常，但重启后将从旧状态开始",
-    "documents_not_compiled": "{causes:；}[；另有 {more:,} 项]。这些对象保持原来的应答，其他配置的变更照常生效 | 请修改这些对象，或回滚最近一次变更",
-    "loop_failing": "后台任务 {name} 持续失败，正在重试：{cause} | 请查看节点日志",
-    "loop_timeout": "未能在 {seconds} 秒内完成",
-    "not_published": "因内部错误，变更无法生效：{error}",
-    "no_checks": "无法执行健康检查：{cause}；受影响的地址：{count} 个；应答按最近的判定继续",
-    "certificate_not_read": "{error}；HTTPS 继续使用之前的证书",
-    "certificate_ends": "证书 {path} 的有效期至 {at}：请续期，否则探测程序、其他节点和浏览器将无法连接",
-    "network_down": "本机网络中断：请检查网络接口和网关",
-    "resolver_down": "本机的 DNS 解析器没有响应：请检查 /etc/resolv.conf；受影响的地址：{count} 个；按最近已知的 IP 地址检查，应答照常",
-    "locations_silent": "探测点 {places:、} 没有上报[，因此{effect}]：请启动其探测程序或节点，或删除该探测点",
-    "monitors_skipped": "探测点 {places:、} 的探测程序正在运行，但没有上报监控 {monitors:、}[ 及另外 {more} 个监控] 的结果：可能是版本过旧，不支持监控的设置。请查看其日志并升级",
-    "locations_cut_off": "探测点 {places:、} 无法访问任何服务器，而其他探测点可以：可能是该探测点自身断网。开启 by_line 时，其线路会解析到其他探测点能访问的服务器",
-    "checks_impossible": "{effect}；探测点 {location}：{cause}",
-    "failures_unnoticed": "无法[在{lines:、}线路上]发现 {addresses:、} [及另外 {more} 个地址]的故障",
-    "checks_late": "检查已延迟一分钟以上：请为节点提供更多 CPU 时间，或调高 --max-checks",
-    "node_name_taken": "另一个同名节点 {name} 正在 {url} 运行：请用不同的 --place 启动每个节点",
-    "nodes_run_twice": "有两个节点同时以 {nodes:、} 为名运行，可能是虚拟机及其克隆：请停止多余的节点，清空其状态目录，"
-    "再用不同的 --place 启动",
-    "two_primaries": "{nodes:、} 各自接受写入，却得不到对方的写入，其中一个可能是另一个的拷贝：请停止多余的节点，"
-    "删除其状态目录中除 `token` 以外的所有内容，再用 --follow 启动",
-    "clocks_differ": "节点 {nodes:、} 的时钟与本节点最多相差 {seconds} 秒：请用 NTP（例如 chrony）同步所有节点的时钟",
-    "primary_unreachable": "节点 {nodes:、} 无法访问；本节点继续应答和故障切换；主节点恢复之前，或用 "
-    "`trunkline promote` 提升另一节点之前，写操作会被拒绝",
-    "nodes_unreachable": "节点 {nodes:、} 无法访问；本节点继续应答和故障切换",
-    "nodes_differ": "节点 {nodes:、} 按同一配置版本给出不同应答；请查看其日志",
-    "serials_differ": "节点 {nodes:、} 运行较旧的版本，其应答的区域序列号与本节点不同，辅助服务器可能忽略该节点的变更：请升级该节点",
-    "needs_upgrade": "{cause} | 请先升级所有节点；如果 {name} 已永久下线，请运行 `trunkline nodes remove {name}`",
-    "field_too_new": "节点 {nodes:、} 不认识此字段，写入后该节点将停止同步所有变更",
-    "value_too_new": "节点 {nodes:、} 不接受该值[ {value}]，写入后该节点将停止同步所有变更",
-    "kind_too_new": "节点 {nodes:、} 不认识 {section} 类对象，会忽略此对象",
-    "node_with_version": "{name}（较旧的版本 {version}）",
-    "node_without_contact": "{name}（无法联系，可能运行较旧的版本）",
-    "nodes_lag": "节点 {nodes:、} 未按最新配置应答；请查看其日志",
-    "revision_waits": "配置版本 {revision} 正在等待先行应用的节点：{causes:，}",
-    "first_node_behind": "{node} 尚未按该配置版本正确应答[（{cause}）]",
-    "first_node_unreachable": "{node} 无法访问",
-    "revision_held": "{cause}；其余节点继续按之前的配置应答：请修复该节点、更正配置或回滚，下一个配置版本将重新开始尝试",
-    "unreplicated_writes": "另一节点被提升为主节点时，有 {count} 次写入仅存在于本节点，目前未生效；请查看 {paths:、}，"
-    "应用仍需要的内容后删除该文件",
-    "table_waits": "新的线路表正在等待先行使用的节点：{causes:，}",
-    "table_held": "{cause}；其余节点继续使用之前的线路表：请导入更正后的文件，或用 `trunkline lines rollback` 放弃",
-    # Line tables
-    "on_line": "匹配{line}线路",
-    "on_no_carrier": "未匹配任何运营商线路[，而非{line}线路]",
-    "on_other_line": "匹配{carrier}线路，而非{line}线路",
-    "other_answers": "{access_domain}：{v4} 的客户端（按 IPv4 地址数）、{v6} 的客户端（按 IPv6 网段数）的应答将改变：由 {before:、} 变为 {after:、}",
-    "other_answers_mostly": "{access_domain}：{v4} 的客户端（按 IPv4 地址数）、{v6} 的客户端（按 IPv6 网段数）的应答将改变，多数由 {before:、} 变为 {after:、}",
-}
+def chinese_language(formatters: Mapping[str, Callable[[Any], str]]) -> Language:
+    """Chinese, with the caller's `formatters` for what depends on the reader, such as times and the names of lines."""
+
+    def error_text(error: str | Reason) -> str:
+        return CERTIFICATE_ERRORS.get(error, error) if isinstance(error, str) else language(error)
+
+    def change_reason(stored_text: str) -> str:
+        reason = read_change_reason(stored_text)
+        return language(reason) if reason else stored_text
+
+    words: dict[str, Callable[[Any], str]] = {
+        **dict.fromkeys(("kind", "kinds", "noun"), lambda kind: KINDS.get(kind.replace(" ", "_"), kind)),
+        "judgement": lambda code: JUDGEMENTS.get(code, code),
+        "state": lambda state: STATES.get(state, state),
+        "why": change_reason,
+        "error": error_text,
+    }
+    language = Language(CHINESE_TEMPLATES, {**formatters, **words})
+    return language

@@ -13,7 +13,7 @@ from functools import cache
 from string import Formatter
 from typing import TYPE_CHECKING, Any, NamedTuple
 
-from trunkline.reasons.english import TEMPLATES
+from trunkline.reasons.catalogue import TEMPLATES
 from trunkline.reasons.shell import shell_arguments
 
 if TYPE_CHECKING:

@@ -6,12 +6,12 @@ import asyncio
 import time
 from collections.abc import Collection, Iterable, Sequence
 from contextlib import suppress
+from dataclasses import dataclass
 
 from trunkline.control.roles import Principal
 from trunkline.documents.role import Role
 from trunkline.errors import TrunklineError
 from trunkline.node.node import Node
-from trunkline.node.problems import CLOCKS, ROLLOUT
 from trunkline.node.store_session import SYSTEM_USER
 from trunkline.reasons.reason import Reason, text
 from trunkline.replication.digest import RecentDigests
@@ -19,17 +19,36 @@ from trunkline.replication.exchange import HEARTBEAT
 from trunkline.replication.members import Members
 from trunkline.replication.membership import announce_schema, remove, withdraw_schemas
 from trunkline.replication.replicated_store import ReplicatedStore
+from trunkline.replication.same_name import can_connect
+from trunkline.replication.weak_links import agents_with_one_node, has_checked_since, nodes_without_url
 from trunkline.results.nodes import Member, NodeRole, RolloutState
+from trunkline.results.problem_types import (
+    AGENTS_WITH_ONE_NODE,
+    CLOCKS,
+    DIFFERS,
+    LAGS,
+    NO_URL,
+    ROLLOUT,
+    RUNS_TWICE,
+    SECOND_PRIMARY,
+    SERIALS_DIFFER,
+    UNREACHABLE,
+    URL_FAILS,
+    ProblemType,
+)
 from trunkline.runtime.logs import log
 
 CHECK_INTERVAL = 1.0
 """Seconds between checks."""
 
+COMPARE_CONFIGURATIONS_AFTER = 3.0
+"""Seconds of different answers after which a node adds the digest of its configuration to its status."""
+
 RELOAD_AFTER = 5.0
 """Seconds for which two nodes with the same revision may give different answers, because health reports take time."""
 
 ALERT_AFTER = 12.0
-"""Seconds of different answers after which an alert is sent. By then the differing node has tried a reload."""
+"""Seconds of different answers after which an alert is sent. By then the differing node has tried a repair."""
 
 MAX_STATUS_AGE = 1.5 * HEARTBEAT
 """Seconds for which the last status of a node is used in comparisons."""
@@ -37,32 +56,60 @@ MAX_STATUS_AGE = 1.5 * HEARTBEAT
 REPORT_CLOCKS_AFTER = 1.5 * HEARTBEAT
 """Seconds for which clocks must differ before that is reported. One delayed message looks like a wrong clock too."""
 
+REPORT_URL_AFTER = 30.0
+"""Seconds for which the URL of a running node may fail. A node that has stopped counts as unreachable before that."""
+
+REPORT_AGENT_AFTER = 60.0
+"""Seconds for which an agent may report to only one node, counted from its first check in that state."""
+
 REPORT_LAG_AFTER = 10.0
 """Seconds for which a reachable node may answer from an older revision."""
 
-UNREACHABLE = "node_unreachable"
-DIFFERS = "node_differs"
-LAGS = "node_lags"
-RUNS_TWICE = "node_runs_twice"
-SECOND_PRIMARY = "second_primary"
-SERIALS_DIFFER = "serials_differ"
+
+PROBLEM_TYPES = (
+    UNREACHABLE,
+    DIFFERS,
+    LAGS,
+    RUNS_TWICE,
+    SECOND_PRIMARY,
+    SERIALS_DIFFER,
+    CLOCKS,
+    ROLLOUT,
+    NO_URL,
+    URL_FAILS,
+    AGENTS_WITH_ONE_NODE,
+)
+"""The problems that ClusterWatch reports."""
+
+
+@dataclass
+class _Difference:
+    """Different answers of another node. `since` is a monotonic time, and the other times are seconds after it."""
+
+    since: float
+    seconds: float = 0.0
+    """When the difference was last seen."""
+    next_reload: float = 0.0
+    is_compiled_again: bool = False
 
 
 class ClusterWatch:
     """Compares this node with the other nodes, once per CHECK_INTERVAL.
 
-    The node that sends alerts (`Members.alerting`) reports the problems of all nodes. A node that answers differently
-    than the alerting node reloads everything.
+    The node that sends alerts (`Members.alerting`) reports the problems of all nodes. A node whose configuration
+    differs from that of the alerting node reloads everything.
     """
 
     def __init__(self, node: Node, members: Members) -> None:
         self._node = node
         self._members = members
-        self._since: dict[tuple[str, str], float] = {}
-        """The monotonic time at which each problem began. The key is the problem's code and the node's name."""
+        self._since: dict[tuple[ProblemType, str], float] = {}
+        """The monotonic time at which each problem began. The key is the problem's type and the node's name."""
+        self._one_node_since: dict[str, float] = {}
+        """For each agent that only one node names: since when, in seconds since the epoch."""
         self._digests = RecentDigests(MAX_STATUS_AGE)
-        node.alerts.is_sender = members.is_alerting
-        node.unreadable_by_others = members.schemas.unreadable_by_others
+        self._differing: dict[str, _Difference] = {}
+        """The nodes that give different answers from the same revision, by name."""
 
     async def run(self) -> None:
         """Runs until cancelled."""
@@ -80,17 +127,18 @@ class ClusterWatch:
 
     async def _check_nodes(self) -> None:
         while True:
-            if len(self._node.config.nodes) > 1:
+            if len(self._node.stored.nodes) > 1:
                 await self._members.update_digest()
                 await self._compare()
                 self._report(RUNS_TWICE, self._members.names_used_twice(), "nodes_run_twice")
                 self._report(SECOND_PRIMARY, self._members.primaries(), "two_primaries")
                 self._report(SERIALS_DIFFER, self._members.with_other_serials(), "serials_differ")
                 self._report_clocks()
+                self._report_weak_links()
                 await self._remove_unreachable()
             else:
-                for code in (UNREACHABLE, DIFFERS, LAGS, RUNS_TWICE, SECOND_PRIMARY, SERIALS_DIFFER, CLOCKS, ROLLOUT):
-                    self._node.problems.clear(code)
+                for problem_type in PROBLEM_TYPES:
+                    self._node.problems.clear(problem_type)
             await asyncio.sleep(CHECK_INTERVAL)
 
     async def _compare(self) -> None:
@@ -99,26 +147,25 @@ class ClusterWatch:
         alerting_node = self._members.alerting()
         self._digests.add(own_status.digest, time.monotonic())
         self._node.review_documents()
+        await self._find_differences(own_status, others)
         if alerting_node.name == own_status.name:
             self._report_rollout(others)
             self._node.alerts.release(self._members.last_alert())
             self._report_others(own_status, others)
         else:
             self._report_rollout(())
-            for code in (UNREACHABLE, DIFFERS, LAGS):
-                self._node.problems.clear(code)
-            await self._reload_if_different(own_status, alerting_node)
+            for problem_type in (UNREACHABLE, DIFFERS, LAGS):
+                self._node.problems.clear(problem_type)
+            await self._repair_if_different(own_status, alerting_node)
 
     def _report_others(self, own_status: Member, others: Collection[Member]) -> None:
         """Reports the nodes that are unreachable, answer differently, or are behind."""
         unreachable = [member for member in others if not member.reachable]
         is_primary_unreachable = any(member.role is NodeRole.PRIMARY for member in unreachable)
         behind_now = nodes_behind(own_status, others)
-        differing_names = []
+        differing_names = sorted(name for name, seen in self._differing.items() if seen.seconds >= ALERT_AFTER)
         lagging_names = []
         for member in others:
-            if self._lasts(DIFFERS, member.name, ALERT_AFTER, exists=self._differs(own_status, member)):
-                differing_names.append(member.name)
             if self._lasts(LAGS, member.name, REPORT_LAG_AFTER, exists=member.name in behind_now):
                 lagging_names.append(member.name)
         unreachable_code = "primary_unreachable" if is_primary_unreachable else "nodes_unreachable"
@@ -126,12 +173,43 @@ class ClusterWatch:
         self._report(DIFFERS, differing_names, "nodes_differ")
         self._report(LAGS, lagging_names, "nodes_lag")
 
-    async def _reload_if_different(self, own_status: Member, alerting_node: Member) -> None:
+    async def _find_differences(self, own_status: Member, others: Collection[Member]) -> None:
+        """Updates `_differing`. While two nodes cannot be compared, the last result stands."""
+        for name in self._differing.keys() - {member.name for member in others if member.reachable}:
+            del self._differing[name]
+        now = time.monotonic()
+        for member in others:
+            if not _is_comparable(own_status, member):
+                continue
+            # The other node's digest is up to a heartbeat old, and a flapping server may have changed the answers since
+            # then. So that digest is compared with all recent digests of this node.
+            if member.digest in self._digests:
+                self._differing.pop(member.name, None)
+            else:
+                difference = self._differing.setdefault(member.name, _Difference(since=now))
+                difference.seconds = now - difference.since
+        if any(difference.seconds >= COMPARE_CONFIGURATIONS_AFTER for difference in self._differing.values()):
+            await self._members.update_configuration_digest()
+
+    async def _repair_if_different(self, own_status: Member, alerting_node: Member) -> None:
+        """Copies the configuration again if it differs from that of the alerting node.
+
+        A copy would not cure a difference in health, but it would close the store and delay the next failover. So
+        without proof that the configurations differ, the answers are only compiled again, once.
+        """
         name = alerting_node.name
-        if self._lasts(DIFFERS, name, RELOAD_AFTER, exists=self._differs(own_status, alerting_node)):
-            log.warning(f"{name} gives different answers from the same revision: copying the configuration again")
-            del self._since[DIFFERS, name]
+        difference = self._differing.get(name)
+        if difference is None or difference.seconds < RELOAD_AFTER:
+            return
+        has_other_configuration = _has_other_configuration(own_status, alerting_node)
+        if has_other_configuration and difference.seconds >= difference.next_reload:
+            log.warning(f"{name} has another configuration at the same revision: copying the configuration again")
+            difference.next_reload = 2 * difference.seconds + RELOAD_AFTER
             await self._reload()
+        elif not (has_other_configuration or difference.is_compiled_again):
+            log.warning(f"{name} gives different answers from the same revision: it may have other health reports")
+            difference.is_compiled_again = True
+            self._node.publishing.publish_all()
 
     async def _reload(self) -> None:
         """Copies and reads all documents again, and publishes them."""
@@ -149,7 +227,7 @@ class ClusterWatch:
     async def _remove_unreachable(self) -> None:
         """Removes nodes that have been unreachable for `settings.retention.node_days`. Only the time since the start of
         this process counts."""
-        days = self._node.config.settings.retention.node_days
+        days = self._node.stored.settings.retention.node_days
         if not self._members.is_alerting():
             return
         for member in self._members.present():
@@ -157,23 +235,13 @@ class ClusterWatch:
                 log.warning(f"node {member.name} could not be reached for {days} days: it is removed")
                 await remove(self._members, member.name, Principal(SYSTEM_USER, Role.ADMIN))
 
-    def _differs(self, own_status: Member, other: Member) -> bool:
-        """Whether another node has the same revision but gives different answers. Empty digests are not compared.
-
-        The other node's digest is up to a heartbeat old, and a flapping server may have changed the answers since then.
-        So that digest is compared with all recent digests of this node. A false alarm is costly: it makes a node copy
-        all documents again, which delays the next failover.
-        """
-        is_comparable = _is_current(other) and bool(own_status.digest and other.digest)
-        return is_comparable and own_status.published == other.published and other.digest not in self._digests
-
-    def _lasts(self, code: str, name: str, seconds: float, *, exists: bool) -> bool:
+    def _lasts(self, problem_type: ProblemType, name: str, seconds: float, *, exists: bool) -> bool:
         """Whether a problem of a node has lasted for at least `seconds`. `exists` says whether it exists now."""
         if not exists:
-            self._since.pop((code, name), None)
+            self._since.pop((problem_type, name), None)
             return False
         now = time.monotonic()
-        since = self._since.setdefault((code, name), now)
+        since = self._since.setdefault((problem_type, name), now)
         return now - since >= seconds
 
     def _report_rollout(self, others: Iterable[Member]) -> None:
@@ -183,12 +251,39 @@ class ClusterWatch:
         arrive, which turns the state of a node from HELD back to WAITING.
         """
         staged = self._node.staged
-        is_reported = any(problem.code == ROLLOUT for problem in self._node.problems.present)
+        is_reported = any(problem.type is ROLLOUT for problem in self._node.problems.present)
         problem_states = (RolloutState.HELD, RolloutState.WAITING) if is_reported else (RolloutState.HELD,)
         reasons = [text(member.because) for member in others if member.reachable and member.rollout in problem_states]
         if staged.is_late and staged.reason_with_remedy:
             reasons.insert(0, staged.reason_with_remedy)
         self._node.problems.note(ROLLOUT, reasons[0] if reasons else None)
+
+    def _report_weak_links(self) -> None:
+        """Reports the nodes and agents that the failure of one other node would cut off."""
+        config = self._node.stored
+        members = self._members.present()
+        self._report(NO_URL, nodes_without_url(members), NO_URL.code)
+
+        failing_names = []
+        for member in members:
+            is_tried = member.reachable and can_connect(self._members.url, member.url)
+            fails = is_tried and member.url in self._members.failing_urls
+            if self._lasts(URL_FAILS, member.name, REPORT_URL_AFTER, exists=fails):
+                failing_names.append(member.name)
+        self._report(URL_FAILS, failing_names, URL_FAILS.code)
+
+        agents = config.location_documents.keys() - config.nodes.keys()
+        with_one_node = agents_with_one_node(members, agents)
+        now = time.time()
+        self._one_node_since = {agent: self._one_node_since.get(agent, now) for agent in with_one_node}
+        dependent_agents = []
+        for agent in sorted(agents):
+            since = self._one_node_since.get(agent)
+            is_dependent = since is not None and has_checked_since(agent, since, self._node.health.reports, now)
+            if self._lasts(AGENTS_WITH_ONE_NODE, agent, REPORT_AGENT_AFTER, exists=is_dependent):
+                dependent_agents.append(agent)
+        reason = Reason(AGENTS_WITH_ONE_NODE.code, places=tuple(dependent_agents))
+        self._node.problems.note(AGENTS_WITH_ONE_NODE, reason if dependent_agents else None)
 
     def _report_clocks(self) -> None:
         """Reports clocks that differ. Every node does so, because no node knows which clock is right."""
@@ -201,9 +296,9 @@ class ClusterWatch:
         elif not offsets:
             self._node.problems.clear(CLOCKS)
 
-    def _report(self, code: str, names: Sequence[str], reason_code: str) -> None:
+    def _report(self, problem_type: ProblemType, names: Sequence[str], reason_code: str) -> None:
         """Reports a problem of the nodes with these names, or clears the problem if there are no names."""
-        self._node.problems.note(code, Reason(reason_code, nodes=tuple(names)) if names else None)
+        self._node.problems.note(problem_type, Reason(reason_code, nodes=tuple(names)) if names else None)
 
 
 def nodes_behind(own_status: Member, others: Collection[Member]) -> set[str]:
@@ -216,6 +311,18 @@ def nodes_behind(own_status: Member, others: Collection[Member]) -> set[str]:
     if is_primary_silent or any(member.rollout is not RolloutState.CURRENT for member in (own_status, *others)):
         return set()
     return {member.name for member in others if _is_current(member) and member.followed < own_status.followed}
+
+
+def _is_comparable(own_status: Member, other: Member) -> bool:
+    """Whether two nodes should give the same answers, and the digests of both are known."""
+    return _is_current(other) and bool(own_status.digest and other.digest) and own_status.published == other.published
+
+
+def _has_other_configuration(own_status: Member, other: Member) -> bool:
+    """Whether the configurations of two nodes are known to differ. Other releases may encode objects differently."""
+    digests = {own_status.configuration_digest, other.configuration_digest}
+    has_same_schema = own_status.schema_digest == other.schema_digest
+    return _is_comparable(own_status, other) and has_same_schema and len(digests) > 1 and "" not in digests
 
 
 def _is_current(member: Member) -> bool:

@@ -15,10 +15,10 @@ from typing import Annotated
 from pydantic import Field, TypeAdapter
 
 from trunkline.health.demand import MIN_LEARNED_CAPACITY, Counts, Demand, Lines, by_lines
-from trunkline.node.agreed_demand import NOTHING_AGREED, AgreedDemand, Version
+from trunkline.impact.counted import Counted
 from trunkline.node.node import Node
-from trunkline.node.query_rates import Counted
-from trunkline.node.query_sum import MAX_READING_INTERVAL, Reading
+from trunkline.node.traffic.agreed_demand import NOTHING_AGREED, AgreedDemand, Version
+from trunkline.node.traffic.query_sum import MAX_READING_INTERVAL, Reading
 from trunkline.runtime.threads import is_set_within
 
 MIN_AGE_DIFFERENCE = 1.0

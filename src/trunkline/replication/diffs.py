@@ -13,6 +13,7 @@ from dataclasses import replace
 
 from trunkline.documents.config import Key
 from trunkline.errors import EntryUnreadable, TrunklineError
+from trunkline.reasons.reason import Reason
 from trunkline.replication.source import (
     DiffChange,
     DiffEdit,
@@ -24,7 +25,7 @@ from trunkline.replication.source import (
 )
 from trunkline.store.contract import Body, Edit, StoredChange, Write
 from trunkline.store.json_object import JsonObject, encode
-from trunkline.store.sqlite import SqliteStore
+from trunkline.store.sqlite.store import SqliteStore
 from trunkline.store.text_diff import Replacement, apply_diff, diff_between, diff_of
 from trunkline.store.text_parts import is_large
 
@@ -96,7 +97,7 @@ def texts_after(write: SentWrite, texts_before: Texts, keys: Container[Key]) -> 
 def _verified(sent: DiffWrite, changes: Iterable[StoredChange]) -> Write:
     write = Write(sent.revision, sent.at, sent.by, sent.why, tuple(changes))
     if digest_of(write) != sent.digest:
-        raise DiffMismatch("the result of a diff has the wrong digest")
+        raise DiffMismatch(Reason("diff_wrong_digest"))
     return write
 
 
@@ -124,7 +125,7 @@ def whole_request(sent: DiffRequest, texts: Texts) -> WriteRequest:
         if isinstance(edit, DiffEdit):
             body = _patched(texts.get((edit.kind, edit.key), "{}"), edit.diff)
             if _text_digest(body.text) != edit.digest:
-                raise DiffMismatch("the result of a diff has the wrong digest")
+                raise DiffMismatch(Reason("diff_wrong_digest"))
             edits.append(Edit(edit.kind, edit.key, body, edit.expected))
         else:
             edits.append(edit)
@@ -155,7 +156,7 @@ def _patched(text: str, diff: Iterable[Replacement]) -> JsonObject:
     try:
         return JsonObject(apply_diff(text, diff))
     except EntryUnreadable:
-        raise DiffMismatch("a diff does not fit the stored object") from None
+        raise DiffMismatch(Reason("diff_does_not_fit")) from None
 
 
 def _text_of(body: Body | None) -> str | None:

@@ -1,10 +1,23 @@
-"""A digest of all answers that depend on the client, to compare the answers of two nodes."""
+"""Digests to compare two nodes: of all answers that depend on the client, and of the configuration."""
 
 from __future__ import annotations
 
 import hashlib
 
+from trunkline.documents.config import Config
 from trunkline.snapshot.snapshot import Plan, Snapshot, Steered
+from trunkline.store.document_codec import edit_of
+from trunkline.store.json_object import encode
+
+
+def configuration_digest(config: Config) -> str:
+    """16 hexadecimal digits. All objects are encoded for this, so call it in a thread, and rarely."""
+    digest = hashlib.sha256()
+    for key in sorted(config.documents):
+        body = edit_of(config.documents[key]).body
+        assert body is not None, "the edit writes the object"
+        digest.update(f"{key}{encode(body)}".encode())
+    return digest.hexdigest()[:16]
 
 
 class AnswersDigest:

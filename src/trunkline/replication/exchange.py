@@ -1,7 +1,5 @@
 """Exchanges health check reports, query counts, the status of the nodes and the line table with another node.
 
-    this node's reports ──► the other node ──► reports of all other locations ──► this node
-
 All nodes compute verdicts from the same reports, so they get the same results. Reports of an unreachable node expire;
 the remaining reports then decide.
 """
@@ -9,28 +7,26 @@ the remaining reports then decide.
 from __future__ import annotations
 
 import asyncio
-from collections.abc import Awaitable, Callable, Mapping
+from collections.abc import Awaitable, Callable, Iterable, Mapping
 from functools import partial
 
-from trunkline.control.agents import accept_reports
 from trunkline.control.line_table.jobs import use_table
-from trunkline.errors import Conflict, TrunklineError, Unauthorized
-from trunkline.node.agreed_demand import NOTHING_AGREED
+from trunkline.errors import Conflict, TrunklineError, Unauthorized, Unreachable
 from trunkline.node.node import Node
-from trunkline.node.query_sum import Reading
+from trunkline.node.traffic.agreed_demand import NOTHING_AGREED
+from trunkline.node.traffic.query_sum import Reading
 from trunkline.reasons.reason import Reason
 from trunkline.replication.demand_messages import compose_news, known_demand, take_news
 from trunkline.replication.members import Members
 from trunkline.replication.remote_node import RemoteNode
-from trunkline.replication.report_queue import ReportQueue, current_reports
-from trunkline.replication.same_name import NAME_TAKEN, can_connect
+from trunkline.replication.report_exchange import REPORT_INTERVAL, ReportExchange
+from trunkline.replication.same_name import can_connect
 from trunkline.replication.schema import DEMAND
+from trunkline.replication.unwritten_messages import changes_to_send, take_changes
 from trunkline.results.nodes import Member, NodeRole
+from trunkline.results.problem_types import NAME_TAKEN
 from trunkline.runtime.logs import log
 from trunkline.runtime.supervise import restart_on_error
-
-REPORT_INTERVAL = 0.05
-"""Seconds between two messages with reports. Reports that arrive in between are sent together."""
 
 DEMAND_INTERVAL = 0.2
 """The shortest time in seconds between two messages with query counts."""
@@ -51,14 +47,14 @@ HEARTBEAT = 5.0
 class Exchange:
     """The loops that exchange everything except documents with one other node."""
 
-    def __init__(self, node: Node, members: Members, other: RemoteNode, *, sends: bool = True) -> None:
+    def __init__(self, node: Node, members: Members, other: RemoteNode, *, sends: bool = True, name: str = "") -> None:
         """With `sends`, this node also pushes its reports and its line table. That is needed if the other node does not
-        fetch them itself."""
+        fetch them itself. `name` is the name of the other node, if it is known."""
         self._node = node
         self._members = members
         self._other = other
         self._sends = sends
-        self._queue = ReportQueue(only=(node.place,))
+        self._reports = ReportExchange(node, members, other, name)
         self._lag_interval = REPORT_INTERVAL
         """Seconds until the next status message while a node is behind. It grows while nothing changes."""
         self._failing_steps: set[str] = set()
@@ -70,17 +66,22 @@ class Exchange:
 
     async def run(self) -> None:
         """Runs until cancelled."""
-        steps = [self._send_status, self._receive_reports, self._receive_demand]
+        steps = [self._send_status, self._reports.receive, self._receive_demand]
         if self._sends:
-            steps += [self._send_reports, self._send_demand]
-            self._node.checks.listeners.append(self._queue.put)
-        try:
+            steps += [self._reports.send, self._send_demand]
+        else:
+            steps += [self._reports.send_unless_fetched]
+        await self._run(steps)
+
+    async def stand_by(self) -> None:
+        """Runs until cancelled, on the primary. Exchanges only reports, and only while the replica cannot connect."""
+        await self._run([self._reports.send_unless_fetched, self._reports.receive_unless_sent])
+
+    async def _run(self, steps: Iterable[Callable[[bool], Awaitable[None]]]) -> None:
+        with self._reports.listening():
             async with asyncio.TaskGroup() as group:
                 for step in steps:
                     group.create_task(self._repeat(step))
-        finally:
-            if self._sends:
-                self._node.checks.listeners.remove(self._queue.put)
 
     async def _repeat(self, step: Callable[[bool], Awaitable[None]]) -> None:
         """Repeats a step forever. The step is called with True for its first run and for the run after an error. An
@@ -114,12 +115,15 @@ class Exchange:
         changes = self._node.change_feed.count
         sender, *relayed = await self._send_own_status()
         self._members.note(sender, relayed)
+        self._reports.name = sender.name
         if self._members.schemas.supports(sender.name, DEMAND):
             self._has_demand_feature.set()
         else:
             self._has_demand_feature.clear()
+        if sender.unwritten not in ("", self._node.documents.unwritten.digest):
+            await take_changes(self._node, await self._other.exchange_unwritten(changes_to_send(self._node)))
         await self._share_table(sender.table_since)
-        is_settled = not self._members.lagging(self._node.config.revision)
+        is_settled = not self._members.lagging(self._node.stored.revision)
         timeout = HEARTBEAT if is_settled else self._lag_interval
         has_changed = await self._node.change_feed.wait_for_change(changes, timeout)
         if is_settled or has_changed:
@@ -139,10 +143,14 @@ class Exchange:
         status = self._members.this()
         try:
             statuses = await self._other.note(status)
+        except Unreachable:
+            self._members.note_connection(self._other.url, works=False)
+            raise
         except Conflict:
             if reports_taken_name:
-                problems.report(NAME_TAKEN, Reason(NAME_TAKEN, name=self._node.place, url=self._other.url))
+                problems.report(NAME_TAKEN, Reason(NAME_TAKEN.code, name=self._node.place, url=self._other.url))
             raise
+        self._members.note_connection(self._other.url, works=True)
         self._members.note_sent(status.revision)
         if reports_taken_name:
             problems.clear(NAME_TAKEN)
@@ -158,19 +166,6 @@ class Exchange:
         elif self._sends and others_since < own_since:
             archive, since = await read_shared_table(self._node)
             await self._other.send_line_table(archive, since)
-
-    async def _send_reports(self, restarted: bool) -> None:
-        if restarted:
-            self._queue.put(current_reports(self._node))
-        await self._queue.due.wait()
-        for reports in self._queue.take(self._node.applied, self._node.place):
-            await self._other.report(reports)
-        await asyncio.sleep(REPORT_INTERVAL)
-
-    async def _receive_reports(self, restarted: bool) -> None:
-        for reports in await self._other.reports(self._node.place, anew=restarted):
-            accept_reports(self._node, reports, pass_on=False)
-        await asyncio.sleep(REPORT_INTERVAL)
 
     async def _send_demand(self, restarted: bool) -> None:
         """Sends each of this node's own readings, and each agreed demand that did not come from the other node."""
@@ -217,7 +212,7 @@ class Exchanges:
         self._connect = connect
         self._left_out = left_out
 
-    async def run(self) -> None:
+    async def run(self, loop_of_exchange: Callable[[Exchange], Awaitable[None]] = Exchange.run) -> None:
         """Runs until cancelled."""
         running: dict[tuple[str, str], asyncio.Task[None]] = {}
         async with asyncio.TaskGroup() as group:
@@ -228,15 +223,15 @@ class Exchanges:
                     running.pop(gone).cancel()
                 for name, url in others.items() - running.keys():
                     is_one_way = not can_connect(url, self._url)
-                    exchange = Exchange(self._node, self._members, self._connect(url), sends=is_one_way)
-                    loop = partial(restart_on_error, exchange.run, f"exchange with {name}")
+                    exchange = Exchange(self._node, self._members, self._connect(url), sends=is_one_way, name=name)
+                    loop = partial(restart_on_error, partial(loop_of_exchange, exchange), f"exchange with {name}")
                     running[name, url] = group.create_task(loop())
                 await self._node.change_feed.wait_for_change(changes, HEARTBEAT)
 
     def _others(self) -> Mapping[str, str]:
         """The URL of each other node that this node can connect to."""
         left_out = self._left_out() | {self._node.place}
-        others = {name: entry.url for name, entry in self._node.config.nodes.items() if name not in left_out}
+        others = {name: entry.url for name, entry in self._node.stored.nodes.items() if name not in left_out}
         return {name: url for name, url in others.items() if can_connect(self._url, url)}
 
 

@@ -19,7 +19,7 @@ from trunkline.runtime.threads import off_loop
 from trunkline.store.contract import Body, Edit, Revision, Store, StoredChange, UsedToken, Write
 from trunkline.store.edits import require_document_revision
 from trunkline.store.json_object import JsonObject
-from trunkline.store.sqlite import SqliteStore
+from trunkline.store.sqlite.store import SqliteStore
 from trunkline.store.text_diff import diff_of
 from trunkline.store.text_parts import LARGE_TEXT_LENGTH
 
@@ -180,7 +180,7 @@ async def apply_request_diffs(node: Node, sent: DiffRequest) -> WriteRequest:
     """
     store = node.store
     if not isinstance(store, ReplicatedStore):
-        raise DiffMismatch("this store does not keep the texts of objects")
+        raise DiffMismatch(Reason("diffs_unsupported"))
     texts = await stored_texts(store.local, diffed_keys(sent.edits_with_diffs))
     try:
         return await asyncio.to_thread(whole_request, sent, texts)
@@ -190,7 +190,7 @@ async def apply_request_diffs(node: Node, sent: DiffRequest) -> WriteRequest:
         if not is_repeated:
             for edit in sent.edits_with_diffs:
                 expectation = Edit(edit.kind, edit.key, body=None, expected=edit.expected)
-                stored_revision = node.config.revisions.get((edit.kind, edit.key), 0)
+                stored_revision = node.stored.revisions.get((edit.kind, edit.key), 0)
                 require_document_revision(expectation, stored_revision)
         raise
 

@@ -19,7 +19,7 @@ from trunkline.runtime.logs import log
 from trunkline.runtime.threads import off_loop
 from trunkline.store.contract import Revision, UsedToken, Write
 from trunkline.store.json_object import JsonObject, encode
-from trunkline.store.sqlite import KnownWrites, SqliteStore
+from trunkline.store.sqlite.store import KnownWrites, SqliteStore
 from trunkline.store.watch import Notifier
 
 COPY_TIMEOUT = 10.0

@@ -11,14 +11,16 @@ from contextlib import suppress
 from dataclasses import replace
 
 from trunkline import __version__
+from trunkline.documents.config import Config
 from trunkline.documents.zones.serial import has_raised_serials
 from trunkline.node.node import Node
-from trunkline.replication.digest import AnswersDigest
+from trunkline.replication.digest import AnswersDigest, configuration_digest
 from trunkline.replication.node_schemas import NodeSchemas
 from trunkline.replication.report_queue import ReportQueue, current_reports
 from trunkline.replication.same_name import RunningProcesses
 from trunkline.replication.schema import own_schema
-from trunkline.results.nodes import Member, NodeRole, RolloutState
+from trunkline.results.nodes import AppliedDrain, DnsListener, Member, NodeRole, RolloutState
+from trunkline.runtime.destinations import shown_url
 from trunkline.snapshot.snapshot import Snapshot
 from trunkline.store.watch import Notifier
 
@@ -36,6 +38,10 @@ MAX_FETCH_INTERVAL = 5.0
 """The longest time in seconds between two requests for reports by a running node; see LONG_POLL_SECONDS in
 `remote_node.py`."""
 
+USUAL_FETCH_INTERVAL = 2.5
+"""After this many seconds without a request for reports, they are sent to the node instead. If the request is only
+late, the node gets some reports twice."""
+
 MAX_CLOCK_DIFFERENCE = 10.0
 """Seconds by which the clocks of two nodes may differ. This allows for messages that are delayed by some seconds."""
 
@@ -52,7 +58,7 @@ class Members:
         self.listeners: list[Callable[[], None]] = []
         """Functions that are called after each status message from another node."""
         self.processes = RunningProcesses()
-        self.schemas = NodeSchemas(node)
+        self.schemas = NodeSchemas(node.place, node.documents)
 
         # What this node reports about itself; see Member.
         self.role = NodeRole.PRIMARY
@@ -63,9 +69,12 @@ class Members:
         self.failure = ""
         """Why this node failed the check of its own answers during a rollout; empty if it did not fail."""
         self.notified: dict[str, float] = {}
+        self.drains: Mapping[str, AppliedDrain] = {}
         self._answers_digest = AnswersDigest()
         self._digest = ""
         self._digested_snapshot: Snapshot | None = None
+        self._configuration_digest = ""
+        self._digested_config: Config | None = None
         self._sent_revision = 0
         self._status_sent = Notifier()
 
@@ -80,6 +89,12 @@ class Members:
         self._ignores_raised_serials: dict[str, bool] = {}
         """Whether each node runs a release that ignores raised SOA serials. This is taken only from a node's own
         messages, because an old node drops the newer fields of a status that it relays."""
+        self.primary_url = ""
+        """The URL at which this node, a replica, follows the primary."""
+        self.failing_urls: set[str] = set()
+        """The URLs of other nodes to which this node's last connection failed."""
+        self._agent_contacts: dict[str, float] = {}
+        """When each location last sent a request to this node, in seconds since the epoch."""
         self._queues: dict[str, ReportQueue] = {}
         self._primaries = RunningProcesses()
         """The nodes that claim to be the primary. RunningProcesses finds processes that overlap under one name; here
@@ -138,7 +153,7 @@ class Members:
     def others(self) -> list[Member]:
         """All nodes except this node."""
         self._note_pause()
-        names = self.node.config.nodes.keys() - {self.node.place}
+        names = self.node.stored.nodes.keys() - {self.node.place}
         return [self._current_status(name) for name in names]
 
     def this(self) -> Member:
@@ -146,12 +161,12 @@ class Members:
         node = self.node
         compiled = node.publisher.compiled
         rollout, reason = self._rollout_state()
-        is_alone = self.role is NodeRole.PRIMARY and len(node.config.nodes) < 2
+        is_alone = self.role is NodeRole.PRIMARY and len(node.stored.nodes) < 2
         return Member(
             name=node.place,
             role=self.role,
             version=__version__,
-            revision=node.config.revision,
+            revision=node.stored.revision,
             published=compiled.config.revision,
             heard=time.time(),
             reachable=True,
@@ -170,6 +185,11 @@ class Members:
             process=self.process,
             notified=self.notified,
             schema_digest="" if is_alone else own_schema().digest,
+            agents=self._direct_agents(),
+            configuration_digest=self._configuration_digest if self._digested_config is compiled.config else "",
+            unwritten=node.documents.unwritten.digest,
+            drains=self.drains,
+            dns=tuple(DnsListener(host, port) for host, port in node.network.dns),
         )
 
     def _rollout_state(self) -> tuple[RolloutState, str]:
@@ -210,10 +230,36 @@ class Members:
         recent status messages count too."""
         cutoff = time.monotonic() - SILENT_AFTER
         urls = {name: status.url for name, status in self._statuses.items() if self._last_contact[name] > cutoff}
-        urls |= {name: entry.url for name, entry in self.node.config.nodes.items() if entry.url}
+        urls |= {name: entry.url for name, entry in self.node.stored.nodes.items() if entry.url}
         return {name: url for name, url in urls.items() if url and name != self.node.place}
 
+    # Agents
+
+    def urls_for_agents(self) -> tuple[str, ...]:
+        """The URLs of all nodes. For a primary that advertises none, a replica names the URL that it follows."""
+        urls = {entry.url for entry in self.node.allowed.nodes.values()}
+        if "" in urls:
+            urls.add(self.primary_url)
+        return tuple(sorted(shown_url(url) for url in urls if url))
+
+    def note_agent(self, location: str) -> None:
+        """Notes that a location has sent a request to this node."""
+        self._agent_contacts[location] = time.time()
+
+    def _direct_agents(self) -> tuple[str, ...]:
+        """The locations whose latest reports came to this node directly, not only through other nodes."""
+        last_news = self.node.health.last_contact
+        contacts = self._agent_contacts.items()
+        return tuple(sorted(name for name, at in contacts if last_news.get(name, at) - at < SILENT_AFTER))
+
     # Problems of the cluster
+
+    def note_connection(self, url: str, *, works: bool) -> None:
+        """Notes whether a request to the URL of another node got a response."""
+        if works:
+            self.failing_urls.discard(url)
+        else:
+            self.failing_urls.add(url)
 
     def names_used_twice(self) -> tuple[str, ...]:
         """The names that two running nodes share. Only nodes whose messages reach this node are noticed."""
@@ -232,18 +278,22 @@ class Members:
     def with_other_serials(self) -> tuple[str, ...]:
         """The reachable nodes that answer with other SOA serials than this node, because they run an older release."""
         names = sorted(name for name in self._reachable_names() if self._ignores_raised_serials.get(name))
-        return tuple(names) if names and has_raised_serials(self.node.config) else ()
+        return tuple(names) if names and has_raised_serials(self.node.stored) else ()
 
     def wrong_clocks(self) -> Mapping[str, float]:
         """The nodes whose clocks differ much from this node's clock, with the seconds by which they are ahead."""
         offsets = self._reachable_clock_offsets()
         return {name: offset for name, offset in offsets.items() if abs(offset) > MAX_CLOCK_DIFFERENCE}
 
+    def clock_offset(self, name: str) -> float:
+        """Seconds by which the clock of a node is ahead of this node's clock; 0 if that is not known."""
+        return self._clock_offsets.get(name, 0.0)
+
     def earliest_clock(self) -> float | None:
         """The present time on the clock that is furthest behind, among this node and all reachable nodes. None if there
         are other nodes, but none of them has sent its status yet."""
         offsets = self._reachable_clock_offsets()
-        if not offsets and len(self.node.config.nodes) > 1:
+        if not offsets and len(self.node.stored.nodes) > 1:
             return None
         return time.time() + min([0.0, *offsets.values()])
 
@@ -279,7 +329,7 @@ class Members:
 
         False if this node has not received the revision yet, because then it cannot know.
         """
-        if self.node.config.revision < revision or self.node.staged.is_urgent(revision):
+        if self.node.stored.revision < revision or self.node.staged.is_urgent(revision):
             return False
         return any(member.rollout is RolloutState.HELD and member.revision >= revision for member in lagging)
 
@@ -293,6 +343,14 @@ class Members:
         if snapshot is not self._digested_snapshot:
             self.node.send_status()  # the status that was sent when the answers changed had no digest yet
         self._digested_snapshot = snapshot
+
+    async def update_configuration_digest(self) -> None:
+        """Adds the digest of the configuration to this node's status, until it answers from another configuration."""
+        config = self.node.publisher.compiled.config
+        if config is not self._digested_config:
+            self._configuration_digest = await asyncio.to_thread(configuration_digest, config)
+            self._digested_config = config
+            self.node.send_status()
 
     def note_sent(self, revision: int) -> None:
         """Notes that another node has received a status which says that this node has `revision`."""
@@ -310,13 +368,13 @@ class Members:
 
     def alerting(self) -> Member:
         """The node that sends alerts about addresses and pools: the reachable node that joined first."""
-        joined = {name: entry.joined for name, entry in self.node.config.nodes.items()}
+        joined = {name: entry.joined for name, entry in self.node.stored.nodes.items()}
         reachable = [member for member in self.present() if member.reachable]
         return min(reachable, key=lambda member: (joined.get(member.name, math.inf), member.name))
 
     def is_alerting(self) -> bool:
         """Whether this node sends the alerts about addresses and pools."""
-        return len(self.node.config.nodes) < 2 or self.alerting().name == self.node.place
+        return len(self.node.stored.nodes) < 2 or self.alerting().name == self.node.place
 
     def last_alert(self) -> float:
         """The time of the last event that another node sent an alert for, by this node's clock."""
@@ -330,15 +388,15 @@ class Members:
         Each call counts as a sign that the node runs."""
         self._last_fetch[name] = time.monotonic()
         if name not in self._queues:
-            queue = ReportQueue(excluded=(name,))
-            queue.put(current_reports(self.node))
+            queue = ReportQueue(name)
+            queue.put(current_reports(self.node.checks, self.node.hosts))
             self.node.checks.listeners.append(queue.put)
             self._queues[name] = queue
         return self._queues[name]
 
     def requeue(self, name: str) -> None:
         """Queues all current reports again for a node that has restarted."""
-        self.queue_for(name).put(current_reports(self.node))
+        self.queue_for(name).put(current_reports(self.node.checks, self.node.hosts))
 
     # Silent nodes
 
@@ -346,9 +404,13 @@ class Members:
         """The monotonic time at which a node last sent its status or fetched reports; 0 if it never did."""
         return max(self._last_fetch.get(name, 0.0), self._last_contact.get(name, 0.0))
 
+    def is_fetching(self, name: str) -> bool:
+        """Whether a node fetches the reports of this node. At the start of this node, the others get time to begin."""
+        return time.monotonic() - self._last_fetch.get(name, self._started) < USUAL_FETCH_INTERVAL
+
     def has_stopped_fetching(self, name: str) -> bool:
-        """Whether a node that fetched reports a moment ago has stopped doing so. Always False on a replica, because no
-        node fetches from a replica."""
+        """Whether a node that fetched reports a moment ago has stopped doing so. Always False on a replica, because
+        the primary fetches from it only now and then."""
         pause = time.monotonic() - self._last_fetch.get(name, 0.0)
         return self.role is not NodeRole.REPLICA and MAX_FETCH_INTERVAL < pause < SILENT_AFTER
 
@@ -359,7 +421,7 @@ class Members:
         now = time.monotonic()
         age = max(time.time() - at, 0.0)
         silent_names = set()
-        for name in self.node.config.nodes:
+        for name in self.node.stored.nodes:
             silence = now - max(self._last_contact.get(name, 0.0), self._listening_since)
             if silence >= SILENT_AFTER + age:
                 silent_names.add(name)

@@ -14,6 +14,7 @@ from trunkline.documents.config import Config
 from trunkline.documents.node_documents import ClusterNode, NodeSchema
 from trunkline.documents.token import Token
 from trunkline.errors import Conflict, NotFound
+from trunkline.reasons.reason import Reason
 from trunkline.replication.members import Members
 from trunkline.replication.same_name import can_connect, refuses_connections
 from trunkline.results.nodes import Member
@@ -28,11 +29,11 @@ async def join(members: Members, entries: Iterable[ClusterNode]) -> None:
     """Adds or updates nodes in the shared documents, so that their health reports count."""
     node = members.node
     async with node.writing:
-        changed_entries = [entry for entry in entries if node.config.nodes.get(entry.name) != entry]
+        changed_entries = [entry for entry in entries if node.stored.nodes.get(entry.name) != entry]
         announcements = [members.schemas.announcement(entry.name) for entry in changed_entries]
         edits = [edit_of(document) for document in (*changed_entries, *announcements) if document]
         if edits:
-            await node.write(edits, "a node joined", node.place)
+            await node.write(edits, str(Reason("change_node_joined")), node.place)
 
 
 async def join_with_replica(members: Members, replica: Member) -> None:
@@ -42,7 +43,7 @@ async def join_with_replica(members: Members, replica: Member) -> None:
     each other's URL with every status message.
     """
     node = members.node
-    listed_nodes = node.config.nodes
+    listed_nodes = node.stored.nodes
     members.schemas.note(replica, sender=replica)
     members.processes.note(replica.name, replica.process, time.monotonic())
     urls = {node.place: members.url}
@@ -58,14 +59,14 @@ async def join_with_replica(members: Members, replica: Member) -> None:
 async def announce_schema(members: Members) -> None:
     """Stores the schema of this node, unless the stored schema is the same. They differ after an upgrade."""
     node = members.node
-    if node.place not in node.config.nodes:
+    if node.place not in node.stored.nodes:
         return
     if node.place in members.names_used_twice():
         return  # the two nodes would overwrite each other's schema forever
     announcement = members.schemas.announcement(node.place)
     if announcement:
         async with node.writing:
-            await node.write([edit_of(announcement)], "a node was upgraded", node.place)
+            await node.write([edit_of(announcement)], str(Reason("change_node_upgraded")), node.place)
 
 
 async def withdraw_schemas(members: Members) -> None:
@@ -74,7 +75,7 @@ async def withdraw_schemas(members: Members) -> None:
     node = members.node
     if edits := members.schemas.withdrawals():
         async with node.writing:
-            await node.write(edits, "a node was downgraded", node.place)
+            await node.write(edits, str(Reason("change_node_downgraded")), node.place)
 
 
 async def remove(members: Members, name: str, principal: Principal) -> Revision:
@@ -83,15 +84,17 @@ async def remove(members: Members, name: str, principal: Principal) -> Revision:
     The removed node's own token is revoked. Raises Conflict if the node still runs, because it would add itself again.
     """
     node = members.node
-    if name not in node.config.nodes:
-        raise NotFound(f"there is no node {name}: `trunkline show nodes` lists them")
+    if name not in node.stored.nodes:
+        raise NotFound(Reason("node_not_found", name=name))
     await _wait_until_stopped(members, name)
 
     def derive(config: Config) -> Draft:
         keys = [(ClusterNode.kind, name), (NodeSchema.kind, name), (Token.kind, local_name(name))]
         return Draft(deleted=[key for key in keys if key in config.documents])
 
-    result = await submit(node, Change(derive, reason="the node is gone", revision_only=True), principal)
+    result = await submit(
+        node, Change(derive, reason=str(Reason("change_node_removed")), revision_only=True), principal
+    )
     members.forget(name)
     return result.revision
 
@@ -101,12 +104,12 @@ async def _wait_until_stopped(members: Members, name: str) -> None:
     counts as unreachable. Raises Conflict if the node sends a message meanwhile."""
     wait_started = time.monotonic()
     own_name = members.node.place
-    listed_nodes = members.node.config.nodes
+    listed_nodes = members.node.stored.nodes
     own_url = listed_nodes[own_name].url if own_name in listed_nodes else members.url
     url = listed_nodes[name].url
     while any(member.reachable for member in members.present() if member.name == name):
         if name == own_name or members.last_message(name) > wait_started:
-            raise Conflict(f"the node {name} still runs, and would join again: stop it first, then remove it")
+            raise Conflict(Reason("node_still_runs", name=name))
         if can_connect(own_url, url) and await refuses_connections(url):
             return
         if members.has_stopped_fetching(name):

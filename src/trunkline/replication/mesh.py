@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import asyncio
 import time
+from collections.abc import Callable
 from contextlib import suppress
 from functools import partial
 from typing import TYPE_CHECKING
@@ -14,22 +15,23 @@ from trunkline.control.tokens import local_name
 from trunkline.documents.node_documents import ClusterNode
 from trunkline.errors import Conflict, StoreUnreadable, TrunklineError
 from trunkline.node.node import Node
+from trunkline.node.problems import Problems
 from trunkline.reasons.reason import Reason
 from trunkline.replication.exchange import Exchanges
 from trunkline.replication.members import Members
 from trunkline.replication.membership import join
 from trunkline.replication.remote_node import RemoteNode
 from trunkline.replication.replicated_store import ReplicatedStore
-from trunkline.replication.same_name import NAME_TAKEN, can_connect, refuses_connections
+from trunkline.replication.same_name import can_connect, refuses_connections
 from trunkline.replication.schema import DIFFS
 from trunkline.replication.source import WriteRequest
 from trunkline.results.nodes import NodeRole
+from trunkline.results.problem_types import NAME_TAKEN, NOT_COMPACTED
 from trunkline.runtime.supervise import restart_on_error
 
 if TYPE_CHECKING:
-    from trunkline.replication.etcd_source import EtcdSource
+    from trunkline.replication.etcd.source import EtcdSource
 
-NOT_COMPACTED = "etcd_not_compacted"
 
 RETRY_DELAY = 5.0
 """Seconds between checks that this node is in the shared documents."""
@@ -48,13 +50,15 @@ class Mesh:
         self._url = url
         self._secret = secret
         members.role = NodeRole.EQUAL
+        members.url = url
 
     async def run(self) -> None:
         """Runs until cancelled."""
         async with asyncio.TaskGroup() as group:
             group.create_task(restart_on_error(self._register, "registration of this node"))
             group.create_task(restart_on_error(partial(make_offered_writes, self._node), "writes for other nodes"))
-            group.create_task(restart_on_error(partial(report_compaction, self._node), "watch over etcd's history"))
+            watch_history = partial(report_compaction, partial(_etcd_of, self._node), self._node.problems)
+            group.create_task(restart_on_error(watch_history, "watch over etcd's history"))
             group.create_task(restart_on_error(self._allow_diffs, "diffs in etcd"))
             connect = partial(_connect, self._secret)
             group.create_task(Exchanges(self._node, self._members, self._url, connect).run())
@@ -71,12 +75,12 @@ class Mesh:
         """Adds this node to the shared documents, and adds it again if it was removed."""
         is_registered = False
         while True:
-            entry = self._node.config.nodes.get(self._node.place)
+            entry = self._node.stored.nodes.get(self._node.place)
             is_url_overwritten = is_registered and entry is not None and entry.url != self._url
             if entry and is_url_overwritten and await self._has_namesake(entry.url):
                 # If this node wrote its URL again, the two nodes would replace each other's URL forever.
-                self._node.problems.report(NAME_TAKEN, Reason(NAME_TAKEN, name=entry.name, url=entry.url))
-            elif self._node.config.revision:
+                self._node.problems.report(NAME_TAKEN, Reason(NAME_TAKEN.code, name=entry.name, url=entry.url))
+            elif self._node.stored.revision:
                 await self._write_entry(entry)
                 is_registered = True
                 self._node.problems.clear(NAME_TAKEN)
@@ -142,17 +146,17 @@ async def _make_offered_write(node: Node, request: WriteRequest) -> None:
         )
 
 
-async def report_compaction(node: Node) -> None:
+async def report_compaction(current_source: Callable[[], EtcdSource | None], problems: Problems) -> None:
     """Runs until cancelled. Reports a problem while etcd keeps history that this node is not allowed to remove."""
     while True:
-        if source := _etcd_of(node):
-            node.problems.note(NOT_COMPACTED, source.shared.checkpoints.compaction.problem)
+        if source := current_source():
+            problems.note(NOT_COMPACTED, source.shared.checkpoints.compaction.problem)
         await asyncio.sleep(POLL_INTERVAL)
 
 
 def _etcd_of(node: Node) -> EtcdSource | None:
     """The source of the node's store; None while the store is not open."""
-    from trunkline.replication.etcd_source import EtcdSource  # loads an HTTP client, which most nodes do not need
+    from trunkline.replication.etcd.source import EtcdSource  # loads an HTTP client, which most nodes do not need
 
     with suppress(StoreUnreadable):
         if isinstance(node.store, ReplicatedStore) and isinstance(node.store.source, EtcdSource):

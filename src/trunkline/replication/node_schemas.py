@@ -14,7 +14,7 @@ from trunkline.documents.kind_names import SECTION_OF
 from trunkline.documents.node_documents import NodeSchema
 from trunkline.documents.zones.zone import Zone
 from trunkline.errors import Problem
-from trunkline.node.node import Node
+from trunkline.node.store_session import StoreSession
 from trunkline.reasons.reason import Reason
 from trunkline.replication.schema import (
     LAST_UNANNOUNCED_VERSION,
@@ -31,10 +31,11 @@ from trunkline.store.document_codec import body_of
 
 
 class NodeSchemas:
-    """The schemas of the nodes that share their configuration with `node`."""
+    """The schemas of the nodes that share their configuration with the node `place`."""
 
-    def __init__(self, node: Node) -> None:
-        self._node = node
+    def __init__(self, place: str, documents: StoreSession) -> None:
+        self._place = place
+        self._documents = documents
         self._versions: dict[str, str] = {}
         self._digests: dict[str, str] = {}
         """The digest in the last status of each node; empty for a release that announces nothing."""
@@ -58,9 +59,9 @@ class NodeSchemas:
         reported the same schema.
         """
         schema = own_schema()
-        if name != self._node.place and self._digests.get(name) != schema.digest:
+        if name != self._place and self._digests.get(name) != schema.digest:
             return None
-        stored = self._node.config.node_schemas.get(name)
+        stored = self._documents.config.node_schemas.get(name)
         if stored and stored.digest == schema.digest:
             return None
         return NodeSchema.model_validate(
@@ -73,7 +74,7 @@ class NodeSchemas:
         Such a node has sent a status without a digest, at a revision that already included its announcement. A status
         with an earlier revision does not count, because it may be from before the node's upgrade.
         """
-        revisions = self._node.config.revisions
+        revisions = self._documents.config.revisions
         edits = []
         for name, reported_revision in self._revisions_without_digest.items():
             announced_revision = revisions.get((NodeSchema.kind, name))
@@ -87,7 +88,7 @@ class NodeSchemas:
 
     def supports(self, name: str, feature: str) -> bool:
         """Whether the node `name` is listed in the configuration and has this feature."""
-        if name not in self._node.config.nodes:
+        if name not in self._documents.config.nodes:
             return False
         return feature in self._differing_schemas().get(name, own_schema()).features
 
@@ -109,9 +110,9 @@ class NodeSchemas:
 
     def _differing_schemas(self) -> Mapping[str, Schema]:
         """The schemas that differ from this node's schema, by the name of their node."""
-        config = self._node.config
+        config = self._documents.config
         schemas = {}
-        for name in sorted(config.nodes.keys() - {self._node.place}):
+        for name in sorted(config.nodes.keys() - {self._place}):
             stored = config.node_schemas.get(name)
             digest = self._digests.get(name, stored.digest if stored else "")
             if digest == own_schema().digest:
@@ -130,7 +131,7 @@ class NodeSchemas:
     def _newly_unreadable(self, document: Document, gap: SchemaGap) -> Iterator[Unreadable]:
         """The parts of an object that the older node cannot read. Parts that the stored version of the object already
         has are left out, because refusing them now would help no node."""
-        stored = self._node.config.documents.get((document.kind, document.key))
+        stored = self._documents.config.documents.get((document.kind, document.key))
         if gap.lacks_aliases and (field := _alias_field(document)) and not _alias_field(stored):
             yield Unreadable(f"{field}.type", '"ALIAS"')
         if not gap.concerns(document.kind):

@@ -7,7 +7,6 @@ import asyncio
 import time
 from collections.abc import Callable
 
-from trunkline.node.node import Node
 from trunkline.replication.members import Members
 
 SEND_DELAY = 0.2
@@ -24,8 +23,8 @@ class NotifiedZones:
     The call is made only on the node that sends the alerts, because that node also transfers the zones.
     """
 
-    def __init__(self, node: Node, members: Members, compare: Callable[[str], None]) -> None:
-        self._node = node
+    def __init__(self, members: Members, compare: Callable[[str], None], send_status: Callable[[], None]) -> None:
+        self._send_status = send_status
         self._members = members
         self._compare = compare
         self._handled: dict[tuple[str, str], float] = {}
@@ -49,7 +48,7 @@ class NotifiedZones:
 
     def _send(self) -> None:
         self._send_timer = None
-        self._node.send_status()
+        self._send_status()
 
     def _handle_others(self) -> None:
         """Handles the NOTIFY messages that are new in the statuses of the other nodes."""

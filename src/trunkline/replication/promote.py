@@ -10,6 +10,7 @@ from typing import TypeVar
 from trunkline.documents.node_documents import Promotion
 from trunkline.errors import Conflict, NotFound, TrunklineError, Unreachable
 from trunkline.node.node import Node
+from trunkline.reasons.reason import Reason, reason_of
 from trunkline.replication.members import Members
 from trunkline.replication.remote_node import RemoteNode
 from trunkline.replication.replicated_store import ReplicatedStore
@@ -52,27 +53,27 @@ def roles_of(node: Node) -> NodeRoles:
     """The NodeRoles of the node's store. Raises Conflict if the node uses etcd, where there is no primary."""
     if isinstance(node.store, ReplicatedStore) and isinstance(node.store.roles, NodeRoles):
         return node.store.roles
-    raise Conflict("these nodes share their configuration through etcd: all are equal, and none is the primary")
+    raise Conflict(Reason("no_primary_with_etcd"))
 
 
 async def _hand_over(node: Node, members: Members, roles: NodeRoles, name: str) -> Revision:
     """Hands the role of primary from this node to the node `name`. Afterwards, that node makes the writes."""
     successor = next((member for member in members.present() if member.name == name), None)
     if successor is None:
-        raise NotFound(f"there is no node {name}: `trunkline show nodes` lists them")
+        raise NotFound(Reason("node_not_found", name=name))
     if not successor.reachable:
-        raise Conflict(f"{name} cannot become the primary: it cannot be reached")
+        raise Conflict(Reason("successor_unreachable", name=name))
     if not successor.promotable:
-        raise Conflict(f"{name} cannot become the primary: its trunkline is too old for that: upgrade it first")
+        raise Conflict(Reason("successor_too_old", name=name))
     if roles.newer:
-        raise Conflict(
-            f"{node.place} has an older configuration than other nodes: run `trunkline promote` at {node.place} first"
-        )
-    url = node.config.nodes[name].url
+        raise Conflict(Reason("primary_outdated", name=node.place))
+    url = node.stored.nodes[name].url
+    if not url:
+        raise Conflict(Reason("successor_without_url", name=name))
     try:
         await roles.node_at(url).revision()
     except TrunklineError as error:
-        raise Conflict(f"{name} cannot become the primary: {error}") from error
+        raise Conflict(Reason("successor_fails", name=name, cause=reason_of(error))) from error
     promotion = _next_promotion(roles.promotion, name, url)
     # The fallback lets this node resume as the primary. There is none if the successor runs an older release: such a
     # node takes over without asking, so resuming could result in two primaries.
@@ -101,28 +102,21 @@ async def _has_handed_over(roles: NodeRoles, name: str, *, force: bool) -> bool:
     except TrunklineError as error:
         if roles.is_primary:
             return True
+        if reason_of(error).code == "successor_without_url":
+            raise  # the primary runs, and could not follow this node, so --force would make two primaries
         if force:
             return False
         if isinstance(error, Unreachable) and await _responds(primary):
             return False  # the node that this node follows is a replica too, and the real primary is gone
         if isinstance(error, Unreachable):
-            raise Conflict(
-                f"the connection to {primary.name} broke while it handed over: run the command again. If that cannot "
-                "be reached then, this node replaces it"
-            ) from error
-        raise Conflict(
-            f"{primary.name} does not hand over: {error}. `trunkline promote --force` continues without it, and "
-            "without the writes that only it has"
-        ) from error
+            raise Conflict(Reason("handover_interrupted", name=primary.name)) from error
+        raise Conflict(Reason("handover_refused", name=primary.name, cause=reason_of(error))) from error
     try:
         async with asyncio.timeout(TAKEOVER_TIMEOUT):
             while not roles.is_primary:
                 await roles.moved.wait()
     except TimeoutError:
-        raise Conflict(
-            f"{primary.name} has handed over, but its last writes have not reached this node within "
-            f"{TAKEOVER_TIMEOUT:g} s: this node is the primary as soon as they have"
-        ) from None
+        raise Conflict(Reason("handover_writes_late", name=primary.name, seconds=TAKEOVER_TIMEOUT)) from None
     return True
 
 
@@ -143,13 +137,29 @@ async def _replace(node: Node, members: Members, roles: NodeRoles, *, force: boo
     others = OtherNodes(roles, remote_nodes, force=force)
     promotion = _next_promotion(await others.newest_promotion(), node.place, members.url)
     former_primary_names = {name for name, url in urls.items() if url == former_primary_url}
+    names_without_url = _replicas_without_url(members)
     if not force:
+        if names_without_url and not roles.newer:
+            raise Conflict(Reason("replicas_without_url", names=tuple(sorted(names_without_url))))
         _refuse_if_behind(members, roles, others, former_primary_names)
     if not (force and roles.is_primary):  # with `force`, an outdated primary keeps its documents
         await others.take_writes(promotion)
     revision = await roles.promote(promotion)
     await node.revisions.wait_for(revision, published=False)
-    return revision, tuple(sorted(others.silent - former_primary_names))
+    return revision, tuple(sorted((others.silent | names_without_url) - former_primary_names))
+
+
+def _replicas_without_url(members: Members) -> set[str]:
+    """The other replicas that cannot be asked for their writes, because they have no URL.
+
+    The first primary may have none either. If its role is unknown, it is recognised as the node that joined first.
+    """
+    entries = members.node.stored.nodes
+    others = members.others()
+    primaries = {member.name for member in others if member.role is NodeRole.PRIMARY}
+    if entries and not (primaries or members.primary):
+        primaries = {min(entries, key=lambda name: entries[name].joined)}
+    return {member.name for member in others} - members.urls.keys() - primaries
 
 
 def _refuse_if_behind(
@@ -163,19 +173,13 @@ def _refuse_if_behind(
     """
     if roles.newer:
         if roles.newer > others.newest:
-            raise Conflict(
-                f"no node with revision {roles.newer} can be reached: run the command again when one is, or "
-                "give --force to keep the configuration of this node"
-            )
+            raise Conflict(Reason("newest_revision_unreachable", revision=roles.newer))
         return
     replicas = [member for member in members.present() if member.role is NodeRole.REPLICA and member.reachable]
     replicas_ahead = {replica.name for replica in replicas if replica.revision > others.newest}
     silent_replicas = others.silent - set(former_primary_names)
     if names_in_doubt := sorted(replicas_ahead | silent_replicas):
-        raise Conflict(
-            f"{', '.join(names_in_doubt)} cannot be reached, and may have writes that this node would not get: run "
-            "the command again when that works, or give --force to continue without them"
-        )
+        raise Conflict(Reason("replicas_in_doubt", names=tuple(names_in_doubt)))
 
 
 def _next_promotion(last: Promotion | None, name: str, url: str) -> Promotion:
@@ -249,10 +253,7 @@ class OtherNodes:
         if isinstance(error, Unreachable):
             self.silent.add(name)
         elif not self._force:
-            raise Conflict(
-                f"the writes of {name} cannot be taken over: {error}. Promote that node, or give --force to continue "
-                "without the writes that only it has"
-            ) from error
+            raise Conflict(Reason("writes_not_taken_over", name=name, cause=reason_of(error))) from error
         del self._nodes[name]
 
     async def _require_common_history(self, other: RemoteNode) -> None:

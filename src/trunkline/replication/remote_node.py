@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import asyncio
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 from contextlib import suppress
 from dataclasses import replace
 from functools import partial
@@ -12,9 +12,9 @@ from uuid import uuid4
 
 from pydantic import TypeAdapter, ValidationError
 
+from trunkline.checks.agent_protocol import Reports
 from trunkline.documents.node_documents import Promotion
 from trunkline.errors import BadRequest, Conflict, NotTrunkline, TrunklineError, Unauthorized
-from trunkline.probes.agent_protocol import Reports
 from trunkline.reasons.reason import Reason
 from trunkline.replication.demand_messages import DEMAND_NEWS, KNOWN_DEMAND, DemandNews, KnownDemand
 from trunkline.replication.diffs import large_keys, request_with_diffs, stored_texts
@@ -30,11 +30,12 @@ from trunkline.replication.source import (
     WriteRequest,
     Writes,
 )
+from trunkline.replication.unwritten_messages import SENT_CHANGES, SentChange
 from trunkline.results.nodes import Member
 from trunkline.runtime.destinations import shown_url
-from trunkline.runtime.threads import in_daemon_thread
+from trunkline.runtime.threads import in_daemon_thread, off_loop
 from trunkline.store.contract import IdempotencyKey, Recheck, Revision, Write
-from trunkline.store.sqlite import SqliteStore
+from trunkline.store.sqlite.store import SqliteStore
 
 if TYPE_CHECKING:
     from trunkline.client.http import HttpConnection
@@ -44,6 +45,9 @@ T = TypeVar("T")
 LONG_POLL_SECONDS = 2.0
 """How long the other node waits for new writes or reports before it returns an empty response. The time is short,
 because a broken connection is only detected when a response is overdue."""
+
+SECONDS_PER_REPORT = 0.001
+"""The additional time that the other node gets for each report in a message."""
 
 SINCE_HEADER = "X-In-Use-Since"
 """The header with the time at which the line table was selected."""
@@ -217,6 +221,13 @@ class RemoteNode:
         content = MEMBER.dump_json(status)
         return await self._request(self._http, MEMBERS, "POST", "/nodes", content=content, headers=JSON_CONTENT)
 
+    async def exchange_unwritten(self, changes: tuple[SentChange, ...]) -> tuple[SentChange, ...]:
+        """Sends the overrides that the store lacks. Returns those that the other node has afterwards."""
+        content = SENT_CHANGES.dump_json(changes)
+        return await self._request(
+            self._http, SENT_CHANGES, "POST", "/unwritten", content=content, headers=JSON_CONTENT
+        )
+
     async def line_table(self) -> tuple[bytes, float]:
         """The line table of the other node; see `exchange.read_shared_table`."""
         response = await in_daemon_thread(partial(self._large_transfers.request, "GET", "/v1/replication/line_table"))
@@ -233,6 +244,14 @@ class RemoteNode:
         """Sends the check results of one location."""
         body = reports.model_dump(mode="json")
         await in_daemon_thread(partial(self._http.json, "POST", "/v1/reports", json=body))
+
+    async def relay(self, name: str, messages: Sequence[Reports]) -> None:
+        """Sends check results of any locations, as the node `name`."""
+        count = sum(len(message.reports) + len(message.lookups) for message in messages)
+        content = await off_loop(partial(REPORTS.dump_json, tuple(messages)), count)
+        timeout = 2 * LONG_POLL_SECONDS + count * SECONDS_PER_REPORT
+        options = {"content": content, "params": {"name": name}, "headers": JSON_CONTENT, "timeout": timeout}
+        await in_daemon_thread(partial(self._http.request, "POST", "/v1/replication/reports", **options))
 
     async def reports(self, name: str, *, anew: bool) -> tuple[Reports, ...]:
         """New check results of all locations except `name`; waits for some time if there are none yet.
@@ -259,6 +278,4 @@ class RemoteNode:
         try:
             return shape.validate_json(response.content)
         except ValidationError as error:
-            raise NotTrunkline(
-                f"{shown_url(self.url)} answers, but not as a node that can be followed: {error}"
-            ) from None
+            raise NotTrunkline(Reason("not_a_node_to_follow", url=shown_url(self.url), error=str(error))) from None

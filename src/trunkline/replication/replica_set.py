@@ -19,9 +19,10 @@ from trunkline.replication.members import Members
 from trunkline.replication.promote import roles_of
 from trunkline.replication.remote_node import RemoteNode
 from trunkline.replication.roles import NodeRoles
-from trunkline.replication.same_name import NAME_TAKEN, OWN_URL
+from trunkline.replication.same_name import OWN_URL
 from trunkline.replication.unreplicated import saved_writes
 from trunkline.results.nodes import Member, NodeRole
+from trunkline.results.problem_types import NAME_TAKEN, UNREPLICATED
 from trunkline.runtime.logs import log
 from trunkline.runtime.supervise import restart_on_error
 from trunkline.runtime.threads import is_set_within
@@ -35,8 +36,6 @@ UPKEEP_INTERVAL = 5.0
 
 STORE_POLL_INTERVAL = 0.1
 """Seconds between checks whether the store is open."""
-
-UNREPLICATED = "unreplicated_writes"
 
 
 class ReplicaSet:
@@ -76,6 +75,7 @@ class ReplicaSet:
             for loop in (
                 self._exchange,
                 self._exchange_with_replicas,
+                self._stand_by_for_replicas,
                 self._exchange_promotions,
                 self._announce_primary,
                 self._report_unreplicated,
@@ -90,6 +90,7 @@ class ReplicaSet:
             role_changed = roles.moved
             position = roles.position
             self._members.role = position.role
+            self._members.primary_url = position.url
             self._members.primary = roles.promotion.node if roles.promotion else ""
             exchange_task = None
             if position.url:
@@ -115,8 +116,16 @@ class ReplicaSet:
         """The nodes that `Exchanges` leaves out. A primary leaves out all nodes. A replica leaves out the primary,
         which `_exchange` connects to."""
         if self._members.role is not NodeRole.REPLICA:
-            return frozenset(self._node.config.nodes)
+            return frozenset(self._node.stored.nodes)
         return frozenset(member.name for member in self._members.others() if member.role is NodeRole.PRIMARY)
+
+    async def _stand_by_for_replicas(self) -> None:
+        """While this node is the primary, exchanges reports with the replicas that cannot connect to it."""
+
+        def left_out() -> frozenset[str]:
+            return frozenset(self._node.stored.nodes if self._members.role is NodeRole.REPLICA else ())
+
+        await Exchanges(self._node, self._members, self._members.url, self._connect, left_out).run(Exchange.stand_by)
 
     async def _exchange_promotions(self) -> None:
         """Sends the last promotion to all nodes. A node that knows a later promotion responds with it."""
@@ -130,13 +139,13 @@ class ReplicaSet:
         await asyncio.gather(*(self._exchange_promotion(roles, url) for url in self._other_urls()))
         connections = {name: await self._connection(url) for name, url in self._members.urls.items()}
         await roles.compare(connections)
-        others = [entry for name, entry in self._node.config.nodes.items() if name != self._node.place]
+        others = [entry for name, entry in self._node.stored.nodes.items() if name != self._node.place]
         if all(entry.url for entry in others):  # a node without a URL could not be asked
             roles.confirm()
 
     def _other_urls(self) -> Collection[str]:
         """The known URLs of the other nodes."""
-        listed_urls = {entry.url for entry in self._node.config.nodes.values()}
+        listed_urls = {entry.url for entry in self._node.stored.nodes.values()}
         return {self._follow, *listed_urls} - {"", self._members.url}
 
     async def _connection(self, url: str) -> RemoteNode:
@@ -159,7 +168,7 @@ class ReplicaSet:
                 self._members.note_running(status)
                 outcomes = await asyncio.gather(*(self._announce(status, url) for url in self._other_urls()))
                 namesake_urls = sorted(url for url in outcomes if url)
-                problem = Reason(NAME_TAKEN, name=status.name, url=namesake_urls[0]) if namesake_urls else None
+                problem = Reason(NAME_TAKEN.code, name=status.name, url=namesake_urls[0]) if namesake_urls else None
                 self._node.problems.note(NAME_TAKEN, problem)
             await asyncio.sleep(HEARTBEAT)
 
@@ -181,6 +190,7 @@ class ReplicaSet:
         try:
             promotion = await other.exchange_promotion(roles.promotion)
         except Unreachable:
+            self._members.note_connection(url, works=False)
             return  # the next round asks again
         except TrunklineError as error:
             if reason_of(error).code == OWN_URL:
@@ -191,6 +201,7 @@ class ReplicaSet:
                 log.warning(f"{other.name} does not name the primary: {failure}")
             self._logged_failures[url] = failure
             return
+        self._members.note_connection(url, works=True)
         if promotion and promotion.replaces(roles.promotion):
             async with self._node.writing:
                 await roles.learn(promotion)
@@ -201,7 +212,8 @@ class ReplicaSet:
         while True:
             with suppress(OSError):  # such as no free file descriptor: the next attempt may succeed
                 counts_by_file = await asyncio.to_thread(saved_writes, self._state)
-            reason = Reason(UNREPLICATED, count=sum(counts_by_file.values()), paths=tuple(map(str, counts_by_file)))
+            paths = tuple(map(str, counts_by_file))
+            reason = Reason(UNREPLICATED.code, count=sum(counts_by_file.values()), paths=paths)
             self._node.problems.note(UNREPLICATED, reason if counts_by_file else None)
             await asyncio.sleep(UPKEEP_INTERVAL)
 
@@ -210,7 +222,7 @@ class ReplicaSet:
         unreachable. Without the token, no command on this machine would work until the node's next start."""
         name = local_name(self._node.place)
         while True:
-            config = self._node.config
+            config = self._node.stored
             has_promotion = bool(self._members.primary)
             needs_own_token = has_promotion or self._members.role is NodeRole.REPLICA
             is_listed = self._node.place in config.nodes
@@ -227,11 +239,11 @@ class ReplicaSet:
         """Revokes the token LOCAL, which the first primary used before each node had a token with its own name. Once
         all nodes have such tokens, no node needs LOCAL, and it may still be on a disk that was lost."""
         node = self._node
-        tokens = self._node.config.tokens
-        if LOCAL in tokens and all(local_name(name) in tokens for name in node.config.nodes):
+        tokens = self._node.stored.tokens
+        if LOCAL in tokens and all(local_name(name) in tokens for name in node.stored.nodes):
             async with node.writing:
                 deletion = Edit(Token.kind, LOCAL, body=None)
-                await node.write([deletion], "each node has a token of its own")
+                await node.write([deletion], str(Reason("change_node_tokens")))
 
     async def _roles(self) -> NodeRoles:
         """The roles of the store; waits until the store is open."""

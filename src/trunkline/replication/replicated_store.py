@@ -26,7 +26,7 @@ from trunkline.runtime.threads import MAX_OBJECTS_IN_LOOP
 from trunkline.store.contract import Edit, IdempotencyKey, Recheck, Revision, Write
 from trunkline.store.edits import require_distinct
 from trunkline.store.json_object import encode
-from trunkline.store.sqlite import SqliteStore
+from trunkline.store.sqlite.store import SqliteStore
 
 P = ParamSpec("P")
 T = TypeVar("T")

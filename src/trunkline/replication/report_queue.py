@@ -5,53 +5,50 @@ from __future__ import annotations
 import asyncio
 import time
 from collections import defaultdict
-from collections.abc import Collection, Container, Mapping
+from collections.abc import Collection, Mapping
 from dataclasses import replace
 
+from trunkline.checks.agent_protocol import MAX_REPORTS, CheckReport, LookupReport, Reports
 from trunkline.documents.config import Config
 from trunkline.documents.failover_time import lasts
 from trunkline.documents.host import Host
 from trunkline.health.address_status import endpoint_of
 from trunkline.health.lookup import Lookup, SerialOffset
 from trunkline.health.observation import Report, Task
-from trunkline.node.health_checks import News
-from trunkline.node.node import Node
-from trunkline.probes.agent_protocol import MAX_REPORTS, CheckReport, LookupReport, Reports
+from trunkline.node.health_checks import HealthChecks, News
+from trunkline.node.host_lookups import HostLookups
 from trunkline.results.checks import TaskState
 
 
 class ReportQueue:
     """The newest unsent report of each location and task. `due` is set while there are any.
 
-    It accepts the reports of the locations in `only`. Without `only`, it accepts all locations except the `excluded`.
+    `receiver` is the name of the node that gets them. That node needs neither its own reports nor those it has sent.
     """
 
-    def __init__(self, *, only: Container[str] | None = None, excluded: Container[str] = ()) -> None:
+    def __init__(self, receiver: str = "") -> None:
         self.due = asyncio.Event()
-        self._only = only
-        self._excluded = excluded
+        self._receiver = receiver
         self._reports: dict[tuple[str, Task], Report] = {}
         self._lookups: dict[tuple[str, Host, str], Lookup] = {}
         self._serial_offsets: dict[str, int] = {}
 
-    def put(self, news: Collection[News]) -> None:
-        """Adds reports, lookups and serial offsets. A new item replaces the queued item about the same subject."""
+    def put(self, news: Collection[News], sender: str = "") -> None:
+        """Adds reports, lookups and serial offsets, which the node `sender` has relayed. A new item replaces the queued
+        item about the same subject."""
+        if sender and sender == self._receiver:
+            return
         for item in news:
             match item:
                 case Report() if item.unable or item.state is not TaskState.NO_DATA:
-                    if self._is_wanted(item.place):
+                    if item.place != self._receiver:
                         self._reports[item.place, item.task] = item
-                case Lookup() if self._is_wanted(item.location):
+                case Lookup() if item.location != self._receiver:
                     self._lookups[item.location, item.host, item.line] = item
                 case SerialOffset():
                     self._serial_offsets[item.zone] = item.offset
         if self._reports or self._lookups or self._serial_offsets:
             self.due.set()
-
-    def _is_wanted(self, location: str) -> bool:
-        if self._only is None:
-            return location not in self._excluded
-        return location in self._only
 
     def take(self, config: Config, sender: str = "") -> tuple[Reports, ...]:
         """Empties the queue, and returns its contents as one message for each location. The offsets of serials go into
@@ -92,10 +89,10 @@ class ReportQueue:
         return by_location
 
 
-def current_reports(node: Node) -> list[News]:
+def current_reports(checks: HealthChecks, hosts: HostLookups) -> list[News]:
     """All reports and lookups that a node has, from all locations."""
-    reports = [report for by_location in node.health.reports.values() for report in by_location.values()]
-    return [*reports, *node.hosts.news()]
+    reports = [report for by_location in checks.health.reports.values() for report in by_location.values()]
+    return [*reports, *hosts.news()]
 
 
 def _may_still_decide(report: Report, config: Config, now: float) -> bool:

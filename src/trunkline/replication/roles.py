@@ -10,7 +10,7 @@ from dataclasses import dataclass
 
 from trunkline.documents.node_documents import NO_SKIP, ClusterNode, Promotion, SerialSkip
 from trunkline.errors import Conflict, NotReady, StoreUnreadable, TrunklineError, Unauthorized
-from trunkline.reasons.reason import Reason, text
+from trunkline.reasons.reason import Reason
 from trunkline.replication.history import older_source
 from trunkline.replication.remote_node import ROLE_TIMEOUT, RemoteNode
 from trunkline.replication.replicated_store import ReplicatedStore
@@ -144,10 +144,7 @@ class NodeRoles:
             self.primary = self.node_at(self.position.url)
             self.primary.diff_base = self.store.local
         elif promotion and not self.is_primary:
-            self.store.refusal = text(
-                f"{promotion.node} is the primary now, and its URL is unknown: restart this node with --follow "
-                "and that URL"
-            )
+            self.store.refusal = Reason("primary_url_unknown", name=promotion.node)
         self.store.follow(self.primary if self.position.url else None)
         former_event = self.moved
         self.moved = asyncio.Event()
@@ -176,13 +173,9 @@ class NodeRoles:
             if fallback and self._released != promotion:
                 await self._write_promotion(fallback)
                 raise Conflict(
-                    f"{promotion.node} has not taken over within {HANDOVER_TIMEOUT:g} s: {self.node} is still the "
-                    "primary"
+                    Reason("successor_late", name=promotion.node, seconds=HANDOVER_TIMEOUT, primary=self.node)
                 )
-        raise Conflict(
-            f"{promotion.node} has got the last write, but cannot be reached any more. It is the primary as soon as it "
-            f"reaches {self.node}; if it is lost, run `trunkline promote` at another node"
-        )
+        raise Conflict(Reason("successor_lost", name=promotion.node, primary=self.node))
 
     def release(self, promotion: Promotion) -> None:
         """Agrees that the new primary takes over. From now on, this node does not write its fallback."""
@@ -295,7 +288,7 @@ class NodeRoles:
         finally:
             self.store.writable.set()
         if confirmed is None or promotion.replaces(confirmed):
-            raise NotReady(f"{self.primary.name} does not know yet that this node is the primary")
+            raise NotReady(Reason("promotion_unconfirmed", name=self.primary.name))
         return confirmed
 
     # Newer documents at other nodes, as after an old backup was restored at the primary

@@ -36,13 +36,12 @@ class Rollout:
         self._last_waiting_table: WaitingTable | None = None
         self._skipped_for_table: Collection[str] = ()
         """The first nodes that were unreachable when the waiting line table was chosen."""
-        node.staged.first_nodes = self
         members.listeners.append(node.review_documents)
 
     def unreachable(self, at: float) -> frozenset[str]:
         """See staged_documents.FirstNodes."""
         silent_names = self._members.silent_since(at)
-        listed_nodes = self._node.config.nodes
+        listed_nodes = self._node.stored.nodes
         return frozenset(name for name in self._first_nodes if name in silent_names or name not in listed_nodes)
 
     def missed(self, revision: int) -> frozenset[str]:
@@ -80,7 +79,7 @@ class Rollout:
         in_use = self._in_use
         if not failure and in_use != (members.checked, members.table_checked):
             try:
-                await query_self(self._node)
+                await query_self(self._node.network, self._node.publisher)
             except NotReady as error:
                 failure = str(error)
             if not failure and self._in_use == in_use:  # nothing newer was published during the queries
@@ -132,11 +131,11 @@ class Rollout:
     @property
     def _in_use(self) -> tuple[int, float]:
         """The revision that this node answers from, and when the line table in use was chosen."""
-        return self._node.publisher.compiled.config.revision, self._node.line_tables.in_use_since
+        return self._node.answering.revision, self._node.line_tables.in_use_since
 
     @property
     def _first_nodes(self) -> Sequence[str]:
-        return self._node.config.settings.rollout.first
+        return self._node.stored.settings.rollout.first
 
 
 def choose_revision(

@@ -10,9 +10,6 @@ from urllib.parse import urlsplit
 
 from trunkline.runtime.destinations import is_local
 
-NAME_TAKEN = "node_name_taken"
-"""The code of the problem that another node has the name of this node."""
-
 PROCESS_HEADER = "X-Trunkline-Process"
 """The header that identifies the process of the node that sends a request."""
 

@@ -41,7 +41,10 @@ text, so the rules do not show which types a node knows."""
 DEMAND = "demand"
 """The feature of nodes that exchange their query counts and the agreed demand of spill-over."""
 
-FEATURES = (DIFFS, ALIAS_RECORDS, DEMAND)
+RELAYED_REPORTS = "relayed_reports"
+"""The feature of nodes that can be sent the reports of all locations, and pass on those that are new."""
+
+FEATURES = (DIFFS, ALIAS_RECORDS, DEMAND, RELAYED_REPORTS)
 """The features of messages between nodes that this release understands and some earlier releases lack."""
 
 OLDEST_VERSION = "0.1.0"

@@ -13,7 +13,10 @@ from trunkline.results.traffic import Loads
 
 @dataclass(frozen=True)
 class Considered:
-    """A pool or an address that was a candidate for an answer: whether it was chosen, its health, and the reason."""
+    """A pool or an address that was a candidate for an answer: whether it was chosen, its health, and the reason.
+
+    `check_warning` is as in the status of the address. It is None for pools, and for a time in the past.
+    """
 
     name: str
     chosen: bool
@@ -25,6 +28,22 @@ class Considered:
     endpoint: str | None = None
     addresses: tuple[Considered, ...] = ()
     flatten: bool = False
+    check_warning: Reason | None = None
+
+
+@dataclass(frozen=True)
+class PossibleRecord:
+    """A record that a client or another network on its lines can get.
+
+    `probability` is the share of the client's responses that have the record, from 0 to 1. It disregards that a
+    response has at most 50 records. With `by_network`, other networks on the client's lines may have another
+    probability, because of a sticky list or spill-over.
+    """
+
+    type: str
+    data: str
+    probability: float
+    by_network: bool = False
 
 
 @dataclass(frozen=True)
@@ -46,6 +65,9 @@ class Explanation:
 
     `hosts` has the lookups behind the flattened addresses or the ALIAS record in the answer. Lookups have no history,
     so for a time in the past `hosts` is empty, and `answer` has the host names.
+
+    `records` has each record that the access domain or the ALIAS record can return. It is empty if other records of the
+    zone answer. It is None for a time in the past, and from nodes of earlier releases.
     """
 
     name: str
@@ -70,6 +92,7 @@ class Explanation:
     drain_or_disable: str = ""
     drain_or_disable_reason: Reason | None = None
     hosts: tuple[ResolvedHost, ...] = ()
+    records: tuple[PossibleRecord, ...] | None = None
 
 
 @dataclass(frozen=True)

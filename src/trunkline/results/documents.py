@@ -99,6 +99,10 @@ class Plan:
 
     `answers_when_up` has the answers that would change later, if servers that are down pass their changed checks.
 
+    While a staged rollout holds a revision back at the node, `answers` has only what changes at once, as after a drain.
+    `answers_after_rollout` then has the other answers that the change leads to when the rollout continues, and `harm`
+    covers both.
+
     `warnings` report valid but unusual settings in the changed objects. `warning_reasons` has these warnings as data.
     """
 
@@ -111,6 +115,7 @@ class Plan:
     traffic: Loads = field(default_factory=Loads)
     servers: Mapping[str, str] = field(default_factory=dict)
     harm: Harm | None = None
+    answers_after_rollout: tuple[AnswerChange, ...] = ()
     warning_reasons: tuple[Reason, ...] = field(default=(), init=False)
 
     def __post_init__(self) -> None:
@@ -245,8 +250,12 @@ class Retransferred:
 
 @dataclass(frozen=True)
 class ScenarioSetUp:
-    """The documents of a scenario by section, and the steps that are left to do. `applied` is null in a dry run."""
+    """The documents of a scenario by section, and the steps that are left to do. `applied` is null in a dry run.
+
+    `notes` say how soon users move, what that costs, and which servers have other addresses already.
+    """
 
     documents: Mapping[str, Sequence[Any]]
     applied: ApplyResult | None = None
     next_steps: tuple[str, ...] = ()
+    notes: tuple[str, ...] = ()

@@ -79,6 +79,7 @@ class JobStatus:
     moved: TableImpact | None = None
     follows: int | None = None
     waits: bool = False
+    error_reason: Reason | None = None
 
 
 @dataclass(frozen=True)

@@ -27,6 +27,23 @@ class RolloutState(StrEnum):
 
 
 @dataclass(frozen=True)
+class AppliedDrain:
+    """A drain at one node. `expires` is when its last answer with the address expires; None while it gives such
+    answers."""
+
+    since: float
+    expires: float | None
+
+
+@dataclass(frozen=True)
+class DnsListener:
+    """An address at which a node answers DNS queries."""
+
+    host: str
+    port: int
+
+
+@dataclass(frozen=True)
 class Member:
     """The status of a node. All times are in seconds since the epoch.
 
@@ -48,6 +65,11 @@ class Member:
     `process`        a random text that identifies its process, and changes at a restart
     `notified`       the secondary zones for which it got a NOTIFY, each with the time of the last NOTIFY
     `schema_digest`  a digest of the fields and values that it can read; empty if it does not announce them
+    `configuration_digest`  a digest of the configuration that it answers from; empty unless the nodes' answers differ
+    `agents`         the locations whose agents report to it directly; None for an earlier release
+    `unwritten`      a digest of its overrides that the store lacks; empty if its release does not pass them on
+    `drains`         the drains that it has applied, by the name of the address
+    `dns`            where it answers DNS queries
     """
 
     name: str
@@ -72,6 +94,11 @@ class Member:
     process: str = ""
     notified: Mapping[str, float] = field(default_factory=dict)
     schema_digest: str = ""
+    configuration_digest: str = ""
+    agents: tuple[str, ...] | None = None
+    unwritten: str = ""
+    drains: Mapping[str, AppliedDrain] = field(default_factory=dict)
+    dns: tuple[DnsListener, ...] = ()
 
     @property
     def followed(self) -> int:

@@ -1,8 +1,5 @@
 """The kinds of problems, the worst first. Home, `status`, the API, alerts and metrics all rank by this table.
 
-When a part of the node reports a problem, the problem has a code. To rank the problem, add its code to a kind. Codes
-that no kind lists have the kind `node`.
-
 A new kind needs a row in KINDS, a label in `console/problem_panel.py`, and a row in docs/problems.md.
 """
 
@@ -21,11 +18,10 @@ MAX_LISTED_ADDRESSES = 10
 
 @dataclass(frozen=True)
 class Kind:
-    """A kind of problem. A node problem has this kind if its own code or the code of its reason is in `codes`."""
+    """A kind of problem. `problem_types` has the kind of each node problem."""
 
     name: str
     severity: Literal["critical", "warning", "planned"]
-    codes: tuple[str, ...] = ()
 
     def problem(
         self,
@@ -57,26 +53,23 @@ class Kind:
 
 
 OUTAGE = Kind("outage", "critical")
-DISABLED_NAMES = Kind("disabled_names", "critical", ("disabled_names",))
-BROKEN_DELEGATION = Kind("broken_delegation", "critical", ("delegation_broken",))
-ANSWERING = Kind("answering", "critical", ("dns_overload", "dns_proxy", "publishing", "compiling"))
+DISABLED_NAMES = Kind("disabled_names", "critical")
+BROKEN_DELEGATION = Kind("broken_delegation", "critical")
+ANSWERING = Kind("answering", "critical")
 FAILING_SERVER = Kind("failing_server", "critical")
-UNCHECKED = Kind(
-    "unchecked",
-    "critical",
-    ("cannot_check", "no_checks", "resolver_down", "locations_silent", "monitors_skipped", "hosts_unresolved"),
-)
-OVERLOAD = Kind("overload", "critical", ("overload",))
+UNCHECKED = Kind("unchecked", "critical")
+OVERLOAD = Kind("overload", "critical")
 NODE = Kind("node", "critical")
-DNSTAP = Kind("dnstap", "warning", ("dnstap",))
-DELEGATION = Kind("delegation", "warning", ("delegation_faulty", "delegation_unchecked"))
+DNSTAP = Kind("dnstap", "warning")
+DELEGATION = Kind("delegation", "warning")
+UNEXPECTED_STATUS = Kind("unexpected_status", "warning")
 FLAPPING = Kind("flapping", "warning")
 FAILOVER = Kind("failover", "warning")
-SPILL_OVER = Kind("spill_over", "warning", ("spilling",))
+SPILL_OVER = Kind("spill_over", "warning")
 SPARE = Kind("spare", "warning")
-LOAD_IGNORED = Kind("load_ignored", "warning", ("load_ignored",))
-SIGN_IN = Kind("sign_in", "warning", ("sign_in",))
-NOTICE = Kind("notice", "warning", ("certificate_ends", "clocks_differ", "locations_cut_off", "demand_incomplete"))
+LOAD_IGNORED = Kind("load_ignored", "warning")
+SIGN_IN = Kind("sign_in", "warning")
+NOTICE = Kind("notice", "warning")
 SILENCED = Kind("silenced", "planned")
 DRAIN = Kind("drain", "planned")
 MAINTENANCE = Kind("maintenance", "planned")
@@ -92,6 +85,7 @@ KINDS = (
     NODE,
     DNSTAP,
     DELEGATION,
+    UNEXPECTED_STATUS,
     FLAPPING,
     FAILOVER,
     SPILL_OVER,
@@ -106,12 +100,6 @@ KINDS = (
 """All kinds, the worst first. Critical kinds come before warnings, and warnings before planned work."""
 
 _RANKS = {kind.name: rank for rank, kind in enumerate(KINDS)}
-_BY_CODE = {code: kind for kind in KINDS for code in kind.codes}
-
-
-def kind_of(reason: Reason, code: str = "") -> Kind:
-    """The kind of a node problem with this reason and code."""
-    return _BY_CODE.get(reason.code) or _BY_CODE.get(code, NODE)
 
 
 def rank(problem: ListedProblem) -> tuple[int, int]:

@@ -7,6 +7,7 @@ from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
+from enum import StrEnum
 from typing import Any
 
 from trunkline.reasons.reason import Reason, several
@@ -67,13 +68,42 @@ class TaskStatus:
     endpoint: str | None = None
 
 
+class GapKind(StrEnum):
+    """What a gap means for the work on a drained server."""
+
+    WAITING = "waiting"
+    """Another node has not confirmed the drain yet, and still has time to."""
+    ANSWERED = "answered"
+    """A running node answers with the address."""
+    UNCERTAIN = "uncertain"
+    """Users may still get the server: from a node that does not respond, a secondary server or another address."""
+    RECORDS = "records"
+    """Static records lead to the server, or may do so in a zone that is too large to search."""
+    STOPPED = "stopped"
+    """A node lacks the drain, but gives no answers."""
+
+
+@dataclass(frozen=True)
+class DrainGap:
+    """A node or a name to which a drain does not apply."""
+
+    kind: GapKind
+    because: str
+    reason: Reason
+
+    @classmethod
+    def of(cls, kind: GapKind, reason: Reason) -> DrainGap:
+        """The gap with this reason."""
+        return cls(kind, str(reason), reason)
+
+
 @dataclass(frozen=True)
 class OverrideStatus:
     """An operator's override of an address; `expires` is None if it has no end.
 
     `still_answered` names the access domains that keep answering with the address, because nothing better is available.
     `drained_at` is when a drained address has expired from all caches. It is None while some clients still get the
-    address.
+    address. `gaps` has the nodes and names to which a drain does not apply.
     """
 
     state: str
@@ -83,6 +113,12 @@ class OverrideStatus:
     expires: float | None
     still_answered: tuple[str, ...] = ()
     drained_at: float | None = None
+    gaps: tuple[DrainGap, ...] = ()
+
+    @property
+    def is_complete(self) -> bool:
+        """Whether no node and no name is known or suspected to give users the drained server."""
+        return self.drained_at is not None and all(gap.kind == GapKind.STOPPED for gap in self.gaps)
 
 
 @dataclass(frozen=True)
@@ -101,7 +137,8 @@ class MonitorStatus:
     """A monitor, and how many of its health checks succeed and fail. The other checks have no result yet.
 
     `health` is "exceptional" if all results are failures, "ok_alert" if some results are failures, and
-    "ok_no_monitor" if there is no result yet. `referrers` are the addresses that use the monitor.
+    "ok_no_monitor" if there is no result yet. `referrers` are the addresses that use the monitor. `failover` says
+    how soon it detects a failure.
     """
 
     name: str
@@ -114,6 +151,7 @@ class MonitorStatus:
     failing: int
     referrers: DirectReferrers
     team: str | None = None
+    failover: Reason | None = None
 
 
 @dataclass(frozen=True)
@@ -170,8 +208,7 @@ class LineHealth:
 class AddressStatus:
     """An address with its health. `tasks` has the result of each monitor, and `referrers` are the address's pools.
 
-    `held` says that the brake holds back a change of the status, so answers still use the previous status. `because`
-    then includes the current result of the address's checks.
+    `held` says that the address fails its checks, but the brake keeps it in answers. It is then still `available`.
 
     `lines` is empty unless the address is up for some lines and down for others. `available` then refers to the line
     `default`.
@@ -186,6 +223,11 @@ class AddressStatus:
     `states_load` says that a monitor of the address has a `load_header`. `utilisation` is the load that the server
     reports in that header; 1 means full. It is None if there is no recent, plausible figure. `ignored_load` says why a
     reported figure is ignored.
+
+    `check_warning` says that an HTTP check passes with a 4xx status that its monitor does not ask for, and what to do.
+
+    `failover` says how soon a failure is detected. It is None unless an agent of an earlier release checks without
+    `retry_interval`, because the time otherwise follows from the address and its monitors.
     """
 
     name: str
@@ -208,6 +250,8 @@ class AddressStatus:
     utilisation: float | None = None
     ignored_load: Reason | None = None
     team: str | None = None
+    check_warning: Reason | None = None
+    failover: Reason | None = None
 
     @property
     def load_notes(self) -> tuple[Reason, ...]:

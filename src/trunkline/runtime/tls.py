@@ -12,6 +12,7 @@ from typing import Any
 
 from trunkline.errors import PrivilegeError
 from trunkline.reasons.reason import Reason
+from trunkline.results.problem_types import CERTIFICATE_EXPIRES, CERTIFICATE_UNREADABLE, ProblemType
 from trunkline.runtime.logs import log
 from trunkline.runtime.tls_files import TlsFiles
 
@@ -52,10 +53,10 @@ class Certificate:
         except (OSError, ssl.SSLError) as error:
             raise PrivilegeError(self._reason(error)) from None
 
-    async def follow(self, report: Callable[[Reason | None], None]) -> None:
+    async def follow(self, report: Callable[[ProblemType, Reason | None], None]) -> None:
         """Runs until cancelled, and reads the files again whenever they change.
 
-        After each check, `report` is called with the problem of the certificate, or with None if there is no problem.
+        After each check, `report` is called with a type of problem and its reason, which is None if all is well.
         """
         path = self._files.certificate
         valid_from, valid_until = await asyncio.to_thread(validity, path)
@@ -73,9 +74,10 @@ class Certificate:
                     valid_from, valid_until = await asyncio.to_thread(validity, path)
                 warning_period = min(EXPIRY_WARNING_DAYS * 86_400, EXPIRY_WARNING_SHARE * (valid_until - valid_from))
                 expires_soon = time.time() > valid_until - warning_period
-                report(Reason("certificate_ends", path=str(path), at=valid_until) if expires_soon else None)
+                expiry = Reason("certificate_ends", path=str(path), at=valid_until) if expires_soon else None
+                report(CERTIFICATE_EXPIRES, expiry)
             except (OSError, ssl.SSLError) as error:
-                report(Reason("certificate_not_read", error=self._reason(error)))
+                report(CERTIFICATE_UNREADABLE, Reason("certificate_not_read", error=self._reason(error)))
 
     def _load(self) -> ssl.SSLContext:
         context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)

@@ -9,7 +9,7 @@ from __future__ import annotations
 from abc import abstractmethod
 from collections.abc import Container, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
-from typing import Annotated, Any, ClassVar, Literal, Self
+from typing import Annotated, Any, ClassVar, Literal, Self, cast
 
 from pydantic import Field, model_validator
 
@@ -17,9 +17,15 @@ from trunkline.documents.access_domain import AccessDomain, RecordType
 from trunkline.documents.dns_name import DomainName, with_parents
 from trunkline.documents.document import Document, Name, Part, Weight
 from trunkline.documents.endpoint import Endpoint, endpoint_type
+from trunkline.documents.failover_time import monitor_detection_time
 from trunkline.documents.kinds import SECTIONS
+from trunkline.documents.monitors.host import host_for
+from trunkline.documents.monitors.monitor import Monitor
 from trunkline.documents.reading.read import read_document
 from trunkline.documents.reference import DEFAULT_POLICY, Judgement
+from trunkline.errors import DocumentError, Problem
+from trunkline.reasons.reason import Reason
+from trunkline.scenarios.within import Within, timing_within
 
 EXAMPLE_NAME = "gtm.example.com"
 EXAMPLE_ZONE = "example.com"
@@ -130,6 +136,11 @@ class Scenario(Part):
         """The policy and pools of the access domain."""
         return {}
 
+    @property
+    def answer_ttl(self) -> int:
+        """The TTL of the access domain."""
+        return self.ttl
+
     def _zone(self) -> tuple[Document, ...]:
         if not self.zone:
             return ()
@@ -149,7 +160,7 @@ class Scenario(Part):
         return [{"name": name, "type": type_, "data": data} for (name, type_), data in addresses.items()]
 
     def _access_domain(self) -> Document:
-        fields = {"name": self.name, "type": self.type, "ttl": self.ttl, "enabled": self.enable}
+        fields = {"name": self.name, "type": self.type, "ttl": self.answer_ttl, "enabled": self.enable}
         return build_document("access_domains", **fields, **self.access_domain_fields())
 
 
@@ -157,6 +168,8 @@ Endpoints = tuple[Endpoint, ...]
 
 DEFAULT_INTERVAL = 10.0
 """Seconds between checks in a scenario. The default of a monitor is a minute, which would make a failover slow."""
+
+TIMING_FIELDS = ("interval", "timeout", "evaluation_count", "retry_interval")
 
 
 @dataclass(frozen=True, slots=True)
@@ -186,16 +199,28 @@ class ServerScenario(Scenario):
     address_fields: ClassVar[Mapping[str, Any]] = {}
     """Additional fields of each address."""
 
+    within: Within | None = Field(
+        None,
+        description="how soon users have a working server after a failure: 10s, 30s or 90s; for another time, the "
+        "slowest of these that is fast enough. Sets the TTL and the timing of checks, except values that you give",
+    )
     protocol: Literal["ping", "tcp", "http", "https"] = Field("http", description="protocol of the health checks")
     port: Integer | None = Field(None, description="port of the health checks; default: the protocol's port")
     path: str | None = Field(None, description="path for http and https; default: /")
-    host: str | None = Field(None, description="host name for http and https, also in TLS handshakes")
+    host: str | None = Field(
+        None,
+        description="the name that users type, which http and https checks send as Host and in TLS handshakes; "
+        "default: the domain name; empty: each server's own address",
+    )
     interval: float | None = Field(
         None, strict=True, description="seconds between checks; default: 10, or a longer timeout"
     )
     timeout: float | None = Field(None, strict=True, description="seconds after which a check fails; default: 5")
     evaluation_count: Integer | None = Field(
         None, description="failures in a row after which a server is down; default: 2"
+    )
+    retry_interval: float | None = Field(
+        None, strict=True, description="seconds from a failed check to the next; default: the interval"
     )
     judgement: Judgement = Field(Judgement.ANY_OK, description="how many addresses of a pool must be available")
 
@@ -223,6 +248,13 @@ class ServerScenario(Scenario):
             return self.prefix
         label = next((label for label in self.name.split(".") if label != "*"), "any")
         return label if self.type == "A" else f"{label} {self.type}"
+
+    @property
+    def answer_ttl(self) -> int:
+        """The TTL that was given, or else that of `within`, or else the default."""
+        if self.within is None or "ttl" in self.model_fields_set:
+            return self.ttl
+        return timing_within(self.within).ttl
 
     @abstractmethod
     def pools(self) -> Iterable[PoolPlan]:
@@ -273,12 +305,46 @@ class ServerScenario(Scenario):
         return zip(names, plans, strict=True)
 
     def _monitor(self, name: str) -> Document:
-        values = {field: getattr(self, field) for field in ("port", "path", "host", "timeout", "evaluation_count")}
-        fields = {field: value for field, value in values.items() if value is not None}
-        interval = self.interval
-        if interval is None:
-            interval = max(DEFAULT_INTERVAL, self.timeout or 0.0)
-        return build_document("monitors", name=name, protocol=self.protocol, interval=interval, **fields)
+        fields = self._given("protocol", "port", "path") | self._timing()
+        if host := self._checked_host():
+            fields["host"] = host
+        monitor = cast(Monitor, build_document("monitors", name=name, **fields))
+        self._require_promise(monitor)
+        return monitor
+
+    def _given(self, *fields: str) -> dict[str, Any]:
+        """The values of those parameters that have one."""
+        values = {field: getattr(self, field) for field in fields}
+        return {field: value for field, value in values.items() if value is not None}
+
+    def _timing(self) -> dict[str, Any]:
+        """The fields of the monitor that decide how soon it detects a failure."""
+        given = self._given(*TIMING_FIELDS)
+        if self.within is None:
+            return {"interval": max(DEFAULT_INTERVAL, self.timeout or 0.0), **given}
+        return timing_within(self.within).monitor_fields(given)
+
+    def options_without_retry(self) -> str:
+        """The options that set what `within` sets, except for `retry_interval`."""
+        values = self._timing() | {"ttl": self.answer_ttl}
+        values.pop("retry_interval", None)
+        return " ".join(f"--{field.replace('_', '-')} {value:g}" for field, value in values.items())
+
+    def _checked_host(self) -> str | None:
+        """The name that the checks ask for. Without one, a server with virtual hosts answers for another site."""
+        if self.host is None and self.protocol in ("http", "https"):
+            return host_for(self.name)
+        return self.host
+
+    def _require_promise(self, monitor: Monitor) -> None:
+        """Raises DocumentError if values that the user gave make a failover take longer than `within`."""
+        seconds = monitor_detection_time(monitor) + self.answer_ttl
+        if self.within is None or seconds <= self.within:
+            return
+        given = self._given(*(field for field in ("ttl", *TIMING_FIELDS) if field in self.model_fields_set))
+        values = tuple(f"{field} {value:g}" for field, value in given.items())
+        reason = Reason("within_exceeded", values=values, seconds=seconds, within=self.within)
+        raise DocumentError([Problem(f"scenario {self.command()}", "within", reason)])
 
     def _pool(self, name: str, plan: PoolPlan, name_by_endpoint: Mapping[str, str], flattened: set[str]) -> Document:
         first_endpoint = plan.servers[0].endpoint

@@ -2,34 +2,55 @@
 
 from __future__ import annotations
 
+import asyncio
 import socket
+from collections.abc import Awaitable, Callable
 from functools import partial
 
 import uvloop
 
 from trunkline.alerts.attempt import sender
-from trunkline.control.secondary.sources import known_addresses
+from trunkline.api.app import create_app
+from trunkline.api.parts import Parts
+from trunkline.checks.host_query import HostResolver
+from trunkline.checks.prober import NetworkProber
+from trunkline.control.delegation.watch import DelegationWatch
+from trunkline.control.dns_client import DnsClient
+from trunkline.control.dns_requests.dispatch import Dispatch
+from trunkline.control.dns_requests.receive import DnsRequests
+from trunkline.control.sign_in.watch import ProviderWatch
 from trunkline.control.tokens import local_secret
+from trunkline.control.transfers.announce import Announcements
+from trunkline.control.transfers.copy_watch import CopyWatch
+from trunkline.control.transfers.follow import SecondaryZones
+from trunkline.control.transfers.sources import known_addresses
 from trunkline.documents.ip_text import join_host_port
 from trunkline.engine import Engine
 from trunkline.line_tables.tables import LineTables
+from trunkline.node.disk.state_file import is_backup
+from trunkline.node.network import Network
 from trunkline.node.node import Node
-from trunkline.node.state_file import is_backup
-from trunkline.probes.host_query import HostResolver
-from trunkline.probes.prober import NetworkProber
+from trunkline.node.reference_nodes import ReferenceNodes
+from trunkline.replication.cluster import KnownNodes
+from trunkline.replication.cluster_watch import ClusterWatch
+from trunkline.replication.drain_watch import DrainWatch
+from trunkline.replication.members import Members
 from trunkline.replication.mesh import Mesh
+from trunkline.replication.notified_zones import NotifiedZones
 from trunkline.replication.replica_set import ReplicaSet
+from trunkline.replication.rollout import Rollout
+from trunkline.results.problem_types import XDP_UNUSABLE
 from trunkline.runtime.destinations import is_local, plain_http_warning
 from trunkline.runtime.logs import log, set_up_logs
 from trunkline.runtime.memory import tune_gc
 from trunkline.runtime.threads import favor_event_loop
 from trunkline.runtime.tls import Certificate
 from trunkline.serve.console_process import console_running
-from trunkline.serve.http import HttpSockets
+from trunkline.serve.http import HttpServer, HttpSockets
 from trunkline.serve.listening import InheritedSockets
 from trunkline.serve.open_store import SNAPSHOT, STORE, TOKEN, connect, open_store
 from trunkline.serve.options import AUTO
-from trunkline.serve.server import Server, Share
+from trunkline.serve.server import Jobs, Server
 from trunkline.serve.settings import Settings
 from trunkline.serve.systemd import Systemd
 from trunkline.serve.upgrade import ProcessChannel
@@ -62,23 +83,19 @@ def run(
     sockets = HttpSockets(plain=http, secure=https, certificate=certificate, metrics=metrics)
 
     async def run_server() -> None:
-        node = _create_node(settings, engine, takes_over=inherited is not None, answering=answering)
-        node.dns = dns
-        node.resolvers = settings.resolvers
-        node.dns_proxy = tuple((bound.host, bound.port) for bound in engine.sockets(proxied=True))
-        node.trusted_proxies = tuple(map(str, settings.dns_proxy.networks))
-        node.known_addresses = known_addresses(settings.transfer_source, dns)
+        network = _network(settings, engine, dns)
+        node = _create_node(settings, engine, network, takes_over=inherited is not None, answering=answering)
         url = local_url(http.getsockname())
-        node.alerts.console_url = _console_url(settings)
         _log_xdp_modes(engine, xdp)
-        _log_addresses(node, http, metrics, settings)
+        _log_addresses(network, http, metrics, settings)
         old_process = await ProcessChannel.over(socket.socket(fileno=inherited.channel)) if inherited else None
         url_file = UrlFile(settings.state, url, inherited.url_lock if inherited else None)
         console = console_running(settings.console, url, settings.state, settings.log_format, settings.console_tls)
         async with url_file.written(), console:
-            share = _share(settings, url)
-            process = settings.process
-            server = Server(node, sockets, systemd, url_file, share, settings.destinations, process, xdp)
+            parts = create_parts(node, settings.process)
+            jobs = _connect(parts, _share(settings, url, parts.members), xdp)
+            http_server = HttpServer(create_app(parts), sockets, parts.stopping)
+            server = Server(node, http_server, sockets, jobs, systemd, url_file)
             await server.run(old_process)
 
     uvloop.run(run_server())
@@ -88,28 +105,84 @@ def run(
         write_log(f"dnstap messages of this process: {dnstap.written} written, {dnstap.lost} lost")
 
 
-def _create_node(settings: Settings, engine: Engine, *, takes_over: bool, answering: bool) -> Node:
+def _network(settings: Settings, engine: Engine, dns: tuple[tuple[str, int], ...]) -> Network:
+    return Network(
+        destinations=settings.destinations,
+        dns=dns,
+        dns_proxy=tuple((bound.host, bound.port) for bound in engine.sockets(proxied=True)),
+        trusted_proxies=tuple(map(str, settings.dns_proxy.networks)),
+        source_addresses=tuple(known_addresses(settings.transfer_source, dns)),
+        resolvers=tuple(settings.resolvers),
+        console_url=_console_url(settings),
+    )
+
+
+def _create_node(settings: Settings, engine: Engine, network: Network, *, takes_over: bool, answering: bool) -> Node:
     host = socket.gethostname()
     tables = LineTables(settings.state / "lines")
     is_alone = not (settings.follow or settings.store)  # a node that joins other nodes gets their line table
     if is_alone and not (settings.state / STORE).exists() and not (settings.state / "lines").exists():
         tables.begin_with_provinces()
-    return Node(
+    prober = NetworkProber(settings.references, settings.destinations)
+    node = Node(
         partial(open_store, settings),
         engine,
         tables,
-        NetworkProber(settings.references, settings.destinations),
+        prober,
         settings.state / SNAPSHOT,
+        network,
         settings.place,
         settings.checks_at_once,
         ServerIdentity(settings.hostname or host, settings.nsid or host),
         takes_over=takes_over,
-        answering=answering,
+        is_answering=answering,
         is_restored=is_alone and is_backup(settings.state / STORE),
         send_alert=sender(settings.destinations),
         resolve=HostResolver(settings.resolvers).resolve,
-        destinations=settings.destinations,
     )
+    reference_nodes = ReferenceNodes(node.place)
+    prober.reach.node_urls = lambda: reference_nodes.urls(node.allowed)
+    return node
+
+
+def create_parts(node: Node, process: str = "") -> Parts:
+    """The parts that the API needs. None of them runs yet. `process` identifies this process; see Members."""
+    dns_client = DnsClient(node.network)
+    return Parts(
+        node=node,
+        members=Members(node, process),
+        dns_client=dns_client,
+        announcements=Announcements(lambda: node.published, node.change_feed, dns_client),
+        delegations=DelegationWatch(node.documents, node.state_folder, dns_client, node.send_status),
+        provider_watch=ProviderWatch(node.documents, node.network.destinations),
+        stopping=asyncio.Event(),
+    )
+
+
+def _connect(parts: Parts, sharing: Mesh | ReplicaSet, xdp: XdpInterfaces) -> Jobs:
+    """Gives the node its cluster and the loops of higher layers. Returns the jobs that run beside the node."""
+    node = parts.node
+    members = parts.members
+    rollout = Rollout(node, members)
+    drains = DrainWatch(members)
+    node.join(KnownNodes(members, rollout, drains))
+    copy_watch = CopyWatch(node.documents, lambda: node.published, node.hosts, parts.dns_client)
+    node.loops.add(copy_watch, parts.delegations, parts.provider_watch)
+    secondary_zones = SecondaryZones(node, parts.dns_client, members.is_alerting)
+    notified = NotifiedZones(members, secondary_zones.notify, node.send_status)
+    dns_requests = DnsRequests(node.engine, node.documents, Dispatch(node, notified.notify))
+    jobs: dict[str, Callable[[], Awaitable[None]]] = {
+        "watch over other nodes": ClusterWatch(node, members).run,
+        "check of new revisions": rollout.run,
+        "watch over drains": drains.run,
+        "zone transfers": secondary_zones.run,
+        "NOTIFY to other servers": parts.announcements.run,
+        "answers to NOTIFY": dns_requests.run,
+        "exchange with other nodes": sharing.run,
+    }
+    if xdp.names:
+        jobs["watch over interfaces"] = partial(xdp.follow, partial(node.problems.note, XDP_UNUSABLE))
+    return jobs
 
 
 def _console_url(settings: Settings) -> str:
@@ -123,16 +196,17 @@ def _console_url(settings: Settings) -> str:
     return f"{scheme}://{join_host_port(host, port)}"
 
 
-def _share(settings: Settings, url: str) -> Share:
+def _share(settings: Settings, url: str, members: Members) -> Mesh | ReplicaSet:
     """Chooses how the node shares its documents with other nodes: through etcd, or as a primary or replica.
 
     `url` is the node's URL for clients on this machine.
     """
     if settings.store:
         secret = local_secret(settings.state / TOKEN)
-        return partial(Mesh, url=settings.advertise or url, secret=secret)
-    return partial(
-        ReplicaSet,
+        return Mesh(members.node, members, url=settings.advertise or url, secret=secret)
+    return ReplicaSet(
+        members.node,
+        members,
         follow=settings.follow,
         url=settings.advertise or _url_for_others(url, settings.follow),
         state=settings.state,
@@ -157,17 +231,17 @@ def _log_xdp_modes(engine: Engine, xdp: XdpInterfaces) -> None:
             log.info(message)
 
 
-def _log_addresses(node: Node, http: socket.socket, metrics: socket.socket | None, settings: Settings) -> None:
-    dns = ", ".join(join_host_port(host, port) for host, port in node.dns)
+def _log_addresses(network: Network, http: socket.socket, metrics: socket.socket | None, settings: Settings) -> None:
+    dns = ", ".join(join_host_port(host, port) for host, port in network.dns)
     for host, port in settings.dns:
-        if host == AUTO and ("0.0.0.0", port) not in node.dns:
+        if host == AUTO and ("0.0.0.0", port) not in network.dns:
             log.warning(
                 f"another program, such as systemd-resolved, has port {port} on one address: DNS listens on the other "
                 "addresses of this machine; restart the node when they change"
             )
-    if node.dns_proxy:
-        addresses = ", ".join(join_host_port(host, port) for host, port in node.dns_proxy)
-        log.info(f"PROXY protocol on {addresses}, from {', '.join(node.trusted_proxies)}")
+    if network.dns_proxy:
+        addresses = ", ".join(join_host_port(host, port) for host, port in network.dns_proxy)
+        log.info(f"PROXY protocol on {addresses}, from {', '.join(network.trusted_proxies)}")
     if metrics:
         log.info(f"metrics and health on {_address_of(metrics)}")
     log.info(f"DNS on {dns}; HTTP on {_address_of(http)}; state in {settings.state}")

@@ -23,6 +23,7 @@ from uvicorn.protocols.http.h11_impl import H11Protocol, RequestResponseCycle
 from trunkline.api.app import create_metrics_app
 from trunkline.api.bodies import encode
 from trunkline.api.errors import ErrorBody, error_body
+from trunkline.reasons.reason import Reason
 from trunkline.runtime.tls import Certificate
 from trunkline.serve.listening import BACKLOG
 
@@ -72,9 +73,10 @@ def _config(app: FastAPI) -> uvicorn.Config:
 class HttpServer(uvicorn.Server):
     """A uvicorn server that leaves signals to the node's process, which has to stop more than the HTTP server."""
 
-    def __init__(self, app: FastAPI, sockets: HttpSockets) -> None:
+    def __init__(self, app: FastAPI, sockets: HttpSockets, stopping: asyncio.Event) -> None:
         super().__init__(_config(app))
-        self.stopping: asyncio.Event = app.state.stopping
+        self.stopping = stopping
+        """Is set when the server stops."""
         self._sockets = sockets
         self._metrics_config = _config(create_metrics_app(app)) if sockets.metrics else None
 
@@ -133,7 +135,7 @@ class Connection(H11Protocol):
 
     def send_400_response(self, msg: str) -> None:
         """Reports malformed HTTP in the JSON format of all errors."""
-        body = encode(error_body("BadRequest", msg), ErrorBody)
+        body = encode(error_body("BadRequest", Reason("invalid_http_request")), ErrorBody)
         headers = {"Content-Type": "application/json", "Content-Length": str(len(body)), "Connection": "close"}
         head = h11.Response(status_code=400, headers=list(headers.items()), reason=b"Bad Request")
         for event in (head, h11.Data(data=body), h11.EndOfMessage()):

@@ -10,7 +10,7 @@ from trunkline.control.internal_documents import create_internal_documents
 from trunkline.control.tokens import LOCAL, local_name, local_secret
 from trunkline.documents.node_documents import ClusterNode
 from trunkline.errors import StoreNotWritable, StoreUnreadable, TrunklineError, Unauthorized
-from trunkline.node.documents_file import DOCUMENTS
+from trunkline.node.disk.documents_file import DOCUMENTS
 from trunkline.reasons.reason import Reason
 from trunkline.replication.remote_node import RemoteNode
 from trunkline.replication.replicated_store import ReplicatedStore
@@ -18,7 +18,7 @@ from trunkline.replication.roles import NodeRoles
 from trunkline.runtime.logs import log
 from trunkline.serve.settings import Settings
 from trunkline.store.contract import Store
-from trunkline.store.sqlite import SqliteStore
+from trunkline.store.sqlite.store import SqliteStore
 
 SNAPSHOT = "snapshot.bin"
 STORE = "store.sqlite"
@@ -46,8 +46,8 @@ async def _start(store: ReplicatedStore, settings: Settings) -> bool:
     """Begins to follow other nodes or etcd, if there are any. Returns whether the store is shared."""
     if settings.store:
         # These modules load an HTTP client, which most nodes do not need.
-        from trunkline.replication.etcd_source import EtcdSource
-        from trunkline.replication.etcd_url import EtcdUrl
+        from trunkline.replication.etcd.source import EtcdSource
+        from trunkline.replication.etcd.url import EtcdUrl
 
         await EtcdSource(EtcdUrl.parse(settings.store).write_log(), store).start()
         return True

@@ -73,7 +73,7 @@ Resolvers = Annotated[
         metavar="ADDRESS",
         envvar="TRUNKLINE_RESOLVER",
         help="ADDRESS or ADDRESS:PORT of a recursive resolver for flattened host names, ALIAS records and checks of "
-        "delegations; repeatable; default: those in /etc/resolv.conf.",
+        "delegations and DS records; repeatable; default: those in /etc/resolv.conf.",
     ),
 ]
 
@@ -278,7 +278,7 @@ def read_store(url: str, follow: str) -> str:
     if url and follow:
         raise typer.BadParameter("--follow and --store exclude each other: give one of them")
     if url:
-        from trunkline.replication.etcd_url import EtcdUrl
+        from trunkline.replication.etcd.url import EtcdUrl
 
         try:
             EtcdUrl.parse(url)

@@ -12,6 +12,7 @@ from pathlib import Path
 
 import trunkline
 from trunkline.errors import PrivilegeError, StoreUnreadable
+from trunkline.reasons.reason import Reason
 from trunkline.reasons.shell import shell_word
 
 CAP_NET_ADMIN = 12
@@ -118,11 +119,12 @@ def make_folder(folder: Path, owner: Identity | None) -> None:
                     os.chown(path, owner.user, owner.group)
         folder.mkdir(exist_ok=True)  # fails if a file has that name
     except OSError as error:
-        raise StoreUnreadable(f"cannot make the state folder {folder}: {error.strerror}") from None
+        raise StoreUnreadable(Reason("state_folder_not_made", folder=str(folder), error=str(error.strerror))) from None
 
 
 def require_writable(folder: Path, owner: Identity) -> None:
     """Raises StoreUnreadable if the process cannot write to the folder. Call it after changing to the user `owner`."""
     if not os.access(folder, os.R_OK | os.W_OK | os.X_OK):
-        remedy = f"give it to that user: chown -R {owner.name}: {shell_word(str(folder))}"
-        raise StoreUnreadable(f"the user {owner.name} cannot write in the state folder {folder} ({remedy})")
+        path = str(folder)
+        reason = Reason("state_folder_not_writable", user=owner.name, folder=path, quoted=shell_word(path))
+        raise StoreUnreadable(reason)

@@ -14,9 +14,9 @@ from contextlib import closing, contextmanager
 from importlib import import_module
 from pathlib import Path
 
+from trunkline.checks.local_cause import raise_descriptor_limit
 from trunkline.engine import DnstapDestination, Engine
-from trunkline.node.journal import Journal
-from trunkline.probes.local_cause import raise_descriptor_limit
+from trunkline.node.disk.journal import Journal
 from trunkline.runtime.memory import return_large_blocks
 from trunkline.serve.listening import (
     BACKLOG,
@@ -32,7 +32,7 @@ from trunkline.serve.privileges import drop_privileges, drop_xdp_capabilities, m
 from trunkline.serve.settings import Settings
 from trunkline.serve.systemd import Systemd, has_terminal
 from trunkline.serve.xdp import XdpInterfaces
-from trunkline.store import sqlite_history
+from trunkline.store.sqlite import history as sqlite_history
 
 
 def serve_forever(settings: Settings) -> None:
@@ -156,9 +156,7 @@ def load_node() -> Callable[..., None]:
     The garbage collector is off until `run` calls `tune_gc`. Otherwise it would scan the new modules again and again.
     """
     gc.disable()
-    import_without("rich", "structlog")  # Rich would take 4 MB, for tracebacks that are not used
-    import_without("watchfiles", "uvicorn")  # uvicorn needs it only to restart a server when source files change
-    sys.modules["pydantic.v1"] = None  # type: ignore[assignment]  # keeps FastAPI from importing Pydantic 1
+    import_without("rich", "structlog")  # structlog imports Rich for tracebacks that are not used
     from pydantic import BaseModel
 
     BaseModel.model_config["defer_build"] = True  # each model gets its validator when it is first used

@@ -8,91 +8,42 @@ from __future__ import annotations
 import asyncio
 import os
 import signal
-from collections.abc import Callable
+from collections.abc import Awaitable, Callable, Mapping
 from contextlib import suppress
-from functools import partial
-from typing import Protocol
 
-from trunkline.api.app import create_app
-from trunkline.control.dns_requests.receive import DnsRequests
-from trunkline.control.secondary.copy_watch import CopyWatch
-from trunkline.control.secondary.follow import SecondaryZones
 from trunkline.errors import Conflict, NotReady, WriteTimeout
 from trunkline.node.node import Node
-from trunkline.replication.cluster_watch import ClusterWatch
-from trunkline.replication.members import Members
-from trunkline.replication.notified_zones import NotifiedZones
-from trunkline.replication.rollout import Rollout
-from trunkline.runtime.destinations import DEFAULT, Destinations
 from trunkline.runtime.logs import log
 from trunkline.runtime.supervise import restart_on_error
 from trunkline.serve.http import HttpServer, HttpSockets
 from trunkline.serve.systemd import Systemd, has_terminal
 from trunkline.serve.upgrade import LOADED, SERVING, ProcessChannel, UpgradeFailed, start_new_process
 from trunkline.serve.url_file import UrlFile
-from trunkline.serve.xdp import PROBLEM as XDP
-from trunkline.serve.xdp import XdpInterfaces
 
 DRAIN_TIMEOUT = 0.3
 """Seconds that running HTTP requests get to finish after a hot upgrade. A request that takes longer is a write that
 waits for the store, and its client will send it again to the new process."""
 
-CERTIFICATE = "certificate"
-"""The code of the node problem that is reported when the certificate cannot be read, or expires soon."""
 
-
-class Sharing(Protocol):
-    """A node's exchange with the other nodes that share its documents."""
-
-    async def run(self) -> None:
-        """Runs until cancelled."""
-        ...
-
-
-Share = Callable[[Node, Members], Sharing]
-"""Creates the exchange from a node and the members of its cluster."""
+Jobs = Mapping[str, Callable[[], Awaitable[None]]]
+"""Functions that run until they are cancelled, by the names under which their errors are logged."""
 
 INIT_PID = 1
 """The process id of a container's first process: when it exits, the kernel ends all processes in the container."""
 
 
 class Server:
-    """One node with its HTTP server."""
+    """One node with its HTTP server. The `jobs` run for as long as the HTTP server does."""
 
     def __init__(
-        self,
-        node: Node,
-        sockets: HttpSockets,
-        systemd: Systemd,
-        url_file: UrlFile,
-        share: Share | None = None,
-        destinations: Destinations = DEFAULT,
-        process: str = "",
-        xdp: XdpInterfaces | None = None,
+        self, node: Node, http_server: HttpServer, sockets: HttpSockets, jobs: Jobs, systemd: Systemd, url_file: UrlFile
     ) -> None:
         self._node = node
+        self._http_server = http_server
         self._sockets = sockets
+        self._jobs = jobs
         self._systemd = systemd
         self._url_file = url_file
-        app = create_app(node, process, destinations)
-        self._http_server = HttpServer(app, sockets)
-        members: Members = app.state.members
-        node.loops.cluster.earliest_clock = members.earliest_clock
-        node.loops.cluster.is_responsible = members.is_alerting
-        node.loops.add(CopyWatch(node, destinations), app.state.delegations, app.state.provider_watch)
-        secondary_zones = SecondaryZones(node, members.is_alerting, destinations)
-        notified = NotifiedZones(node, members, secondary_zones.notify)
-        self._services = {
-            "watch over other nodes": ClusterWatch(node, members).run,
-            "check of new revisions": Rollout(node, members).run,
-            "zone transfers": secondary_zones.run,
-            "NOTIFY to other servers": app.state.announcements.run,
-            "answers to NOTIFY": DnsRequests(node, notified.notify).run,
-        }
-        if share:
-            self._services["exchange with other nodes"] = share(node, members).run
-        if xdp and xdp.names:
-            self._services["watch over interfaces"] = partial(xdp.follow, partial(node.problems.note, XDP))
         self._upgrading: asyncio.Task[None] | None = None
 
     async def run(self, old_process: ProcessChannel | None) -> None:
@@ -116,9 +67,9 @@ class Server:
 
     async def _serve(self) -> None:
         coroutines = [self._report_status(), self._systemd.run_watchdog()]
-        coroutines += [restart_on_error(run, name) for name, run in self._services.items()]
+        coroutines += [restart_on_error(run, name) for name, run in self._jobs.items()]
         if certificate := self._sockets.certificate:
-            coroutines.append(certificate.follow(partial(self._node.problems.note, CERTIFICATE)))
+            coroutines.append(certificate.follow(self._node.problems.note))
         background_tasks = [asyncio.create_task(coroutine) for coroutine in coroutines]
         serving = asyncio.create_task(self._http_server.serve(self._sockets.all))
         await asyncio.wait({self._node_task, serving}, return_when=asyncio.FIRST_COMPLETED)

@@ -27,7 +27,7 @@ class Settings:
     `dnstap` is the kind and the target of --dnstap, or None.
     `tls` is the certificate for `https`. `console_tls` is the console's certificate; without one it uses plain HTTP.
     `identity` is the user to run as once the ports are open.
-    `references` are (address, port or None), see trunkline.probes.prober.Reference.
+    `references` are (address, port or None), see trunkline.checks.reach.Reference.
     `destinations` are the networks to which the node's health checks and alerts may connect.
     `process` identifies this process, see trunkline.replication.members.Members.
     """

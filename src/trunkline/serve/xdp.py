@@ -16,9 +16,6 @@ from trunkline.serve import interfaces
 from trunkline.serve.interfaces import Link
 from trunkline.serve.options import XdpMode
 
-PROBLEM = "xdp"
-"""The code of the node problem that is reported when an interface cannot use AF_XDP, and falls back to sockets."""
-
 ZERO_COPY_MTU = 1500
 """The largest MTU with which zero copy is used. With zero copy, all traffic of the interface arrives in the engine's
 buffers, which are too small for jumbo frames."""

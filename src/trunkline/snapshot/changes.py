@@ -32,6 +32,8 @@ domains that share their settings; for all others, a larger cache would just tak
 
 Compilation = tuple[Compiler, Compiled]
 
+_Settings = tuple[AnswerKey, int]
+
 
 class FirstChanges(NamedTuple):
     """The changed answers of the first access domains by name, and the number of all changed answers."""
@@ -89,15 +91,18 @@ class _Side:
         self.compiler = compiler
         self.config = compiled.config
         self.choices = compiled.choices
+        self.held = compiled.held
         self._zone_answers = ZoneAnswers(compiled.config)
 
     def ttl(self, key: str) -> int | None:
         """The TTL of an access domain; None if it is not steered."""
         return self.config.access_domains[key].ttl if key in self.choices else None
 
-    def answer_key(self, key: str) -> AnswerKey | None:
-        """The `answer_key` of an access domain; None if it is not steered."""
-        return answer_key(self.config.access_domains[key], self.config) if key in self.choices else None
+    def answer_key(self, key: str) -> _Settings | None:
+        """The `answer_key` of an access domain, and the id() of what the brake holds; None if it is not steered."""
+        if key not in self.choices:
+            return None
+        return answer_key(self.config.access_domains[key], self.config), id(self.held.get(key))
 
     def zone_records(self, key: str) -> tuple[str, ...]:
         """The zone's own records for this name and type if they answer in place of the access domain; else empty."""
@@ -125,7 +130,7 @@ class Comparison:
         self._after = _Side(*after)
         self._with_ttl = with_ttl
         self._with_shares = with_shares
-        self._switches_by_settings: dict[tuple[AnswerKey | None, AnswerKey | None], list[_Switch]] = {}
+        self._switches_by_settings: dict[tuple[_Settings | None, _Settings | None], list[_Switch]] = {}
         self._view_pairs_by_lines: dict[tuple[frozenset[str], frozenset[str]], Iterable[tuple[View, View]]] = {}
         self._explanations: dict[int, tuple[Reason, str]] = {}
         """The reason and its sentence, by the id() of a choice."""

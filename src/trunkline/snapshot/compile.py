@@ -40,6 +40,7 @@ from trunkline.snapshot.server_options import NO_IDENTITY, ServerIdentity, limit
 from trunkline.snapshot.snapshot import Answer, Plan, Snapshot, Steered, SteeredKey
 from trunkline.snapshot.spill import SpillOver, SpillState
 from trunkline.snapshot.views import Grouping, View, Views, view_of
+from trunkline.steering.brake import HeldAnswers, still_held
 from trunkline.steering.candidates import AnswerKey, answer_key
 from trunkline.steering.choice import Choice, Draw
 from trunkline.steering.choose import choose_for_each, configured_lines, split_lines
@@ -78,6 +79,8 @@ class Compiled:
     spill: SpillState = field(default_factory=SpillState)
     spill_keys: frozenset[str] = frozenset()
     """The access domains whose shares changed in the last `recompile`, even if they were not among its `keys`."""
+    held: HeldAnswers = field(default_factory=dict)
+    """The part of `choices` in which the brake keeps the answers of some or all clients."""
 
     @property
     def demand(self) -> Demand:
@@ -107,10 +110,12 @@ class Compiler:
     _views: dict[frozenset[str], Views] = field(default_factory=dict, repr=False)
     _zones: dict[str, CompiledZone] = field(default_factory=dict, repr=False)
 
-    def compile(self, config: Config, availability: Availability, demand: Demand = NO_DEMAND) -> Compiled:
+    def compile(
+        self, config: Config, availability: Availability, demand: Demand = NO_DEMAND, held: HeldAnswers | None = None
+    ) -> Compiled:
         """Compiles everything."""
         nothing = Compiled(Config(), Snapshot(self.table.client_classes))
-        return self.recompile(nothing, config, availability, config.access_domains, demand)
+        return self.recompile(nothing, config, availability, config.access_domains, demand, held)
 
     def recompile(
         self,
@@ -119,6 +124,7 @@ class Compiler:
         availability: Availability,
         keys: Collection[str],
         demand: Demand | None = None,
+        held: HeldAnswers | None = None,
     ) -> Compiled:
         """Compiles these access domains, and keeps the others.
 
@@ -127,17 +133,19 @@ class Compiler:
         method itself finds changed resolutions, changed ALIAS records, and the access domains whose shares change, so
         `keys` need not cover them.
 
-        If `demand` is None, `before.demand` stays in use.
+        If `demand` is None, `before.demand` stays in use. The choices in `held` are kept where `still_held` allows it.
         """
         failures: dict[Key, Reason] = {}
         resolutions = availability.resolutions
         keys = _joined(keys, self._changed_by_flattening(before, config, resolutions))
         keys = _joined(keys, _regrouped_domains(before.config, config))
+        held = held or {}
+        keys = _joined(keys, {*held, *before.held})
         choose = partial(self._choose, before, config, availability)
         demand = before.demand if demand is None else demand
         spill = SpillOver(config, availability, self.clients).update(before.spill, before.choices, demand, keys, choose)
         keys = _joined(keys, spill.keys)
-        choices, steered, removed = self._steer(before, config, availability, keys, spill.choices, failures)
+        choices, steered, removed = self._steer(before, config, availability, keys, spill.choices, held, failures)
         offsets = resolutions.serial_offsets
         same_zones = have_same_zones(before.config, config) and offsets == before.resolutions.serial_offsets
         copied_before = before.copied if config.is_derived_from(before.config) else {}
@@ -168,7 +176,10 @@ class Compiler:
         count = before.count + sum(map(len, choices.values()))
         count -= sum(len(before.choices.get(key, ())) for key in (*choices, *removed))
         all_choices = with_changes(before.choices, choices, removed)
-        return Compiled(config, snapshot, all_choices, count, copied, failures, resolutions, spill.state, spill.keys)
+        held = {key: choices[key] for key in held if any(choice.hold for choice in choices.get(key, {}).values())}
+        return Compiled(
+            config, snapshot, all_choices, count, copied, failures, resolutions, spill.state, spill.keys, held
+        )
 
     def _changed_by_flattening(self, before: Compiled, config: Config, resolutions: Resolutions) -> set[str]:
         """The keys of the access domains and ALIAS records whose hosts have changed, or resolve differently."""
@@ -210,6 +221,7 @@ class Compiler:
         availability: Availability,
         keys: Collection[str],
         chosen: Mapping[AnswerKey, Choices],
+        held: HeldAnswers,
         failures: dict[Key, Reason],
     ) -> tuple[dict[str, Choices], dict[SteeredKey, Steered], list[str]]:
         """Returns the choices of these access domains, the snapshot entries that differ from `before`, and the keys of
@@ -223,6 +235,7 @@ class Compiler:
         steered: dict[SteeredKey, Steered] = {}
         removed: list[str] = []
         served_by_settings: dict[AnswerKey, Served] = {}
+        served_by_hold: dict[tuple[AnswerKey, int], Served] = {}
         locations = location_lines(config)
         for key in sorted_in_steps(keys):  # in the order of the documents in memory, which is much faster for very many
             domain = config.access_domains.get(key)
@@ -237,6 +250,13 @@ class Compiler:
                 if served is None:
                     served = self._serve(before, config, availability, domain, chosen.get(settings), locations)
                     served_by_settings[settings] = served
+                if held and key in held:
+                    hold = settings, id(held[key])
+                    if hold not in served_by_hold:
+                        served_by_hold[hold] = self._serve(
+                            before, config, availability, domain, served.choices, locations, held[key]
+                        )
+                    served = served_by_hold[hold]
             except Exception as error:
                 failures[domain.kind, key] = internal_error(error)
                 if former_entry and not has_new_table:
@@ -261,14 +281,15 @@ class Compiler:
     def views(self, configured: frozenset[str]) -> Views:
         """The views of the table for these configured lines; cached."""
         if configured not in self._views:
-            larger_views = next((views for lines, views in self._views.items() if lines > configured), None)
+            known_views = self._views.copy()  # a preview may add to it in another thread
+            larger_views = next((views for lines, views in known_views.items() if lines > configured), None)
             self._views[configured] = (
                 larger_views.under(configured) if larger_views else Views.of(self.table, configured)
             )
         return self._views[configured]
 
     @cached_property
-    def _transient_views(self) -> Callable[[frozenset[str]], Views]:
+    def transient_views(self) -> Callable[[frozenset[str]], Views]:
         """The views for lines that matter only because of health. Such lines come and go, so the cache is small."""
         return lru_cache(MAX_TRANSIENT_VIEWS)(partial(Views.of, self.table))
 
@@ -301,7 +322,7 @@ class Compiler:
         """The lines that make a difference to an access domain now, and their views."""
         configured = configured_lines(domain, config)
         lines = configured | split_lines(domain, config, availability)
-        return lines, self.views(lines) if lines == configured else self._transient_views(lines)
+        return lines, self.views(lines) if lines == configured else self.transient_views(lines)
 
     def _choose(
         self,
@@ -325,6 +346,7 @@ class Compiler:
         domain: AccessDomain,
         chosen: Choices | None,
         locations: LocationLines,
+        held: Choices | None = None,
     ) -> Served:
         """The answers of an enabled access domain. `chosen` has its choices if spill-over has already made them.
 
@@ -336,17 +358,39 @@ class Compiler:
         choices = chosen or self._choose(before, config, availability, domain, views)
         if not choices:
             return _same_for_all(views, grouping, Draw.ALL)
+        if held and (with_held := self._with_held(choices, lines, held, domain, config, availability)):
+            choices = with_held
+            lines = lines.union(*held)
+            views = self.transient_views(lines)
         if config.flattened and (hosts := dict(flattened_addresses(domain, config))):
             served = self._flattened(choices, lines, hosts, grouping, availability)
         else:
             served = _served(views, grouping, choices, domain)
         return _by_network(served) if is_sticky(domain, config) or spills_over(domain, config) else served
 
+    def _with_held(
+        self,
+        choices: Choices,
+        lines: frozenset[str],
+        held: Choices,
+        domain: AccessDomain,
+        config: Config,
+        availability: Availability,
+    ) -> Choices | None:
+        """The choices for `lines`, with the held ones in their place; None if none is held any longer."""
+        held_lines = frozenset[str]().union(*held)
+        result = {}
+        for view in self.transient_views(lines | held_lines).distinct:
+            free = choices[view_of(view, lines)]
+            former = held.get(view_of(view, held_lines), free)
+            result[view] = still_held(former, free, domain, view, config, availability) or free
+        return result if any(choice.hold for choice in result.values()) else None
+
     def _flattened(
         self, choices: Choices, lines: frozenset[str], hosts: Hosts, grouping: Grouping, availability: Availability
     ) -> Served:
         """The answers for choices that depend on `lines`. The IP addresses of the hosts may depend on further lines."""
-        views = self._transient_views(lines | lines_of_ips(hosts, availability))
+        views = self.transient_views(lines | lines_of_ips(hosts, availability))
         answer_of_view, answers = flattened_answers(
             views, lambda view: choices[view_of(view, lines)], hosts, availability
         )

@@ -270,7 +270,8 @@ def _under_present_lines(demand: Demand, compiled: Compiled) -> Demand:
 
 
 def _between(start: Demand, end: Demand, length: float) -> Demand:
-    """Interpolates between two demands. A `length` of 0 gives `start`, and 1 gives `end`."""
+    """Interpolates between two demands. A `length` of 0 gives `start`, and 1 gives `end`. If the demands have
+    capacities, `length` must lie between these two."""
 
     def mixed(first: float, last: float) -> float:
         return first * (1 - length) + last * length
@@ -284,8 +285,8 @@ def _between(start: Demand, end: Demand, length: float) -> Demand:
     # Inverse capacities are mixed, because an unknown capacity is infinite.
     capacities = {}
     for name in start.capacities.keys() | end.capacities.keys():
-        if inverse := mixed(1 / start.capacities.get(name, inf), 1 / end.capacities.get(name, inf)):
-            capacities[name] = 1 / inverse
+        inverse = mixed(1 / start.capacities.get(name, inf), 1 / end.capacities.get(name, inf))
+        capacities[name] = 1 / inverse
     return Demand(rates, capacities)
 
 

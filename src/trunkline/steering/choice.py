@@ -9,6 +9,7 @@ from typing import NamedTuple
 from trunkline.documents.endpoint import endpoint_type
 from trunkline.documents.host import shown_endpoint
 from trunkline.documents.pool import Address
+from trunkline.health.status import Health, Status
 from trunkline.policies.policy import Draw as Draw
 from trunkline.reasons.reason import Reason, several, steps
 from trunkline.results.shares import ClientShare
@@ -120,6 +121,24 @@ class Spill(NamedTuple):
         return Reason("spill_over", shares=tuple(share.shown.reason for share in self.shares))
 
 
+_UP = Status(Health.OK, True, Reason("available_last"))
+
+
+class Hold(NamedTuple):
+    """What the brake knows of a choice that it keeps.
+
+    `statuses` has the addresses that already failed when the choice was made, or while an operator kept them out of
+    answers. `servers` have failed since, and would move the clients.
+    """
+
+    statuses: Mapping[str, Status]
+    servers: tuple[str, ...] = ()
+
+    def status_of(self, address: str) -> Status:
+        """The status of an address when the choice was made."""
+        return self.statuses.get(address, _UP)
+
+
 @dataclass(frozen=True, slots=True)
 class Choice:
     """The chosen pools, how a query selects among them, and the steps of the explanation.
@@ -152,6 +171,8 @@ class Choice:
     down: Down | None = field(default=None, compare=False, repr=False)
     ttl: int | None = None
     spill: Spill | None = None
+    hold: Hold | None = field(default=None, compare=False, repr=False)
+    """Set if the brake keeps this choice although checks have failed."""
 
     @property
     def usual(self) -> Choice:
@@ -187,7 +208,7 @@ class Choice:
     def reason(self) -> Reason:
         """Why these pools were chosen, and why these addresses in each of them."""
         if self.spill:
-            return steps(self.spill.usual.reason, self.spill.reason)
+            return steps(steps(*self.steps) if self.hold else self.spill.usual.reason, self.spill.reason)
         if len(self.pools) == 1:
             return steps(*self.steps, *self.pools[0].steps)
         pool_reasons = (steps(Reason("selected", name=pool.name), *pool.steps) for pool in self.pools)

@@ -286,14 +286,14 @@ def _choose_as_if_up(domain: AccessDomain, views: Iterable[Lines], config: Confi
     """What these clients would get if all servers were up. None of them gets the pool of another line."""
     choices = Choices()
     undecided = [*map(tuple, views)]
-    for assumed in all_up_availabilities(domain, config, real):
+    availabilities = all_up_availabilities(domain, config, real)
+    while undecided:
+        assumed = next(availabilities)  # the last one has a pool for every client
         members = pool_members(domain, config, assumed.pools)
         if any(member.available for member in members):
             candidates = _choose_available(domain, members, undecided, config, assumed)
             choices |= {view: choice for view, choice in candidates.items() if not _has_other_line(domain, choice)}
             undecided = [view for view in undecided if view not in choices]
-        if not undecided:
-            break
     return choices
 
 

@@ -79,8 +79,9 @@ def all_up_availabilities(domain: AccessDomain, config: Config, real: Availabili
     serving = all_up | without_ips | taken_out
     yield _with_pools(serving, pools, config)
     lenient_pools = [pool.model_copy(update={"judgement": Judgement.ANY_OK}) for pool in pools]
-    for addresses in (serving, all_up | without_ips, all_up):
-        yield _with_pools(addresses, lenient_pools, config)
+    yield _with_pools(serving, lenient_pools, config)
+    yield _with_pools(all_up | without_ips, lenient_pools, config)
+    yield _with_pools(all_up, lenient_pools, config)
 
 
 def _with_pools(addresses: Mapping[str, Status], pools: Iterable[Pool], config: Config) -> Availability:

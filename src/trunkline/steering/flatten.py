@@ -73,7 +73,7 @@ def flatten(choice: Choice, hosts: Hosts, client_lines: Sequence[str], availabil
             result = resolution.on(client_lines)
             if result is None:
                 is_unknown = True
-            elif ips := answered_ips(resolution, result, availability.addresses.get(address.name), client_lines):
+            elif ips := answered_ips(resolution, result, _status(address, choice, availability), client_lines):
                 addresses.append(address._replace(records=ips))
                 ttls.append(result.ttl)
         if addresses:
@@ -81,6 +81,13 @@ def flatten(choice: Choice, hosts: Hosts, client_lines: Sequence[str], availabil
     if choice.pools and not pools:
         return replace(choice, draw=Draw.FAIL if is_unknown else Draw.EMPTY, pools=())
     return replace(choice, pools=tuple(pools), ttl=min(ttls, default=None))
+
+
+def _status(address: ChosenAddress, choice: Choice, availability: Availability) -> Status | None:
+    """The status that decides about the IP addresses. An address that the brake holds keeps those that it had."""
+    if choice.hold and address.name in choice.hold.servers:
+        return choice.hold.status_of(address.name)
+    return availability.addresses.get(address.name)
 
 
 def answered_ips(

@@ -19,7 +19,7 @@ from trunkline.steering.candidates import Owner, address_members, is_non_preempt
 
 
 def documents_to_store(
-    config: Config, availability: Availability, keys: Iterable[str], *, tidy: bool = True
+    config: Config, availability: Availability, keys: Iterable[str], *, tidy: bool = True, held: Collection[str] = ()
 ) -> tuple[list[Document], list[Key]]:
     """Returns the objects to write and the keys of the objects to delete. The objects are the active members and the
     last good addresses of the access domains in `keys`.
@@ -28,12 +28,15 @@ def documents_to_store(
     other access domains. Objects only become needless through a change of the configuration.
 
     A member counts as available if it is available on any line, because a fault on one line must not move the clients
-    on other lines.
+    on other lines. Nothing is stored for the access domains that the brake has `held`, nor for their pools.
     """
     existing = (config.access_domains[key] for key in keys if key in config.access_domains)
-    domains = [domain for domain in existing if domain.enabled]
+    domains = [domain for domain in existing if domain.enabled and domain.key not in held]
+    held_pools = {pool for key in held for pool in config.access_domains[key].settings.pool_names}
     wanted_documents: dict[Key, Document] = {}
     for owner, members in _lists(domains, config, availability):
+        if isinstance(owner, Pool) and owner.name in held_pools:
+            continue
         if active := _next_active(owner, members, config):
             wanted_documents[active.kind, active.key] = active
     for domain in domains:

@@ -55,17 +55,24 @@ def client_network(client: str) -> Network:
 
 def winner(network: Network, kind: Kind, members: Sequence[Weighted]) -> Weighted:
     """The member that a network gets."""
+    keys = [member_key(kind, member.name) for member in members]
+    weights = [member.weight for member in members]
+    return members[winning_position(network, keys, weights)]
+
+
+def winning_position(network: Network, keys: Sequence[int], weights: Sequence[int]) -> int:
+    """The position of the member that a network gets, in a list whose members have these keys and weights."""
     prefix_bits = int(network.network_address) >> (network.max_prefixlen - network.prefixlen)
     length_marker = 1 << network.prefixlen  # keeps IPv4 and IPv6 networks with the same bits apart
     network_hash = _mix(length_marker | prefix_bits)
 
-    def rank(member: Weighted) -> tuple[int, int]:
-        key = member_key(kind, member.name)
+    def rank(position: int) -> tuple[int, int]:
+        key = keys[position]
         member_hash = (network_hash * key) & _64_BITS
-        scale = _SCALE_OF_WEIGHT_1 // member.weight
+        scale = _SCALE_OF_WEIGHT_1 // weights[position]
         return _time(member_hash) * scale, key
 
-    return min(members, key=rank)
+    return min(range(len(keys)), key=rank)
 
 
 def _mix(number: int) -> int:

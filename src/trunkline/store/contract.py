@@ -117,10 +117,7 @@ class IdempotencyKey:
         `digest` and `revision` are those that were stored when the key was first used.
         """
         if digest not in (self.digest, self.former_digest):
-            raise Conflict(
-                f"the client token {self.value} was used for another request already, answered at revision {revision}: "
-                "use a new token for a new request"
-            )
+            raise Conflict(Reason("client_token_reused", given=self.value, revision=revision))
 
 
 @dataclass(frozen=True, slots=True)

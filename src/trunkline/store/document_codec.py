@@ -16,6 +16,7 @@ from trunkline.documents.reading.known_domains import domain_in_data
 from trunkline.documents.settings import Settings
 from trunkline.documents.zones.zone import Zone
 from trunkline.errors import StoreUnreadable
+from trunkline.reasons.reason import Reason
 from trunkline.store.contract import Body, Contents, Edit, StoredChange, Write
 from trunkline.store.json_object import JsonObject, encode
 from trunkline.store.zone_text import zone_of, zone_text
@@ -137,4 +138,4 @@ def document_of(kind: str, key: str, body: Body, before: Config | None = None) -
         domain = domain_in_data(data) if kind == AccessDomain.kind else None
         return domain or KINDS[kind].model_validate(data).compact()
     except ValidationError as error:
-        raise StoreUnreadable(f"the store holds a {kind} {key} that this version cannot read: {error}") from None
+        raise StoreUnreadable(Reason("stored_object_unreadable", kind=kind, name=key, error=str(error))) from None

@@ -7,6 +7,7 @@ from collections.abc import Iterator, Mapping
 from typing import Any
 
 from trunkline.errors import EntryUnreadable
+from trunkline.reasons.reason import Reason
 
 Source = tuple[object, ...]
 """Where a JSON text comes from, as the words for an error message, such as `("pool", "web", "in", path)`."""
@@ -69,9 +70,9 @@ def decode(text: object, source: str) -> dict[str, Any]:
     try:
         body = json.loads(text)  # type: ignore[arg-type]  # a damaged column may hold any type
     except (ValueError, TypeError) as error:
-        raise EntryUnreadable(f"the body of {source} is not JSON: {error} (restore the store from a backup)") from error
+        raise EntryUnreadable(Reason("stored_body_not_json", source=source, error=str(error))) from error
     if not isinstance(body, dict):
-        raise EntryUnreadable(f"the body of {source} is not a JSON object (restore the store from a backup)")
+        raise EntryUnreadable(Reason("stored_body_not_object", source=source))
     return body
 
 

@@ -28,10 +28,10 @@ from trunkline.errors import StoreUnreadable
 from trunkline.reasons.reason import Reason, reason_of
 from trunkline.runtime.disk import sync_folder
 from trunkline.runtime.logs import log
-from trunkline.store.sqlite_backup import back_up, draft_of
-from trunkline.store.sqlite_errors import transaction, translate_errors
-from trunkline.store.sqlite_parts import write_parts
-from trunkline.store.sqlite_tables import (
+from trunkline.store.sqlite.backup import back_up, draft_of
+from trunkline.store.sqlite.errors import transaction, translate_errors
+from trunkline.store.sqlite.parts import write_parts
+from trunkline.store.sqlite.tables import (
     COUNTER_TABLES,
     DOCUMENT_TABLES,
     ENTRY_TABLES,

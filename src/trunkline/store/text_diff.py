@@ -12,6 +12,7 @@ from collections.abc import Iterable, Iterator, Sequence
 from typing import Any, NamedTuple
 
 from trunkline.errors import EntryUnreadable
+from trunkline.reasons.reason import Reason
 from trunkline.store.contract import StoredChange
 from trunkline.store.json_object import JsonObject, Source, decode, describe
 from trunkline.store.text_parts import ChangedRange, changed_ranges, cut, is_large
@@ -100,7 +101,7 @@ def apply_diff(text: str, replacements: Iterable[Replacement]) -> str:
             part += parts[stop]
             stop += 1
         if offset < 0 or not part.startswith(before, offset):
-            raise EntryUnreadable("the history of an object does not fit its text (restore the store from a backup)")
+            raise EntryUnreadable(Reason("stored_history_mismatch"))
         head = part[:offset]
         tail = part[offset + len(before) :]
         parts[start:stop] = [head + after + tail]
@@ -117,8 +118,8 @@ def decode_diff(text: str, source: Source) -> TextDiff:
     try:
         return tuple(Replacement(int(at), str(before), str(after)) for at, before, after in json.loads(text))
     except (TypeError, ValueError) as error:
-        message = f"a change of {describe(source)} cannot be read: {error} (restore the store from a backup)"
-        raise EntryUnreadable(message) from error
+        reason = Reason("stored_change_unreadable", source=describe(source), error=str(error))
+        raise EntryUnreadable(reason) from error
 
 
 def _inverse(diffs: Iterable[TextDiff]) -> Iterator[Replacement]:

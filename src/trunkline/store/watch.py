@@ -9,6 +9,7 @@ import asyncio
 from collections.abc import AsyncIterator, Awaitable, Callable, Sequence
 
 from trunkline.errors import StoreUnreadable
+from trunkline.reasons.reason import Reason
 from trunkline.store.contract import Revision, Write
 
 
@@ -52,7 +53,7 @@ async def follow(
             continue
         for write in batch:
             if write.revision != after + 1:
-                raise StoreUnreadable(f"the writes after revision {after} are no longer kept (read the store again)")
+                raise StoreUnreadable(Reason("writes_not_kept", revision=after))
             yield write
             after = write.revision
         del batch, write  # free their memory now: they may be large, and the wait for the next write may be long

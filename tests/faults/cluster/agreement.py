@@ -2,9 +2,10 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 
 from tests.faults.cluster.site import Site
+from tests.faults.testbed.http_api import HttpApi
 
 
 def disagreement(sites: Sequence[Site], revision: int) -> str:
@@ -34,8 +35,9 @@ def disagreement(sites: Sequence[Site], revision: int) -> str:
     return ""
 
 
-def different_documents(sites: Sequence[Site]) -> str:
-    """Which nodes have other documents than the first, nothing if none has."""
-    replies = [one.node.api.request("GET", "/v1/documents", within=15) for one in sites]
-    different = [site.node.name for site, reply in zip(sites, replies, strict=True) if reply.body != replies[0].body]
-    return f"{', '.join(different)} and {sites[0].node.name} have different documents" if different else ""
+def different_documents(apis: Mapping[str, HttpApi]) -> str:
+    """Which nodes have other documents than the first, nothing if none has. `apis` are by the names of nodes."""
+    bodies = {name: api.request("GET", "/v1/documents", within=15).body for name, api in apis.items()}
+    first = next(iter(bodies))
+    different = [name for name, body in bodies.items() if body != bodies[first]]
+    return f"{', '.join(different)} and {first} have different documents" if different else ""

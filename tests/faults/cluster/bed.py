@@ -174,7 +174,7 @@ class Bed:
                 return
             self.report.slowest_agreement = max(self.report.slowest_agreement, monotonic() - began)
             self.timeline.note("fault", f"all nodes are alike after {monotonic() - began:.1f} s")
-            if wrong := different_documents(self.sites):
+            if wrong := different_documents({site.node.name: site.node.api for site in self.sites}):
                 self._report_fault(monotonic(), wrong)
             self._find_lost_writes()
             for text in self._counter.faults(counter.read_by_dns(self.sites[0].node) or 0):

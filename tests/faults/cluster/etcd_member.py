@@ -14,7 +14,7 @@ from typing import Any
 
 from tests.faults.cluster.network import cluster_address, inside
 from tests.faults.testbed.timeline import Timeline
-from trunkline.replication.etcd_transaction import encoded
+from trunkline.replication.etcd.transaction import encoded
 
 CLIENTS = 2379
 PEERS = 2380

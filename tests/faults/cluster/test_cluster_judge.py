@@ -4,8 +4,7 @@ from __future__ import annotations
 
 import itertools
 import json
-from types import SimpleNamespace
-from typing import Any
+from pathlib import Path
 
 import pytest
 
@@ -17,6 +16,7 @@ from tests.faults.cluster.schedule import WEIGHTS, rounds
 from tests.faults.cluster.unheard import Silence, outvoted
 from tests.faults.cluster.write_order import broken_order
 from tests.faults.testbed.http_api import Reply
+from tests.faults.testbed.node import Node
 from tests.faults.testbed.timeline import Timeline
 from tests.faults.testbed.writes import Acknowledged, WriteLoad
 
@@ -37,9 +37,9 @@ def test_revisions_of_acknowledged_writes_are_in_order(
     assert [text for _, text in broken_order(Acknowledged(*one) for one in writes)] == found
 
 
-def test_node_that_goes_back_to_an_older_revision_is_reported_and_one_that_starts_is_not() -> None:
+def test_node_that_goes_back_to_an_older_revision_is_reported_and_one_that_starts_is_not(tmp_path: Path) -> None:
     reported: list[str] = []
-    node: Any = SimpleNamespace(name="ns1")
+    node = Node(tmp_path, Timeline(), name="ns1")
     watch = RevisionWatch(node, lambda: False, lambda at, text: reported.append(text))
     for revision in (4, 0, 4, 5):
         watch.note({"revision": revision, "published": revision})
@@ -93,11 +93,8 @@ class Documents:
 def test_node_that_lacks_a_change_or_an_acknowledged_write_is_found() -> None:
     complete = Documents(a="127.0.0.1", b="127.0.0.2")
     lacking = Documents(a="127.0.0.1", b="127.0.0.9")
-    sites: Any = [
-        SimpleNamespace(node=SimpleNamespace(name=f"ns{at}", api=api)) for at, api in enumerate((complete, lacking), 1)
-    ]
-    assert different_documents(sites[:1] * 2) == ""
-    assert different_documents(sites) == "ns2 and ns1 have different documents"
+    assert different_documents({"ns1": complete, "ns2": complete}) == ""
+    assert different_documents({"ns1": complete, "ns2": lacking}) == "ns2 and ns1 have different documents"
     load = WriteLoad(lambda: complete, Timeline(), lambda: False)
     load.acknowledged = {"a": "127.0.0.1", "b": "127.0.0.2"}
     assert load.missing(complete) == []

@@ -1,6 +1,6 @@
 //! Sends queries at a fixed rate, independent of the responses.
 
-use std::net::{IpAddr, SocketAddr};
+use std::net::SocketAddr;
 use std::thread::sleep;
 use std::time::{Duration, Instant};
 
@@ -47,10 +47,10 @@ struct Counts {
 }
 
 impl Datagrams {
-    /// Sends the messages that `next` returns from one socket, with the source address `from` if given.
-    pub fn send(&self, from: Option<IpAddr>, mut next: impl FnMut() -> Vec<u8>) -> anyhow::Result<Value> {
+    /// Sends the messages that `next` returns from one socket.
+    pub fn send(&self, mut next: impl FnMut() -> Vec<u8>) -> anyhow::Result<Value> {
         self.allowed.check(self.to.ip())?;
-        let flows = vec![connected(from, self.to)?];
+        let flows = vec![connected(self.to)?];
         let mut channel = Channel::to(self.to, flows, Outgoing::to(None, 1), &self.xdp)?;
         let start = Instant::now();
         let mut pace = Pace::new(start, Some(self.rate));

@@ -30,7 +30,7 @@ impl RandomNames {
     pub fn run(&self) -> anyhow::Result<Value> {
         let zone = labels(&self.zone)?;
         let mut rng = Rng::with_seed(self.seed);
-        self.datagrams.send(None, || question(&[&label(&mut rng), &zone]))
+        self.datagrams.send(|| question(&[&label(&mut rng), &zone]))
     }
 }
 

@@ -163,7 +163,7 @@ def _card(t: Translator, document: Document, facts: tuple[str, ...], state: Cons
     row = state.rows.get(id)
     if row is None or isinstance(row, MonitorStatus):
         return Card(id, document.name, UNKNOWN, facts, drafted=drafted)
-    notes = (row.flapping, row.overload) if isinstance(row, AddressStatus) else ()
+    notes = (row.flapping, row.overload, row.check_warning) if isinstance(row, AddressStatus) else ()
     reason = t.reason(several([*filter(None, notes), row.reason]))
     if not isinstance(row, AddressStatus) and row.on_duty:
         reason = t("{why}; active: {name}", why=reason, name=row.on_duty)

@@ -32,6 +32,7 @@ from trunkline.console.take_out.actions import end_silence, force_up, put_back, 
 from trunkline.console.take_out.drain import drain_address
 from trunkline.documents.access_domain import AccessDomain
 from trunkline.documents.document import Document
+from trunkline.documents.monitors.host import host_for
 from trunkline.documents.pool import Address, Override, Pool
 from trunkline.documents.reference import MonitorReference
 
@@ -209,7 +210,7 @@ class FormButtons:
         """Opens the form of a new document, which is then added to `owner`."""
         session = self._session
         _, kind = REFERENCES[owner.kind]
-        related = RelatedDocuments(session.state, session.draft)
+        related = RelatedDocuments(session.state, session.draft, self._host())
         defaults = related.defaults(kind, values_of(session.document(owner)))
         saved = await self._form(kind, key=None, defaults=defaults, can_apply=False).ask()
         document = session.document(owner)  # others may have changed it meanwhile
@@ -229,7 +230,24 @@ class FormButtons:
         session = self._session
         label = self._t("Save to draft")
         can_apply = can_apply and not session.draft.changes
-        return FormDialog(session.ctx, session.state, kind, key, session.draft, label, defaults, can_apply=can_apply)
+        return FormDialog(
+            session.ctx,
+            session.state,
+            kind,
+            key,
+            session.draft,
+            label,
+            defaults,
+            can_apply=can_apply,
+            host=self._host(),
+        )
+
+    def _host(self) -> str:
+        """The name that new monitors ask for: that of the page's access domain, if it has exactly one."""
+        documents = self._session.state.documents.values()
+        names = {document.name for document in documents if isinstance(document, AccessDomain)}
+        host = host_for(names.pop()) if len(names) == 1 else None
+        return host or ""
 
     def _add_to_draft(self, saved: SavedForm | None) -> None:
         """Adds the changes of a saved form to the draft. If the form has applied them itself, clears the draft."""

@@ -15,20 +15,23 @@ from trunkline.console.drafts.draft import Change, Draft, parse_document, values
 from trunkline.console.drafts.session import apply_draft
 from trunkline.console.drafts.storage import StoredDraft
 from trunkline.console.forms.controls import Controls
-from trunkline.console.forms.related import FormContent, RelatedDocuments, references
+from trunkline.console.forms.related import FormContent, RelatedDocuments, applicable, references
 from trunkline.console.i18n import Translator
-from trunkline.console.labels.layout import DEFAULTS, NEW_LABELS, Values, without_hidden_flatten
+from trunkline.console.labels.layout import DEFAULTS, NEW_LABELS, Values
 from trunkline.console.page import PageContext
 from trunkline.console.parts.fields import field_error
 from trunkline.console.parts.refresh import RefreshTask
 from trunkline.console.parts.widgets import Text, dialog_result, titled_dialog
-from trunkline.console.previews.confirm import draw_answers, draw_consequences
+from trunkline.console.previews.confirm import draw_answers, draw_consequences, draw_later_answers
 from trunkline.console.previews.harm import confirm_harm, draw_harm
+from trunkline.documents.access_domain import AccessDomain
 from trunkline.documents.document import Document
 from trunkline.documents.kinds import KINDS
+from trunkline.documents.monitors.host import host_for
 from trunkline.errors import Conflict, NotFound, TrunklineError
 from trunkline.reasons.reason import Reason
 from trunkline.results.documents import ApplyResult, Plan
+from trunkline.scenarios.within import refuses_retry
 
 
 async def open_form(ctx: PageContext, kind: str, key: str | None) -> str | None:
@@ -51,9 +54,8 @@ async def create_related(
 ) -> str | None:
     """Opens the form of a new document for another form to refer to, and returns its key. `owner` is the content of
     that other form. Both documents are written together."""
-    form = FormDialog(
-        ctx, state, kind, None, related.draft, ctx.t("Add"), related.defaults(kind, owner), can_apply=False
-    )
+    defaults = related.defaults(kind, owner)
+    form = FormDialog(ctx, state, kind, None, related.draft, ctx.t("Add"), defaults, can_apply=False, host=related.host)
     saved = await form.ask()
     if saved is None:
         return None
@@ -76,7 +78,7 @@ class FormDialog:
 
     `draft` has other changes that are not written yet. If `to_draft` is given, it is the label of a button that closes
     the form and returns the change without writing it. With `can_apply`, the form has a button Save that writes the
-    change.
+    change. `host` is the name that new monitors ask for; the form of an access domain uses its own.
     """
 
     def __init__(
@@ -90,6 +92,7 @@ class FormDialog:
         defaults: Values | None = None,
         *,
         can_apply: bool = True,
+        host: str = "",
     ) -> None:
         self._ctx = ctx
         self._t = ctx.t
@@ -101,12 +104,14 @@ class FormDialog:
         self._can_apply = can_apply
         self._saving = asyncio.Lock()
         self._shows_errors = key is not None  # the form of a new document shows errors only after an attempt to save
-        self._related = RelatedDocuments(state, self._draft)
+        self._related = RelatedDocuments(state, self._draft, host)
         self._original: Document | None = None
         drafted_document = None
         if key is not None:
             self._original = self._draft.original(state, DocumentId(kind, key))
             drafted_document = self._draft.document(state, DocumentId(kind, key))
+        if isinstance(drafted_document, AccessDomain):
+            self._related.host = host_for(drafted_document.name) or ""
         initial_values = {**DEFAULTS.get(kind, {}), **(defaults or {})}
         self._values = values_of(drafted_document) or initial_values
         self._stored_input = StoredDraft(ctx, f"/forms/{kind}/{key or ''}", lambda saved: None)
@@ -116,6 +121,8 @@ class FormDialog:
         last_input = self._stored_input.read()
         if last_input is not None:
             self._restore(last_input)
+        elif self._kind == "monitor" and self._key is None:
+            await self._withdraw_refused_retry()
         await self._related.read_missing(self._ctx, references(self._kind, self._values))
         # The title of a new document is the label of its button, without the ellipsis.
         title = self._t("Edit {name}", name=self._key) if self._key else self._t(NEW_LABELS[self._kind]).rstrip(" …")
@@ -130,6 +137,15 @@ class FormDialog:
             self._draw_actions()
         saved: SavedForm | None = await dialog_result(self._dialog)
         return saved
+
+    async def _withdraw_refused_retry(self) -> None:
+        """Proposes no `retry_interval` while a node of an earlier release is in the cluster."""
+        try:
+            monitor = parse_document("monitor", {**DEFAULTS["monitor"], "name": "new"})
+            await self._ctx.call(self._ctx.client.plan, [monitor])
+        except TrunklineError as error:
+            if refuses_retry(error):
+                self._values.pop("retry_interval", None)
 
     def _close(self, saved: SavedForm | None = None) -> None:
         """Closes the dialog after a save or a cancel, and deletes the stored input."""
@@ -170,8 +186,7 @@ class FormDialog:
 
     def _document(self) -> Document:
         """The form's content as a document. Raises DocumentError."""
-        fields = KINDS[self._kind].model_for(self._values).model_fields
-        body = {name: value for name, value in without_hidden_flatten(self._values).items() if name in fields}
+        body = applicable(self._kind, self._values)
         if self._kind == "address" and not body.get("name"):
             body["name"] = body.get("endpoint", "")
         return parse_document(self._kind, body)
@@ -305,8 +320,10 @@ class Preview:
                 if plan.answers:
                     draw_answers(self._t, plan.answers)
                 draw_consequences(self._t, plan)
+                draw_later_answers(self._t, plan)
 
 
 def changes_answers(plan: Plan) -> bool:
     """Whether any line gets another answer. A changed TTL alone does not count."""
-    return any((row.before, row.shares_before) != (row.after, row.shares_after) for row in plan.answers)
+    rows = (*plan.answers, *plan.answers_after_rollout)
+    return any((row.before, row.shares_before) != (row.after, row.shares_after) for row in rows)

@@ -17,8 +17,9 @@ from trunkline.documents.access_domain import AccessDomain
 from trunkline.documents.config import Config
 from trunkline.documents.document import Document
 from trunkline.documents.endpoint import endpoint_type, normalize_endpoint
-from trunkline.documents.failover_time import address_detection_time, domain_failover, monitor_failover
+from trunkline.documents.failover_time import address_failover, domain_failover, monitor_failover
 from trunkline.documents.host import shown_endpoint
+from trunkline.documents.kinds import KINDS
 from trunkline.documents.monitors.monitor import Monitor
 from trunkline.documents.pool import Address
 from trunkline.documents.words import has_words, plain_punctuation, words_of
@@ -34,10 +35,11 @@ class RelatedDocuments:
     """The documents that a form can refer to.
 
     They come from the node or from a draft, or the user has created them from within the form. New ones are written
-    together with the form's own document.
+    together with the form's own document. `host` is the name that new monitors ask for, if the form knows one.
     """
 
-    def __init__(self, state: ConsoleState, draft: Draft) -> None:
+    def __init__(self, state: ConsoleState, draft: Draft, host: str = "") -> None:
+        self.host = host
         self._state = state
         self.draft = draft
 
@@ -92,7 +94,7 @@ class RelatedDocuments:
         keys = [entered]
         endpoint = _endpoint(entered) if kind == "address" else None
         if endpoint and self.document(DocumentId(kind, entered)) is None:
-            keys += await _addresses_with(ctx, endpoint)
+            keys += await addresses_with(ctx, endpoint)
         await self.read_missing(ctx, [DocumentId(kind, key) for key in keys])
 
     def document(self, id: DocumentId) -> Document | None:
@@ -119,7 +121,7 @@ class RelatedDocuments:
             pool_types = {"A": "IPv4", "AAAA": "IPv6", "CNAME": "domain"}
             return {"type": pool_types[owner.get("type", "A")]}
         if kind != "address":
-            return {}
+            return {"host": self.host} if self.host else {}
         values: dict[str, Json] = {"flatten": True} if _flattens(owner) else {}
         addresses = references("pool", owner)
         last_address = self.document(addresses[-1]) if addresses else None
@@ -165,7 +167,7 @@ def _detail_in(pool: Values, endpoint: str) -> str:
     return shown_endpoint(endpoint, is_flattened=_flattens(pool) and endpoint_type(endpoint) == "domain")
 
 
-async def _addresses_with(ctx: PageContext, endpoint: str) -> list[str]:
+async def addresses_with(ctx: PageContext, endpoint: str) -> list[str]:
     """The names of the node's addresses with that endpoint."""
     try:
         fetched = await ctx.get(Address, endpoint)
@@ -201,10 +203,16 @@ def detail_of(subject: Document | ObjectStatus | None) -> str:
     return subject.remark if isinstance(subject, Document) else ""
 
 
+def applicable(kind: str, values: Values) -> dict[str, Json]:
+    """The content of a form without the values of hidden inputs, such as those of another protocol."""
+    fields = KINDS[kind].model_for(values).model_fields
+    return {name: value for name, value in without_hidden_flatten(values).items() if name in fields}
+
+
 def failover_time(kind: str, values: Values, related: RelatedDocuments) -> Reason | None:
     """How long a failover takes, as a sentence. None for pools, and while the content is incomplete or invalid."""
     try:
-        document = parse_document(kind, {"name": "new", **without_hidden_flatten(values)})  # it may have no name yet
+        document = parse_document(kind, {"name": "new", **applicable(kind, values)})  # it may have no name yet
         stored = related.stored(DocumentId.of(document))
         return _time_of(document, Config.of(_referenced(document, related)), stored)
     except (DocumentError, KeyError):
@@ -215,8 +223,7 @@ def _time_of(document: Document, config: Config, stored: Document | None) -> Rea
     if isinstance(document, Monitor):
         return monitor_failover(document)
     if isinstance(document, Address):
-        seconds = address_detection_time(document, config.monitors)
-        return Reason("no_failover") if seconds is None else Reason("detected_within", seconds=seconds)
+        return address_failover(document, config.monitors)
     if isinstance(document, AccessDomain) and document.pools:
         return domain_failover(
             document, config, stored.ttl if isinstance(stored, AccessDomain) and stored.enabled else 0

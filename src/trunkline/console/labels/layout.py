@@ -13,6 +13,7 @@ from trunkline.documents.monitors.monitor import PROTOCOLS
 from trunkline.documents.monitors.tls import TLS_FIELDS
 from trunkline.policies import all_policies
 from trunkline.reasons.reason import JUDGEMENT
+from trunkline.scenarios.within import TIMINGS, USUAL_CHOICE
 
 Values = Mapping[str, Json]
 """The content of a form, by field."""
@@ -241,7 +242,7 @@ MONITOR = Layout(
         ),
         Field("port", "Port", "empty: the usual one"),
         Field("path", "Path"),
-        Field("host", "Host name", "empty: that of the address"),
+        Field("host", "Host name", "the name that users type; empty: that of the address"),
         Field("service", "Service", "empty: the server as a whole"),
         Field("query_name", "Domain name of the query"),
         Field("query_type", "Record type"),
@@ -256,6 +257,7 @@ MONITOR = Layout(
         Field("interval", "Interval", "from one check to the next", unit="s"),
         Field("timeout", "Timeout", unit="s"),
         Field("evaluation_count", "Failures in a row until it is down"),
+        Field("retry_interval", "Pause after a failed check", "until it is down; empty: the usual interval", unit="s"),
         TEAM,
     ),
     "",
@@ -328,6 +330,6 @@ NEW_LABELS = {
 
 DEFAULTS: Mapping[str, Values] = {
     "pool": {"type": "IPv4"},
-    "monitor": {"protocol": "http", "interval": 10},
+    "monitor": {"protocol": "http", **TIMINGS[USUAL_CHOICE].monitor_fields()},
 }
 """The initial values in the form of a new document, for fields whose own default is less useful."""

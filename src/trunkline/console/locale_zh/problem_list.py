@@ -5,6 +5,7 @@ WORDS = {
     "Answers affected": "应答受影响",
     "Failing server": "服务器故障",
     "Overloaded": "过载",
+    "Doubtful check": "检查存疑",
     "Load unknown": "负载未知",
     "Log incomplete": "日志不完整",
     "Flapping": "抖动",

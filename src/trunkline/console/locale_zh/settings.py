@@ -172,7 +172,7 @@ WORDS = {
     "names of these nodes; the others follow when these answer correctly from the new revision; none: all nodes apply it at once": "节点名称；这些节点按新的配置版本正确应答后，其余节点才跟进；留空表示所有节点立即应用",
     "seconds until an alert is sent if the first nodes do not use the new revision": "先行节点未能按新的配置版本应答时，等待多少秒后告警",
     "If half of the locations find a server down": "一半探测点判为异常时",
-    "the status of a server that exactly half of the locations find down: down, or keep for its previous status. The default is down with one node. With several nodes it is keep, so that one node's broken uplink takes no server out of answers": "恰好一半探测点判为异常、一半判为正常时如何处理；默认：多节点时保持原来的状态（避免单个节点的网络故障导致服务器下线），单节点时视为异常",
+    "the status of a server that exactly half of the locations find down: down, or keep for its previous status. The default is down with one node. With several nodes it is keep, so that one node's broken uplink takes no server out of answers, unless a location with reference addresses finds it down": "恰好一半探测点判为异常、一半判为正常时如何处理；默认：多节点时保持原来的状态（避免单个节点的网络故障导致服务器下线），单节点时视为异常；但设置了参考地址的探测点判为异常时，仍判为异常",
     "days until an unreachable node is removed from the list of nodes": "节点无法访问超过此天数后，从节点列表中移除",
     # Tokens
     "Last used": "最近使用",

@@ -14,29 +14,35 @@ from trunkline.console.drafts.draft import Change, Draft, members
 from trunkline.console.drafts.session import apply_draft
 from trunkline.console.forms.dialog import PREVIEW_DELAY
 from trunkline.console.labels.layout import RECORD_TYPES
+from trunkline.console.new_domain.check_inputs import CheckInputs
+from trunkline.console.new_domain.existing_servers import ExistingServers
 from trunkline.console.new_domain.hosted_zone import hosted_zone, likely_zone
 from trunkline.console.new_domain.own_pools import OwnPools
 from trunkline.console.new_domain.scenario_inputs import TEXTS, ScenarioInputs
 from trunkline.console.page import PageContext
 from trunkline.console.parts.data_table import Cell, draw_row, draw_table
-from trunkline.console.parts.fields import Fields, field_error, read_number
+from trunkline.console.parts.fields import Fields, field_error
 from trunkline.console.parts.formatting import document_title
 from trunkline.console.parts.refresh import RefreshTask
 from trunkline.console.parts.widgets import Text, named, panel
-from trunkline.console.previews.confirm import confirm_action
+from trunkline.console.previews.confirm import confirm_action, draw_warning
 from trunkline.console.unsaved_input import leave_page
 from trunkline.console.zone.new_zone import NameServerInputs
 from trunkline.documents.access_domain import AccessDomain
+from trunkline.documents.config import Config
 from trunkline.documents.dns_name import normalize_hosted_name, with_parents
 from trunkline.documents.pool import Address
 from trunkline.errors import DocumentError, Problem, TrunklineError
-from trunkline.reasons.reason import reason_of
+from trunkline.reasons.reason import Reason, reason_of
+from trunkline.scenarios.notes import promise, promised_seconds
 from trunkline.scenarios.presets import SCENARIOS
+from trunkline.scenarios.within import refuses_retry
 
 EMPTY = "custom"
 """The code of the scenario without pools."""
 
-PROTOCOLS = {"http": "HTTP", "https": "HTTPS", "tcp": "TCP", "ping": "Ping"}
+ALERTS_ONLY = "health_check_only"
+"""The code of the scenario without failover."""
 
 
 class NewDomainForm:
@@ -61,7 +67,8 @@ class NewDomainForm:
             Text("h2", t("Servers"))
             self._scenario_inputs = ScenarioInputs(ctx, self._fields, self._changed)
             self._own_pools = OwnPools(ctx, self._changed)
-            self._draw_check()
+            self._check = CheckInputs(t, self._fields, self._changed)
+            self._existing = ExistingServers(ctx, self._changed)
             self._summary = ui.element("div").classes("new-objects").props("aria-live=polite")
             with ui.element("div").classes("actions"):
                 ui.button(t("Cancel"), on_click=self._cancel).props("flat")
@@ -89,18 +96,8 @@ class NewDomainForm:
         status = self._ctx.state.status
         self._new_zone.set_visibility(not (status and status.documents.get("zones")))
         self._name.on_value_change(self._suggest_zone)
+        self._name.on_value_change(lambda: self._check.suggest_host(self._name.value))
         for control in (self._name, self._type, self._zone, self._name_server.server, self._name_server.address):
-            control.on_value_change(self._changed)
-
-    def _draw_check(self) -> None:
-        t = self._t
-        with ui.element("div") as self._check:
-            Text("h2", t("Health check"))
-            with ui.element("div").classes("form-fields"):
-                self._protocol = self._fields.add("protocol", ui.select(PROTOCOLS, label=t("Protocol"), value="http"))
-                self._port = self._fields.text("port", t("Port"), hint=t("empty: the usual one"))
-                self._path = self._fields.text("path", t("Path"), value="/")
-        for control in (self._protocol, self._port, self._path):
             control.on_value_change(self._changed)
 
     def _choose(self, scenario: str) -> None:
@@ -111,8 +108,8 @@ class NewDomainForm:
         self._scenario_inputs.choose(SCENARIOS[scenario])
         self._scenario_inputs.box.set_visibility(not is_empty)
         self._own_pools.box.set_visibility(is_empty)
-        protocols = PROTOCOLS | {"": self._t("None: no failover")} if is_empty else PROTOCOLS
-        self._protocol.set_options(protocols, value=self._protocol.value or "http")
+        self._existing.box.set_visibility(not is_empty)
+        self._check.allow_none(is_empty)
         self._panel.set_visibility(True)
         self._show_applicable()
         self._name.run_method("focus")
@@ -129,9 +126,9 @@ class NewDomainForm:
 
     def _show_applicable(self) -> None:
         self._own_pools.values["type"] = self._type.value
-        self._check.set_visibility(self._scenario != EMPTY or bool(self._own_pools.unmonitored_addresses()))
-        self._port.set_visibility(self._protocol.value not in ("", "ping"))
-        self._path.set_visibility(self._protocol.value in ("http", "https"))
+        self._check.box.set_visibility(self._scenario != EMPTY or bool(self._own_pools.unmonitored_addresses()))
+        self._check.show_applicable(has_failover=self._scenario != ALERTS_ONLY)
+        self._own_pools.suggest(self._check.timing.ttl, self._check.host)
         self._refresh.request()
 
     async def _update_after_pause(self) -> None:
@@ -148,17 +145,26 @@ class NewDomainForm:
         except ValueError as error:
             raise DocumentError([Problem("", field, reason_of(error))]) from None
 
-    def _check_fields(self) -> dict[str, Json]:
-        """The fields of the monitor; empty if the user wants no monitor."""
-        values = {"protocol": self._protocol.value}
-        if self._port.visible:
-            values["port"] = read_number(self._port.value)
-        if self._path.visible:
-            values["path"] = self._path.value.strip()
-        return {name: value for name, value in values.items() if value != ""}
+    async def _accepted_draft(self) -> Draft:
+        """All objects to create, in a form that the node accepts. Raises TrunklineError.
 
-    async def _draft(self) -> Draft:
-        """All objects to create. Also shows whether the name needs a new zone. Raises TrunklineError."""
+        While a node of an earlier release is in the cluster, the monitor gets no `retry_interval`.
+        """
+        check = self._check.monitor_fields()
+        try:
+            draft = await self._draft(check)
+            await self._ctx.call(self._ctx.client.plan, draft.documents())
+        except TrunklineError as error:
+            if not refuses_retry(error):
+                raise
+            check.pop("retry_interval", None)
+            draft = await self._draft(check)
+            await self._ctx.call(self._ctx.client.plan, draft.documents())
+        return draft
+
+    async def _draft(self, check: dict[str, Json]) -> Draft:
+        """All objects to create. `check` holds the fields of the monitor. Also shows whether the name needs a new zone.
+        Raises TrunklineError."""
         t = self._t
         name = self._domain_name("name", self._name)
         zone = await hosted_zone(self._ctx, name)
@@ -174,15 +180,17 @@ class NewDomainForm:
             if zone not in with_parents(name):
                 raise field_error("zone", t("{name} is not in the zone {zone}.", name=name, zone=zone))
             new_zone = new_zone.with_change(Change(None, self._name_server.zone(zone)))
-        inputs = self._own_pools if self._scenario == EMPTY else self._scenario_inputs
-        draft = await inputs.draft({"name": name, "type": self._type.value, "zone": zone}, self._check_fields())
-        return draft | new_zone
+        domain = {"name": name, "type": self._type.value, "zone": zone}
+        if self._scenario == EMPTY:
+            return await self._own_pools.draft(domain, check) | new_zone
+        ttl = {"ttl": self._check.timing.ttl} if self._check.has_choice else {}
+        draft = await self._scenario_inputs.draft(ttl | domain, check)
+        return await self._existing.shared(draft) | new_zone
 
     async def _preview(self) -> tuple[Draft, ConsoleState] | None:
         """Shows what would be created, or the errors. Returns the draft and the existing objects that it uses."""
         try:
-            draft = await self._draft()
-            await self._ctx.call(self._ctx.client.plan, draft.documents())
+            draft = await self._accepted_draft()
             state = await self._ctx.read_documents(draft.used())
         except TrunklineError as error:
             self._summary.clear()
@@ -208,7 +216,7 @@ class NewDomainForm:
             self._scenario_inputs.reveal_errors()
 
     def _draw_summary(self, draft: Draft, planned: ConsoleState) -> None:
-        """Draws a row for each pool, and a sentence about the new zone and monitors."""
+        """Draws a row for each pool, how soon users move, and a sentence about the new zone and monitors."""
         t = self._t
         domain = _domain_of(draft)
         Text("h2", t("Preview"))
@@ -218,19 +226,36 @@ class NewDomainForm:
                 endpoints = ", ".join(address.shown_endpoint for address in addresses if isinstance(address, Address))
                 lines = t(", ").join(map(t.line, reference.lines)) or t("Everyone")
                 draw_row(Cell(reference.pool, tag="th"), lines, Cell(endpoints, "answer"))
+        self._draw_promise(domain, Config.of(planned.documents.values()))
+        if self._scenario != EMPTY:
+            for note in self._existing.notes:
+                Text("p", t.reason(note), "quiet")
         if others := [document_title(t, *id) for id in draft.changes if id.kind in ("zone", "monitor")]:
             Text("p", t("Also new: {objects}", objects=t(", ").join(others)))
         Text("p", t("The access domain stays disabled until you enable it in the next step."), "quiet")
 
+    def _draw_promise(self, domain: AccessDomain, config: Config) -> None:
+        t = self._t
+        Text("p", t.reason(promise(domain, config)), "promise")
+        seconds = promised_seconds(domain, config)
+        if self._check.has_choice and seconds is not None and seconds > self._check.within:
+            draw_warning(t.reason(Reason("within_missed", within=self._check.within)))
+
     async def _create(self) -> None:
-        """Writes all objects. A second click is ignored while the write runs."""
+        """Writes all objects, unless there are existing servers that the user has not been offered yet. A second click
+        is ignored while the write runs."""
         if self._creating.locked():
             return
         async with self._creating:
             self._shows_errors = True
             if self._scenario == EMPTY and not await self._own_pools.controls.finish():
                 return
-            if previewed := await self._preview():
+            offered_count = self._existing.drawn_count
+            previewed = await self._preview()
+            if previewed and self._existing.drawn_count != offered_count:
+                with self._summary:
+                    draw_warning(self._t("Some of these servers exist already. Choose above, then click Create again."))
+            elif previewed:
                 draft, state = previewed
                 try:
                     await apply_draft(self._ctx, draft, state, self._t("new access domain, created in the console"))

@@ -15,7 +15,7 @@ from trunkline.console.parts.formatting import object_path
 from trunkline.console.parts.refresh import DocumentUpdates, RefreshTask
 from trunkline.console.parts.state import UNKNOWN, chip, state_of
 from trunkline.console.parts.widgets import Text, copy_button, panel
-from trunkline.console.previews.confirm import confirm_write, draw_warning
+from trunkline.console.previews.confirm import confirm_action, confirm_write, draw_warning
 from trunkline.documents.access_domain import AccessDomain
 from trunkline.reasons.reason import Reason
 from trunkline.results.diagnostics import ProbeRow
@@ -33,10 +33,12 @@ class GoingLive:
         self._domain = domain
         self._id = DocumentId.of(domain)
         self._queried_name = domain.name.replace("*", "any", 1)
+        self._shown_warnings: list[str] = []
         self._probe = RefreshTask(self._read_answers)
         with panel(t("{name} was created", name=domain.name)):
             titles = t("Address"), t("State"), t("Reason")
             self._addresses = TableRows[str, AddressStatus](draw_table(titles), self._address_cells)
+            self._warnings = ui.element("div").props("aria-live=polite")
             with ui.element("div").classes("actions") as self._enabling:
                 Text("p", t("Enable the name when its servers are up."), "quiet")
                 ui.button(t("Enable {name}", name=domain.name), on_click=self._enable).props("autofocus")
@@ -71,11 +73,24 @@ class GoingLive:
 
     def _show(self, state: ConsoleState) -> None:
         self._addresses.show({row.name: row for row in state.addresses})
+        self._show_warnings(state)
         domain = state.documents.get(self._id)
         self._enabling.set_visibility(isinstance(domain, AccessDomain) and not domain.enabled)
         self._live.set_visibility(isinstance(domain, AccessDomain) and domain.enabled)
         if self._live.visible:
             self._probe.request()
+
+    def _check_warnings(self, state: ConsoleState) -> list[str]:
+        """The warnings about checks that pass with a status such as 404."""
+        return [self._t.reason(row.check_warning) for row in state.addresses if row.check_warning]
+
+    def _show_warnings(self, state: ConsoleState) -> None:
+        warnings = self._check_warnings(state)
+        if warnings != self._shown_warnings:
+            self._shown_warnings = warnings
+            with self._warnings.clear():
+                for warning in warnings:
+                    draw_warning(warning, "check-warning")
 
     def _address_cells(self, row: AddressStatus) -> tuple[str | Cell, ...]:
         awaits_first_check = bool(row.tasks) and not any(task.state for task in row.tasks)
@@ -87,8 +102,14 @@ class GoingLive:
         return Cell(self._t.line(row.line), tag="th"), Cell(row.asker, "mono"), Cell(answer, "answer")
 
     async def _enable(self) -> None:
-        """Enables the access domain. If this causes warnings or replaces records of the zone, shows a preview first."""
+        """Enables the access domain. If this causes warnings or replaces records of the zone, shows a preview first.
+        If a check is doubtful, asks before that."""
         ctx = self._ctx
+        t = self._t
+        if warnings := self._check_warnings(await ctx.read_documents([self._id])):
+            title = t("Enable {name}", name=self._domain.name)
+            if not await confirm_action(t, title, warnings[0], t("Enable anyway")):
+                return
         fetched = await ctx.get(AccessDomain, self._id.key)
         enabled = fetched.body.model_copy(update={"enabled": True})
         plan = await ctx.call(ctx.client.plan, [enabled])

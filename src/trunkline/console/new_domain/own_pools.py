@@ -18,7 +18,7 @@ from trunkline.console.page import PageContext
 from trunkline.console.parts.fields import field_error
 from trunkline.documents.document import Document
 from trunkline.documents.pool import Address
-from trunkline.scenarios.scenario import DEFAULT_INTERVAL
+from trunkline.scenarios.within import TIMINGS, USUAL_CHOICE
 
 KIND = "access_domain"
 
@@ -28,11 +28,21 @@ class OwnPools:
 
     def __init__(self, ctx: PageContext, changed: Callable[[], None]) -> None:
         self._ctx = ctx
+        self._suggested_ttl = TIMINGS[USUAL_CHOICE].ttl
         self.values: dict[str, Json] = {"enabled": False, "policy": "source_nearest", "type": "A"}
+        self.values["ttl"] = self._suggested_ttl
         self._related = RelatedDocuments(ctx.state, Draft())
         create = partial(create_related, ctx, ctx.state, self._related, self.values)
         with ui.element("div") as self.box:
             self.controls = Controls(FormContent(ctx, KIND, self.values, self._related, changed, create), new=False)
+
+    def suggest(self, ttl: int, host: str) -> None:
+        """Fills in the TTL, unless the user has typed another. `host` is for monitors that the user adds."""
+        self._related.host = host
+        if self.values.get("ttl") == self._suggested_ttl != ttl:
+            self.values["ttl"] = ttl
+            self.controls.draw()
+        self._suggested_ttl = ttl
 
     def _created(self) -> Draft:
         return self._related.created_for(references(KIND, self.values), Draft())
@@ -52,7 +62,7 @@ class OwnPools:
         addresses = self.unmonitored_addresses()
         if addresses and check:
             monitor = await self._free_monitor_name(f"{document.name} check")
-            created.append(parse_document("monitor", {"name": monitor, "interval": DEFAULT_INTERVAL, **check}))
+            created.append(parse_document("monitor", {"name": monitor, **check}))
             for address in addresses:
                 created.append(parse_document("address", values_of(address) | {"monitors": [monitor]}))
         return self._created() | Draft({DocumentId.of(new): Change(None, new) for new in created})

@@ -65,7 +65,7 @@ MAIN_FIELDS = (
 )
 
 MORE_FIELDS = (
-    Field("ttl", "TTL", "empty: 60 s"),
+    Field("ttl", "TTL", "empty: to suit the health check"),
     Field("pool_names", "Pool names", "in the order of the table below, separated by commas"),
     Field("prefix", "Beginning of the objects' names", "empty: from the domain name"),
 )
@@ -117,15 +117,15 @@ class ScenarioInputs:
             self._more.props("open")
 
     async def draft(self, domain: Mapping[str, Json], check: Mapping[str, Json]) -> Draft:
-        """The objects of the scenario. `domain` holds the name, type and zone. `check` holds the fields of the
-        monitor. Raises TrunklineError."""
+        """The objects of the scenario. `domain` holds the name, type, zone and default TTL. `check` holds the fields
+        of the monitor. Raises TrunklineError."""
         values = {name: parse_input(self._schemas[name], self._inputs[name].value) for name in self._visible_names()}
         values["pool_names"] = items_of(self._inputs["pool_names"].value)  # a name may contain spaces
         parameters = {name: value for name, value in values.items() if value not in (None, [])}
         missing = [name for name in self._scenario.servers if name not in parameters]
         if missing and (self._scenario.needs_all or len(missing) == len(self._scenario.servers)):
             raise field_error(missing[0], self._ctx.t("Enter at least one address."))
-        parameters |= {**domain, **check}
+        parameters = {**domain, **check, **parameters}
         try:
             return await self._dry_run(parameters)
         except DocumentError as error:

@@ -23,6 +23,7 @@ from trunkline.console.parts.state import DISABLED, DOWN, UP, State, chip
 from trunkline.console.parts.widgets import Text, panel
 from trunkline.documents.host import shown_endpoint
 from trunkline.errors import TrunklineError
+from trunkline.reasons.reason import several
 from trunkline.results.diagnostics import Considered, Explanation
 
 SELECTED = State("ok", "check_circle", "Selected")
@@ -223,7 +224,8 @@ def _member_card(t: Translator, kind: str, member: Considered, is_chosen: bool, 
         state = NOT_SELECTED
     else:
         state = UNAVAILABLE
-    return Card(DocumentId(kind, member.name), member.name, state, facts, t.reason(member.reason))
+    reason = several([member.reason, member.check_warning]) if member.check_warning else member.reason
+    return Card(DocumentId(kind, member.name), member.name, state, facts, t.reason(reason))
 
 
 def _address_edge(pool: Considered, address: Card) -> Edge:

@@ -110,7 +110,8 @@ def node_states(rows: Sequence[Member]) -> dict[str, State]:
     In a tie, the answers of the primary count as the usual ones.
     """
     newest_revision = max((node.published for node in rows), default=0)
-    primary_first = sorted(rows, key=lambda node: node.role != "primary")  # in a tie, Counter prefers the first digest
+    reachable = [node for node in rows if node.reachable]  # the others' digests are out of date
+    primary_first = sorted(reachable, key=lambda node: node.role != "primary")  # in a tie, Counter prefers the first
     digests = Counter(node.digest for node in primary_first if node.published == newest_revision and node.digest)
     usual_digest = ""
     if digests:

@@ -180,13 +180,15 @@ def _override_note(t: Translator, override: OverrideStatus | None) -> Iterator[M
     """Notes on the override of an address: when a drained address has expired from caches, and when the override
     ends."""
     if override and override.state == "drain":
-        if override.drained_at is None:
+        yield from (span(t.reason(gap.reason), "block") for gap in override.gaps)
+        if override.still_answered:
             names = shorten_list([display_name("access_domain", key) for key in override.still_answered])
             text = span(t("still in the answers of {names}, because nothing else is available", names=names))
-        else:
+            yield html_tag("strong", {}, text)
+        elif override.drained_at is not None:
             countdown_text = t("leaves caches in {count} s", count="{count}")  # the countdown fills in the count
-            text = countdown(countdown_text, override.drained_at, t("no longer in caches: it can be shut down"))
-        yield html_tag("strong", {}, text)
+            done = t("no longer in caches: it can be shut down") if override.is_complete else t("otherwise drained")
+            yield html_tag("strong", {}, countdown(countdown_text, override.drained_at, done))
     if override and override.expires:
         yield span(t("ends at {when}", when=format_time(t, override.expires)), "block")
 

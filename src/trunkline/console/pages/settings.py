@@ -189,8 +189,9 @@ async def show_agent_commands(ctx: PageContext, name: str) -> None:
     """Shows the two commands that start an agent."""
     t = ctx.t
     title = t("Start an agent for {name}", name=name)
-    url = EXAMPLE_URL if is_local(ctx.client.url) else ctx.client.url
-    create_token, start_agent = commands(name, url)
+    node_urls = [member.url for member in await ctx.call(ctx.client.nodes)]
+    urls = [url for url in dict.fromkeys((ctx.client.url, *node_urls)) if url and not is_local(url)]
+    create_token, start_agent = commands(name, *urls or [EXAMPLE_URL])
     with widgets.titled_dialog(title, "plan") as dialog:
         widgets.Text("p", t("1. On the node, create a token for the agent. It is shown only once."))
         widgets.Text("pre", create_token, "command mono").props("tabindex=0")
@@ -204,12 +205,13 @@ async def show_agent_commands(ctx: PageContext, name: str) -> None:
     await widgets.dialog_result(dialog)
 
 
-def commands(name: str, url: str) -> tuple[str, str]:
+def commands(name: str, url: str, *other_urls: str) -> tuple[str, str]:
     """The shell commands that create the agent's token and start the agent."""
     location = shell_word(name)
+    other_nodes = "".join(f" --other-node {shell_word(other_url)}" for other_url in other_urls)
     return (
         f"trunkline token create --role agent --place {location} {shell_arguments(name)}",
-        f"TRUNKLINE_TOKEN=… trunkline agent --place {location} --url {shell_word(url)}",
+        f"TRUNKLINE_TOKEN=… trunkline agent --place {location} --url {shell_word(url)}{other_nodes}",
     )
 
 

@@ -50,7 +50,7 @@ SILENCED = State("drained", "notifications_off", "Silenced")
 DRAINING = State("drained", "exit_to_app", "Draining")
 FORCED_UP = State("forced", "back_hand", "Forced up")
 FORCED_DOWN = State("forced", "back_hand", "Forced down")
-HELD_BY_BRAKE = State("partly", "pan_tool", "Held by the brake")
+HELD_BY_BRAKE = State("down", "pan_tool", "Down, held by the brake")
 UNKNOWN = State("unknown", "pending", "Unknown")
 UNCHECKED = State("partly", "visibility_off", "Not checked")
 

@@ -17,6 +17,7 @@ from trunkline.console.parts.widgets import Text, dialog_buttons, dialog_result,
 from trunkline.console.previews.changes import draw_documents, draw_records
 from trunkline.console.previews.harm import draw_harm, guard_by_typing
 from trunkline.console.traffic import draw_changed_loads
+from trunkline.console.unsaved_input import SHOWN_WARNINGS
 from trunkline.documents.access_domain import AccessDomain
 from trunkline.errors import Problem
 from trunkline.results.answers import AnswerChange
@@ -129,15 +130,23 @@ def _draw_changes(t: Translator, plan: Plan) -> None:
     if plan.answers or not plan.zones:
         draw_answers(t, plan.answers, servers=plan.servers)
     draw_consequences(t, plan)
+    draw_later_answers(t, plan)
 
 
 def draw_consequences(t: Translator, plan: Plan) -> None:
-    """Draws the warnings of a plan, the traffic that it moves, and the answers that depend on new checks."""
+    """Draws the warnings of a plan, and the traffic that it moves."""
+    ui.context.client.storage[SHOWN_WARNINGS] = [str(warning) for warning in plan.warnings]
     repeated_code = "left_without_address" if plan.harm else None  # `draw_harm` says more about it
     _draw_problems(t, [warning for warning in plan.warnings if warning.reason.code != repeated_code])
     draw_changed_loads(t, plan.traffic)
+
+
+def draw_later_answers(t: Translator, plan: Plan) -> None:
+    """Draws the answers that do not change at once. Call it after drawing those that do."""
     if later_answers := plan.answers_when_up:
         draw_answers(t, later_answers, t("Answers that change if the next checks of the changed servers succeed"))
+    if later_answers := plan.answers_after_rollout:
+        draw_answers(t, later_answers, t("Answers that change when the staged rollout continues"), plan.servers)
 
 
 def _draw_problems(t: Translator, problems: Sequence[Problem]) -> None:

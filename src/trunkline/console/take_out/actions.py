@@ -13,7 +13,7 @@ from trunkline.console.page import PageContext
 from trunkline.console.parts.fields import Fields, fill_in
 from trunkline.console.parts.relative_time import HOUR
 from trunkline.console.parts.widgets import Text, row_button
-from trunkline.console.previews.confirm import confirm_write, draw_answers, draw_consequences
+from trunkline.console.previews.confirm import confirm_write, draw_answers, draw_consequences, draw_later_answers
 from trunkline.console.take_out.drain import drain_address
 from trunkline.console.take_out.inputs import NO_END, draw_reason, durations
 from trunkline.documents.pool import Override
@@ -38,6 +38,7 @@ async def force_up(ctx: PageContext, name: str) -> ApplyResult | None:
         duration = ui.select(options, value=NO_END, label=t("Duration")).classes("wide")
         draw_consequences(t, plan)
         draw_answers(t, plan.answers, servers=plan.servers)
+        draw_later_answers(t, plan)
 
         async def write() -> ApplyResult:
             expires = None if duration.value == NO_END else round(time.time()) + duration.value

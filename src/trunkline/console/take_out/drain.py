@@ -16,7 +16,7 @@ from trunkline.console.parts.fields import Fields, fill_in, search_select
 from trunkline.console.parts.formatting import shorten_list
 from trunkline.console.parts.refresh import RefreshTask
 from trunkline.console.parts.widgets import Text
-from trunkline.console.previews.confirm import draw_answers, draw_consequences, draw_warning
+from trunkline.console.previews.confirm import draw_answers, draw_consequences, draw_later_answers, draw_warning
 from trunkline.console.previews.harm import confirm_harm, draw_harm
 from trunkline.console.take_out.inputs import NO_END, draw_reason, durations, input_error, submit_on_enter
 from trunkline.documents.maintenance import Maintenance
@@ -118,6 +118,7 @@ class _DrainForm:
                 draw_warning(t("Also drained at that time: {names}", names=shorten_list(preview.overlapping)))
             draw_consequences(t, preview.plan)
             draw_answers(t, preview.plan.answers, servers=preview.plan.servers)
+            draw_later_answers(t, preview.plan)
 
     async def write(self) -> ApplyResult | None:
         """Writes the drain or the maintenance of all chosen addresses in one revision. Returns None if the drain would

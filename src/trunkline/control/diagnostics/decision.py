@@ -17,32 +17,36 @@ from dns.rdatatype import RdataType
 
 from trunkline.control.diagnostics.sticky import for_network
 from trunkline.control.diagnostics.times import MemberReasons, with_times
+from trunkline.control.object_status import check_warning
 from trunkline.documents.access_domain import AccessDomain
 from trunkline.documents.config import Config
 from trunkline.documents.dns_name import parse_name, with_parents
 from trunkline.documents.pool import Address
 from trunkline.documents.reference import PoolReference
+from trunkline.documents.zones.hosted_names import existing_name
 from trunkline.documents.zones.records import ALLOWED_WITH_CNAME
 from trunkline.documents.zones.rules import cname_targets
-from trunkline.documents.zones.wildcard_gaps import existing_name, wildcard_below
+from trunkline.documents.zones.wildcard_gaps import wildcard_below
+from trunkline.engine import Engine
 from trunkline.errors import NotFound
 from trunkline.health.address_status import address_status
 from trunkline.health.availability import Availability, pool_status
 from trunkline.health.status import Status
 from trunkline.lines.catalogue import canonical
 from trunkline.lines.table import LineTable, Match
+from trunkline.node.disk.saved_state import read_status
 from trunkline.node.node import Node
-from trunkline.node.saved_state import read_status
 from trunkline.policies import find_policy
 from trunkline.policies.policy import Member
 from trunkline.reasons.reason import Reason, several, steps
 from trunkline.results.diagnostics import Considered
 from trunkline.snapshot.views import View
+from trunkline.steering.brake import HeldAnswers
 from trunkline.steering.candidates import CandidateList, pool_members, why_not
 from trunkline.steering.choice import Choice, ChosenPool
 from trunkline.steering.choose import choose, deciding_lines, seen_by, split_lines
 from trunkline.steering.ranking import Ranker
-from trunkline.store.contract import LogEntry
+from trunkline.store.contract import LogEntry, Store
 
 CNAME = "CNAME"
 
@@ -60,6 +64,16 @@ class DecisionState:
     """Returns the choice of an access domain for clients on these lines."""
     ranker: Ranker | None = None
     """The source of the current response times for the policy `fastest`; None for a state in the past."""
+    engine: Engine | None = None
+    """The engine that answers from this state; None for a state in the past."""
+    check_warning: Callable[[str], Reason | None] = lambda address: None
+    """Returns the present warning about the checks of an address."""
+    held: HeldAnswers = field(default_factory=dict)
+
+    @property
+    def is_past(self) -> bool:
+        """Whether the engine no longer answers from this state."""
+        return self.engine is None
 
     @classmethod
     def now(cls, node: Node) -> DecisionState:
@@ -72,6 +86,9 @@ class DecisionState:
             published.compiler.table,
             lambda domain, view: choices.get(domain.key, {}).get(view),
             node.rankings.ranker(time.monotonic()),
+            node.engine,
+            partial(check_warning, node),
+            published.compiled.held,
         )
 
     @classmethod
@@ -150,7 +167,7 @@ def find_decision(state: DecisionState, names: Iterable[str], type_: str, match:
         domain = config.access_domains.get(key)
         if domain is None:
             continue
-        deciding = deciding_lines(domain, config, state.availability)
+        deciding = deciding_lines(domain, config, state.availability).union(*state.held.get(key, ()))
         view = tuple(line for line in match.lines if line in deciding)  # the client's lines that affect this domain
         choice = state.choice(domain, view)
         if choice and (domain.type in (type_, CNAME) or choice.is_alias):
@@ -259,6 +276,8 @@ def _addresses(
         if status_on_all_lines.is_split:  # the address is up for some lines and down for others: say which lines
             split_reason = status_on_all_lines.reason
             reason = split_reason if reason is status.reason else several([reason, split_reason])
+        if decision.choice.hold and ref.address in decision.choice.hold.servers:
+            reason = Reason("held_failing", cause=reason)
         yield Considered(
             name=ref.address,
             chosen=is_chosen,
@@ -269,6 +288,7 @@ def _addresses(
             lines=ref.lines,
             endpoint=config.addresses[ref.address].endpoint,
             flatten=ref.address in config.flattened,
+            check_warning=state.check_warning(ref.address),
         )
 
 
@@ -320,13 +340,13 @@ def drain_or_disable(state: DecisionState, decision: Decision, lines: Sequence[s
     return Reason("drain_or_disable", pools=pool_names, drained=pools_if_drained, disabled=pools_if_disabled)
 
 
-async def availability_at(node: Node, config: Config, at: float) -> Availability:
+async def availability_at(store: Store, config: Config, at: float) -> Availability:
     """The status of each address and pool of `config` at the time `at`, in seconds since the epoch.
 
     The statuses come from the health log. An address without a log entry counts as available, because it had no result
     at that time. Raises NotFound if the log does not go back that far.
     """
-    entries = await node.store.last_per_subject("standing", until=at)
+    entries = await store.last_per_subject("standing", until=at)
     if not entries and config.addresses:
         raise NotFound(Reason("health_unknown", at=at))
     logged_statuses = {entry.key: _status(entry) for entry in entries if entry.kind == Address.kind}

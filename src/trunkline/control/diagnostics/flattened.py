@@ -9,7 +9,7 @@ from trunkline.control.diagnostics.decision import Decision, DecisionState, keys
 from trunkline.control.resolved_hosts import host_for_client
 from trunkline.documents.config import Config
 from trunkline.documents.host import Alias, Host
-from trunkline.node.node import Node
+from trunkline.node.host_lookups import HostLookups
 from trunkline.reasons.reason import Reason
 from trunkline.results.hosts import ResolvedHost
 from trunkline.steering.choice import Choice
@@ -49,14 +49,18 @@ def _member_keys(choice: Choice) -> set[tuple[str, str]]:
 
 
 def lookups_behind(
-    node: Node, decision: Decision | None, alias: Alias | None, client_lines: Sequence[str]
+    state: DecisionState,
+    lookups: HostLookups,
+    decision: Decision | None,
+    alias: Alias | None,
+    client_lines: Sequence[str],
 ) -> tuple[ResolvedHost, ...]:
     """The lookups of the chosen flattened addresses, or of the ALIAS record, for a client on these lines."""
     hosts: dict[str, Host] = {}
     if decision:
         chosen = {address.name for pool in decision.choice.pools for address in pool.addresses}
-        candidates = flattened_addresses(decision.domain, node.compiled_config)
+        candidates = flattened_addresses(decision.domain, state.config)
         hosts = {name: host for name, host in candidates if name in chosen}
     elif alias:
         hosts = {"": alias.host}  # an ALIAS record belongs to no address, so the address's name is empty
-    return tuple(host_for_client(node, host, name, client_lines) for name, host in hosts.items())
+    return tuple(host_for_client(state.availability, lookups, host, name, client_lines) for name, host in hosts.items())

@@ -20,17 +20,18 @@ import dns.name
 import dns.query
 import dns.rcode
 
-from trunkline.control.diagnostics.decision import DecisionState, find_decision, for_client, keys_of, why_unsteered
-from trunkline.control.diagnostics.explain import normalize_query, query_engine
-from trunkline.control.diagnostics.flattened import find_alias
+from trunkline.control.diagnostics.client_answer import answer_for
+from trunkline.control.diagnostics.decision import DecisionState, keys_of
+from trunkline.control.diagnostics.engine_query import normalize_query, query_engine
 from trunkline.control.lookup import line_code
+from trunkline.documents.config import Config
 from trunkline.errors import NotFound, NotReady
 from trunkline.lines.catalogue import DEFAULT, catalogue, find_line
+from trunkline.node.network import Network
 from trunkline.node.node import Node
+from trunkline.node.publisher import Publisher
 from trunkline.reasons.reason import Reason, text
 from trunkline.results.diagnostics import ProbeRow
-from trunkline.steering.choice import ALIAS_RECORD, ZONE_RECORDS
-from trunkline.steering.flatten import alias_choice
 
 QUERY_TIMEOUT = 2.0
 """Seconds to wait for the DNS port."""
@@ -57,8 +58,8 @@ async def probe(node: Node, name: str, type_: str = "A", lines: Sequence[str] | 
     """
     name, type_ = normalize_query(name, type_)
     if not node.ready:
-        raise NotReady(node.because)
-    lines = [line_code(node.publisher.compiled.config, line) for line in lines or ()]
+        raise NotReady(node.reason)
+    lines = [line_code(node.answering, line) for line in lines or ()]
     probed_lines = lines or _default_lines(node, name, type_)
     clients = await asyncio.to_thread(node.publisher.compiler.clients_on, probed_lines)
     for line in lines:
@@ -79,8 +80,8 @@ def _default_lines(node: Node, name: str, type_: str) -> list[str]:
     They include the lines of the access domain that answers the name. That access domain may be at the end of a CNAME
     chain.
     """
-    config = node.publisher.compiled.config
-    names = query_engine(node, name, type_, UNKNOWN_CLIENT).names
+    config = node.answering
+    names = query_engine(node.engine, name, type_, UNKNOWN_CLIENT).names
     keys = [key for key in keys_of(config, names, type_) if key in config.access_domains]
     refs = config.access_domains[keys[0]].pools if keys else ()
     lines = list(config.lines)
@@ -98,7 +99,7 @@ async def _query_port(node: Node) -> float | str:
 
     The query is for the root, so that it is not counted for any access domain.
     """
-    host, port = node.asked_at
+    host, port = node.network.asked_at
     started = time.perf_counter()
     try:
         response = await dns.asyncquery.udp(dns.message.make_query(".", "NS"), host, QUERY_TIMEOUT, port)
@@ -110,7 +111,7 @@ async def _query_port(node: Node) -> float | str:
 
 async def _probe_line(node: Node, name: str, type_: str, line: str, client: str, port_result: float | str) -> ProbeRow:
     """The row of a line. `port_result` is the result of `_query_port`."""
-    title = _title(node, line)
+    title = _title(node.answering, line)
     if isinstance(port_result, str):
         error = port_result
         return ProbeRow(
@@ -126,18 +127,24 @@ async def _probe_line(node: Node, name: str, type_: str, line: str, client: str,
             milliseconds=None,
         )
     await asyncio.sleep(0)  # lets other tasks run between two lines
-    started = time.perf_counter()
-    answer = query_engine(node, name, type_, client)
-    milliseconds = round((port_result + time.perf_counter() - started) * 1000, 2)
-    reason, rule_name = _reason_and_rule(node, answer.names, type_, client)
+    if node.stale:  # the engine may answer from a saved snapshot, whose reasons are unknown
+        response = query_engine(node.engine, name, type_, client)
+        reason = node.reason
+        rule_name = None
+    else:
+        answer = answer_for(DecisionState.now(node), name, type_, client)
+        response = answer.response
+        reason = answer.reason
+        rule_name = answer.rule_name
+    milliseconds = round((port_result + response.seconds) * 1000, 2)
     return ProbeRow(
         line=line,
         title=title,
         asker=client,
-        rcode=answer.rcode,
-        answer=answer.answer,
-        ttl=answer.ttl,
-        scope=answer.scope,
+        rcode=response.rcode,
+        answer=response.answer,
+        ttl=response.ttl,
+        scope=response.scope,
         because=str(reason),
         reason=reason,
         milliseconds=milliseconds,
@@ -145,28 +152,15 @@ async def _probe_line(node: Node, name: str, type_: str, line: str, client: str,
     )
 
 
-def _title(node: Node, line: str) -> str:
+def _title(config: Config, line: str) -> str:
     """The name of a built-in line, the title of a custom line, or else the line's code."""
     if built_in := find_line(line):
         return built_in.name
-    custom = node.publisher.compiled.config.lines.get(line)
+    custom = config.lines.get(line)
     return custom.title if custom and custom.title else line
 
 
-def _reason_and_rule(node: Node, names: tuple[str, ...], type_: str, client: str) -> tuple[Reason, str | None]:
-    """The reason for the client's answer, and the name of the rule that decided."""
-    if node.stale:
-        return node.reason, None
-    state = DecisionState.now(node)
-    if decision := find_decision(state, names, type_, state.table.find(client)):
-        return for_client(decision, client).choice.reason, decision.choice.rule_name
-    if alias := find_alias(state.config, names, type_):
-        return alias_choice(alias).reason, ALIAS_RECORD
-    rule_name = ZONE_RECORDS if state.config.zone_of(names[0]) else None
-    return why_unsteered(state.config, names, type_), rule_name
-
-
-async def query_self(node: Node) -> str:
+async def query_self(network: Network, publisher: Publisher) -> str:
     """Queries the SOA record of a zone, and returns the question. Raises NotReady if the response is wrong or missing.
 
     Anycast sites withdraw their routes when this test fails. So the test ignores the store, other nodes and the age of
@@ -174,13 +168,13 @@ async def query_self(node: Node) -> str:
     this node already serves are queried. After a wrong response the next zone is tried, because the queried zone may
     have just been deleted.
     """
-    if not node.dns:
-        raise NotReady("this node listens on no DNS port")
-    host, port = node.asked_at
+    if not network.dns:
+        raise NotReady(Reason("no_dns_port"))
+    host, port = network.asked_at
     attempt = 0
     deadline = monotonic() + SELF_QUERY_TIMEOUT
     while True:
-        zones = nsmallest(MAX_QUERIED_ZONES, node.publisher.compiled.snapshot.zones)
+        zones = nsmallest(MAX_QUERIED_ZONES, publisher.compiled.snapshot.zones)
         zone = dns.name.root
         if zones:
             zone, _ = dns.name.from_wire(zones[attempt % len(zones)], 0)
@@ -188,12 +182,12 @@ async def query_self(node: Node) -> str:
         try:
             response = await asyncio.to_thread(dns.query.udp, query, host, timeout=SELF_QUERY_TIMEOUT, port=port)
         except (dns.exception.DNSException, OSError) as error:
-            raise NotReady(f"DNS at {host} port {port} does not answer: {error}") from None
+            raise NotReady(Reason("dns_port_silent", host=host, port=port, error=str(error))) from None
         name = zone.to_text(omit_final_dot=True) or "."
         if not zones or (response.rcode() == dns.rcode.NOERROR and response.flags & dns.flags.AA):
             return f"{name} SOA"
         if monotonic() >= deadline:
             code = dns.rcode.to_text(response.rcode())
-            raise NotReady(f"DNS at {host} port {port} answers {code} for the zone {name}")
+            raise NotReady(Reason("dns_port_fails", host=host, port=port, rcode=code, zone=name))
         attempt += 1
         await asyncio.sleep(SELF_QUERY_INTERVAL)

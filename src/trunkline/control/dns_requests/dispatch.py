@@ -30,7 +30,7 @@ class Dispatch:
 
     def __init__(self, node: Node, notified: Callable[[str], None]) -> None:
         self._node = node
-        self._keys = Keys(node)
+        self._keys = Keys(node.documents)
         self._responders: Mapping[RequestKinds, Respond] = {
             RequestKinds.NOTIFY: _single(partial(_respond_to_notify, notified=notified)),
             RequestKinds.UPDATE: _single(Updates().respond),
@@ -71,7 +71,7 @@ class Dispatch:
         if not self._node.documents.has_documents:
             return  # the client tries again
         zone = zone_of(message)
-        if zone not in self._node.config.zones:
+        if zone not in self._node.stored.zones:
             yield self._keys.sign(message, error_response(message, Rcode.NOTAUTH if zone else Rcode.FORMERR))
             return
         try:
@@ -97,7 +97,7 @@ def _single(respond: Callable[[Node, bytes, str], Awaitable[bytes | None]]) -> R
 async def _respond_to_notify(node: Node, message: bytes, client: str, *, notified: Callable[[str], None]) -> bytes:
     """Responds to a NOTIFY. Calls `notified` with the zone's name if the message comes from one of the zone's primary
     servers, or is signed with the zone's key."""
-    zone = node.config.zones[zone_of(message) or ""]
+    zone = node.stored.zones[zone_of(message) or ""]
     if not zone.primaries:
         return error_response(message, Rcode.NOTAUTH)
     primary_addresses = {address for address, _ in map(read_primary, zone.primaries)}

@@ -10,12 +10,12 @@ from __future__ import annotations
 
 import asyncio
 import socket
-from collections.abc import Callable, Container
+from collections.abc import Container
 from contextlib import suppress
 
 from trunkline.control.dns_requests.dispatch import Dispatch
-from trunkline.engine import ConnectionRequest, Request
-from trunkline.node.node import Node
+from trunkline.engine import ConnectionRequest, Engine, Request
+from trunkline.node.store_session import StoreSession
 from trunkline.runtime.supervise import note_internal_error
 
 MAX_UDP_REQUESTS = 64
@@ -40,17 +40,17 @@ SIGNED_INTERVAL = MESSAGE_INTERVAL / 4
 
 
 class DnsRequests:
-    """Answers the requests of one node. `notified` is called with each zone that a primary server has changed."""
+    """Answers the requests of one node."""
 
-    def __init__(self, node: Node, notified: Callable[[str], None]) -> None:
-        self._node = node
-        self._dispatch = Dispatch(node, notified)
-        self._connections = Connections(node, self._dispatch)
+    def __init__(self, engine: Engine, documents: StoreSession, dispatch: Dispatch) -> None:
+        self._engine = engine
+        self._dispatch = dispatch
+        self._connections = Connections(engine, documents, dispatch)
         self._running_udp_requests = 0
 
     async def run(self) -> None:
         """Runs until cancelled."""
-        engine = self._node.engine
+        engine = self._engine
         loop = asyncio.get_running_loop()
         arrived = asyncio.Event()
         descriptor = engine.requests_descriptor()
@@ -93,7 +93,7 @@ class DnsRequests:
             self._running_udp_requests -= 1
 
     def _send(self, request: Request, response: bytes) -> None:
-        self._node.engine.log_response(request.message, response, request.client, request.port, "udp")
+        self._engine.log_response(request.message, response, request.client, request.port, "udp")
         with suppress(OSError):  # the client repeats its message
             request.respond(response)
 
@@ -101,8 +101,9 @@ class DnsRequests:
 class Connections:
     """Serves TCP connections. If there are too many, an idle connection is closed."""
 
-    def __init__(self, node: Node, dispatch: Dispatch) -> None:
-        self._node = node
+    def __init__(self, engine: Engine, documents: StoreSession, dispatch: Dispatch) -> None:
+        self._engine = engine
+        self._documents = documents
         self._dispatch = dispatch
         self._clients: dict[asyncio.Task[None] | None, str] = {}
         """The client's address for each connection. A connection is identified by the task that serves it."""
@@ -144,14 +145,14 @@ class Connections:
         connection."""
         task = asyncio.current_task()
         self._idle[task] = None
-        async with asyncio.timeout(self._node.config.settings.dns.tcp_idle):
+        async with asyncio.timeout(self._documents.config.settings.dns.tcp_idle):
             length = int.from_bytes(await reader.readexactly(2))
             message = await reader.readexactly(length)
         self._idle.pop(task, None)
         is_answered = False
         async for response in self._dispatch.responses(message, request.client, request.transport):
             if not is_answered:  # of a zone transfer, only the first response is logged
-                self._node.engine.log_response(message, response, request.client, request.port, request.transport)
+                self._engine.log_response(message, response, request.client, request.port, request.transport)
             writer.write(len(response).to_bytes(2) + response)
             async with asyncio.timeout(SEND_TIMEOUT):
                 await writer.drain()

@@ -79,7 +79,7 @@ async def respond(
     """Yields the messages of the response to an AXFR or IXFR request. `client` is the IP address of the sender."""
     name = zone_of(message) or ""
     try:
-        zone = node.compiled_config.zones[name]
+        zone = node.published.config.zones[name]
     except (NotReady, KeyError):  # the zone is not published yet
         yield keys.sign(message, error_response(message, Rcode.SERVFAIL))
         return
@@ -241,7 +241,7 @@ class Copies:
         Also empty for a zone with flattened addresses on several nodes. For a moment after a change, two nodes may have
         different addresses for the same serial, and it is unknown which addresses the secondary server has.
         """
-        if name in self._node.hosts.resolutions.serial_offsets and len(self._node.config.nodes) > 1:
+        if name in self._node.hosts.resolutions.serial_offsets and len(self._node.stored.nodes) > 1:
             return ()
         recent_copies = self._cache.get(name, ())
         old_copy = next((cached.copy for cached in recent_copies if cached.copy.serial == serial), None)

@@ -31,7 +31,7 @@ from trunkline.control.dns_requests.message import HEADER, after_name, error_res
 from trunkline.documents.dns_name import text_to_wire
 from trunkline.documents.zones.primaries import TsigKey
 from trunkline.documents.zones.zone import Zone
-from trunkline.node.node import Node
+from trunkline.node.store_session import StoreSession
 
 _ANY_CLASS_NO_TTL = b"\0\xff\0\0\0\0"
 
@@ -245,15 +245,15 @@ class Keys:
     """The TSIG keys of all zones of a node. A client may sign its queries for all zones with the same key, so any of
     the keys is accepted for any query. What a key permits is checked elsewhere."""
 
-    def __init__(self, node: Node) -> None:
-        self._node = node
+    def __init__(self, documents: StoreSession) -> None:
+        self._documents = documents
         self._zones: Mapping[str, Zone] = {}
         self._known: Sequence[TsigKey] = ()
 
     @property
     def known(self) -> Sequence[TsigKey]:
         """The keys of all zones. They are collected again only when the zones have changed."""
-        zones = self._node.config.zones
+        zones = self._documents.config.zones
         if zones is not self._zones:
             self._zones = zones
             self._known = _keys_of(zones.values())

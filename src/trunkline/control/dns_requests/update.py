@@ -67,7 +67,7 @@ class Updates:
             return await self._respond(node, name, message, client)
 
     async def _respond(self, node: Node, name: str, message: bytes, client: str) -> bytes:
-        zone = node.config.zones[name]
+        zone = node.stored.zones[name]
         if not zone.updates:
             self._warn(name, client, "the zone has no keys for updates: add `updates` to its configuration")
             return error_response(message, Rcode.REFUSED)

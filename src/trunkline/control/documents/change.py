@@ -67,7 +67,7 @@ class Precondition:
             return
         kind, name = self.key
         if self.must_exist and self.key not in config.documents:
-            raise Conflict(f"{kind} {name} does not exist, as If-Match: * requires: leave out the header to create it")
+            raise Conflict(Reason("if_match_missing", kind=kind, name=name))
         expectation = Edit(kind, name, body=None, expected=self.object_revision)
         require_document_revision(expectation, config.revisions.get(self.key, 0))
 

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Mapping
+from dataclasses import replace
 from functools import lru_cache
 
 from dns.name import Name
@@ -14,7 +15,7 @@ from trunkline.documents.config import Config, Key, differences
 from trunkline.documents.differences import field_changes
 from trunkline.documents.dns_name import to_text
 from trunkline.documents.document import Document
-from trunkline.documents.failover_time import monitor_failover
+from trunkline.documents.failover_time import monitor_failover, slow_failover_hint
 from trunkline.documents.field_change import FieldChange
 from trunkline.documents.index import in_order
 from trunkline.documents.kind_names import SECTION_OF
@@ -36,7 +37,22 @@ MAX_NAMED_SETS = 20
 
 def document_changes(before: Config, after: Config) -> tuple[DocumentChange, ...]:
     """What happens to each document between two configs, in order of kind and key; unchanged ones are left out."""
-    return _changes_of_keys(differences(before, after), before.documents, after.documents)
+    changes = _changes_of_keys(differences(before, after), before.documents, after.documents)
+    return tuple(_with_failover_hints(changes, after))
+
+
+def _with_failover_hints(changes: Iterable[DocumentChange], config: Config) -> Iterator[DocumentChange]:
+    """Gives each new access domain with a slow failover a timing that says how to make it quicker."""
+    hints: dict[object, Reason | None] = {}  # 100,000 access domains may share their pools
+    for change in changes:
+        is_new_domain = change.kind == AccessDomain.kind and change.what is ChangeKind.CREATED
+        hint = None
+        if is_new_domain and (domain := config.access_domains[change.key]).enabled:
+            settings = domain.ttl, *(reference.pool for reference in domain.pools)
+            if settings not in hints:
+                hints[settings] = slow_failover_hint(domain, config)
+            hint = hints[settings]
+        yield replace(change, timing=hint) if hint else change
 
 
 def written_changes(write: Write) -> tuple[DocumentChange, ...]:

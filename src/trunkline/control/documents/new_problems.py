@@ -19,6 +19,7 @@ from trunkline.documents.zones.zone import Zone
 from trunkline.errors import Conflict, Problem
 from trunkline.lines.catalogue import published_codes
 from trunkline.node.node import Node
+from trunkline.reasons.reason import Reason
 from trunkline.runtime.threads import MAX_OBJECTS_IN_LOOP, off_loop
 from trunkline.store.contract import Edit, Revision, StoredChange
 from trunkline.store.document_codec import document_of
@@ -59,7 +60,7 @@ async def check_again(node: Node, edits: Sequence[Edit], revision: Revision) -> 
     Returns the revision of that configuration. Raises Conflict if the edits conflict with it.
     """
     await node.revisions.wait_for(revision, published=False)
-    present = node.config
+    present = node.stored
     await off_loop(lambda: _require_fit(edits, present), work_for(edits))
     return present.revision
 
@@ -99,7 +100,7 @@ def _require_fit(edits: Sequence[Edit], present: Config) -> None:
     after = present.changed(put, deleted, present.revision)
     changed_keys = [(edit.kind, edit.key) for edit in known_edits]
     if problems := find_new_problems(present, after, changed_keys, put):
-        raise Conflict(f"the change conflicts with a newer write at another node: {problems[0]}")
+        raise Conflict(Reason("conflicts_with_newer_write", cause=problems[0].located_reason))
 
 
 def _can_affect_others(document: Document, present: Config) -> bool:

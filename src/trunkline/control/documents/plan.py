@@ -4,59 +4,41 @@ from __future__ import annotations
 
 import asyncio
 import time
-from collections.abc import Sequence
+from collections.abc import Iterable, Sequence
 from dataclasses import replace
-from typing import NamedTuple
+from operator import attrgetter
 
-from trunkline.control.diagnostics.assumed_checks import AssumedChecks
 from trunkline.control.documents.change import Change
 from trunkline.control.documents.differences import document_changes
-from trunkline.control.documents.harm import find_harm
 from trunkline.control.documents.prepare import PreparedChange, prepare, with_serials
 from trunkline.control.documents.record_changes import zone_changes
 from trunkline.control.documents.rename import rename
-from trunkline.control.documents.warnings import find_warnings
+from trunkline.control.documents.warnings import find_warnings, warn_of_other_ways
+from trunkline.control.present import read_present
 from trunkline.control.roles import Principal
-from trunkline.control.traffic import changed_loads
-from trunkline.control.weak_points.created import WEAK_POINT_CODES, Side, warn_of_weak_points
-from trunkline.documents.access_domain import AccessDomain
-from trunkline.documents.capacity import spill_addresses
-from trunkline.documents.config import Config, Key, affected_domains
+from trunkline.documents.config import Key, affected_domains
 from trunkline.documents.pool import Address
+from trunkline.documents.staged import staged_changes
 from trunkline.errors import Problem
-from trunkline.health.address_status import Verdicts
-from trunkline.health.availability import Availability
-from trunkline.health.demand import Demand
-from trunkline.lines.custom_lines import apply_custom_lines
-from trunkline.node.engine_state import EngineState
+from trunkline.health.assignment import may_change_verdicts
+from trunkline.impact.analyses import dead_ends_of
+from trunkline.impact.dead_ends import causes
+from trunkline.impact.forecast import Forecast, Transition, forecast
+from trunkline.impact.harm import find_harm
+from trunkline.impact.loads import changed_loads
+from trunkline.impact.present import Present
+from trunkline.impact.weak_points.created import WEAK_POINT_CODES, warn_of_weak_points
 from trunkline.node.node import Node
-from trunkline.node.query_rates import Counted
-from trunkline.probes.assignment import expected_of, is_judged_otherwise
 from trunkline.reasons.reason import Reason
 from trunkline.results.answers import AnswerChange
 from trunkline.results.documents import ApplyResult, Plan
 from trunkline.results.harm import Harm
 from trunkline.results.traffic import Loads
-from trunkline.snapshot.changes import answer_changes
-from trunkline.snapshot.compile import Compiled, Compiler
-from trunkline.snapshot.dead_ends import DeadEnds, causes, find_dead_ends
-from trunkline.snapshot.losses import Answers
+from trunkline.snapshot.compile import Compiled
+from trunkline.snapshot.state import EngineState
 
 MAX_NAMED_ADDRESSES = 5
 """The maximum number of addresses that a warning lists by name."""
-
-
-class _Forecast(NamedTuple):
-    """The answers after a change."""
-
-    compiler: Compiler
-    compiled: Compiled
-    availability: Availability
-    verdicts: Verdicts
-    affected_keys: set[str]
-    changed_at_once: tuple[AnswerChange, ...]
-    changed_when_up: tuple[AnswerChange, ...]
-    """The further changes if servers that are down now pass the checks of their new endpoint or monitor."""
 
 
 async def plan(node: Node, change: Change, principal: Principal) -> Plan:
@@ -65,10 +47,10 @@ async def plan(node: Node, change: Change, principal: Principal) -> Plan:
     Raises the same errors as `submit`, except that every role may plan. Raises NotReady before the node answers.
     The comparison uses the configuration and the answers at the start of the call, and ignores later writes.
     """
-    present = node.config
-    published = node.published
-    prepared = await asyncio.to_thread(prepare, node, change, principal, present)
-    return await asyncio.to_thread(_plan, node, published, prepared)
+    stored = node.stored
+    present = await read_present(node)
+    prepared = await asyncio.to_thread(prepare, node.cluster, change, principal, stored)
+    return await asyncio.to_thread(_plan, present, prepared)
 
 
 async def plan_rename(node: Node, key: Key, new_name: str, principal: Principal) -> Plan:
@@ -79,61 +61,67 @@ async def plan_rename(node: Node, key: Key, new_name: str, principal: Principal)
     return replace(result, traffic=Loads(), warnings=warnings)
 
 
-def _plan(node: Node, published: EngineState, prepared: PreparedChange) -> Plan:
-    before = prepared.before
-    changes = document_changes(before, prepared.after)
-    forecast = _forecast(node, published, prepared.after)
-    zones = zone_changes(before.zones, changes, published.compiled, forecast.compiled)
-    counted = node.queries.read()
-    traffic = changed_loads(counted, published, forecast.compiler, forecast.compiled)
-    after = _answers_after(forecast)
+def _plan(present: Present, prepared: PreparedChange) -> Plan:
+    changes = document_changes(prepared.before, prepared.after)
+    expected = forecast(present, prepared.after)
+    first = expected.first_effect
+    last = expected.transitions[-1]
+    answers = expected.at_once.answers()
+    later_answers = _without(answers, expected.after_rollout.answers()) if expected.after_rollout else ()
     warnings = (
         *prepared.draft.warnings,
-        *_warn_of_fallbacks(published.compiled, forecast.compiled),
-        *find_warnings(with_serials(prepared).after, node.table, changes),
-        *_warn_of_dead_ends(published, after),
-        *_warn_of_total_capacities(published.compiled, forecast.compiled),
-        *_warn_of_weak_points(node, published, forecast, counted),
+        *_warn_of_held_rollout(expected, prepared),
+        *_warn_of_fallbacks(first.before.state.compiled, first.after.state.compiled),
+        *find_warnings(with_serials(prepared).after, present.state.table, changes),
+        *warn_of_other_ways(prepared.after, present.state.availability.resolutions, changes),
+        *_warn_of_dead_ends(last.before.state, last.after.state),
+        *_warn_of_total_capacities(last.before.state.compiled, last.after.state.compiled),
+        *warn_of_weak_points(first, time.thread_time),
     )
+    sides = [side.state.compiled for before, after, _ in expected.transitions for side in (before, after)]
     return Plan(
-        revision=before.revision,
+        revision=prepared.before.revision,
         documents=changes,
-        answers=forecast.changed_at_once,
+        answers=answers,
         warnings=warnings,
-        answers_when_up=forecast.changed_when_up,
-        zones=zones,
-        traffic=traffic,
-        servers=_server_names(forecast.changed_at_once, published.compiled, forecast.compiled),
-        harm=find_harm(_answers_of(published), after, forecast.affected_keys, changes, counted),
+        answers_when_up=last.answers_when_up(),
+        zones=zone_changes(prepared.before.zones, changes, last.before.state.compiled, last.after.state.compiled),
+        traffic=changed_loads(present.counted, first.before.state, first.after.state),
+        servers=_server_names((*answers, *later_answers), *sides),
+        harm=find_harm(expected.transitions, changes),
+        answers_after_rollout=later_answers,
     )
 
 
-def harm_done(
-    node: Node, earlier: EngineState, prepared: PreparedChange, result: ApplyResult, counted: Counted | None
-) -> Harm | None:
-    """The harm of a change that has just been written; `earlier` are the answers before it. Call it in a thread.
+def harm_done(earlier: Present, published: EngineState, prepared: PreparedChange, result: ApplyResult) -> Harm | None:
+    """The harm of a change that has just been written; `earlier` is the node before it. Call it in a thread.
 
-    It needs no compilation if the node already answers from the change. `counted` are the queries before the change,
-    or None if the change leaves the engine's counters as they are.
+    It needs no compilation if `published` already has the whole effect of the change.
     """
-    if result.published:
-        after = _answers_of(node.published)
-    else:
-        after = _answers_after(_forecast(node, earlier, prepared.after))
-    keys = _affected_keys(prepared.before, prepared.after)
-    return find_harm(_answers_of(earlier), after, keys, result.documents, counted or node.queries.read())
+    before = prepared.before
+    after = prepared.after
+    has_further_steps = earlier.waiting is not None or earlier.state.held or may_change_verdicts(before, after)
+    if has_further_steps or not result.published:
+        return find_harm(forecast(earlier, after).transitions, result.documents)
+    keys = (
+        affected_domains(before, after)
+        if after.lines == before.lines
+        else {*before.access_domains, *after.access_domains}
+    )
+    return find_harm([Transition(earlier, replace(earlier, state=published), keys)], result.documents)
 
 
-def _answers_of(published: EngineState) -> Answers:
-    return Answers(published.compiler, published.compiled, published.dead_ends)
+def _without(known: Iterable[AnswerChange], changes: Iterable[AnswerChange]) -> tuple[AnswerChange, ...]:
+    """The `changes` whose clients get something else than in the `known` changes."""
+    result_of = attrgetter("access_domain", "line", "after", "ttl_after", "shares_after")
+    known_results = set(map(result_of, known))
+    return tuple(change for change in changes if result_of(change) not in known_results)
 
 
-def _answers_after(forecast: _Forecast) -> Answers:
-    config = forecast.compiled.config
-    dead_ends = DeadEnds()
-    if any(pool.type == "domain" for pool in config.pools.values()):
-        dead_ends = find_dead_ends(forecast.compiled, Availability.of(config, {}))
-    return Answers(forecast.compiler, forecast.compiled, dead_ends)
+def _warn_of_held_rollout(expected: Forecast, prepared: PreparedChange) -> list[Problem]:
+    if not (expected.after_rollout and staged_changes(prepared.before, prepared.after)):
+        return []
+    return [Problem("", "", Reason("plan_meets_held_rollout", revision=expected.at_once.before.state.config.revision))]
 
 
 def _server_names(changes: Sequence[AnswerChange], *sides: Compiled) -> dict[str, str]:
@@ -171,11 +159,22 @@ def _fallback_lines(compiled: Compiled, key: str) -> set[str]:
     return {line for line in lines if line}
 
 
-def _warn_of_dead_ends(published: EngineState, after: Answers) -> list[Problem]:
-    """Warnings about dead ends: addresses that will be in answers, but are hosted names without an IP address."""
-    cause_by_address = causes(after.dead_ends, after.compiled)
-    new_dead_ends = sorted(cause_by_address.keys() - published.dead_ends.users.keys())
+def _warn_of_dead_ends(before: EngineState, after: EngineState) -> list[Problem]:
+    """Warnings about new dead ends: addresses that are hosted names without an IP address."""
+    cause_by_address = _dead_ends(after)
+    new_dead_ends = sorted(cause_by_address.keys() - _dead_ends(before).keys())
     return [Problem(f"{Address.kind} {name}", "endpoint", cause_by_address[name]) for name in new_dead_ends]
+
+
+def _dead_ends(state: EngineState) -> dict[str, Reason]:
+    """Why each address that is in a pool leads nowhere."""
+    config = state.config
+    dead_ends = {}
+    for name, address in config.cname_addresses.items():
+        is_used = address.enabled and config.pools_of_address.get(name)
+        if is_used and (cause := config.why_no_address(address.endpoint)):
+            dead_ends[name] = cause
+    return {**dead_ends, **causes(dead_ends_of(state), state.compiled)}
 
 
 def _warn_of_total_capacities(before: Compiled, after: Compiled) -> list[Problem]:
@@ -196,64 +195,3 @@ def _warn_of_total_capacities(before: Compiled, after: Compiled) -> list[Problem
     named = tuple(names[:MAX_NAMED_ADDRESSES])
     reason = Reason("capacity_now_total", names=named, more=len(names) - len(named) or None, count=node_count)
     return [Problem("", "", reason)]
-
-
-def _demand_for(node: Node, present: Compiled, config: Config) -> Demand:
-    """The demand for a forecast.
-
-    If the change turns on spill-over for a name, no demand has been agreed for that name yet, so the measured demand is
-    used instead. The forecast then shows the shares that spill-over will reach after its first steps.
-    """
-    agreed = present.demand
-    used_addresses = spill_addresses(config)
-    if not used_addresses or used_addresses <= present.spill_addresses:
-        return agreed
-    measured = node.queries.read().rates
-    missing = {(key, lines): rates for (key, lines), rates in measured.items() if key not in agreed.lines_by_key}
-    return Demand({**agreed.rates, **missing}, agreed.capacities)
-
-
-def _warn_of_weak_points(node: Node, published: EngineState, forecast: _Forecast, counted: Counted) -> list[Problem]:
-    resolutions = published.availability.resolutions
-    before = Side(published, AssumedChecks.of(node, published.compiled.config, resolutions))
-    checks_after = replace(AssumedChecks.of(node, forecast.compiled.config, resolutions), verdicts=forecast.verdicts)
-    after = Side(EngineState(forecast.compiler, forecast.availability, forecast.compiled), checks_after)
-    return warn_of_weak_points(before, after, forecast.affected_keys, counted)
-
-
-def _affected_keys(before: Config, after: Config) -> set[str]:
-    """The keys of the access domains whose answers may differ, including deleted ones."""
-    if after.lines != before.lines or is_judged_otherwise(before, after):
-        return after.access_domains.keys() | before.access_domains.keys()
-    return affected_domains(before, after)
-
-
-def _forecast(node: Node, published: EngineState, config: Config) -> _Forecast:
-    compiler = published.compiler
-    present = published.compiled
-    affected_keys = _affected_keys(present.config, config)
-    if config.lines != present.config.lines:
-        compiler = Compiler(apply_custom_lines(node.table, config.lines.values()))
-    resolutions = published.availability.resolutions
-    expected_reports = expected_of(config, node.place, resolutions=resolutions)
-    verdicts = node.health.predict(expected_reports, time.time())
-
-    def availability_of(verdicts: Verdicts) -> Availability:
-        return node.publisher.with_held_statuses(config, Availability.of(config, verdicts, resolutions))
-
-    demand = _demand_for(node, present, config)
-    availability = availability_of(verdicts)
-    at_once = compiler.recompile(present, config, availability, affected_keys, demand)
-    affected_keys |= at_once.spill_keys
-    changed_at_once = answer_changes((published.compiler, present), (compiler, at_once), affected_keys, with_ttl=True)
-    unconfirmed = node.health.unconfirmed(expected_reports)
-    if not unconfirmed:
-        return _Forecast(compiler, at_once, availability, verdicts, affected_keys, changed_at_once, changed_when_up=())
-
-    dependents = config.dependents((Address.kind, task.address) for task in unconfirmed)
-    affected_when_up = {key for kind, key in dependents if kind == AccessDomain.kind}
-    confirmed = {task: verdict for task, verdict in verdicts.items() if task not in unconfirmed}
-    when_up = compiler.recompile(at_once, config, availability_of(confirmed), affected_when_up)
-    affected_when_up |= when_up.spill_keys
-    changed_when_up = answer_changes((compiler, at_once), (compiler, when_up), affected_when_up)
-    return _Forecast(compiler, at_once, availability, verdicts, affected_keys, changed_at_once, changed_when_up)

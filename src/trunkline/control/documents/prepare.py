@@ -17,7 +17,7 @@ from trunkline.documents.contact_group import ContactGroup
 from trunkline.documents.document import Document
 from trunkline.documents.zones.serial import kept_serials, noted_deletions
 from trunkline.errors import DocumentError, Problem
-from trunkline.node.node import Node
+from trunkline.node.cluster import Cluster
 
 
 @dataclass(frozen=True)
@@ -32,7 +32,7 @@ class PreparedChange:
     """The objects of the draft that differ from the stored ones."""
 
 
-def prepare(node: Node, change: Change, principal: Principal, present: Config) -> PreparedChange:
+def prepare(cluster: Cluster, change: Change, principal: Principal, present: Config) -> PreparedChange:
     """Derives the change from the present configuration, and validates the result. Call it in a thread.
 
     Raises whatever `change.derive` raises, and also:
@@ -64,7 +64,7 @@ def prepare(node: Node, change: Change, principal: Principal, present: Config) -
     problems += _channel_problems(draft.put)
     if problems:
         raise draft.refusal(problems)
-    if problems := list(node.unreadable_by_others(changed)):
+    if problems := list(cluster.unreadable_by_others(changed)):
         raise DocumentError(problems)
     change.expected.require_of_object(present)
     return PreparedChange(present, after, draft, changed_keys)

@@ -37,4 +37,4 @@ def rename(key: Key, new_name: str) -> Change:
             warnings.append(Problem(f"{kind} {old_name}", "name", Reason("renaming_moves_clients", name=old_name)))
         return Draft(put=[document], carried_over=referrers, deleted=vacated_keys, warnings=tuple(warnings))
 
-    return Change(derive, reason=f"rename {kind} {old_name} to {new_name}")
+    return Change(derive, reason=str(Reason("change_renamed", kind=kind, name=old_name, new_name=new_name)))

@@ -12,8 +12,9 @@ from trunkline.documents.config import Config
 from trunkline.documents.zones.secondary_zone import with_stored_records
 from trunkline.errors import NotFound
 from trunkline.node.node import Node
+from trunkline.node.store_session import StoreSession
 from trunkline.reasons.reason import Reason
-from trunkline.store.contract import Revision
+from trunkline.store.contract import Revision, Store
 from trunkline.store.document_codec import config_of
 
 
@@ -25,9 +26,9 @@ async def rollback(node: Node, revision: Revision) -> Change:
     the restored objects do not fit the objects that stay.
     """
     await wait_for_unknown_revision(node, revision)
-    past = await config_at(node, revision)
+    past = await config_at(node.documents, revision)
     past_documents = [document for key, document in past.documents.items() if belongs_in_file(key)]
-    parsed_documents = await parse_large_zones(past_documents, node.config)
+    parsed_documents = await parse_large_zones(past_documents, node.stored)
 
     def derive(present: Config) -> Draft:
         restored = with_stored_records(parsed_documents, present)
@@ -35,23 +36,23 @@ async def rollback(node: Node, revision: Revision) -> Change:
         created_since = [key for key in present.documents if belongs_in_file(key) and key not in past.documents]
         return Draft(carried_over=differing, deleted=created_since)
 
-    return Change(derive, reason=f"rollback to revision {revision}", covers_all=True)
+    return Change(derive, reason=str(Reason("change_rolled_back", revision=revision)), covers_all=True)
 
 
-async def config_at(node: Node, revision: Revision) -> Config:
+async def config_at(documents: StoreSession, revision: Revision) -> Config:
     """The configuration at that revision; raises NotFound if the history does not go back that far."""
-    present = node.config
-    contents = await node.store.read_at(revision)
+    present = documents.config
+    contents = await documents.store.read_at(revision)
     return await asyncio.to_thread(config_of, contents, present)
 
 
-async def revision_at(node: Node, at: float) -> Revision:
+async def revision_at(store: Store, at: float) -> Revision:
     """The revision at a time, in seconds since the epoch; raises NotFound for a time before the history."""
-    latest_writes = await node.store.history(until=at, limit=1)
+    latest_writes = await store.history(until=at, limit=1)
     if latest_writes:
         return latest_writes[0].revision
-    first_revision = await node.store.first_revision()
-    oldest_writes = await node.store.history(before=first_revision + 1, limit=1)
+    first_revision = await store.first_revision()
+    oldest_writes = await store.history(before=first_revision + 1, limit=1)
     if not oldest_writes:
         raise NotFound(Reason("nothing_written"))
     raise NotFound(Reason("history_cut" if first_revision > 1 else "history_begins", at=oldest_writes[0].at))

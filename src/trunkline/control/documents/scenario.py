@@ -3,6 +3,8 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
+from contextlib import contextmanager
+from dataclasses import replace
 
 from trunkline.control.documents.change import Change, Draft
 from trunkline.control.documents.prepare import key_of
@@ -14,8 +16,10 @@ from trunkline.documents.zones.zone import Zone
 from trunkline.errors import DocumentError, Problem
 from trunkline.health.by_line import locations_by_line
 from trunkline.reasons.reason import Reason
+from trunkline.scenarios.notes import notes_on
 from trunkline.scenarios.presets import next_steps
 from trunkline.scenarios.scenario import Scenario, ServerScenario
+from trunkline.scenarios.within import is_about_new_retry
 
 
 def set_up(scenario: Scenario, teams: Sequence[str] = ()) -> Change:
@@ -34,7 +38,24 @@ def set_up(scenario: Scenario, teams: Sequence[str] = ()) -> Change:
         new_teams = [name_owner] if name_owner and name_owner in teams else teams[:1]
         return Draft(put=with_teams(new_documents, present, new_teams))
 
-    return Change(derive, reason=f"scenario {scenario.code}")
+    return Change(derive, reason=str(Reason("change_scenario", name=scenario.code)))
+
+
+@contextmanager
+def advising_on_within(scenario: Scenario) -> Iterator[None]:
+    """If this block is refused because older nodes lack the field that `within` adds, says what to give instead."""
+    try:
+        yield
+    except DocumentError as error:
+        if not isinstance(scenario, ServerScenario) or scenario.retry_interval is not None:
+            raise
+        problems = list(error.problems)
+        for position, problem in enumerate(problems):
+            if is_about_new_retry(problem):
+                remedy = Reason("replace_within", options=scenario.options_without_retry())
+                problems[position] = replace(problem, reason=problem.reason.with_remedy(remedy))
+                raise DocumentError(problems) from None
+        raise
 
 
 def remaining_steps(config: Config, scenario: Scenario, created: Sequence[Document]) -> tuple[str, ...]:
@@ -43,6 +64,13 @@ def remaining_steps(config: Config, scenario: Scenario, created: Sequence[Docume
     suggests_by_line = not config.settings.by_line
     lines = locations_by_line({*config.locations, *config.found_lines}, config) if suggests_by_line else ()
     return next_steps(scenario, new_zone=has_new_zone, lines=dict(lines))
+
+
+def notes(config: Config, created: Sequence[Document]) -> tuple[str, ...]:
+    """What the operator should know about the created objects of a scenario, which `config` may contain already."""
+    new = Config.of(created)
+    others = (address for name, address in config.addresses.items() if name not in new.addresses)
+    return tuple(map(str, notes_on(new, others)))
 
 
 def _problems(config: Config, scenario: Scenario, documents: Sequence[Document]) -> Iterator[Problem]:

@@ -25,6 +25,7 @@ from trunkline.control.documents.new_problems import check_again, work_for
 from trunkline.control.documents.plan import harm_done
 from trunkline.control.documents.prepare import PreparedChange, key_of, prepare, with_serials
 from trunkline.control.documents.warnings import find_warnings, warn_of_unresolved_hosts
+from trunkline.control.present import present_without_queries
 from trunkline.control.roles import Principal, authorise, is_owned
 from trunkline.control.teams.rights import authorise_team
 from trunkline.documents.access_domain import AccessDomain
@@ -35,7 +36,7 @@ from trunkline.documents.monitors.monitor import Location
 from trunkline.documents.pool import Address, Override, Pool
 from trunkline.documents.settings import Settings
 from trunkline.errors import NotReady, Problem, StoreUnreadable, TrunklineError
-from trunkline.node.engine_state import EngineState
+from trunkline.impact.present import Present
 from trunkline.node.node import Node
 from trunkline.reasons.reason import Reason, reason_of
 from trunkline.results.documents import ApplyResult, DocumentChange
@@ -77,7 +78,7 @@ async def _submit(node: Node, change: Change, principal: Principal, entry: Entry
     submission = _Submission(node, change, principal, entry)
     if change.revision_only:
         return await submission.store()
-    earlier = _published_state(node)
+    earlier = _present_if_published(node)
     # Read the counters before the write, because the engine forgets the counters of names that it no longer steers.
     # An urgent change skips this: overrides do not remove counters, and must not wait.
     counted = await asyncio.to_thread(node.queries.read) if earlier and not change.is_urgent else None
@@ -85,27 +86,30 @@ async def _submit(node: Node, change: Change, principal: Principal, entry: Entry
     if node.ready and not result.published:
         result = replace(result, published=await node.revisions.wait_for(result.revision, within=PUBLISH_TIMEOUT))
     if not _is_large(result.documents):  # a large change has got its warnings before the write
-        result = await _with_warnings(result, node, node.config)
+        result = await _with_warnings(result, node, node.stored)
     if node.hosts.usage:
-        unresolved = warn_of_unresolved_hosts(node.config, node.hosts.resolutions, result.documents)
+        unresolved = warn_of_unresolved_hosts(node.stored, node.hosts.resolutions, result.documents)
         result = replace(result, warnings=(*result.warnings, *unresolved))
     prepared = submission.prepared
     if earlier and prepared and result.documents:
-        result = replace(result, harm=await asyncio.to_thread(harm_done, node, earlier, prepared, result, counted))
+        if counted is None:
+            counted = await asyncio.to_thread(node.queries.read)
+        earlier = replace(earlier, counted=counted)
+        result = replace(result, harm=await asyncio.to_thread(harm_done, earlier, node.published, prepared, result))
     return replace(result, undoable=change.is_undoable and submission.is_stored and bool(result.documents))
 
 
-def _published_state(node: Node) -> EngineState | None:
-    """What the engine answers with. None before the first publication, even if a saved snapshot answers."""
+def _present_if_published(node: Node) -> Present | None:
+    """The answers and health checks. None before the first publication, even if a saved snapshot answers."""
     try:
-        return node.published
+        return present_without_queries(node)
     except NotReady:
         return None
 
 
 async def wait_for_unknown_revision(node: Node, revision: Revision) -> None:
     """Catches up with the other nodes if this node lacks that revision: the client may have read it at another node."""
-    if revision > node.config.revision:
+    if revision > node.stored.revision:
         with suppress(StoreUnreadable):
             await catch_up(node)
 
@@ -135,7 +139,7 @@ class _Submission:
         except StoreUnreadable as failure:
             prepared = self.prepared
             if prepared is None and self._is_urgent():
-                prepared = await self._prepare(self._node.config)
+                prepared = await self._prepare(self._node.stored)
                 self.prepared = prepared
             if prepared is None or not _has_only_overrides(prepared):
                 raise
@@ -161,7 +165,7 @@ class _Submission:
         if self._change.covers_all and (first_result := await self._catch_up_and_find_first_result()):
             return first_result
         while True:
-            revision = self._node.config.revision
+            revision = self._node.stored.revision
             try:
                 result = await self._attempt()
             except StoreUnreadable:
@@ -173,7 +177,7 @@ class _Submission:
                 # A repeated request often looks invalid, because the first request has already made the change.
                 if first_result := await self._catch_up_and_find_first_result():
                     return first_result
-                if self._node.config.revision == revision:  # no newer writes, so another attempt would fail too
+                if self._node.stored.revision == revision:  # no newer writes, so another attempt would fail too
                     raise
             else:
                 if self._has_caught_up or result.revision > revision:
@@ -181,14 +185,16 @@ class _Submission:
                 # Nothing was written: the request is repeated, or it changes nothing that this node knows of.
                 if first_result := await self._catch_up_and_find_first_result():
                     return first_result
-                if self._node.config.revision == revision:
+                if self._node.stored.revision == revision:
                     return result
 
     async def _attempt(self) -> ApplyResult:
         """Makes the change from the configuration that this node has now."""
         self.prepared = None
-        prepared = await self._prepare(self._node.config)
+        prepared = await self._prepare(self._node.stored)
         self.prepared = prepared
+        if _has_only_overrides(prepared):
+            self._node.documents.require_written(_keys_of(prepared))
         result = await self._describe(prepared)
         if _is_large(result.documents):
             result = await _with_warnings(result, self._node, prepared.after)
@@ -203,7 +209,7 @@ class _Submission:
 
     async def _prepare(self, present: Config) -> PreparedChange:
         def derive_validate_authorise() -> PreparedChange:
-            prepared = prepare(self._node, self._change, self._principal, present)
+            prepared = prepare(self._node.cluster, self._change, self._principal, present)
             authorise(self._principal, prepared.changed_keys)
             return with_serials(prepared)
 
@@ -243,7 +249,7 @@ class _Submission:
         """Checks the edits against the newer writes of other nodes, which may also have changed who owns what."""
         checked_revision = await check_again(self._node, edits, revision)
         if self._principal.teams and self.prepared:
-            present = self._node.config
+            present = self._node.stored
             draft = self.prepared.draft
             after = present.changed(draft.written, draft.deleted, present.revision)
             await asyncio.to_thread(authorise_team, self._principal, present, after, self.prepared.changed_keys)
@@ -269,21 +275,26 @@ class _Submission:
         return ApplyResult(write.revision, changes, published=False, warnings=warnings)
 
     async def _override_without_store(self, prepared: PreparedChange, failure: StoreUnreadable) -> ApplyResult:
-        """Applies overrides on this node only, without the store: in an outage a server must be taken out at once.
+        """Applies overrides without the store: in an outage a server must be taken out at once.
 
-        The node writes the overrides when the store works again.
+        The node passes them on to the other nodes, and they are written when the store works again.
         """
         node = self._node
         overrides = prepared.draft.written
         if self._principal.teams:  # an unchanged override may be another team's, and would replace a newer one later
-            overrides = [override for override in overrides if is_owned(override, self._principal.teams, node.config)]
-        await node.documents.change_without_store(overrides, prepared.draft.deleted)
+            overrides = [override for override in overrides if is_owned(override, self._principal.teams, node.stored)]
+        await node.documents.change_without_store(
+            overrides, prepared.draft.deleted, by=self._principal.name, why=self._change.reason
+        )
         self._entry.name_objects(prepared.changed_keys)
-        is_published = await node.revisions.wait_until_published(node.applied, within=PUBLISH_TIMEOUT)
+        is_published = await node.revisions.wait_until_published(node.allowed, within=PUBLISH_TIMEOUT)
         reason = Reason("override_not_stored", error=reason_of(failure))
         warnings = tuple(Problem(f"{kind} {name}", "", reason) for kind, name in sorted(_keys_of(prepared)))
+        if older_nodes := node.cluster.without_shared_changes():
+            not_passed_on = Reason("override_not_passed_on", nodes=older_nodes)
+            warnings += tuple(Problem(warning.place, "", not_passed_on) for warning in warnings)
         changes = document_changes(prepared.before, prepared.after)
-        return ApplyResult(node.config.revision, changes, is_published, warnings)
+        return ApplyResult(node.stored.revision, changes, is_published, warnings)
 
 
 async def catch_up(node: Node) -> None:

@@ -54,7 +54,7 @@ async def undo(node: Node, revision: Revision) -> Change:
     writes = await node.store.history(before=revision + 1, limit=1)
     if not writes or writes[0].revision != revision:
         raise NotFound(Reason("not_in_history", revision=revision))
-    return Change(partial(_derive, writes[0]), reason=f"undo of revision {revision}", covers_all=True)
+    return Change(partial(_derive, writes[0]), reason=str(Reason("change_undone", revision=revision)), covers_all=True)
 
 
 def _derive(write: Write, present: Config) -> Draft:

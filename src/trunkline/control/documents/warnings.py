@@ -4,10 +4,12 @@ from __future__ import annotations
 
 from collections.abc import Collection, Iterable, Iterator, Sequence
 
+from trunkline.control.documents.weak_failover import warn_of_weak_failover
+from trunkline.control.other_ways import OtherWays
 from trunkline.documents.config import Config, Key
 from trunkline.documents.host import Host
 from trunkline.documents.line import CustomLine
-from trunkline.documents.pool import Address
+from trunkline.documents.pool import Address, Override
 from trunkline.documents.warn import warn
 from trunkline.documents.zones.zone import Zone
 from trunkline.errors import Problem
@@ -28,6 +30,7 @@ def find_warnings(config: Config, table: LineTable, changes: Collection[Document
     changed_keys = [(change.kind, change.key) for change in changes]
     return (
         *warn(config, changed_keys),
+        *warn_of_weak_failover(config, changes),
         *warn_of_unmatched(config, table.unmatched, changed_keys),
         *_warn_of_unknown_asns(config, table, changed_keys),
     )
@@ -75,3 +78,16 @@ def _why_unresolved(hosts: Sequence[Host], resolutions: Resolutions) -> Reason |
         return Reason("host_never_resolved", host=host.name, cause=resolution.failure)
     result = resolution.on((DEFAULT,))
     return why_without_ips(host, result) if result else None
+
+
+def warn_of_other_ways(
+    config: Config, resolutions: Resolutions, changes: Iterable[DocumentChange]
+) -> Iterator[Problem]:
+    """Warns of the names and secondary servers that keep giving users the server of a new drain."""
+    names = [change.key for change in changes if change.kind == Override.kind and change.key in config.overrides]
+    drained = [name for name in names if config.overrides[name].state == "drain" and name in config.addresses]
+    if not drained:
+        return
+    ways = OtherWays(config, resolutions)
+    for name in drained:
+        yield from (Problem(f"{Override.kind} {name}", "", gap.reason) for gap in ways.gaps(name))

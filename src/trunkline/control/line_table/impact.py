@@ -6,9 +6,9 @@ from collections.abc import Iterable, Iterator, Mapping
 
 from trunkline.documents.access_domain import AccessDomain
 from trunkline.lines.table_diff import LineTableDiff
-from trunkline.node.engine_state import EngineState
 from trunkline.reasons.reason import Reason
 from trunkline.results.line_table import DomainImpact, LineImpact, TableImpact
+from trunkline.snapshot.state import EngineState
 from trunkline.snapshot.views import View
 from trunkline.steering.candidates import AnswerKey, answer_key
 from trunkline.steering.choose import choose_for_each, deciding_lines
@@ -75,7 +75,9 @@ def _changed_answers(view_changes: Moves, domain: AccessDomain, published: Engin
     choices = choose_for_each(domain, views, published.compiled.config, published.availability)
     if not choices:
         return {}
-    choices |= {view: choice for view, choice in published.compiled.choices[domain.key].items() if choice.spill}
+    choices |= {
+        view: choice for view, choice in published.compiled.choices[domain.key].items() if choice.spill or choice.hold
+    }
     return _add_up((choices[old].answers, choices[new].answers, amount) for (old, new), amount in view_changes.items())
 
 

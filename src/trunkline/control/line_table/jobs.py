@@ -15,7 +15,7 @@ from trunkline.errors import Conflict, LayerRefused, LineTableUnreadable, NotFou
 from trunkline.line_tables.jobs import Job, JobRequest, JobResult
 from trunkline.line_tables.tables import LoadedTable
 from trunkline.node.node import Node
-from trunkline.reasons.reason import Reason
+from trunkline.reasons.reason import Reason, reason_of
 from trunkline.results.line_table import JobStatus, State
 from trunkline.runtime.logs import log
 from trunkline.steering.choose import configured_lines
@@ -99,8 +99,7 @@ async def _load_previous(node: Node) -> LoadedTable:
     try:
         return await node.line_tables.load(previous)
     except LineTableUnreadable as error:
-        remedy = "the current one stays in use; `trunkline lines remove` and `import` change it"
-        raise LineTableUnreadable(f"the previous line table is damaged, {error}; {remedy}") from error
+        raise LineTableUnreadable(Reason("previous_table_damaged", cause=reason_of(error))) from error
 
 
 def status_of(job: Job) -> JobStatus:
@@ -119,7 +118,7 @@ def status_of(job: Job) -> JobStatus:
         job.progress,
         job.started,
         job.finished,
-        job.error,
+        str(job.error) if job.error else "",
         result.version,
         result.format,
         result.rows,
@@ -128,6 +127,7 @@ def status_of(job: Job) -> JobStatus:
         result.comparison,
         follows=request.follows,
         waits=result.waits,
+        error_reason=job.error,
     )
 
 
@@ -144,7 +144,7 @@ async def _run(node: Node, job: Job, folder: Path) -> None:
     request = job.request
     state: State = "failed"
     result = None
-    error_text = ""
+    failure = None
     try:
         result = await tables.run(request, folder, lambda progress: tables.jobs.set_progress(job.id, progress))
         if result.generation is not None:
@@ -157,19 +157,19 @@ async def _run(node: Node, job: Job, folder: Path) -> None:
         state = "refused" if is_refused else "done"
     except TrunklineError as error:
         result = None
-        error_text = str(error)
+        failure = reason_of(error)
     except asyncio.CancelledError:
         result = None
-        error_text = "the node was stopped"
+        failure = Reason("job_node_stopped")
         raise
     except Exception as error:
         log.exception("internal error in a job on the line table")
         result = None
-        error_text = f"internal error: {error!r}"
+        failure = Reason("job_internal_error", error=repr(error))
     finally:
         await asyncio.to_thread(_clean_up, node, folder)
         tables.unlock()
-        tables.jobs.finish(job.id, state, result, error_text)
+        tables.jobs.finish(job.id, state, result, failure)
 
 
 def _clean_up(node: Node, folder: Path) -> None:
@@ -188,7 +188,7 @@ async def use_table(node: Node, loaded: LoadedTable, since: float | None = None)
         try:
             await asyncio.to_thread(node.line_tables.set_waiting, loaded, since or round(time.time(), 3))
         except OSError as error:
-            raise LayerRefused("the line table", f"the node cannot keep it: {error}") from error
+            raise LayerRefused(Reason("line_table_not_kept", error=str(error))) from error
         await node.change_feed.notify()
         return False
     await publish_table(node, loaded, since)
@@ -208,9 +208,9 @@ async def publish_table(node: Node, loaded: LoadedTable, since: float | None = N
             await asyncio.to_thread(node.line_tables.use, loaded)
         except OSError as error:
             await node.publishing.use_table(previous.table)
-            raise LayerRefused("the line table", f"the node cannot record which one is in use: {error}") from error
+            raise LayerRefused(Reason("line_table_not_recorded", error=str(error))) from error
         if since:
-            node.line_tables.in_use_since = since
+            node.line_tables.record_choice_time(since)
     await node.change_feed.notify()  # the status shows the new layers only after the table was recorded
 
 
@@ -220,7 +220,7 @@ def _require_settled(node: Node) -> None:
     A job starts from the table in use, so its result would lack the changes in the waiting table.
     """
     if node.line_tables.waiting and not node.staged.is_late:
-        raise Conflict("the line table that was chosen last is not in use at all nodes yet; try again in a few seconds")
+        raise Conflict(Reason("line_table_not_settled"))
 
 
 def _require_in_use(node: Node, number: int | None) -> None:
@@ -235,16 +235,19 @@ def _require_in_use(node: Node, number: int | None) -> None:
 def _require_layer(node: Node, name: str) -> None:
     info = node.line_tables.current.info
     imported = info.layers if info else ()
+    if not imported:
+        raise NotFound(Reason("no_layers", name=name))
     if name not in imported:
-        raise NotFound(f"there is no layer {name} that was imported; there are: {', '.join(imported) or 'none'}")
+        raise NotFound(Reason("layer_not_found", name=name, names=tuple(imported)))
 
 
 def _new_folder(node: Node, request: JobRequest) -> Path:
     try:
         return node.line_tables.new_job_folder()
     except OSError as error:
-        name = request.file or request.name or "the line table"
-        raise LayerRefused(name, f"the node cannot keep it: {error}") from error
+        if name := request.file or request.name:
+            raise LayerRefused(name, Reason("upload_not_kept", error=str(error))) from error
+        raise LayerRefused(Reason("line_table_not_kept", error=str(error))) from error
 
 
 def _name_on_disk(name: str) -> str:
@@ -262,11 +265,11 @@ async def _save_upload(content: AsyncIterable[bytes], path: Path, name: str) -> 
             async for chunk in content:
                 size += len(chunk)
                 if size > MAX_FILE_BYTES:
-                    raise LayerRefused(name, f"more than {MAX_FILE_BYTES >> 30} GiB", "import a smaller file")
+                    raise LayerRefused(name, Reason("upload_too_large", gib=MAX_FILE_BYTES >> 30))
                 digest.update(chunk)
                 await asyncio.to_thread(file.write, chunk)
     except OSError as error:
-        raise LayerRefused(name, f"the node cannot keep it: {error}") from error
+        raise LayerRefused(name, Reason("upload_not_kept", error=str(error))) from error
     return digest.hexdigest()
 
 

@@ -9,6 +9,7 @@ from datetime import date
 
 from trunkline.control.lookup import line_code, read_parameter
 from trunkline.documents.config import Config
+from trunkline.line_tables.tables import LineTables
 from trunkline.lines.catalogue import DEFAULT, ancestors, canonical, find_line
 from trunkline.lines.compose import SPECIAL, LayerMatch, explain_layers
 from trunkline.lines.coverage import AddressCount
@@ -16,8 +17,6 @@ from trunkline.lines.custom_lines import networks_of, top_layer_with_asns
 from trunkline.lines.known_resolvers import KnownResolver, check_resolvers
 from trunkline.lines.layer import LINE_FIELDS, Facts, Layer, Source
 from trunkline.lines.networks import IPAddress, parse_address, parse_network, to_address
-from trunkline.lines.table import LineTable
-from trunkline.node.node import Node
 from trunkline.results.line_table import (
     ClientLines,
     LayerStatus,
@@ -27,23 +26,19 @@ from trunkline.results.line_table import (
     TableStatus,
     TestedResolver,
 )
+from trunkline.snapshot.state import EngineState
 
 CUSTOM_LINES = "own lines"
 """The name under which custom lines are listed among the layers."""
 
 
-def table_in_use(node: Node) -> LineTable:
-    """The line table that answers are based on, with custom lines."""
-    return node.publisher.compiler.table
-
-
-def table_status(node: Node, today: date) -> TableStatus:
+def table_status(state: EngineState, tables: LineTables, today: date) -> TableStatus:
     """The layers and size of the line table in use."""
-    table = table_in_use(node)
-    current = node.line_tables.current
+    table = state.compiler.table
+    current = tables.current
     imported = current.info.layers if current.info else ()
     layers = [_layer_status(layer, layer.name in imported, today) for layer in reversed(current.layers)]
-    if custom_layer := _custom_layer_status(current.layers, node.publisher.compiled.config):
+    if custom_layer := _custom_layer_status(current.layers, state.compiled.config):
         layers.insert(0, custom_layer)
     clients = table.client_classes
     return TableStatus(
@@ -53,17 +48,17 @@ def table_status(node: Node, today: date) -> TableStatus:
         v6_ranges=len(clients.v6),
         layers=tuple(layers),
         made=current.info,
-        previous=node.line_tables.previous is not None,
+        previous=tables.previous is not None,
     )
 
 
-def table_coverage(node: Node, line: str | None = None) -> TableCoverage:
+def table_coverage(state: EngineState, line: str | None = None) -> TableCoverage:
     """The coverage of all lines, or of one line and the lines within it; raises NotFound for an unknown line.
 
     Call it in a thread: it takes half a second after a change of the table.
     """
-    compiler = node.publisher.compiler
-    config = node.publisher.compiled.config
+    compiler = state.compiler
+    config = state.compiled.config
     top_line = DEFAULT if line is None else canonical(line_code(config, line))
     coverage = compiler.coverage
     rows = []
@@ -78,14 +73,14 @@ def table_coverage(node: Node, line: str | None = None) -> TableCoverage:
     )
 
 
-def find_client_lines(node: Node, address: str) -> ClientLines:
+def find_client_lines(state: EngineState, tables: LineTables, address: str) -> ClientLines:
     """The lines of an address, and what each layer says about it. Raises DocumentError if the address is invalid."""
     client = read_parameter("address", parse_address, address)
-    match = table_in_use(node).find(client)
-    layers = node.line_tables.current.layers
+    match = state.compiler.table.find(client)
+    layers = tables.current.layers
     layer_matches, facts = explain_layers(layers, client)
     resulting_fields = _known_fields(facts)
-    config = node.publisher.compiled.config
+    config = state.compiled.config
     values = (
         *_custom_lines_by_network(config, client),
         *_custom_lines_by_asn(config, layers, client),
@@ -94,10 +89,10 @@ def find_client_lines(node: Node, address: str) -> ClientLines:
     return ClientLines(str(client), match.lines, str(match.first), str(match.last), resulting_fields, values)
 
 
-def compare_resolvers(node: Node, resolvers: Sequence[KnownResolver]) -> tuple[TestedResolver, ...]:
+def compare_resolvers(state: EngineState, resolvers: Sequence[KnownResolver]) -> tuple[TestedResolver, ...]:
     """Compares the expected lines of these resolvers with those in the table."""
     rows = []
-    for check in check_resolvers(table_in_use(node), resolvers):
+    for check in check_resolvers(state.compiler.table, resolvers):
         resolver = check.resolver
         reason = check.reason
         rows.append(

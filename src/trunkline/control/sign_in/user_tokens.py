@@ -54,7 +54,7 @@ async def issue_token(
         # The remaining tokens are written unchanged, so that the write conflicts with a revocation at another node.
         return Draft(put=[token], carried_over=remaining, deleted=[(Token.kind, other.name) for other in surplus])
 
-    await submit(node, Change(derive, reason="signed in", revision_only=True), WRITER)
+    await submit(node, Change(derive, reason=str(Reason("change_signed_in")), revision_only=True), WRITER)
     return token
 
 
@@ -64,7 +64,7 @@ async def remove_token(node: Node, name: str) -> None:
     def derive(present: Config) -> Draft:
         return Draft(deleted=[(Token.kind, name)] if name in present.tokens else [])
 
-    await submit(node, Change(derive, reason="signed out", revision_only=True), WRITER)
+    await submit(node, Change(derive, reason=str(Reason("change_signed_out")), revision_only=True), WRITER)
 
 
 def has_token(config: Config, secret_hash: str) -> bool:

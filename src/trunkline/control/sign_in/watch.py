@@ -8,9 +8,10 @@ from trunkline.control.sign_in.provider import connect
 from trunkline.documents.sign_in import SignIn
 from trunkline.errors import NotReady
 from trunkline.node.loops.loop import Loop, Now, Outcome, Trigger
-from trunkline.node.node import Node
-from trunkline.node.problems import SIGN_IN, Finding
+from trunkline.node.problems import Finding
+from trunkline.node.store_session import StoreSession
 from trunkline.reasons.reason import Reason, reason_of
+from trunkline.results.problem_types import SIGN_IN
 from trunkline.runtime.destinations import Destinations
 
 CHECK_INTERVAL = 60.0
@@ -28,9 +29,9 @@ class ProviderWatch(Loop):
     name = "identity provider"
     triggers = frozenset({Trigger.DOCUMENTS})
 
-    def __init__(self, node: Node, destinations: Destinations) -> None:
+    def __init__(self, documents: StoreSession, destinations: Destinations) -> None:
         super().__init__()
-        self._node = node
+        self._documents = documents
         self._destinations = destinations
         self._settings = SignIn()
         self._next_check = -math.inf
@@ -53,7 +54,7 @@ class ProviderWatch(Loop):
 
     async def step(self, now: Now) -> Outcome:
         """Checks the provider if that is due, or if the settings have changed."""
-        settings = self._node.config.settings.sign_in
+        settings = self._documents.config.settings.sign_in
         if settings != self._settings:
             self._settings = settings
             self._setup_fault = None

@@ -1,7 +1,7 @@
 """Monitors: health checks, one file per protocol.
 
-To add a protocol, add a file with a monitor class for it, as CONTRIBUTING.md describes. A monitor defines the
-request and evaluates the reply. It does no I/O; that is in the package `probes`.
+To add a protocol, add a file with a monitor class for it, as docs/development/extending.md describes. A monitor
+defines the request and evaluates the reply. It does no I/O; that is in the package `checks`.
 """
 
 from __future__ import annotations

@@ -46,6 +46,15 @@ def normal_host_name(name: str) -> str:
     return normalized if _NAME.fullmatch(normalized) else name
 
 
+def host_for(domain_name: str) -> str | None:
+    """The host that checks ask for on behalf of the users of an access domain; None if its name cannot be a host.
+
+    For a wildcard, it is a name that the wildcard covers, and that is unlikely to have a site of its own.
+    """
+    name = normal_host_name(domain_name.replace("*", "any", 1))
+    return None if _why_invalid(name) else name
+
+
 def server_name(value: str) -> str:
     """A host name or IP address for the TLS handshake, normalized. Raises ValueError if it is neither."""
     name = normal_host_name(value)

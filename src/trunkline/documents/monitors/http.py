@@ -5,6 +5,7 @@ from __future__ import annotations
 import re
 from collections.abc import Iterable, Mapping
 from dataclasses import replace
+from http import HTTPStatus
 from typing import Annotated, ClassVar, Final, Literal, Self
 
 from pydantic import AfterValidator, Field, StringConstraints, field_validator, model_validator
@@ -149,6 +150,11 @@ class WebMonitor(PatternMonitor):
         reason = Reason("http_ok", status=reply.status, milliseconds=round_milliseconds(reply.latency))
         load = load_text(reply, self.load_header) if self.load_header else None
         return CheckResult(True, reason, load)
+
+    def passes_unasked(self, status: int) -> bool:
+        """Whether this is a client error (4xx) that passes, although neither `status_codes` nor `pattern` names it."""
+        is_asked_for = bool(self.status_codes) or str(status) in (self.pattern or "")
+        return HTTPStatus.BAD_REQUEST <= status < self.status_threshold and not is_asked_for
 
     def _status_failure(self, status: int) -> Reason | None:
         if self.status_codes and not is_listed(status, self.status_codes):

@@ -52,6 +52,13 @@ class Monitor(TeamObject):
     evaluation_count: int = Field(
         2, strict=True, ge=1, le=100, description="consecutive failures after which a server is down"
     )
+    retry_interval: float | None = Field(
+        None,
+        strict=True,
+        ge=0.1,
+        le=86_400,
+        description="seconds from a failed check to the next, until the server is down. Default: the usual interval",
+    )
     recovery_count: int = Field(
         1, strict=True, ge=1, le=100, description="consecutive successes after which it is up again"
     )
@@ -137,6 +144,12 @@ class Monitor(TeamObject):
     def _timeout_is_within_interval(self) -> Self:
         if self.timeout > self.interval:
             raise ValueError(Reason("timeout_above_interval", timeout=self.timeout, interval=self.interval))
+        return self
+
+    @model_validator(mode="after")
+    def _retry_is_within_interval(self) -> Self:
+        if self.retry_interval is not None and self.retry_interval > self.interval:
+            raise ValueError(Reason("retry_above_interval", retry_interval=self.retry_interval, interval=self.interval))
         return self
 
     @classmethod

@@ -1,6 +1,6 @@
 """Requests that monitors send, and their replies.
 
-The package `probes` sends a request without knowing the monitor. The request's `judge` evaluates the reply without I/O.
+The package `checks` sends a request without knowing the monitor. The request's `judge` evaluates the reply without I/O.
 """
 
 from __future__ import annotations

@@ -41,7 +41,7 @@ class TcpMonitor(TlsMonitor, PatternMonitor):
         return TcpRequest(
             self.judge,
             send=payload_bytes(self.send),
-            read=SEARCHED_BYTES if self._needs_reply else 0,
+            read=SEARCHED_BYTES if self.needs_reply else 0,
             enough=self._is_decided,
             quit=payload_bytes(self.quit),
             tls=self.tls_options() if self.tls else None,
@@ -51,7 +51,7 @@ class TcpMonitor(TlsMonitor, PatternMonitor):
     def judge(self, reply: TcpReply) -> CheckResult:
         """Without an expected reply, every accepted connection counts as up."""
         milliseconds = round_milliseconds(reply.latency)
-        if not self._needs_reply:
+        if not self.needs_reply:
             return CheckResult(True, Reason("connected", milliseconds=milliseconds))
         expected = self._unmet_expectation(reply.data)
         if expected is None:
@@ -65,7 +65,8 @@ class TcpMonitor(TlsMonitor, PatternMonitor):
         return CheckResult(False, Reason("tcp_closed", expected=expected))
 
     @property
-    def _needs_reply(self) -> bool:
+    def needs_reply(self) -> bool:
+        """Whether the check waits for data from the server."""
         return bool(self.expect or self.pattern or self.absent_pattern)
 
     def _unmet_expectation(self, data: bytes) -> Reason | None:

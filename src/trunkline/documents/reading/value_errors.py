@@ -12,8 +12,8 @@ from trunkline.documents.document import CODE_BY_PATTERN, Part
 from trunkline.documents.reading.secret_values import hidden, is_secret, shown_value, without_credentials
 from trunkline.documents.reading.text_length import Path
 from trunkline.errors import Problem
-from trunkline.reasons.english_problems import PROBLEMS
 from trunkline.reasons.reason import Reason, names_in, reason_of
+from trunkline.reasons.texts.problems import TEXTS as PROBLEMS
 
 _ERROR_TYPE_ALIASES = {
     "missing_argument": "missing",
@@ -61,7 +61,7 @@ def _reason_of(error: Any) -> Reason:
     candidates |= {name: _int_if_integral(parameter) for name, parameter in context.items()}
     if unprintable := _NOT_PRINTABLE.search(str(value)):
         candidates |= {"character": f"U+{ord(unprintable[0]):04X}", "position": unprintable.start() + 1}
-    names_in_message = names_in(PROBLEMS[code])
+    names_in_message = names_in(PROBLEMS[code].en)
     parameters = {name: parameter for name, parameter in candidates.items() if name in names_in_message}
     reason = Reason(code, **parameters)
     return _with_guess(reason, str(value), context["expected"]) if code == "literal_error" else reason

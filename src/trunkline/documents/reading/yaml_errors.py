@@ -15,13 +15,14 @@ _WORD_WITH_INDICATOR = re.compile(r"[*&!%@`|>][^\s,\]}]*")
 """A word that begins with an indicator: a character to which YAML gives a special meaning at the start of a value."""
 
 
-def explain(text: str, error: yaml.YAMLError) -> tuple[int | None, Reason]:
-    """Explains an error of libyaml in `text`. Returns the line number (from 1; None if unknown) and the reason."""
+def explain(text: str, error: yaml.YAMLError) -> tuple[int, Reason]:
+    """Explains an error of libyaml in `text`. Returns the line number (from 1) and the reason."""
     if isinstance(error, yaml.reader.ReaderError):
         line = text.count("\n", 0, error.position) + 1
         return line, Reason("control_character", character=f"U+{error.character:04X}")
-    if not isinstance(error, yaml.MarkedYAMLError) or not (mark := error.problem_mark or error.context_mark):
-        return None, Reason("yaml_invalid", error=str(error))
+    assert isinstance(error, yaml.MarkedYAMLError)  # all other errors are the scanner's or the parser's
+    mark = error.problem_mark
+    assert mark
     lines = [*text.split("\n"), ""]
     start = _position(lines, error.context_mark or mark)
     stop = _position(lines, mark)

@@ -232,7 +232,7 @@ class YamlBuilder:
         if "nesting" in str(error):  # libyaml 0.2.6 and later have a limit of their own
             return self._error(line, Reason("yaml_too_deep", limit=MAX_DEPTH))
         lines = text.split("\n")
-        if line and line <= len(lines) and _INVALID_BYTE.search(lines[line - 1]):
+        if line <= len(lines) and _INVALID_BYTE.search(lines[line - 1]):
             return self._byte_error(lines[line - 1], line)
         return self._error(line, reason)
 
@@ -245,9 +245,8 @@ class YamlBuilder:
         problem = undecoded_byte_problem(text.translate(_PRIVATE_USE_TO_SURROGATE), f"{self._source}:{line}")
         return DocumentError([replace(problem, reason=self._without_secrets(problem.reason, line))])
 
-    def _error(self, line: int | None, reason: Reason, field: str = "") -> DocumentError:
-        source = f"{self._source}:{line}" if line else self._source
-        return DocumentError([Problem(source, field, reason)])
+    def _error(self, line: int, reason: Reason, field: str = "") -> DocumentError:
+        return DocumentError([Problem(f"{self._source}:{line}", field, reason)])
 
     def _without_secrets(self, reason: Reason, line: int) -> Reason:
         return without_text(reason) if is_near_secret(self._text, line) else reason

@@ -102,10 +102,10 @@ def _read_line(line: str, number: int, words: list[str], depth: int) -> int:
         match token.lastgroup:
             case "quoted" | "word":
                 words.append(token[0])
+            case "parenthesis" if token[0] == ")" and not depth:
+                raise LexerError(number, Reason("parenthesis_not_opened"))
             case "parenthesis":
                 depth += 1 if token[0] == "(" else -1
-                if depth < 0:
-                    raise LexerError(number, Reason("parenthesis_not_opened"))
             case "broken":
                 raise LexerError(number, not_closed(token[0]))
     return depth

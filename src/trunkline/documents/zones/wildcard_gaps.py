@@ -105,13 +105,3 @@ def _needs_no_address(name: str, zone: Zone, config: Config) -> bool:
         return True
     keys = (f"{name}/{type_}" for type_ in ANSWERS_WITH)
     return any(key in config.access_domains and config.access_domains[key].enabled for key in keys)
-
-
-def existing_name(name: str, config: Config) -> str | None:
-    """The name that makes `name` exist: it is at or below `name`, and has records or an enabled access domain. None if
-    `name` does not exist."""
-    zone = config.zone_of(name)
-    name_with_records = zone.contents.existing.get(parse_name(name)) if zone else None
-    if name_with_records:
-        return to_text(name_with_records)
-    return config.answered_names.get(name)

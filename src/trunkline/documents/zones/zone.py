@@ -78,8 +78,8 @@ class Zone(Document):
     )
     parent_server: ServerAddress | None = Field(
         None,
-        description="IP address of a server of the parent zone, for that check; with a :port, the name servers are "
-        "queried at that port too. Default: looked up",
+        description="IP address of a server of the parent zone, for that check and those of DNSSEC; with a :port, the "
+        "name servers are queried at that port too. Default: looked up",
     )
     primaries: tuple[ServerAddress, ...] = Field(
         (), description="IP addresses of the servers that the records are transferred from, with an optional :port"

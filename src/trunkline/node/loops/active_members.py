@@ -7,10 +7,11 @@ from collections.abc import Collection
 from trunkline.documents.config import Config
 from trunkline.node.loops.loop import DerivedChange, Loop, Now, Outcome, Trigger
 from trunkline.node.publisher import Publisher
+from trunkline.reasons.reason import Reason
 from trunkline.runtime.threads import in_background
 from trunkline.steering.memory import documents_to_store
 
-REASON = "new active members or last available addresses"
+REASON = Reason("change_active_members")
 
 
 class ActiveMembers(Loop):
@@ -43,7 +44,9 @@ class ActiveMembers(Loop):
         self._unwritten = keys
         self._recompiled = set()
         tidy = config is not self._tidied
-        put, deleted = await in_background(documents_to_store, config, published.availability, keys, tidy=tidy)
+        put, deleted = await in_background(
+            documents_to_store, config, published.availability, keys, tidy=tidy, held=published.compiled.held
+        )
 
         def finish() -> None:
             self._unwritten = set()

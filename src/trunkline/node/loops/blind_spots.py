@@ -13,8 +13,9 @@ from trunkline.health.observation import Task
 from trunkline.lines.catalogue import DEFAULT
 from trunkline.node.loops.check_problems import CLEAR_DELAY
 from trunkline.node.loops.loop import WATCH_CPU_SHARE, Loop, Now, Outcome
-from trunkline.node.problems import CANNOT_CHECK, LOCATIONS_CUT_OFF, LOCATIONS_SILENT, MONITORS_SKIPPED, Finding
+from trunkline.node.problems import Finding
 from trunkline.reasons.reason import Reason
+from trunkline.results.problem_types import CANNOT_CHECK, LOCATIONS_CUT_OFF, LOCATIONS_SILENT, MONITORS_SKIPPED
 from trunkline.runtime.threads import off_loop
 
 UNABLE_DELAY = 0.9
@@ -160,7 +161,8 @@ class BlindSpotWatch(Loop):
         if not silent:
             return None
         effect = _no_failover(without_reports) if without_reports else None
-        return Finding(LOCATIONS_SILENT, Reason(LOCATIONS_SILENT, places=tuple(sorted(silent)), effect=effect), silent)
+        reason = Reason(LOCATIONS_SILENT.code, places=tuple(sorted(silent)), effect=effect)
+        return Finding(LOCATIONS_SILENT, reason, silent)
 
     def _skipped(self, spots: BlindSpots, config: Config, now: float) -> Finding | None:
         """The finding for agents that are running but skip a monitor.
@@ -203,7 +205,7 @@ class BlindSpotWatch(Loop):
                 cut_off.add(location)
         if not cut_off:
             return None
-        return Finding(LOCATIONS_CUT_OFF, Reason(LOCATIONS_CUT_OFF, places=tuple(sorted(cut_off))), cut_off)
+        return Finding(LOCATIONS_CUT_OFF, Reason(LOCATIONS_CUT_OFF.code, places=tuple(sorted(cut_off))), cut_off)
 
 
 def _lag_of_other_locations(tasks: Collection[Task], config: Config) -> float:

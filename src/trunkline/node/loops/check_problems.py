@@ -5,13 +5,14 @@ from __future__ import annotations
 from collections import defaultdict
 from collections.abc import Callable, Collection, Mapping
 
+from trunkline.checks.local_cause import LocalCause
+from trunkline.checks.resolver import resolver
+from trunkline.checks.scheduler import CheckScheduler
 from trunkline.health.observation import Task
 from trunkline.node.loops.loop import Loop, Now, Outcome
 from trunkline.node.problems import Finding
-from trunkline.probes.local_cause import LocalCause
-from trunkline.probes.resolver import resolver
-from trunkline.probes.scheduler import CheckScheduler
 from trunkline.reasons.reason import Reason
+from trunkline.results.problem_types import NETWORK_DOWN, NO_DESCRIPTORS, NO_FREE_PORT, NO_MEMORY, RESOLVER_DOWN
 
 REPORT_DELAY = 2.0
 """Seconds for which a cause must exist before it is reported as a problem."""
@@ -26,6 +27,15 @@ CAUSES = {
     LocalCause.MEMORY: Reason("no_memory"),
 }
 """The causes that prevent all checks."""
+
+PROBLEM_TYPES = {
+    LocalCause.RESOLVER: RESOLVER_DOWN,
+    LocalCause.NETWORK: NETWORK_DOWN,
+    LocalCause.PORTS: NO_FREE_PORT,
+    LocalCause.DESCRIPTORS: NO_DESCRIPTORS,
+    LocalCause.MEMORY: NO_MEMORY,
+}
+"""The problem that each cause is reported as."""
 
 _RESOURCE_SHORTAGES = {LocalCause.PORTS, LocalCause.DESCRIPTORS, LocalCause.MEMORY}
 """Shortages that also prevent name resolution. While one lasts, the state of the resolver is unknown."""
@@ -56,7 +66,7 @@ class CheckProblems(Loop):
             self._last_seen[cause] = now.monotonic
             first_seen = self._first_seen.setdefault(cause, now.monotonic)
             if now.monotonic - first_seen >= REPORT_DELAY:
-                self._findings[cause] = Finding(cause, _reason(cause, count), subjects={cause})
+                self._findings[cause] = Finding(PROBLEM_TYPES[cause], _reason(cause, count), subjects={cause})
         for cause in self._first_seen.keys() - counts.keys():
             absent_for = now.monotonic - self._last_seen[cause]
             if cause not in self._findings or absent_for >= CLEAR_DELAY:

@@ -5,6 +5,7 @@ from __future__ import annotations
 import secrets
 
 from trunkline.node.loops.loop import DerivedChange, Now, Outcome, StoreLoop
+from trunkline.reasons.reason import Reason
 
 SECRET_LIFETIME = 30 * 86_400.0
 """Seconds after which a new secret is created (RFC 7873 section 7.1 allows at most 36 days)."""
@@ -28,9 +29,9 @@ class CookieRotation(StoreLoop):
         age = now.wall - secret.made
         if age >= SECRET_LIFETIME:
             rotated = secret.rotated(new_cookie_secret(), now.wall)
-            return Outcome(DerivedChange(config, "scheduled rotation of the cookie secret", [rotated]))
+            return Outcome(DerivedChange(config, Reason("change_cookie_secret_rotated"), [rotated]))
         if secret.former and age >= COOKIE_LIFETIME:
-            return Outcome(DerivedChange(config, "previous cookie secret expired", [secret.without_previous()]))
+            return Outcome(DerivedChange(config, Reason("change_cookie_secret_expired"), [secret.without_previous()]))
         return Outcome()
 
 

@@ -16,11 +16,12 @@ from trunkline.documents.access_domain import AccessDomain
 from trunkline.documents.config import Config
 from trunkline.documents.dns_name import with_parents
 from trunkline.engine import Engine, Sample
+from trunkline.impact.outages import names_of
 from trunkline.node.loops.loop import WATCH_CPU_SHARE, Loop, Now, Outcome
-from trunkline.node.problems import DISABLED_NAMES, Finding
-from trunkline.node.query_rates import name_text, type_text
+from trunkline.node.problems import Finding
+from trunkline.node.traffic.query_rates import name_text, type_text
 from trunkline.reasons.reason import Reason
-from trunkline.snapshot.outages import names_of
+from trunkline.results.problem_types import DISABLED_NAMES
 
 MAX_SAMPLES_PER_SECOND = 200
 """Above this many queries per second, only a part of the queries is sampled."""

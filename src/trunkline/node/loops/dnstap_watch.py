@@ -8,8 +8,9 @@ from collections.abc import Callable
 
 from trunkline.engine import DnstapStatus
 from trunkline.node.loops.loop import Loop, Now, Outcome
-from trunkline.node.problems import DNSTAP, Finding
+from trunkline.node.problems import Finding
 from trunkline.reasons.reason import Reason
+from trunkline.results.problem_types import DNSTAP
 
 CLEAR_DELAY = 60.0
 """A loss is reported for this many seconds after the last lost message."""

@@ -8,6 +8,7 @@ from __future__ import annotations
 from trunkline.documents.sign_in import SIGN_IN_AUTHOR
 from trunkline.documents.token import Token
 from trunkline.node.loops.loop import DerivedChange, Now, Outcome, StoreLoop, Trigger
+from trunkline.reasons.reason import Reason
 
 GRACE_PERIOD = 86_400.0
 """Seconds for which an expired token is kept, so that its user learns that it expired, and was not revoked."""
@@ -29,7 +30,7 @@ class ExpiredSignIns(StoreLoop):
             for token in config.tokens.values()
             if token.is_from_other_provider(issuer) or _is_past_grace_period(token, now.wall)
         ]
-        return Outcome(DerivedChange(config, "sign-in ended", deleted=deleted, author=SIGN_IN_AUTHOR))
+        return Outcome(DerivedChange(config, Reason("change_sign_in_ended"), deleted=deleted, author=SIGN_IN_AUTHOR))
 
 
 def _is_past_grace_period(token: Token, now: float) -> bool:

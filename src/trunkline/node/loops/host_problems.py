@@ -9,8 +9,9 @@ from trunkline.health.host_status import why_without_ips
 from trunkline.health.lookup import Lookup
 from trunkline.node.host_lookups import HostLookups
 from trunkline.node.loops.loop import WATCH_CPU_SHARE, Loop, Now, Outcome
-from trunkline.node.problems import HOSTS_UNRESOLVED, Finding
+from trunkline.node.problems import Finding
 from trunkline.reasons.reason import Reason
+from trunkline.results.problem_types import HOSTS_UNRESOLVED
 
 MAX_NAMED_HOSTS = 3
 """The maximum number of hosts that the problem lists by name."""
@@ -42,7 +43,7 @@ class HostProblems(Loop):
         if not causes:
             return Outcome()
         named = tuple(causes[name] for name in sorted(causes)[:MAX_NAMED_HOSTS])
-        reason = Reason(HOSTS_UNRESOLVED, causes=named, more=len(causes) - len(named) or None)
+        reason = Reason(HOSTS_UNRESOLVED.code, causes=named, more=len(causes) - len(named) or None)
         return Outcome(findings=[Finding(HOSTS_UNRESOLVED, reason, subjects=causes.keys())])
 
     def _causes(self, host: Host, now: float) -> Iterator[Reason]:

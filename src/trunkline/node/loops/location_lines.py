@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import time
-from collections.abc import Callable, Iterable, Mapping, Sequence
+from collections.abc import Iterable, Mapping, Sequence
 from math import inf
 
 from trunkline.documents.config import Config
@@ -13,6 +13,7 @@ from trunkline.lines.table import LineTable
 from trunkline.node.loops.loop import DerivedChange, Loop, Now, Outcome
 from trunkline.node.publisher import Publisher
 from trunkline.node.store_session import StoreSession
+from trunkline.reasons.reason import Reason
 from trunkline.runtime.addresses import machine_addresses
 
 MIN_MOVE_INTERVAL = 600.0
@@ -38,7 +39,7 @@ class LocationLines(Loop):
         documents: StoreSession,
         publisher: Publisher,
         location: str,
-        listening: Callable[[], Sequence[tuple[str, int]]],
+        listening: Sequence[tuple[str, int]],
     ) -> None:
         super().__init__()
         self._documents = documents
@@ -83,7 +84,8 @@ class LocationLines(Loop):
             self._last_result = lines_by_location
 
         deleted = [(FoundLines.kind, location) for location in obsolete]
-        change = DerivedChange(config, "the lines of locations", put, deleted, is_urgent=True, waits_for_rollout=True)
+        reason = Reason("change_location_lines")
+        change = DerivedChange(config, reason, put, deleted, is_urgent=True, waits_for_rollout=True)
         return Outcome(change, on_written=remember)
 
     def _look_up(self, locations: frozenset[str], config: Config) -> LinesByLocation:
@@ -99,7 +101,7 @@ class LocationLines(Loop):
 
     def _own_addresses(self) -> list[str]:
         """The addresses at which this node answers."""
-        hosts = [host for host, _ in self._listening()]
+        hosts = [host for host, _ in self._listening]
         if "0.0.0.0" in hosts or "::" in hosts:
             return [str(address) for address in machine_addresses()]
         return hosts

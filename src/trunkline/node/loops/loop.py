@@ -20,6 +20,7 @@ from trunkline.documents.config import Config, Key
 from trunkline.documents.document import Document
 from trunkline.node.problems import Finding
 from trunkline.node.store_session import SYSTEM_USER, StoreSession
+from trunkline.reasons.reason import Reason
 
 STEP_TIMEOUT = 300.0
 """Seconds that a step and its write may take, unless the loop has its own `timeout`."""
@@ -55,8 +56,8 @@ class DerivedChange:
     base: Config
     """The documents that the change was derived from. The change is dropped if another writer has since modified a
     document that it puts or deletes."""
-    reason: str
-    """Shown in the history."""
+    reason: Reason
+    """Shown in the history. Its text is in `reasons.texts.changes`."""
     put: Sequence[Document] = ()
     deleted: Sequence[Key] = ()
     is_urgent: bool = False

@@ -10,14 +10,15 @@ from trunkline.documents.capacity import is_spill_address
 from trunkline.documents.pool import Address
 from trunkline.engine import Engine
 from trunkline.health.utilisation import Overload, StatedOverload
-from trunkline.node.engine_state import EngineState
-from trunkline.node.loads import Distribution
+from trunkline.impact.loads import Distribution
 from trunkline.node.loops.loop import WATCH_CPU_SHARE, Loop, Now, Outcome
-from trunkline.node.problems import DNS_OVERLOAD, OVERLOAD, Finding
-from trunkline.node.query_rates import MIN_COUNTED_SECONDS
-from trunkline.node.query_sum import QuerySum
+from trunkline.node.problems import Finding
+from trunkline.node.traffic.query_rates import MIN_COUNTED_SECONDS
+from trunkline.node.traffic.query_sum import QuerySum
 from trunkline.reasons.reason import Reason
+from trunkline.results.problem_types import DNS_OVERLOAD, OVERLOAD
 from trunkline.results.traffic import Load, overload_threshold
+from trunkline.snapshot.state import EngineState
 
 MAX_NAMED_ADDRESSES = 5
 """The maximum number of addresses that the problem lists by name."""
@@ -65,7 +66,7 @@ class OverloadWatch(Loop):
         unnamed = loads[MAX_NAMED_ADDRESSES:]
         config = self._published().compiled.config
         without_spill = tuple(load.name for load in named if not is_spill_address(load.name, config))
-        reason = Reason(OVERLOAD, causes=warnings, more=len(unnamed) or None, without_spill=without_spill or None)
+        reason = Reason(OVERLOAD.code, causes=warnings, more=len(unnamed) or None, without_spill=without_spill or None)
         return Outcome(findings=[Finding(OVERLOAD, reason, self._overloaded)])
 
     def overloads(self) -> list[Overload]:
@@ -120,7 +121,7 @@ class LostQueryWatch(Loop):
         if is_losing:
             self._last_loss_at = now.monotonic
         if is_losing and self._was_losing:
-            self._findings = [Finding(DNS_OVERLOAD, Reason(DNS_OVERLOAD))]
+            self._findings = [Finding(DNS_OVERLOAD, Reason(DNS_OVERLOAD.code))]
         elif now.monotonic - self._last_loss_at >= LOSS_CLEAR_DELAY:
             self._findings = []
         self._lost = lost

@@ -12,6 +12,7 @@ from trunkline.documents.pool import Override
 from trunkline.documents.silence import Silence
 from trunkline.node.loops.loop import DerivedChange, Loop, Now, Outcome, Trigger
 from trunkline.node.store_session import StoreSession
+from trunkline.reasons.reason import Reason
 
 
 class _Arrival(NamedTuple):
@@ -34,6 +35,7 @@ class OverrideEnds(Loop):
 
     name = "override_ends"
     kind: ClassVar[str] = Override.kind
+    reason = Reason("change_override_expired")
     triggers = frozenset({Trigger.DOCUMENTS})
 
     def __init__(self, documents: StoreSession) -> None:
@@ -47,7 +49,7 @@ class OverrideEnds(Loop):
         config = self._documents.config
         remaining = self.remaining(config, now)
         expired = [(self.kind, name) for name, seconds in remaining.items() if seconds <= 0]
-        change = DerivedChange(config, f"the {self.kind} expired", deleted=expired, is_urgent=True)
+        change = DerivedChange(config, self.reason, deleted=expired, is_urgent=True)
         return Outcome(change, due_in=_until_next(remaining))
 
     def remaining(self, config: Config, now: Now) -> Mapping[str, float]:
@@ -85,6 +87,7 @@ class SilenceEnds(OverrideEnds):
 
     name = "silence_ends"
     kind = Silence.kind
+    reason = Reason("change_silence_expired")
 
     def _expiring(self, config: Config) -> Collection[Override | Silence]:
         return config.silences.values()
@@ -122,7 +125,7 @@ class MaintenanceStarts(Loop):
                 written.append(rest_of_series)
             else:
                 deleted.append((Maintenance.kind, planned.name))
-        change = DerivedChange(config, "planned maintenance starts", written, deleted, is_urgent=True)
+        change = DerivedChange(config, Reason("change_maintenance_starts"), written, deleted, is_urgent=True)
         return Outcome(change, due_in=_until_next(remaining))
 
 

@@ -10,8 +10,9 @@ from dataclasses import dataclass
 
 from trunkline.engine import ProxyDrops
 from trunkline.node.loops.loop import Loop, Now, Outcome
-from trunkline.node.problems import DNS_PROXY, Finding
+from trunkline.node.problems import Finding
 from trunkline.reasons.reason import Reason
+from trunkline.results.problem_types import DNS_PROXY
 from trunkline.runtime.logs import log
 
 CLEAR_DELAY = 60.0
@@ -51,7 +52,7 @@ class ProxyDropWatch(Loop):
         reasons = {cause: drop.reason for cause, drop in self._recent.items() if drop.is_repeated}
         if not reasons:
             return Outcome()
-        reason = Reason(DNS_PROXY, causes=tuple(reasons.values()))
+        reason = Reason(DNS_PROXY.code, causes=tuple(reasons.values()))
         return Outcome(findings=[Finding(DNS_PROXY, reason, tuple(reasons))])
 
     def _note(self, drops: ProxyDrops, now: Now) -> None:
@@ -59,7 +60,7 @@ class ProxyDropWatch(Loop):
         is_repeated = drops.cause in self._recent
         self._recent[drops.cause] = _RecentDrop(reason, now.monotonic, is_repeated)
         if not is_repeated:
-            log.warning(str(Reason(DNS_PROXY, causes=(reason,))))
+            log.warning(str(Reason(DNS_PROXY.code, causes=(reason,))))
 
 
 def _reason_for(drops: ProxyDrops) -> Reason:

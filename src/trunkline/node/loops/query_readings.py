@@ -7,8 +7,8 @@ import secrets
 import time
 
 from trunkline.node.loops.loop import WATCH_CPU_SHARE, Loop, Now, Outcome
-from trunkline.node.query_rates import MAX_SAMPLE_AGE, MIN_COUNTED_SECONDS
-from trunkline.node.query_sum import MAX_READING_INTERVAL, QuerySum, Reading, within_limit
+from trunkline.node.traffic.query_rates import MAX_SAMPLE_AGE, MIN_COUNTED_SECONDS
+from trunkline.node.traffic.query_sum import MAX_READING_INTERVAL, QuerySum, Reading, within_limit
 
 COUNTERS_PER_SECOND = 20_000
 """The most counters that a node sends to another node per second. So large readings are taken less often."""

@@ -9,13 +9,14 @@ from typing import NamedTuple
 
 from trunkline.documents.config import Config
 from trunkline.health.address_status import address_status, tasks_of
+from trunkline.health.assignment import line_rules
 from trunkline.health.by_line import ByLine, locations_by_line
 from trunkline.health.health_state import HealthState, ReportsByTask
 from trunkline.health.status import Status
 from trunkline.lines.catalogue import chain
 from trunkline.node.loops.loop import DerivedChange, Loop, Now, Outcome
 from trunkline.node.publisher import Publisher
-from trunkline.probes.assignment import line_rules
+from trunkline.reasons.reason import Reason
 from trunkline.runtime.threads import in_background
 from trunkline.steering.candidates import Owner
 from trunkline.steering.ranking import Gain, Ranker, ranked_lists
@@ -55,7 +56,8 @@ class Rankings(Loop):
         ranker = self.ranker(now.monotonic)
         put, deleted = await in_background(ranker.documents_to_store, owners)
         self._gains = ranker.gains
-        change = DerivedChange(config, "the fastest members", put, deleted, is_urgent=True, waits_for_rollout=True)
+        reason = Reason("change_fastest_members")
+        change = DerivedChange(config, reason, put, deleted, is_urgent=True, waits_for_rollout=True)
         return Outcome(change)
 
     def ranker(self, now: float, assumed: ReportsByTask | None = None) -> Ranker:
@@ -69,7 +71,8 @@ class Rankings(Loop):
         config = published.compiled.config
         times = cache(partial(self._response_times, config))
         if published.held:
-            return Ranker(config, published.availability, times, now)
+            before_failures = published.availability.with_statuses(config, published.held.statuses)
+            return Ranker(config, before_failures, times, now)
         lines = locations_by_line({*config.locations, *config.found_lines}, config)
         status_of = cache(partial(self._status_by_line, config, lines, assumed or {}))
 

@@ -6,13 +6,14 @@ import asyncio
 import time
 from collections import Counter
 from collections.abc import Awaitable, Callable
-from dataclasses import dataclass
 
 from trunkline.documents.field_problem import internal_error
 from trunkline.errors import EntryUnreadable, StoreNotWritable, StoreUnreadable, TrunklineError
+from trunkline.node.cluster import Cluster
 from trunkline.node.loops.loop import DerivedChange, Loop, Now, Outcome, Trigger
-from trunkline.node.problems import LOOP_FAILING, Problems
+from trunkline.node.problems import Problems
 from trunkline.reasons.reason import Reason, reason_of, several
+from trunkline.results.problem_types import LOOP_FAILING
 from trunkline.runtime import supervise
 from trunkline.runtime.deadline import deadline
 from trunkline.runtime.logs import log
@@ -32,16 +33,6 @@ class StepTimeout(TrunklineError):
     """A step, or the write of its change, has exceeded the timeout of its loop."""
 
 
-@dataclass(slots=True)
-class Cluster:
-    """What loops need to know about other nodes. The defaults are those of a node that runs alone."""
-
-    is_responsible: Callable[[], bool] = lambda: True
-    """Whether this is the node that runs the loops with `on_one_node`."""
-    earliest_clock: Callable[[], float | None] = time.time
-    """See `Now.earliest`."""
-
-
 class LoopRunner:
     """Runs each loop in a task of its own, so that a slow or failing loop delays no other.
 
@@ -52,9 +43,10 @@ class LoopRunner:
         self,
         write: Callable[[DerivedChange], Awaitable[bool]],
         problems: Problems,
+        cluster: Callable[[], Cluster],
         clock: Callable[[], float] = time.time,
     ) -> None:
-        self.cluster = Cluster()
+        self._cluster = cluster
         self._write = write
         self._problems = problems
         self._clock = clock
@@ -101,7 +93,7 @@ class LoopRunner:
         return min(delays, default=None)
 
     async def _outcome_of(self, loop: Loop, now: Now) -> Outcome:
-        if loop.on_one_node and not self.cluster.is_responsible():
+        if loop.on_one_node and not self._cluster().is_responsible():
             loop.stand_by()
             return Outcome()
         return await loop.step(now)
@@ -119,7 +111,7 @@ class LoopRunner:
 
     async def _timed_step(self, loop: Loop) -> float | None:
         """Takes a step within the loop's timeout. Returns the delay until the next step; a costly step lengthens it."""
-        now = Now(self._clock(), time.monotonic(), self.cluster.earliest_clock())
+        now = Now(self._clock(), time.monotonic(), self._cluster().earliest_clock())
         cpu_before = time.process_time()
         async with deadline(loop.timeout, lambda: StepTimeout(Reason("loop_timeout", seconds=round(loop.timeout)))):
             delay = await self.step(loop, now)
@@ -149,7 +141,7 @@ class LoopRunner:
             cause = internal_error(error)
         self._failures_in_a_row[loop.name] += 1
         if self._failures_in_a_row[loop.name] >= FAILURES_UNTIL_PROBLEM:
-            self._failing[loop.name] = Reason(LOOP_FAILING, name=loop.name, cause=cause)
+            self._failing[loop.name] = Reason(LOOP_FAILING.code, name=loop.name, cause=cause)
             self._report_failing()
 
     def _note_success(self, loop: Loop) -> None:

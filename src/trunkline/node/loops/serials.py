@@ -13,6 +13,7 @@ from trunkline.documents.config import Config
 from trunkline.documents.zones.serial import corrections
 from trunkline.node.loops.loop import DerivedChange, Now, Outcome, StoreLoop, Trigger
 from trunkline.node.store_session import StoreSession
+from trunkline.reasons.reason import Reason
 from trunkline.runtime.threads import off_loop
 
 
@@ -46,4 +47,4 @@ class SerialCorrections(StoreLoop):
         put, deleted = await off_loop(partial(corrections, before, after), zone_count)
         if not (put or deleted):
             self._last_correct = after
-        return Outcome(DerivedChange(after, "serials of zones", put, deleted))
+        return Outcome(DerivedChange(after, Reason("change_serials"), put, deleted))

@@ -14,9 +14,10 @@ from trunkline.documents.zones.keys import SigningKey, ZoneKeys
 from trunkline.documents.zones.signing_schedule import MAX_MOVE_DAYS, schedule
 from trunkline.documents.zones.zone import Zone
 from trunkline.node.loops.loop import DerivedChange, Now, Outcome, StoreLoop, Trigger
-from trunkline.node.problems import MOVE_OVERDUE, Finding
+from trunkline.node.problems import Finding
 from trunkline.node.store_session import StoreSession
 from trunkline.reasons.reason import Reason
+from trunkline.results.problem_types import MOVE_OVERDUE
 from trunkline.runtime.logs import log
 from trunkline.runtime.threads import off_loop
 
@@ -74,7 +75,7 @@ class SigningKeys(StoreLoop):
             log.error(f"the keys of zone {name} stay as they are: {reason}")
         first_keys = await asyncio.to_thread(_first_keys, work.without_keys, now.wall) if work.without_keys else []
         deleted = [(ZoneKeys.kind, name) for name in work.deleted]
-        change = DerivedChange(config, "keys of signed zones", [*first_keys, *work.put], deleted)
+        change = DerivedChange(config, Reason("change_zone_keys"), [*first_keys, *work.put], deleted)
         settled = _Settled(config.zones, config.zone_keys, work.next, _overdue_moves(work.overdue))
 
         def settle() -> None:

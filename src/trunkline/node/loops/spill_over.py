@@ -7,15 +7,17 @@ import math
 from collections.abc import Callable, Mapping, Sequence
 
 from trunkline.health.demand import NO_DEMAND, Demand, Lines, Rates
-from trunkline.node.agreed_demand import Agreement
-from trunkline.node.engine_state import EngineState
+from trunkline.impact.analyses import spills_of
 from trunkline.node.loops.loop import WATCH_CPU_SHARE, Loop, Now, Outcome, Trigger
-from trunkline.node.problems import DEMAND_INCOMPLETE, SPILLING, Finding
-from trunkline.node.query_rates import MIN_COUNTED_SECONDS, WINDOW
-from trunkline.node.query_sum import MISSING_AFTER, QuerySum
+from trunkline.node.problems import Finding
+from trunkline.node.traffic.agreed_demand import Agreement
+from trunkline.node.traffic.query_rates import MIN_COUNTED_SECONDS, WINDOW
+from trunkline.node.traffic.query_sum import MISSING_AFTER, QuerySum
 from trunkline.reasons.reason import Reason
+from trunkline.results.problem_types import DEMAND_INCOMPLETE, SPILLING
 from trunkline.runtime.threads import off_loop
 from trunkline.snapshot.spill_steps import Pacer
+from trunkline.snapshot.state import EngineState
 
 IDLE_INTERVAL = 10.0
 """Seconds between two decisions while no clients spill over. Such decisions change no answer, and only prepare for a
@@ -168,7 +170,7 @@ class MissingDemandWatch(Loop):
         names = tuple(name for name, silence in self._queries.silences().items() if silence >= MISSING_AFTER)
         if not (names and await _spill_addresses(self._published())):
             return Outcome()
-        reason = Reason(DEMAND_INCOMPLETE, nodes=names, name=names[0], minutes=round(FOLLOW_INCREASES_AFTER / 60))
+        reason = Reason(DEMAND_INCOMPLETE.code, nodes=names, name=names[0], minutes=round(FOLLOW_INCREASES_AFTER / 60))
         return Outcome(findings=[Finding(DEMAND_INCOMPLETE, reason, names)])
 
 
@@ -190,10 +192,10 @@ class SpillWatch(Loop):
     async def step(self, now: Now) -> Outcome:
         """Reports the full addresses, with the shares."""
         published = self._published()
-        spills = await off_loop(lambda: published.spills, len(published.compiled.spill.spilling))
+        spills = await off_loop(lambda: spills_of(published), len(published.compiled.spill.spilling))
         if spills is None:
             return Outcome()
-        return Outcome(findings=[Finding(SPILLING, Reason(SPILLING, cause=spills.reason), spills.full_addresses)])
+        return Outcome(findings=[Finding(SPILLING, Reason(SPILLING.code, cause=spills.reason), spills.full_addresses)])
 
 
 async def _spill_addresses(published: EngineState) -> frozenset[str]:

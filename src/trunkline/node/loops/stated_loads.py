@@ -14,8 +14,9 @@ from trunkline.health.health_state import HealthState
 from trunkline.health.resolution import Resolutions
 from trunkline.health.utilisation import StatedLoad, StatedOverload, stated_load
 from trunkline.node.loops.loop import WATCH_CPU_SHARE, Loop, Now, Outcome
-from trunkline.node.problems import LOAD_IGNORED, Finding
+from trunkline.node.problems import Finding
 from trunkline.reasons.reason import Reason
+from trunkline.results.problem_types import LOAD_IGNORED
 from trunkline.results.traffic import RECOVERY_SHARE, overload_threshold
 from trunkline.runtime.memory import Latest
 from trunkline.runtime.threads import off_loop
@@ -146,7 +147,7 @@ class StatedLoads(Loop):
         if not reasons:
             return []
         unnamed = reasons[MAX_NAMED_FIGURES:]
-        reason = Reason(LOAD_IGNORED, causes=tuple(reasons[:MAX_NAMED_FIGURES]), more=len(unnamed) or None)
+        reason = Reason(LOAD_IGNORED.code, causes=tuple(reasons[:MAX_NAMED_FIGURES]), more=len(unnamed) or None)
         return [Finding(LOAD_IGNORED, reason, subjects=self.ignored.keys())]
 
 

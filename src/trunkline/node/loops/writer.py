@@ -6,6 +6,7 @@ import asyncio
 from collections.abc import Awaitable, Callable, Sequence
 from dataclasses import dataclass, replace
 
+from trunkline.documents.config import Config, Key
 from trunkline.errors import Conflict, StoreUnreadable
 from trunkline.node.loops.loop import DerivedChange
 from trunkline.node.staged_documents import StagedDocuments
@@ -39,20 +40,25 @@ class DerivedWriter:
             change = self._without_delayed(change)
         if not (change.put or change.deleted):
             return True
+        why = str(change.reason)
         revision = None
         timeout = URGENT_WRITE_TIMEOUT if change.is_urgent else None
         try:
+            if change.is_urgent:
+                self.documents.require_written(_keys_of(change))
             async with asyncio.timeout(timeout), self.lock:
-                revision = await self.write_edits(_conditional_edits(change), change.reason, change.author)
+                revision = await self.write_edits(_conditional_edits(change), why, change.author)
         except Conflict as conflict:
-            log.info(f"not written ({change.reason}): {conflict}")
+            log.info(f"not written ({why}): {conflict}")
             return False
         except (StoreUnreadable, TimeoutError):
             if not change.is_urgent:
                 raise
-            await self.documents.change_without_store(change.put, change.deleted)
-        entry = Entry("change", user=change.author, why=change.reason, revision=revision)
-        entry.name_objects([*((document.kind, document.key) for document in change.put), *change.deleted])
+            if _is_outdated(change, self.documents.config):
+                return False
+            await self.documents.change_without_store(change.put, change.deleted, by=change.author, why=why)
+        entry = Entry("change", user=change.author, why=why, revision=revision)
+        entry.name_objects(_keys_of(change))
         AUDIT_LOG.write(entry)
         return True
 
@@ -65,6 +71,15 @@ class DerivedWriter:
             put=[document for key, document in put.items() if key not in delayed],
             deleted=[key for key in change.deleted if key not in delayed],
         )
+
+
+def _keys_of(change: DerivedChange) -> list[Key]:
+    return [*((document.kind, document.key) for document in change.put), *change.deleted]
+
+
+def _is_outdated(change: DerivedChange, present: Config) -> bool:
+    """Whether one of its documents has changed since it was derived, such as an override that has been renewed."""
+    return any(present.documents.get(key) != change.base.documents.get(key) for key in _keys_of(change))
 
 
 def _conditional_edits(change: DerivedChange) -> list[Edit]:

@@ -1,0 +1,29 @@
+# Runs all tests each week with the newest versions of the Python dependencies, beyond the bounds in pyproject.toml.
+name: newest
+
+on:
+  schedule:
+    - cron: "17 3 * * 1"
+  workflow_dispatch:
+
+permissions:
+  contents: read
+
+jobs:
+  newest-libraries:
+    runs-on: ubuntu-latest
+    timeout-minutes: 60
+    container:
+      image: rust:1-bookworm
+      options: --init --privileged  # for network namespaces, mounts and AF_XDP
+    env:
+      PYTEST_ADDOPTS: --ignore=tests/project/test_requirements.py  # it expects the pinned versions
+    steps:
+      - uses: actions/checkout@v6
+        with:
+          persist-credentials: false
+      - run: git config --global --add safe.directory "$PWD"
+      - run: apt-get update && apt-get install --yes --no-install-recommends python3-venv python3-pip
+      - run: make tools install
+      - run: .venv/bin/python scripts/install_newest.py
+      - run: make test-all

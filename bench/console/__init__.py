@@ -1,1 +1,0 @@
-"""Benchmarks of the console: its pages, how soon they show a change, and DNS performance while pages are open."""

@@ -1,1 +1,0 @@
-"""Measures the engine with a million names and with two threads."""

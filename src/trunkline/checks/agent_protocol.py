@@ -1,0 +1,340 @@
+"""The JSON messages between a node and its agents: assignments to the agent, and reports back.
+
+Times are sent relative to now, in seconds, because the clocks of the machines may differ.
+"""
+
+from __future__ import annotations
+
+import json
+from collections.abc import Iterable, Mapping
+from ipaddress import IPv4Address, IPv6Address
+from typing import Annotated, Any, Literal, Self
+
+from pydantic import AfterValidator, ConfigDict, Field, ValidationError, field_validator, model_validator
+
+from trunkline.documents.dns_name import DomainName
+from trunkline.documents.document import Name, Part, Ttl
+from trunkline.documents.host import AddressType, Host
+from trunkline.documents.monitors.load_header import MAX_LOAD_LENGTH
+from trunkline.documents.monitors.monitor import Monitor, Port
+from trunkline.health.assignment import Assignment
+from trunkline.health.lookup import MAX_IPS, Lookup
+from trunkline.health.observation import Report, Task
+from trunkline.health.tally import Tally
+from trunkline.reasons.reason import Reason, read_reason, text
+from trunkline.results.checks import TaskState
+
+MAX_REPORTS = 100_000
+"""Maximum number of reports in a message."""
+
+MAX_SECONDS = 10_000_000_000
+"""The maximum duration in seconds, about 300 years. It can still be added to a point in time without an overflow."""
+
+MAX_REASON_LENGTH = 10_000
+"""Maximum number of characters of a reason, as text or as JSON."""
+
+SequenceNumber = Annotated[
+    int, Field(ge=0, lt=2**53, description="rises with each result, from a random start for each process; 0 if unknown")
+]
+
+
+def _drop_if_too_long(reason: dict[str, Any] | None) -> dict[str, Any] | None:
+    """Replaces a structured reason that is too long with None. A report still has the reason as text, in `detail`."""
+    if reason is not None and len(json.dumps(reason)) > MAX_REASON_LENGTH:
+        return None
+    return reason
+
+
+class Message(Part):
+    """The base class of all messages. Unknown fields are ignored, because the sender may be a newer release."""
+
+    model_config = ConfigDict(extra="ignore")
+
+
+class AssignedCheck(Message):
+    """One task to run: checks the endpoint of an address with a monitor."""
+
+    address: Name
+    endpoint: str
+    monitor: Name
+    port: Port | None = None
+    ip: str = Field("", max_length=45, description="for a flattened address: the IP address to connect to")
+
+    @property
+    def task(self) -> Task:
+        """The health task."""
+        return Task(self.address, self.monitor, self.port, self.ip)
+
+
+class CheckReport(AssignedCheck):
+    """The current report of one location on one task."""
+
+    endpoint: str = Field(max_length=1000, description="what it checked; a report on another endpoint is ignored")
+    state: Literal["ok", "alert", "no_data"]
+    detail: str = Field("", max_length=MAX_REASON_LENGTH, description="what was seen, in words")
+    ago: float = Field(ge=0, le=MAX_SECONDS, allow_inf_nan=False, description="seconds since its state began")
+    lasts: float = Field(
+        ge=0, le=MAX_SECONDS, allow_inf_nan=False, description="seconds for which it counts from now on"
+    )
+    late: float = Field(
+        0, ge=0, le=MAX_SECONDS, allow_inf_nan=False, description="seconds by which the location's checks are late"
+    )
+    retries: bool = Field(False, description="the location uses the monitor's retry_interval")
+    unable: bool = Field(False, description="the check cannot be run from that location now")
+    has_references: bool = Field(False, description="the location has reference addresses")
+    checked: float | None = Field(
+        None, ge=0, le=MAX_SECONDS, allow_inf_nan=False, description="seconds since the check"
+    )
+    latency: float | None = Field(None, ge=0, le=MAX_SECONDS, allow_inf_nan=False, description="seconds, if answered")
+    reason: Annotated[dict[str, Any] | None, AfterValidator(_drop_if_too_long)] = Field(
+        None, description="what was seen, as data"
+    )
+    load: str | None = Field(
+        None, max_length=MAX_LOAD_LENGTH, description="the value of the monitor's load_header; empty if it is missing"
+    )
+    sequence: SequenceNumber = 0
+
+    @classmethod
+    def of(cls, report: Report, endpoint: str, now: float, *, with_reason: bool = False) -> CheckReport:
+        """The message for a report that is sent at `now`, in seconds since the epoch.
+
+        Without `with_reason`, the reason is sent only as text: earlier releases refuse the field `reason`.
+        """
+        task = report.task
+        return cls.model_construct(
+            address=task.address,
+            endpoint=endpoint,
+            monitor=task.monitor,
+            port=task.port,
+            ip=task.ip,
+            state=report.state.value,
+            detail=report.detail[:MAX_REASON_LENGTH],
+            ago=min(max(0.0, now - report.since), MAX_SECONDS),
+            lasts=max(0.0, report.expires - now),
+            late=report.late if with_reason else 0,
+            retries=report.retries,
+            unable=report.unable,
+            has_references=report.has_references,
+            checked=max(0.0, now - report.checked) if report.checked else None,
+            latency=report.latency,
+            reason=report.reason.as_json() if with_reason else None,
+            load=report.load,
+            sequence=report.sequence,
+        )
+
+    def report(self, location: str, now: float, max_lifetime: float) -> Report:
+        """The report in a message that was received at `now`. It expires after at most `max_lifetime` seconds."""
+        state = TaskState(self.state)
+        reason = read_reason(self.reason, self.detail)
+        since = now - self.ago
+        expires = now + min(self.lasts, max_lifetime)
+        checked = 0.0 if self.checked is None else max(0.0, now - self.checked)
+        return Report(
+            self.task,
+            location,
+            state,
+            reason,
+            since,
+            expires,
+            late=self.late,
+            retries=self.retries,
+            unable=self.unable,
+            has_references=self.has_references,
+            checked=checked,
+            latency=self.latency,
+            load=self.load,
+            sequence=self.sequence,
+        )
+
+
+Seconds = Annotated[float, Field(ge=0, le=MAX_SECONDS, allow_inf_nan=False)]
+
+IpAddresses = Annotated[tuple[Annotated[str, Field(max_length=45)], ...], Field(max_length=MAX_IPS)]
+
+
+class AssignedHost(Message):
+    """A host name to resolve for a record type, because it is flattened."""
+
+    name: DomainName
+    type: AddressType
+
+
+class LookupReport(AssignedHost):
+    """The latest lookup of a host at one location."""
+
+    line: str = Field("", max_length=64, description="the line whose client subnet was sent; empty without a subnet")
+    ips: IpAddresses = Field((), description="after a failure or NXDOMAIN: the last IP addresses")
+    ttl: Ttl = 0
+    exists: bool = Field(True, description="false after NXDOMAIN")
+    canonical_name: str = Field("", max_length=1024, description="the end of the CNAME chain")
+    ignores_subnet: bool = Field(False, description="the response does not depend on the client subnet")
+    denied: IpAddresses = Field((), description="the IP addresses that a node has dropped")
+    failure: Annotated[dict[str, Any] | None, AfterValidator(_drop_if_too_long)] = Field(
+        None, description="why the latest attempt had no result"
+    )
+    resolved: Seconds | None = Field(None, description="seconds since the last result")
+    attempted: Seconds = Field(description="seconds since the latest attempt")
+    sequence: SequenceNumber = 0
+
+    @model_validator(mode="after")
+    def _has_ips_of_its_type(self) -> Self:
+        parse = IPv4Address if self.type == "A" else IPv6Address
+        for ip in self.ips:
+            parse(ip)  # raises a ValueError
+        return self
+
+    @classmethod
+    def of(cls, lookup: Lookup, now: float) -> LookupReport:
+        """The message for a lookup that is sent at `now`, in seconds since the epoch."""
+        return cls.model_construct(
+            name=lookup.host.name,
+            type=lookup.host.type,
+            line=lookup.line,
+            ips=lookup.ips,
+            ttl=lookup.ttl,
+            exists=lookup.exists,
+            canonical_name=lookup.canonical_name,
+            ignores_subnet=lookup.ignores_subnet,
+            denied=lookup.denied,
+            failure=lookup.failure.as_json() if lookup.failure else None,
+            resolved=max(0.0, now - lookup.resolved) if lookup.resolved else None,
+            attempted=max(0.0, now - lookup.attempted),
+            sequence=lookup.sequence,
+        )
+
+    def lookup(self, location: str, now: float) -> Lookup:
+        """The lookup in a message that was received at `now`."""
+        return Lookup(
+            Host(self.name, self.type),
+            location,
+            self.line,
+            ips=self.ips,
+            ttl=self.ttl,
+            exists=self.exists,
+            canonical_name=self.canonical_name,
+            ignores_subnet=self.ignores_subnet,
+            denied=self.denied,
+            failure=read_reason(self.failure, "") if self.failure else None,
+            resolved=0.0 if self.resolved is None else now - self.resolved,
+            attempted=now - self.attempted,
+            sequence=self.sequence,
+        )
+
+
+class Assignments(Message):
+    """The tasks that a location should run, and their monitors.
+
+    `reports` are the location's last reports on these tasks, so that a restarted agent continues with the last state.
+    `reasons` says that the node accepts reports with a reason; nodes of earlier releases do not.
+    """
+
+    place: Name
+    monitors: tuple[Monitor, ...]
+    tasks: tuple[AssignedCheck, ...]
+    reports: tuple[CheckReport, ...] = ()
+    reasons: bool = True
+    nodes: tuple[str, ...] = Field((), description="the URLs of all nodes that have one; each takes reports")
+    hosts: tuple[AssignedHost, ...] = Field((), description="what to look up with the location's own resolver")
+    ip_tasks: tuple[AssignedCheck, ...] = Field(
+        (), description="the tasks that have an `ip`; in `tasks`, earlier releases would run them on the host name"
+    )
+    load_headers: Mapping[Name, str] = Field(
+        {}, description="the `load_header` of monitors, by name; earlier releases would skip a monitor with that field"
+    )
+    retry_intervals: Mapping[Name, float] = Field(
+        {}, description="the `retry_interval` of monitors, by name; earlier releases check without it"
+    )
+
+
+class Reports(Message):
+    """The reports of a location on many tasks."""
+
+    place: Name
+    reports: Annotated[tuple[CheckReport, ...], Field(max_length=MAX_REPORTS)]
+    lookups: Annotated[tuple[LookupReport, ...], Field(max_length=MAX_REPORTS)] = ()
+    serial_offsets: Mapping[DomainName, Annotated[int, Field(ge=0, lt=2**31)]] = Field(
+        default_factory=dict, description="from nodes only: what flattening adds to the serial of each zone"
+    )
+
+    @field_validator("reports", "lookups", mode="before")
+    @classmethod
+    def _count_first(cls, reports: Any) -> Any:
+        """Refuses a list with too many reports early. Otherwise pydantic would validate them all before counting."""
+        if isinstance(reports, list) and len(reports) > MAX_REPORTS:
+            raise ValueError(Reason("too_long", max_length=MAX_REPORTS, count=len(reports)))
+        return reports
+
+
+def previous_tallies(message: Mapping[str, Any], now: float) -> dict[tuple[Task, str], Tally]:
+    """The tallies that follow from the last reports in a message with assignments."""
+    tallies = {}
+    for fields in message.get("reports", ()):
+        report = CheckReport.model_validate(fields)
+        since = now - report.ago
+        tally = Tally(TaskState(report.state), failures=0, since=since, reason=text(report.detail))
+        tallies[report.task, report.endpoint] = tally
+    return tallies
+
+
+def encode_assignments(
+    location: str, assignments: Mapping[Task, Assignment], hosts: Iterable[Host] = ()
+) -> Assignments:
+    """The message with the assignments of a location. Equal assignments always give the same message."""
+    by_name = {assignment.monitor.name: assignment.monitor for assignment in assignments.values()}
+    monitors = []
+    load_headers = {}
+    retry_intervals = {}
+    for name, monitor in sorted(by_name.items()):
+        if monitor.utilisation_header:
+            load_headers[name] = monitor.utilisation_header
+            monitor = monitor.model_copy(update={"load_header": None})
+        if monitor.retry_interval is not None:
+            retry_intervals[name] = monitor.retry_interval
+            monitor = monitor.model_copy(update={"retry_interval": None})
+        if monitor.team:  # a check does not depend on the team, and older agents refuse that field
+            monitor = monitor.model_copy(update={"team": None})
+        monitors.append(monitor)
+    checks = tuple(
+        AssignedCheck.model_construct(
+            address=task.address, endpoint=assignments[task].endpoint, monitor=task.monitor, port=task.port, ip=task.ip
+        )
+        for task in sorted(assignments, key=str)
+    )
+    assigned_hosts = tuple(AssignedHost.model_construct(name=name, type=type_) for name, type_ in sorted(hosts))
+    return Assignments.model_construct(
+        place=location,
+        monitors=tuple(monitors),
+        tasks=tuple(check for check in checks if not check.ip),
+        hosts=assigned_hosts,
+        ip_tasks=tuple(check for check in checks if check.ip),
+        load_headers=load_headers,
+        retry_intervals=retry_intervals,
+    )
+
+
+def decode_hosts(message: Mapping[str, Any]) -> set[Host]:
+    """The hosts in a message with assignments."""
+    assigned = map(AssignedHost.model_validate, message.get("hosts", ()))
+    return {Host(host.name, host.type) for host in assigned}
+
+
+def decode_assignments(message: Mapping[str, Any]) -> tuple[dict[Task, Assignment], list[str]]:
+    """The assignments in a message, and a warning for each monitor that this version does not support."""
+    monitors: dict[str, Monitor] = {}
+    warnings: list[str] = []
+    for fields in message["monitors"]:
+        name = fields["name"]
+        if load_header := message.get("load_headers", {}).get(name):
+            fields = {**fields, "load_header": load_header}
+        if retry_interval := message.get("retry_intervals", {}).get(name):
+            fields = {**fields, "retry_interval": retry_interval}
+        try:
+            monitors[name] = Monitor.model_validate(fields)
+        except ValidationError as error:
+            warnings.append(f"monitor {name} cannot be run by this version: {error.errors()[0]['msg']}")
+    assignments = {}
+    for fields in (*message["tasks"], *message.get("ip_tasks", ())):
+        check = AssignedCheck.model_validate(fields)
+        if check.monitor in monitors:
+            assignments[check.task] = Assignment(monitors[check.monitor], check.endpoint)
+    return assignments, warnings

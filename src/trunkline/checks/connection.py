@@ -1,0 +1,217 @@
+"""TCP and TLS connections for checks.
+
+The TLS settings are explicit, so that they do not depend on the version and build of Python. Python's defaults change
+between versions, and refuse servers that browsers and curl accept.
+"""
+
+from __future__ import annotations
+
+import asyncio
+import os
+import ssl
+import time
+from functools import lru_cache
+from typing import cast
+
+from trunkline.checks.errors import HungUp
+from trunkline.checks.local_cause import require_unreserved
+from trunkline.documents.monitors.requests import TlsOptions
+from trunkline.errors import CannotProbe
+from trunkline.reasons.reason import Reason
+
+MAX_BUFFERED_BYTES = 65_536
+"""Maximum number of received bytes that are buffered. Reading from the server is paused above this."""
+
+MAX_CONTEXTS = 4096
+"""The maximum number of TLS contexts that are cached, one for each combination of TLS settings."""
+
+_NO_NAME = "0.0.0.0"
+"""Passing this as the server name makes the handshake omit SNI, because IP addresses are never sent in SNI (RFC 6066
+section 3)."""
+
+PERMISSIVE_CIPHERS = "DEFAULT:@SECLEVEL=0"
+"""OpenSSL's default ciphers, including those without forward secrecy or with SHA-1. Level 0 permits keys and signatures
+of any strength, and TLS 1.0 and 1.1, which need SHA-1."""
+
+SECURE_CIPHERS = "DEFAULT:@SECLEVEL=2"
+"""OpenSSL's default ciphers, but only keys and signatures with at least 112 bits of security. Used when certificates
+are verified."""
+
+_LEGACY_SERVER_CONNECT = 0x4
+"""SSL_OP_LEGACY_SERVER_CONNECT, which permits servers without secure renegotiation (RFC 5746). The module `ssl` has a
+constant for it only since Python 3.12."""
+
+_VERIFY_FLAGS = ssl.VERIFY_X509_TRUSTED_FIRST | ssl.VERIFY_X509_PARTIAL_CHAIN
+"""The flags that curl uses: a trusted intermediate certificate is enough. VERIFY_X509_STRICT, a default since Python
+3.13, is not used: it refuses private authorities that were created with `openssl req -x509`."""
+
+
+class Connection(asyncio.Protocol):
+    """A connection with only the functions that checks need. asyncio's streams take twice as much CPU time."""
+
+    def __init__(self) -> None:
+        self._received = bytearray()
+        self._closed = False
+        self._paused = False
+        self._error: Exception | None = None
+        self._reader: asyncio.Future[None] | None = None
+
+    def write(self, data: bytes) -> None:
+        """Sends data without waiting, unless the connection is closed."""
+        if data and not self.transport.is_closing():
+            self.transport.write(data)
+
+    @property
+    def unread(self) -> bytes:
+        """The data that the next `read` would return at once."""
+        return bytes(self._received)
+
+    async def read(self) -> bytes:
+        """Returns the data received since the last call, and waits if there is none. Empty if the server has closed the
+        connection. Raises OSError if the connection was lost."""
+        if not (self._received or self._closed):
+            self._reader = asyncio.get_running_loop().create_future()
+            await self._reader
+        if self._error and not self._received:
+            raise self._error
+        data = bytes(self._received)
+        self._received.clear()
+        if self._paused and not self._closed:
+            self._paused = False
+            self.transport.resume_reading()
+        return data
+
+    def close(self) -> None:
+        """Closes the connection at once, without a TLS shutdown: a server that hangs would delay it."""
+        self.transport.abort()
+
+    def connection_made(self, transport: asyncio.BaseTransport) -> None:
+        """Called by asyncio, like the two methods below; see asyncio.Protocol."""
+        self.transport = cast(asyncio.Transport, transport)  # uvloop's transports do not inherit from asyncio's
+
+    def data_received(self, data: bytes) -> None:
+        self._received += data
+        if len(self._received) >= MAX_BUFFERED_BYTES and not self._paused:
+            self._paused = True
+            self.transport.pause_reading()
+        self._wake()
+
+    def connection_lost(self, exc: Exception | None) -> None:
+        self._closed = True
+        self._error = exc
+        self._wake()
+
+    def _wake(self) -> None:
+        if self._reader and not self._reader.done():
+            self._reader.set_result(None)
+
+
+async def connect(
+    address: str, port: int, tls: TlsOptions | None, name: str, alpn: str, source: str | None = None
+) -> Connection:
+    """Connects to an IP address. The caller has to close the connection.
+
+    `name` is the TLS server name; `tls.name` takes precedence over it. `alpn` is the application protocol (RFC 7301),
+    or empty. `source` is the local address of a connection without TLS; if it is None, the system selects the address.
+    """
+    loop = asyncio.get_running_loop()
+    if tls is None:
+        local_address = (source, 0) if source else None
+        transport, connection = await loop.create_connection(Connection, address, port, local_addr=local_address)
+    else:
+        if tls.client_certificate and _expiry_of(tls.client_certificate) < time.time():
+            raise CannotProbe(Reason("client_certificate_expired"))  # all servers would refuse it, and seem to be down
+        context = tls_context(tls.verify, alpn, tls.ca_certificate, tls.client_certificate, tls.client_key)
+        name = tls.name or name
+        server = name if tls.sni and _is_valid_sni(name) else _NO_NAME
+        try:
+            transport, connection = await loop.create_connection(
+                Connection, address, port, ssl=context, server_hostname=server
+            )
+        except ConnectionError as error:
+            if error.errno is None:  # with an errno, the TCP connection itself failed
+                raise HungUp(Reason("tls_closed")) from None
+            raise
+    try:
+        require_unreserved(transport.get_extra_info("socket").fileno())
+    except BaseException:
+        connection.close()
+        raise
+    return connection
+
+
+def _is_valid_sni(name: str) -> bool:
+    """Whether the name can be sent as SNI. Host names stored by earlier releases may have an empty or
+    overlong label."""
+    try:
+        name.encode("idna")
+    except UnicodeError:
+        return False
+    return True
+
+
+def certificate_left(connection: Connection) -> float | None:
+    """Seconds until the server's certificate expires; None without TLS, or if the certificate cannot be parsed."""
+    from cryptography import x509  # a large module that few monitors need
+
+    tls = connection.transport.get_extra_info("ssl_object")
+    certificate = tls.getpeercert(binary_form=True) if tls else None
+    if not certificate:
+        return None
+    try:
+        expires = x509.load_der_x509_certificate(certificate).not_valid_after_utc
+        return expires.timestamp() - time.time()
+    except ValueError:  # cryptography is stricter than OpenSSL, which accepted the certificate
+        return None
+
+
+@lru_cache(MAX_CONTEXTS)
+def _expiry_of(certificates: str) -> float:
+    """The expiry time of the first certificate in a PEM text, in seconds since the epoch."""
+    from cryptography import x509  # a large module that few monitors need
+
+    return x509.load_pem_x509_certificate(certificates.encode()).not_valid_after_utc.timestamp()
+
+
+@lru_cache(MAX_CONTEXTS)
+def tls_context(
+    verify: bool, alpn: str, ca_certificate: str | None, client_certificate: str | None, client_key: str | None
+) -> ssl.SSLContext:
+    """The context for all checks with these settings. Cached, because creating one takes longer than a handshake.
+
+    Without `ca_certificate`, it trusts the certificate authorities of this machine, or those in SSL_CERT_FILE. Raises
+    CannotProbe if OpenSSL refuses a certificate or the key.
+    """
+    context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
+    if alpn:
+        context.set_alpn_protocols([alpn])
+    if verify:
+        context.verify_flags = _VERIFY_FLAGS
+        context.minimum_version = ssl.TLSVersion.TLSv1_2  # Debian's Python sets no minimum
+        context.set_ciphers(SECURE_CIPHERS)
+    else:
+        context.check_hostname = False
+        context.verify_mode = ssl.CERT_NONE
+        context.minimum_version = ssl.TLSVersion.MINIMUM_SUPPORTED
+        context.options |= _LEGACY_SERVER_CONNECT
+        context.set_ciphers(PERMISSIVE_CIPHERS)
+    try:
+        if ca_certificate:  # Python refuses non-ASCII characters, even in the comments between certificates
+            context.load_verify_locations(cadata=ca_certificate.encode("ascii", "replace").decode())
+        elif verify:
+            context.load_default_certs()
+        if client_certificate:
+            _load_client_certificate(context, f"{client_certificate}\n{client_key}\n")
+    except ssl.SSLError as error:
+        cause = (error.reason or str(error)).replace("_", " ").lower()
+        raise CannotProbe(Reason("certificates_unusable", error=cause)) from None
+    return context
+
+
+def _load_client_certificate(context: ssl.SSLContext, certificates_and_key: str) -> None:
+    """Loads the certificates and the key. Python reads keys only from files, so this creates a file in memory, and the
+    key never reaches the disk."""
+    with os.fdopen(os.memfd_create("client-certificate"), "w", encoding="utf-8") as file:
+        file.write(certificates_and_key)
+        file.flush()
+        context.load_cert_chain(f"/proc/self/fd/{file.fileno()}", password="")

@@ -1,0 +1,236 @@
+"""Runs a single check of an address: sends the request of the monitor, and evaluates the response."""
+
+from __future__ import annotations
+
+import secrets
+from collections import defaultdict
+from collections.abc import Iterable, Mapping, Sequence
+from dataclasses import replace
+from time import monotonic
+from typing import NamedTuple, Protocol, cast
+
+from trunkline.checks.errors import (
+    CONNECTION_LOST_ERRORS,
+    BadReply,
+    NoAnswer,
+    Unfinished,
+    describe_error,
+    find_cause,
+    has_no_source,
+    is_unreachable,
+)
+from trunkline.checks.http import send_request
+from trunkline.checks.local_cause import LocalCause
+from trunkline.checks.reach import Checked, Reach, Reference, require_route
+from trunkline.checks.searches import run_search
+from trunkline.checks.target import Target, try_in_turn
+from trunkline.checks.tcp import converse
+from trunkline.checks.time_limit import TimeLimit
+from trunkline.checks.transports import echo, exchange
+from trunkline.documents.failover_time import lasts
+from trunkline.documents.monitors.monitor import Monitor
+from trunkline.documents.monitors.requests import HttpReply, HttpRequest, PingRequest, TcpRequest, UdpRequest
+from trunkline.errors import CannotProbe
+from trunkline.health.observation import Observation
+from trunkline.reasons.reason import Reason, reason_of, several
+from trunkline.runtime.destinations import DEFAULT, Destinations
+
+
+class Prober(Protocol):
+    """Anything that can check a server."""
+
+    async def check(self, monitor: Monitor, endpoint: str, port: int | None, ip: str = "") -> Observation:
+        """Checks once, for at most `monitor.timeout` seconds. `endpoint` is an IP address or a domain name.
+        With `ip`, the check connects to that IP address of the domain name.
+
+        If `port` is None, the port of the monitor is used, or else the default port of the protocol. Raises CannotProbe
+        if this machine is the cause of a failure. All other failures are returned as an Observation.
+        """
+        ...
+
+
+class NetworkProber:
+    """Checks over the network, but only in permitted `destinations`.
+
+    `references` are addresses and ports that are tested if a server does not respond; see Reach.
+    """
+
+    def __init__(self, references: Iterable[tuple[str, int | None]] = (), destinations: Destinations = DEFAULT) -> None:
+        self.reach = Reach([Reference(address, port) for address, port in references])
+        self._destinations = destinations
+
+    async def check(self, monitor: Monitor, endpoint: str, port: int | None, ip: str = "") -> Observation:
+        """See Prober.check."""
+        actual_port = monitor.port_for(port)
+        if actual_port is None and monitor.takes_port:
+            raise CannotProbe(Reason("no_port", monitor=monitor.name))
+        target = Target(endpoint, actual_port or 0, monitor.ip_version, self._destinations)
+        checked = Checked(ip or endpoint, target.port, monitor.name)
+        began = monotonic()
+        try:
+            outcome = await _check_target(monitor, target, ip)
+        except CannotProbe as error:
+            if reason_of(error).code != "no_route" or not self.reach.has_lost_route(checked):
+                raise
+            outcome = _Outcome(Observation(False, Reason("route_lost")), is_unreachable=True)
+        observation = outcome.observation
+        is_isolated = False
+        if outcome.is_unreachable:
+            is_isolated = not await self.reach.note_silence(checked, lasts(monitor), began)
+        elif observation.latency is not None or not observation.ok:  # a UDP check can pass without a response
+            self.reach.note_response(checked, lasts(monitor))
+        if not (is_isolated or self.reach.has_references):
+            return observation
+        return replace(observation, is_isolated=is_isolated, has_references=self.reach.has_references)
+
+
+class _Outcome(NamedTuple):
+    """The result of a check."""
+
+    observation: Observation
+    is_unreachable: bool = False
+    """Whether there was no sign of the server at all, so that the network of this machine may be the cause."""
+
+
+async def _check_target(monitor: Monitor, target: Target, ip: str) -> _Outcome:
+    if ip:
+        (permitted,) = await target.addresses_of(ip)
+        return await _check_address(monitor, replace(target, chosen=permitted), monitor.timeout)
+    if target.is_name:
+        return await _check_name(monitor, target, monitor.timeout)
+    return await _check_address(monitor, target, monitor.timeout)
+
+
+async def _check_name(monitor: Monitor, target: Target, seconds: float) -> _Outcome:
+    """Checks the addresses of a domain name until one passes.
+
+    The checks start one after the other, spread evenly over the first half of the time limit. A check keeps running
+    when the next one starts.
+    """
+    limit = TimeLimit(seconds)
+    began = monotonic()
+    try:
+        async with limit:
+            addresses = await target.addresses_of(target.endpoint)
+    except Exception as error:
+        return _Outcome(Observation(False, describe_error(error)))
+    elapsed = monotonic() - began - limit.lost
+    remaining = max(0.0, seconds - elapsed)
+    if len(addresses) == 1:
+        return await _check_address(monitor, replace(target, chosen=addresses[0]), remaining)
+
+    async def attempt(address: str, waited: float) -> _Outcome | CannotProbe:
+        try:
+            return await _check_address(monitor, replace(target, chosen=address), remaining - waited)
+        except CannotProbe as error:
+            return error
+
+    delay = remaining / 2 / len(addresses)
+    results = await try_in_turn(addresses, attempt, _passes, delay)
+    return _summary(results)
+
+
+def _passes(result: _Outcome | CannotProbe | None) -> bool:
+    return isinstance(result, _Outcome) and result.observation.ok
+
+
+def _summary(results: Mapping[str, _Outcome | CannotProbe | None]) -> _Outcome:
+    """The outcome for a name from the results of its addresses; see try_in_turn.
+
+    If this machine has no route to an address, CannotProbe is raised only if no other address of the name could be
+    checked.
+    """
+    *_, last = results.values()  # a result that passes, if there is one, comes last
+    if isinstance(last, _Outcome) and last.observation.ok:
+        failures = {address: result for address, result in results.items() if result is not last}
+        reason = several([last.observation.reason, *_failure_reasons(failures)])
+        return _Outcome(replace(last.observation, reason=reason))
+    local_errors = [result for result in results.values() if isinstance(result, CannotProbe)]
+    none_was_checked = len(local_errors) == len(results)
+    for error in local_errors:
+        if none_was_checked or error.cause != LocalCause.NO_ROUTE:
+            raise error
+    outcomes = [result for result in results.values() if isinstance(result, _Outcome)]
+    all_unreachable = all(outcome.is_unreachable for outcome in outcomes)
+    return _Outcome(Observation(False, several(_failure_reasons(results))), all_unreachable)
+
+
+def _failure_reasons(results: Mapping[str, _Outcome | CannotProbe | None]) -> Sequence[Reason]:
+    """Why addresses failed. Addresses that failed for the same reason are listed together."""
+    by_reason: defaultdict[Reason, list[str]] = defaultdict(list)
+    for address, result in results.items():
+        match result:
+            case _Outcome():
+                reason = result.observation.reason
+            case CannotProbe():
+                reason = reason_of(result)
+            case _:
+                reason = Reason("no_answer_yet")
+        by_reason[reason].append(address)
+    return [Reason("at_addresses", addresses=tuple(addresses), cause=reason) for reason, addresses in by_reason.items()]
+
+
+async def _check_address(monitor: Monitor, target: Target, seconds: float) -> _Outcome:
+    """Checks one address. Raises CannotProbe if there is evidence that this machine is the cause of a failure."""
+    limit = TimeLimit(seconds)
+    try:
+        return _Outcome(await _check(monitor, target, limit, seconds))
+    except CannotProbe:
+        raise
+    except TimeoutError as error:
+        if cause := find_cause(error, CannotProbe, BadReply):
+            return _Outcome(Observation(False, describe_error(cause)))
+        reason = Reason("no_answer", seconds=monitor.timeout)
+    except Exception as error:
+        if has_no_source(error):
+            require_route(await target.address())
+        reason = describe_error(error)
+        if limit.paused and find_cause(error, *CONNECTION_LOST_ERRORS):
+            raise CannotProbe(Reason("process_paused", cause=reason)) from error
+        if not is_unreachable(error):
+            return _Outcome(Observation(False, reason))
+    require_route(await target.address())
+    return _Outcome(Observation(False, reason), is_unreachable=True)
+
+
+async def _check(monitor: Monitor, target: Target, limit: TimeLimit, seconds: float) -> Observation:
+    """Sends the monitor's request and judges the response. Raises NoAnswer if an expected response does not arrive.
+
+    Ping and UDP apply the time limit themselves, because a missing response can be a valid result for them.
+    """
+    request = monitor.request(secrets.randbits(16))
+    match request:
+        case PingRequest():
+            echoed = await echo(request.packets, target, seconds)
+            finding = request.judge(echoed)
+            latency = echoed.latency
+        case UdpRequest():
+            datagram = await exchange(request.payload, target, seconds)
+            finding = request.judge(datagram)
+            latency = datagram.latency
+        case TcpRequest():
+            received = await converse(request, target, limit, seconds)
+            finding = await run_search(request.judge, received, request.pattern_size * len(received.data), monitor.name)
+            latency = received.latency
+        case HttpRequest():
+            reply = await _response(request, target, limit)
+            size = len(reply.head) + len(reply.body)
+            finding = await run_search(request.judge, reply, request.pattern_size * size, monitor.name)
+            latency = reply.latency
+        case _:
+            raise CannotProbe(Reason("no_transport", protocol=monitor.protocol, kind=type(request).__name__))
+    if latency is None and not finding.ok:
+        raise NoAnswer(finding.reason)
+    return Observation(finding.ok, finding.reason, latency, finding.load)
+
+
+async def _response(request: HttpRequest, target: Target, limit: TimeLimit) -> HttpReply:
+    """The response, or the part of it that has arrived in time."""
+    try:
+        async with limit:
+            return await send_request(request, target)
+    except TimeoutError as error:
+        if unfinished := find_cause(error, Unfinished):
+            partial_reply = cast(HttpReply, unfinished.args[0])
+            return replace(partial_reply, is_late=True)
+        raise

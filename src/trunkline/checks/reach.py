@@ -1,0 +1,232 @@
+"""Finds out whether this machine or the server is the cause when a server does not respond.
+
+The failure counts if this location reaches something: a reference address if it has any, or else another server or
+another node.
+"""
+
+from __future__ import annotations
+
+import asyncio
+import errno
+import socket
+from collections import OrderedDict
+from collections.abc import Callable, Iterable, Iterator, Sequence
+from ipaddress import ip_address
+from itertools import islice
+from math import inf
+from time import monotonic
+from typing import NamedTuple
+from urllib.parse import urlsplit
+from urllib.request import getproxies, proxy_bypass
+
+from trunkline.checks.errors import describe_error, is_unreachable
+from trunkline.checks.local_cause import LocalCause
+from trunkline.checks.target import Target, family_of
+from trunkline.checks.time_limit import TimeLimit
+from trunkline.checks.transports import connect, echo
+from trunkline.documents.endpoint import endpoint_type
+from trunkline.documents.ip_text import join_host_port
+from trunkline.errors import CannotProbe
+from trunkline.reasons.reason import Reason
+from trunkline.runtime.logs import log
+
+REFERENCE_TEST_GAP = 1.0
+"""Minimum seconds between two tests of the references. All checks that fail in between share the next test."""
+
+REFERENCE_TIMEOUT = 1.0
+"""Seconds within which a reference has to respond."""
+
+REFERENCE_PACKETS = 2
+"""The number of packets in a ping of a reference. One reply is enough."""
+
+MAX_ROUTE_TESTS = 8
+"""How many other servers are tested for a route when that to one server has disappeared."""
+
+_DISCARD_PORT = 9
+"""The port that require_route connects its UDP socket to. Any port works, because nothing is sent."""
+
+
+def require_route(address: str) -> None:
+    """Raises CannotProbe if this machine has no route to an IP address, or only a route of the type `prohibit`.
+
+    Connecting a UDP socket only looks up the address in the routing table. ICMP errors from the network have no effect.
+    """
+    try:
+        with socket.socket(family_of(address), socket.SOCK_DGRAM) as udp:
+            udp.connect((address, _DISCARD_PORT))
+    except OSError as error:
+        # EADDRNOTAVAIL means here that this machine has no source address for the route, which counts as no route.
+        if error.errno != errno.EADDRNOTAVAIL:
+            describe_error(error)  # raises CannotProbe for other local causes, such as a lack of descriptors
+        raise CannotProbe(Reason("no_route", address=str(address)), LocalCause.NO_ROUTE) from error
+
+
+class Reference(NamedTuple):
+    """An IP address that should always respond to a ping or, if there is a port, to a TCP connection. A refused
+    connection is a response too."""
+
+    address: str
+    port: int | None = None
+
+    def __str__(self) -> str:
+        return self.address if self.port is None else join_host_port(self.address, self.port)
+
+
+class Checked(NamedTuple):
+    """What a check connects to. `server` is an IP address or a domain name."""
+
+    server: str
+    port: int
+    monitor: str
+
+
+class _RecentChecks:
+    """A set of checks, each of which is forgotten at a given time."""
+
+    def __init__(self) -> None:
+        self._ends: OrderedDict[Checked, float] = OrderedDict()
+
+    def add(self, checked: Checked, seconds: float) -> None:
+        now = monotonic()
+        self._ends[checked] = now + seconds
+        self._ends.move_to_end(checked)
+        while next(iter(self._ends.values())) < now:
+            self._ends.popitem(last=False)
+
+    def discard(self, checked: Checked) -> None:
+        self._ends.pop(checked, None)
+
+    def __contains__(self, checked: Checked) -> bool:
+        return self._ends.get(checked, -inf) > monotonic()
+
+    def __iter__(self) -> Iterator[Checked]:
+        """The newest first."""
+        return (checked for checked in reversed(self._ends) if checked in self)
+
+
+class Reach:
+    """What this location reaches. `node_urls` returns the URLs of the nodes that stand in for missing `references`."""
+
+    def __init__(self, references: Sequence[Reference], node_urls: Callable[[], Iterable[str]] = tuple) -> None:
+        self.has_references = bool(references)
+        self.node_urls = node_urls
+        self._references = tuple(references)
+        self._tests = ReferenceTests()
+        self._responding = {kind: _RecentChecks() for kind in ("IPv4", "IPv6", "domain")}
+        self._routed = _RecentChecks()
+
+    def note_response(self, checked: Checked, valid_for: float) -> None:
+        """Records that a server has responded, even if only with a refusal."""
+        self._responding[endpoint_type(checked.server)].add(checked, valid_for)
+        self._routed.add(checked, valid_for)
+
+    async def note_silence(self, checked: Checked, valid_for: float, began: float) -> bool:
+        """Records that a check, which `began` at this monotonic time, got no response. Returns whether something else
+        responds. Raises CannotProbe if there is evidence that this location is cut off."""
+        self._responding[endpoint_type(checked.server)].discard(checked)
+        self._routed.add(checked, valid_for)
+        if self._references:
+            if not await self._tests.any_responds(self._references, began):
+                raise CannotProbe(_all_silent(self._references), LocalCause.NETWORK)
+            return True
+        if any(map(any, self._responding.values())):
+            return True
+        nodes = _as_references(self.node_urls())
+        if nodes and not await self._tests.any_responds(nodes, began):
+            raise CannotProbe(Reason("nothing_responds"), LocalCause.NETWORK)
+        return bool(nodes)
+
+    def has_lost_route(self, checked: Checked) -> bool:
+        """Whether the route to a server has disappeared, while another machine with the same IP version responds and
+        still has one. A route that never existed says only that this location is unsuitable for the check."""
+        kind = endpoint_type(checked.server)
+        self._responding[kind].discard(checked)
+        if checked not in self._routed or kind == "domain":
+            return False
+        return any(_is_routed_elsewhere(other.server) for other in islice(self._responding[kind], MAX_ROUTE_TESTS))
+
+
+def _is_routed_elsewhere(address: str) -> bool:
+    """Whether there is a route to an IP address, and that address is not this machine's own."""
+    try:
+        with socket.socket(family_of(address), socket.SOCK_DGRAM) as udp:
+            udp.connect((address, _DISCARD_PORT))
+            source = ip_address(udp.getsockname()[0])
+    except OSError:
+        return False
+    return not source.is_loopback and source != ip_address(address)
+
+
+def _as_references(urls: Iterable[str]) -> list[Reference]:
+    """The hosts and ports of nodes. There are none if a proxy may be the only way to a node."""
+    references = []
+    for url in map(urlsplit, urls):
+        if getproxies().keys() & {url.scheme, "all"} and not proxy_bypass(url.hostname or ""):
+            return []
+        if url.hostname:
+            references.append(Reference(url.hostname, url.port or (443 if url.scheme == "https" else 80)))
+    return references
+
+
+class ReferenceTests:
+    """Tests references, at most once a second however many servers are silent."""
+
+    def __init__(self) -> None:
+        self._next_test: asyncio.Task[bool] | None = None
+        self._last_test = -inf
+        self._last_success = -inf
+        self._unusable: set[Reference] = set()
+
+    async def any_responds(self, references: Sequence[Reference], since: float) -> bool:
+        """Whether a reference responds to a test that begins after `since`, a monotonic time. An earlier test says
+        nothing about the time of the failure."""
+        if self._last_success > since:
+            return True
+        if self._next_test is None:
+            self._next_test = asyncio.create_task(self._test_all(references))
+        return await asyncio.shield(self._next_test)  # other checks wait for the same test
+
+    async def _test_all(self, references: Sequence[Reference]) -> bool:
+        await asyncio.sleep(self._last_test + REFERENCE_TEST_GAP - monotonic())
+        self._next_test = None
+        began = self._last_test = monotonic()
+        tests = [asyncio.create_task(self._responds(reference)) for reference in references]
+        try:
+            for test in asyncio.as_completed(tests):
+                if await test:
+                    self._last_success = max(began, self._last_success)
+                    return True
+            return False
+        finally:
+            for task in tests:
+                task.cancel()
+
+    async def _responds(self, reference: Reference) -> bool:
+        """Whether a reference responds. Also True if this process cannot run the test, because that is no evidence that
+        the network is down."""
+        try:
+            return await _test(reference)
+        except CannotProbe as error:
+            if reference not in self._unusable:
+                log.warning(f"the reference address {reference} is of no use: {error}")
+            self._unusable.add(reference)
+            return True
+
+
+def _all_silent(references: Sequence[Reference]) -> Reason:
+    if len(references) == 1:
+        return Reason("reference_silent", address=str(references[0]))
+    return Reason("references_silent", addresses=tuple(map(str, references)))
+
+
+async def _test(reference: Reference) -> bool:
+    target = Target(reference.address, reference.port or 0)
+    try:
+        if reference.port is None:
+            reply = await echo(REFERENCE_PACKETS, target, REFERENCE_TIMEOUT)
+            return bool(reply.round_trips)
+        async with TimeLimit(REFERENCE_TIMEOUT):
+            await connect(target)
+    except OSError as error:
+        return not is_unreachable(error)
+    return True

@@ -1,0 +1,1 @@
+"""The commands. `cli/command_table.py` lists them, and each is imported only when it is used."""

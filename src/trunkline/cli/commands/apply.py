@@ -1,0 +1,127 @@
+"""The commands apply and plan, which read documents from files."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterator, Sequence
+from contextlib import contextmanager
+from functools import partial
+from pathlib import Path
+from typing import TYPE_CHECKING, Annotated, TypeVar
+
+import typer
+
+from trunkline.cli.change_output import ListAll, print_change, render_applied, render_plan
+from trunkline.cli.errors import HAS_CHANGES
+from trunkline.cli.harm import Yes, confirm_harm, print_harm
+from trunkline.cli.options import AllNodes, IfRevision, Origin, Paths, Reason
+from trunkline.cli.session import Session
+from trunkline.errors import DocumentError
+from trunkline.runtime.memory import gc_paused
+
+if TYPE_CHECKING:
+    from trunkline.documents.document import Document
+    from trunkline.documents.reading.read import ParsedDocument
+    from trunkline.results.documents import ApplyResult, Plan
+    from trunkline.results.harm import Harm
+
+R = TypeVar("R", bound="ApplyResult | Plan")
+
+Send = Callable[[list["Document"]], R]
+"""Sends documents to the node, to apply or plan them, and returns its result."""
+Parsed = tuple["ParsedDocument", ...]
+
+Prune = Annotated[
+    bool,
+    typer.Option("--prune", help="Delete all objects that the files do not contain, except overrides and tokens."),
+]
+DetailedExitCode = Annotated[
+    bool, typer.Option("--detailed-exitcode", help="Exit with code 10 if there are changes, and 0 if not.")
+]
+
+
+@gc_paused()
+def apply(
+    session: Session,
+    paths: Paths,
+    prune: Prune = False,
+    if_revision: IfRevision = None,
+    reason: Reason = "",
+    origin: Origin = None,
+    wait: AllNodes = False,
+    yes: Yes = False,
+) -> None:
+    """Create or replace the objects (zones, pools, addresses …) in these files: all, or none if there is an error.
+
+    For example: trunkline apply gtm.yaml --reason 'a second data centre'
+    """
+    from trunkline.cli.files import with_source_lines  # slow to import
+    from trunkline.cli.progress import waiting_for_node
+
+    session.refuse_without_token()
+    confirmed: Harm | None = None
+
+    def send(documents: list[Document]) -> ApplyResult:
+        nonlocal confirmed
+        confirmed = confirm_harm(lambda: _plan(session, documents, prune=prune), yes=yes)
+        with waiting_for_node(len(documents)):
+            return session.client.apply(documents, why=reason, prune=prune, expected=if_revision)
+
+    result, parsed = _send_files(session, paths, origin, send)
+    locate = partial(with_source_lines, parsed=parsed)
+    print_change(session, result, wait, partial(render_applied, locate=locate), confirmed)
+
+
+@gc_paused()
+def plan(
+    session: Session,
+    paths: Paths,
+    prune: Prune = False,
+    detailed: DetailedExitCode = False,
+    origin: Origin = None,
+    list_all: ListAll = False,
+) -> None:
+    """Show what `apply` would change: objects, and the answer on each line.
+
+    For example: trunkline plan gtm.yaml --prune
+    """
+    from trunkline.cli.files import with_source_lines  # slow to import
+
+    session.refuse_without_token()
+    send = partial(_plan, session, prune=prune)
+    result, parsed = _send_files(session, paths, origin, send)
+    locate = partial(with_source_lines, parsed=parsed)
+    print_harm(result.harm)
+    session.print(result, render_plan(result, locate, list_all=list_all))
+    if detailed and (result.documents or result.answers):
+        raise typer.Exit(HAS_CHANGES)
+
+
+def _plan(session: Session, documents: list[Document], *, prune: bool) -> Plan:
+    from trunkline.cli.progress import waiting_for_node  # slow to import
+
+    with waiting_for_node(len(documents)):
+        return session.client.plan(documents, prune=prune)
+
+
+def _send_files(session: Session, paths: Sequence[Path], origin: str | None, send: Send[R]) -> tuple[R, Parsed]:
+    """Sends the objects in the files. Returns the node's result and the parsed objects. The caller needs the parsed
+    objects to add file and line to warnings."""
+    from trunkline.cli.files import read_paths, reading_warnings  # slow to import
+    from trunkline.cli.zone_files import documents_to_apply
+
+    parsed = read_paths(paths, origin)
+    with problems_located(parsed):
+        result = send(documents_to_apply(session.client, parsed))
+    warnings = (*reading_warnings(parsed), *result.warnings)
+    return session.client.replace(result, warnings=warnings), parsed
+
+
+@contextmanager
+def problems_located(parsed: Parsed) -> Iterator[None]:
+    """Adds file and line to the problems that the node reports within this block."""
+    from trunkline.cli.files import with_source_lines  # slow to import
+
+    try:
+        yield
+    except DocumentError as error:
+        raise DocumentError(with_source_lines(error.problems, parsed)) from None

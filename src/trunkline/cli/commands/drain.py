@@ -1,0 +1,276 @@
+"""The command drain: takes addresses out of the answers, now or at planned times."""
+
+from __future__ import annotations
+
+import math
+import time
+from collections.abc import Mapping, Sequence
+from typing import TYPE_CHECKING, Annotated
+
+import typer
+from rich.text import Text
+
+from trunkline.cli.addresses import (
+    Addresses,
+    Duration,
+    OverrideReason,
+    Pools,
+    apply_feature,
+    chosen_addresses,
+    put_overrides,
+    require_address,
+    statuses_of,
+    title_of,
+)
+from trunkline.cli.change_output import print_warnings, render_moves
+from trunkline.cli.errors import DRAIN_UNCERTAIN, print_error
+from trunkline.cli.harm import Yes, confirm_harm, print_harm
+from trunkline.cli.options import DryRun, read_duration
+from trunkline.cli.output import Output, first_names, format_time
+from trunkline.cli.schedule import At, Repeats, TimeZone, describe_schedule, read_schedule
+from trunkline.cli.session import Session
+from trunkline.client import Client
+from trunkline.client.drains import DrainPreview, preview_drain
+from trunkline.errors import Conflict, NotReady, Problem
+from trunkline.reasons.reason import Reason, several
+from trunkline.reasons.shell import shell_arguments
+
+if TYPE_CHECKING:
+    from trunkline.documents.maintenance import Maintenance
+    from trunkline.results.harm import Harm
+    from trunkline.results.status import OverrideStatus
+
+
+COUNTDOWN_INTERVAL = 10.0
+"""Seconds between two lines of the countdown."""
+
+CONFIRM_INTERVAL = 0.2
+"""Seconds between two requests while other nodes have not confirmed the drain."""
+
+CONFIRM_TIMEOUT = 4.0
+"""Without --wait, the command waits this many seconds for the other nodes."""
+
+MAX_CONFIRM_TIMEOUT = 60.0
+"""With --wait, it waits this many seconds. The node itself gives up on the others much earlier."""
+
+CACHE_MARGIN = 1.0
+"""Seconds for which a resolver may use a record beyond its TTL, because it counts in whole seconds."""
+
+
+def drain(
+    session: Session,
+    addresses: Addresses = None,
+    *,
+    reason: OverrideReason = "",
+    pools: Pools = None,
+    duration: Duration = None,
+    at: At = None,
+    repeat: Repeats = None,
+    time_zone: TimeZone = None,
+    dry_run: DryRun = False,
+    wait: Annotated[bool, typer.Option("--wait", help="Wait until the addresses expire from all caches.")] = False,
+    alert: Annotated[bool, typer.Option("--alert", help="Send alerts about the addresses while drained.")] = False,
+    yes: Yes = False,
+) -> None:
+    """Take addresses out of the answers, now or later. Shows where their clients go, and when work can begin.
+
+    It needs a --reason, and causes no alert unless access domains are left without a working server.
+    `trunkline undrain` puts the addresses back.
+
+    A drained pool keeps its lines: with source_nearest, its clients get the pool on the line default.
+    If a pool is disabled instead, they get the pool on their next wider line. `trunkline explain` shows both cases.
+
+    For example: trunkline drain server-mobile --reason 'new disks' --for 2h --wait
+    """
+    if not (reason.strip() or dry_run):
+        raise typer.BadParameter("a reason is required, so that others know when it may end: add --reason '…'")
+    if at is not None and (wait or duration is None):
+        raise typer.BadParameter("--at needs --for, and cannot wait: write --at 02:00 --for 2h")
+    if at is None and (repeat or time_zone):
+        raise typer.BadParameter("--repeat and --time-zone need a start: add --at 02:00 --for 2h")
+    seconds = read_duration(duration) if duration is not None else 0
+    names = chosen_addresses(session.client, addresses, pools)
+    for name in names:
+        require_address(session.client, name)
+    schedule = None
+    if at is not None:
+        fields = {"name": names[0], "reason": reason.strip() or "dry run", "alert": alert}
+        schedule = read_schedule(fields, at, seconds, repeat, time_zone)
+    if dry_run:
+        _print_dry_run(session, names, schedule)
+        return
+    shown_harm, shown_warnings = _print_preview(session, names, schedule, yes=yes)
+    if schedule:
+        _plan_maintenance(session, names, schedule, shown_warnings)
+        return
+    earlier_overrides = _overrides(session.client, names)
+    result = put_overrides(session.client, names, "drain", reason, duration, alert=alert)
+    print_harm(result.harm, shown_harm)
+    print_warnings(result, shown_warnings)
+    for change in result.documents:
+        if change.key in earlier_overrides:
+            print_error(_replacement_notice(change.key, earlier_overrides[change.key]))
+    _print_drains(session, names, wait=wait, is_single_address=len(names) == 1 and not pools)
+
+
+def _print_dry_run(session: Session, names: Sequence[str], schedule: Maintenance | None) -> None:
+    preview = preview_drain(session.client, names, schedule)
+    times = f" {describe_schedule(schedule)}" if schedule else ""
+    summary = f"dry run: {title_of(names)} would be drained{times}; nothing was changed"
+    print_harm(preview.plan.harm)
+    session.print(preview.plan, [*_render_preview(preview, schedule), summary])
+
+
+def _print_preview(
+    session: Session, names: Sequence[str], schedule: Maintenance | None, *, yes: bool
+) -> tuple[Harm | None, Sequence[Problem]]:
+    """Prints what the drain changes; with --json, only its warnings. On a terminal, a harmful drain must be confirmed.
+
+    Returns the harm and the warnings that were printed. If the node cannot make a preview, the drain still goes ahead.
+    """
+    try:
+        preview = preview_drain(session.client, names, schedule)
+    except NotReady as error:
+        print_error(f"no preview: {error}")
+        return None, ()
+    if session.as_json:
+        overloads = [load.warning for load in preview.plan.traffic.addresses if load.warning]
+        for warning in (*preview.plan.warnings, *overloads):
+            print_error(f"warning: {warning}")
+    else:
+        session.print(None, _render_preview(preview, schedule))
+    if preview.plan.harm is None:
+        return None, preview.plan.warnings
+    if confirmed := confirm_harm(lambda: preview_drain(session.client, names, schedule).plan, yes=yes):
+        return confirmed, preview.plan.warnings
+    print_harm(preview.plan.harm)
+    return preview.plan.harm, preview.plan.warnings
+
+
+def _render_preview(preview: DrainPreview, schedule: Maintenance | None) -> Output:
+    if preview.overlapping:
+        yield Text(f"also drained at that time: {first_names(preview.overlapping, limit=10)}", "yellow")
+    if schedule:
+        yield "with the present health and traffic:"
+    yield from render_moves(preview.plan)
+
+
+def _print_drains(session: Session, names: Sequence[str], *, wait: bool, is_single_address: bool) -> None:
+    """Prints when the addresses expire from caches, and how to put them back. With `wait`, first awaits the expiry."""
+    way_back = f"to end the drain: trunkline undrain {shell_arguments(*names)}"
+    if wait:
+        print_error(way_back)  # printed before the wait too, because the wait may fail or be interrupted
+    drains = _confirmed_drains(session.client, names, MAX_CONFIRM_TIMEOUT if wait else CONFIRM_TIMEOUT)
+    clock_offset = session.client.node_time() - time.time()
+    while wait:
+        remaining = _drained_at(drains) + CACHE_MARGIN - time.time() - clock_offset
+        if remaining <= 0:
+            break
+        if remaining > CACHE_MARGIN:
+            print_error(f"{title_of(names)}: expires from caches in {math.ceil(remaining - CACHE_MARGIN)} s")
+        time.sleep(min(remaining, COUNTDOWN_INTERVAL))
+        drains = _confirmed_drains(session.client, names, MAX_CONFIRM_TIMEOUT)
+    bodies = [{"address": name, **session.client.json_of(override)} for name, override in drains.items()]
+    lines = [*_render_caches(drains, time.time() + clock_offset)]
+    if expires := drains[names[0]].expires:
+        lines.append(f"the drain ends at {format_time(expires)}")
+    session.print(bodies[0] if is_single_address else bodies, [*lines, way_back])
+    if wait and any(gap.kind == "uncertain" for override in drains.values() for gap in override.gaps):
+        raise typer.Exit(DRAIN_UNCERTAIN)
+
+
+def _confirmed_drains(client: Client, names: Sequence[str], within: float) -> Mapping[str, OverrideStatus]:
+    """Like `_drains`, but waits for at most `within` seconds until the node knows how the other nodes answer."""
+    deadline = time.monotonic() + within
+    while True:
+        drains = _drains(client, names)
+        is_waiting = any(gap.kind == "waiting" for override in drains.values() for gap in override.gaps)
+        if not is_waiting or time.monotonic() >= deadline:
+            return drains
+        time.sleep(CONFIRM_INTERVAL)
+
+
+def _replacement_notice(name: str, earlier: OverrideStatus) -> str:
+    """A notice about the override that a drain replaces. It is printed because the override's author may rely on it."""
+    noun = "drain" if earlier.state == "drain" else f"override ({earlier.state})"
+    author = earlier.by or "an unknown user"
+    end = f"was to end at {format_time(earlier.expires)}" if earlier.expires else "had no end"
+    return f"this replaces the {noun} of {name} by {author}, which {end}: {earlier.reason}"
+
+
+def _plan_maintenance(session: Session, names: Sequence[str], schedule: Maintenance, shown: Sequence[Problem]) -> None:
+    """Plans the same maintenance for all these addresses, in one revision."""
+    maintenances = [schedule.model_copy(update={"name": name}) for name in names]
+    feature = "repeated maintenance" if schedule.repeat else "planned maintenance"
+    result = apply_feature(session.client, maintenances, schedule.reason, feature)
+    print_warnings(result, shown)
+    lines: list[Text | str] = [f"{title_of(names)} will be drained {describe_schedule(schedule)}"]
+    for change in result.documents:
+        if change.what == "changed":
+            lines.append(Text(f"this replaces the maintenance that was planned for {change.key}", "yellow"))
+    arguments = shell_arguments(*names)
+    if schedule.repeat:
+        lines.append(f"to skip the next occurrence: trunkline undrain --planned {arguments}")
+        lines.append(f"to end the series: trunkline undrain --series {arguments}")
+    else:
+        lines.append(f"to cancel it: trunkline undrain --planned {arguments}")
+    session.print(result, lines)
+
+
+def _overrides(client: Client, names: Sequence[str]) -> Mapping[str, OverrideStatus]:
+    """The overrides of these addresses, by the address's name."""
+    return {name: status.override for name, status in statuses_of(client, names).items() if status.override}
+
+
+def _drains(client: Client, names: Sequence[str]) -> Mapping[str, OverrideStatus]:
+    """The override of each address; raises Conflict if an address no longer has one."""
+    overrides = _overrides(client, names)
+    for name in names:
+        if name not in overrides:
+            raise Conflict(Reason("drain_ended_early", name=name))
+    return {name: overrides[name] for name in names}
+
+
+def _drained_at(drains: Mapping[str, OverrideStatus]) -> float:
+    """The time at which all these addresses have expired from caches, in seconds since the epoch.
+
+    Raises Conflict if an address is no longer being drained, or is still in answers.
+    """
+    for name, override in drains.items():
+        if override.state != "drain":
+            raise Conflict(Reason("drain_overridden", name=name, state=override.state))
+        if causes := [gap.reason for gap in override.gaps if gap.kind in ("answered", "waiting")]:
+            raise Conflict(Reason("drain_incomplete", name=name, cause=several(causes)))
+        if override.drained_at is None:
+            domains = ", ".join(override.still_answered)
+            raise Conflict(Reason("drain_still_answered", name=name, domains=domains))
+    return max(override.drained_at or 0.0 for override in drains.values())
+
+
+def _render_caches(drains: Mapping[str, OverrideStatus], now: float) -> Output:
+    names_by_gap: dict[str, list[str]] = {}
+    for name, override in drains.items():
+        for gap in override.gaps:
+            names_by_gap.setdefault(gap.because, []).append(name)
+        if override.still_answered:
+            domains = first_names(override.still_answered, limit=3)
+            yield Text(
+                f"{name} is being drained, but still answered for {domains}: nothing else is available", "yellow"
+            )
+    for because, names in names_by_gap.items():
+        yield Text(f"{title_of(names)}: {because}", "yellow")
+    drained = {name: override for name, override in drains.items() if override.drained_at is not None}
+    if not drained:
+        return
+    names = list(drained)
+    drained_at = max(override.drained_at or 0.0 for override in drained.values())
+    verb = "is" if len(names) == 1 else "are"
+    expire_phrase = "it expires" if len(names) == 1 else "they expire"
+    if drained_at > now:
+        cache_state = f"{expire_phrase} from caches in {math.ceil(drained_at - now)} s, at {format_time(drained_at)}"
+    else:
+        cache_state = "caches have expired"
+    if all(override.is_complete for override in drained.values()):
+        yield Text(f"{title_of(names)} {verb} no longer in any answer; {cache_state}")
+    else:
+        yield Text(f"{title_of(names)} {verb} drained except as stated above; apart from that, {cache_state}")

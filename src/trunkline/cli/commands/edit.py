@@ -1,0 +1,259 @@
+"""Commands that change documents on the node: enable, disable, override, delete, rename, rollback, undo."""
+
+from __future__ import annotations
+
+from enum import StrEnum
+from typing import TYPE_CHECKING, Annotated
+
+import typer
+from rich.text import Text
+
+from trunkline.cli.addresses import (
+    Addresses,
+    Duration,
+    OverrideReason,
+    Pools,
+    chosen_addresses,
+    delete_each,
+    plan_overrides,
+    put_overrides,
+)
+from trunkline.cli.change_output import effect_of, print_change, print_plan, print_warnings
+from trunkline.cli.errors import print_error
+from trunkline.cli.harm import Yes, confirm_harm
+from trunkline.cli.kinds import (
+    CAN_BE_DISABLED,
+    enable_arguments,
+    find_by_name,
+    full_key,
+    kinds_only,
+    name_after_kind,
+    read_kind,
+)
+from trunkline.cli.last_change import suggest_undo
+from trunkline.cli.node_client import NodeClient
+from trunkline.cli.options import AllNodes, DryRun, IfRevision, Reason
+from trunkline.cli.output import Output, document_title, state_text
+from trunkline.cli.session import Session
+from trunkline.documents.kind_names import SECTION_OF
+from trunkline.reasons.shell import shell_arguments
+
+if TYPE_CHECKING:
+    from trunkline.results.documents import ApplyResult, Plan
+
+KindAndName = Annotated[
+    list[str],
+    typer.Argument(
+        metavar="[KIND] NAME",
+        help="An access domain, pool or address. The kind is needed only if several of them have this name.",
+        autocompletion=enable_arguments,
+    ),
+]
+Kind = Annotated[
+    str,
+    typer.Argument(
+        help="zone, monitor, address, pool, access_domain, line, override, location …", autocompletion=kinds_only
+    ),
+]
+
+
+class Action(StrEnum):
+    """What `override` can do with an address."""
+
+    UP = "up"
+    DOWN = "down"
+    CLEAR = "clear"
+
+
+def enable(
+    session: Session, document: KindAndName, reason: Reason = "", wait: AllNodes = False, yes: Yes = False
+) -> None:
+    """Enable an access domain, a pool or an address.
+
+    For example: trunkline enable gtm.example.com
+    """
+    _set_enabled(session, document, enabled=True, reason=reason, wait=wait, yes=yes)
+
+
+def disable(
+    session: Session, document: KindAndName, reason: Reason = "", wait: AllNodes = False, yes: Yes = False
+) -> None:
+    """Disable an access domain, a pool or an address. Without its access domain, a name has the records of its zone.
+
+    A disabled pool has no lines: with source_nearest, its clients get the pool on their next wider line.
+    If a pool is drained or down instead, they get the pool on the line default. `trunkline explain` shows both cases.
+
+    For example: trunkline disable pool Mobile --reason 'new racks'
+    """
+    _set_enabled(session, document, enabled=False, reason=reason, wait=wait, yes=yes)
+
+
+def override(
+    session: Session,
+    addresses: Addresses = None,
+    *,
+    action: Annotated[Action, typer.Argument(metavar="up|down|clear", help="Force the state, or let health decide.")],
+    reason: OverrideReason = "",
+    pools: Pools = None,
+    duration: Duration = None,
+    wait: AllNodes = False,
+    yes: Yes = False,
+) -> None:
+    """Force addresses up or down whatever their health, or let health decide again. To drain them: `trunkline drain`.
+
+    For example: trunkline override server-mobile down --reason 'new disks' --for 2h
+    """
+    names = chosen_addresses(session.client, addresses, pools)
+    if action is Action.CLEAR:
+        confirmed = confirm_harm(lambda: session.client.plan_undrain(names), yes=yes)
+        result = delete_each(session.client, "override", names, reason)
+    else:
+        confirmed = confirm_harm(lambda: plan_overrides(session.client, names, action.value, reason, duration), yes=yes)
+        result = put_overrides(session.client, names, action.value, reason, duration)
+    print_change(session, result, wait, confirmed=confirmed)
+
+
+def delete(
+    session: Session,
+    kind: Kind,
+    key: Annotated[str, typer.Argument(help="Its name.", autocompletion=name_after_kind)],
+    reason: Reason = "",
+    wait: AllNodes = False,
+    yes: Yes = False,
+) -> None:
+    """Delete an object, unless others refer to it.
+
+    For example: trunkline delete access-domain gtm.example.com
+    """
+    kind = read_kind(kind)
+    key = full_key(session.client, kind, key)
+    confirmed = confirm_harm(lambda: session.client.plan_deletion(kind, key), yes=yes)
+    print_change(session, session.client.delete(kind, key, why=reason), wait, confirmed=confirmed)
+
+
+def _set_enabled(session: Session, arguments: list[str], *, enabled: bool, reason: str, wait: bool, yes: bool) -> None:
+    kind, key = _find_document(session, arguments)
+
+    def make_plan() -> Plan:
+        body = {**session.client.get(kind, key).body, "enabled": enabled}
+        return session.client.plan({SECTION_OF[kind]: [body]})
+
+    confirmed = confirm_harm(make_plan, yes=yes)
+    result = session.client.patch(kind, key, {"enabled": enabled}, why=reason)
+    print_warnings(result)
+
+    def render(result: ApplyResult) -> Output:
+        state = state_text("enabled" if enabled else "disabled")
+        title = document_title(kind, key)
+        if result.documents:
+            yield Text.assemble(f"{title} is ", state, f"; revision {result.revision}: {effect_of(result)}")
+        else:
+            yield Text.assemble(f"{title} is already ", state, f"; revision {result.revision}")
+        if enabled:
+            yield from _remaining_overrides(session.client, kind, key)
+
+    print_change(session, result, wait, render, confirmed)
+
+
+def _remaining_overrides(client: NodeClient, kind: str, key: str) -> Output:
+    """Says if an enabled address, or addresses of an enabled pool, are still out of the answers."""
+    if kind == "access_domain":
+        return
+    if kind == "pool":
+        members = client.get(kind, key).body.get("addresses", ())
+        names = [member["address"] for member in members]
+    else:
+        names = [key]
+    for override in client.list("override").body:
+        name = override["name"]
+        if name in names and override["state"] != "up":
+            state = "drained" if override["state"] == "drain" else "forced down"
+            yield Text(f"{name} is still {state}: {override['reason']}", "yellow")
+            yield f"to put it back: trunkline undrain {shell_arguments(name)}"
+
+
+def _find_document(session: Session, arguments: list[str]) -> tuple[str, str]:
+    """The kind and key of the document that the arguments `[KIND] NAME` refer to."""
+    if len(arguments) == 1:
+        return find_by_name(session.client, arguments[0])
+    if len(arguments) > 2:
+        raise typer.BadParameter("only one object, as [KIND] NAME: put quotes around a name with spaces")
+    kind = read_kind(arguments[0])
+    if kind not in CAN_BE_DISABLED:
+        kinds = ", ".join(CAN_BE_DISABLED)
+        raise typer.BadParameter(f"a {kind} cannot be enabled or disabled, only these kinds can: {kinds}")
+    return kind, full_key(session.client, kind, arguments[1])
+
+
+def rename(
+    session: Session,
+    kind: Annotated[
+        str, typer.Argument(help="pool, address, monitor, location, line or contact_group.", autocompletion=kinds_only)
+    ],
+    name: Annotated[str, typer.Argument(help="Its present name.", autocompletion=name_after_kind)],
+    new: Annotated[str, typer.Argument(metavar="NEW_NAME", help="Its new name.")],
+    dry_run: DryRun = False,
+    if_revision: IfRevision = None,
+    reason: Reason = "",
+    wait: AllNodes = False,
+    yes: Yes = False,
+) -> None:
+    """Rename an object together with all references to it.
+
+    For example: trunkline rename address dc1 dc1-beijing --dry-run
+    """
+    kind = read_kind(kind)
+    if dry_run:
+        print_plan(session, session.client.plan_rename(kind, name, new))
+    else:
+        confirmed = confirm_harm(lambda: session.client.plan_rename(kind, name, new), yes=yes)
+        result = session.client.rename(kind, name, new, why=reason, store=if_revision)
+        print_change(session, result, wait, confirmed=confirmed)
+
+
+def rollback(
+    session: Session,
+    revision: Annotated[int, typer.Argument(min=0, help="A revision in `trunkline history`.")],
+    dry_run: DryRun = False,
+    if_revision: IfRevision = None,
+    reason: Reason = "",
+    wait: AllNodes = False,
+    yes: Yes = False,
+) -> None:
+    """Restore the configuration as it was at a revision, except overrides and tokens.
+
+    For example: trunkline rollback 41 --dry-run
+    """
+    if dry_run:
+        print_plan(session, session.client.plan_rollback(revision))
+    else:
+        confirmed = confirm_harm(lambda: session.client.plan_rollback(revision), yes=yes)
+        result = session.client.rollback(revision, why=reason, expected=if_revision)
+        print_change(session, result, wait, confirmed=confirmed)
+
+
+def undo(
+    session: Session,
+    revision: Annotated[int | None, typer.Argument(min=1, help="A revision in `trunkline history`.")] = None,
+    dry_run: DryRun = False,
+    if_revision: IfRevision = None,
+    reason: Reason = "",
+    wait: AllNodes = False,
+    yes: Yes = False,
+) -> None:
+    """Undo the changes of one revision. Later changes stay; if they conflict with this, nothing is changed.
+
+    Without a revision, it only shows the last change and the command that undoes it, and exits with code 2.
+
+    For example: trunkline undo 41 --dry-run
+    """
+    if revision is None:
+        suggest_undo(session)
+        print_error("nothing was undone: give the revision")
+        raise typer.Exit(2)  # wrong usage
+    if dry_run:
+        print_plan(session, session.client.plan_undo(revision))
+    else:
+        confirmed = confirm_harm(lambda: session.client.plan_undo(revision), yes=yes)
+        result = session.client.undo(revision, why=reason, expected=if_revision)
+        print_change(session, result, wait, confirmed=confirmed)

@@ -1,0 +1,117 @@
+"""The command `trunkline log events`: the history and the logs in one list."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator, Mapping, Sequence
+from typing import TYPE_CHECKING, Any, NamedTuple
+
+from rich.text import Text
+
+from trunkline.cli import output
+from trunkline.cli.change_output import changed_objects
+from trunkline.cli.options import Contains, Limit, Since, Until, read_period
+from trunkline.cli.session import Session
+from trunkline.client import Client
+from trunkline.client.answer_groups import AnswerGroup, group_answers
+
+if TYPE_CHECKING:
+    from trunkline.results.documents import HistoryEntry
+    from trunkline.results.logs import LoggedAlert, LoggedStatus, LoggedSwitch
+
+PAGE = 1000
+"""The number of log entries that one request fetches."""
+
+MAX_ENTRIES = 10_000
+"""The most log entries to read when grouping the access domains whose answers changed in the same way."""
+
+MAX_NAMED = 3
+"""The most objects that one event names."""
+
+
+class Event(NamedTuple):
+    """An entry of the log `log`, and the text that describes it."""
+
+    log: str
+    at: float
+    entry: Any
+    text: Text
+
+
+def events(
+    session: Session, since: Since = None, until: Until = None, contains: Contains = None, limit: Limit = 40
+) -> None:
+    """Show changes of the configuration, of health and of answers, and alerts, in one list. `log` alone does this.
+
+    For example: trunkline log events --since 2h --contains telecom
+    """
+    all_events = _read(session, limit, contains=contains, **read_period(since, until))
+    newest = sorted(all_events, key=lambda event: event.at, reverse=True)[:limit]
+    bodies = [{"log": event.log, "at": event.at, "entry": event.entry} for event in newest]
+    session.print(bodies, _render(newest, is_cut=len(newest) == limit))
+
+
+def _read(session: Session, limit: int, **filters: Any) -> Iterator[Event]:
+    """The newest entries of each log.
+
+    The logs are read in the order from consequences (alerts) to causes (history). The list shows the newest event
+    first, so among events with the same time, a consequence must come before its cause.
+    """
+    client = session.client
+    for alert in client.log("alerts", limit=limit, **filters):
+        yield Event("alerts", alert.at, alert, _alert(alert))
+    for group in group_answers(logged_answers(client, filters), limit).groups:
+        entry = client.json_of(group.row) | {"access_domains": group.access_domains}
+        yield Event("answers", group.row.at, entry, _answers(group))
+    for status in client.log("standings", limit=limit, **filters):
+        yield Event("health", status.at, status, _health(status))
+    for write in client.history(limit=limit, changes=MAX_NAMED, **filters):
+        yield Event("history", write.at, write, _write(write))
+
+
+def logged_answers(client: Client, filters: Mapping[str, str | float | None]) -> Iterator[LoggedSwitch]:
+    """The entries of the log of answers, newest first. Reads the next page only when it is needed."""
+    before = None
+    for _ in range(MAX_ENTRIES // PAGE):
+        page = client.log("switches", limit=PAGE, before=before, **filters)
+        yield from page
+        if len(page) < PAGE:
+            return
+        before = page[-1].number
+
+
+def _render(newest: Sequence[Event], *, is_cut: bool) -> output.Output:
+    if not newest:
+        yield "no events"
+        return
+    rows = output.table(output.time_column("time"), "log", "event")
+    for event in newest:
+        rows.add_row(output.time_cell(event.at), event.log, event.text)
+    yield rows
+    if is_cut:
+        yield Text("  for older events: --limit or --until", "dim")
+
+
+def _alert(alert: LoggedAlert) -> Text:
+    return Text(f"{alert.title} (not sent: {alert.not_sent})" if alert.not_sent else alert.title)
+
+
+def _answers(group: AnswerGroup[LoggedSwitch]) -> Text:
+    switch = group.row
+    domains = output.first_names(group.access_domains)
+    return Text(f"{domains} on {switch.line}: {_endpoints(switch.before)} → {_endpoints(switch.after)}")
+
+
+def _endpoints(endpoints: Iterable[str]) -> str:
+    return ", ".join(endpoints) or "not steered"
+
+
+def _health(status: LoggedStatus) -> Text:
+    state = output.health_text(status.health) if status.enabled else output.state_text("disabled")
+    reason = output.reason_beside(status.health, status.because)
+    title = output.document_title(status.kind, status.key)
+    return Text.assemble(f"{title} is ", state, f": {reason}" if reason else "")
+
+
+def _write(write: HistoryEntry) -> Text:
+    reason = f" ({write.why})" if write.why else ""
+    return Text(f"revision {write.revision} by {write.by}: {changed_objects(write)}{reason}")

@@ -1,0 +1,259 @@
+"""The diagnostic commands probe, explain, simulate and references. They change nothing."""
+
+from __future__ import annotations
+
+import time
+from collections.abc import Iterator
+from typing import TYPE_CHECKING, Annotated
+
+import typer
+from rich.text import Text
+from rich.tree import Tree
+
+from trunkline.cli.change_output import ListAll, changed_answers, groups_of
+from trunkline.cli.commands.weak_points import Check, Each, Only, Pairs, show_weak_points
+from trunkline.cli.kinds import full_key, kinds_only, name_after_kind, names_of, read_kind
+from trunkline.cli.options import TIME_EXAMPLES, read_optional_time
+from trunkline.cli.output import (
+    MAX_ROWS,
+    Output,
+    count,
+    display_key,
+    ditto,
+    document_title,
+    first_names,
+    format_seconds,
+    format_time,
+    grid,
+    health_text,
+    reason_beside,
+    table,
+)
+from trunkline.cli.session import Session
+from trunkline.cli.traffic import render_loads
+
+if TYPE_CHECKING:
+    from trunkline.results.diagnostics import Considered, Explanation, ProbeRow, Simulation
+
+Name = Annotated[str, typer.Argument(help="Domain name.", autocompletion=names_of("access_domain"))]
+Type = Annotated[str, typer.Option("--type", help="Record type.")]
+Addresses = Annotated[
+    list[str] | None,
+    typer.Option(
+        "--address",
+        help="This address, or all that have this IP address; can be repeated.",
+        autocompletion=names_of("address"),
+    ),
+]
+Pools = Annotated[
+    list[str] | None, typer.Option("--pool", help="All addresses of this pool.", autocompletion=names_of("pool"))
+]
+Lines = Annotated[list[str] | None, typer.Option("--line", help="All addresses that serve this line or one below it.")]
+
+Cuts = Annotated[
+    list[str] | None,
+    typer.Option("--cut", metavar="ADDRESS:LINE", help="This address fails only for locations on that line."),
+]
+
+
+def probe(
+    session: Session,
+    name: Name,
+    type: Type = "A",
+    lines: Annotated[list[str] | None, typer.Option("--line", help="Only this line; can be repeated.")] = None,
+) -> None:
+    """Query the node as a client on each line, and show the answers.
+
+    For example: trunkline probe www.example.com --line telecom --line mobile
+    """
+    answers = session.client.probe(name, type, lines or ())
+    rows = table("line", "client", "answer", "ttl", "scope", "reason")
+    reason_above = ""
+    for row in answers:
+        scope = "" if row.scope is None else f"/{row.scope}"
+        reason = ditto(row.because, reason_above)
+        rows.add_row(row.line, row.asker, _answer(row), format_seconds(row.ttl), scope, reason)
+        reason_above = row.because
+    session.print(answers, [rows])
+
+
+def explain(
+    session: Session,
+    name: Name,
+    client: Annotated[str, typer.Option("--from", help="IP address of the client.")],
+    type: Type = "A",
+    at: Annotated[str | None, typer.Option("--at", help=f"At a time in the past: {TIME_EXAMPLES}.")] = None,
+) -> None:
+    """Show how the answer for a client is chosen, and why other addresses are not.
+
+    For example: trunkline explain www.example.com --from 202.96.128.86 --at '5m ago'
+    """
+    result = session.client.explain(name, client, type, at=read_optional_time(at, time.time()))
+    session.print(result, _render_explanation(result))
+
+
+def _render_explanation(result: Explanation) -> Output:
+    past = "" if result.at is None else f", as it was at {format_time(result.at)}"
+    yield Text(f"{display_key(result.name)} {result.type}, queried from {result.asker}{past}", "bold")
+    yield Text("")
+    yield grid(_steps(result))
+    if result.pools:
+        yield Text("")
+        yield _pools(result)
+    yield Text("")
+    answer = Text.assemble(_answer(result))
+    if result.ttl is not None:
+        answer.append(f"   TTL {format_seconds(result.ttl)}")
+    if result.scope is not None:
+        clients = f"all of its /{result.scope}" if result.scope else "all clients"
+        answer.append(f", the same for {clients}")
+    lookups = [("flattened", host.because) for host in result.hosts]
+    yield grid([*lookups, ("answer", answer)])
+
+
+def _steps(result: Explanation) -> Iterator[tuple[str, str | Text]]:
+    """Rows of label and text that show how the queried name and the client's address led to the choice."""
+    if len(result.chain) > 1:
+        yield "name", " → ".join(result.chain)
+    yield "client", f"{result.network} is on {' › '.join(result.asker_lines)}"
+    if result.access_domain is None:
+        yield "zone", result.because
+        return
+    unaffected = "the choice" if result.hosts else "this answer"  # the IP addresses of a host may depend on the line
+    yield "line", result.line or Text(f"does not affect {unaffected}", "dim")
+    yield "policy", f"{result.policy}, of access domain {result.access_domain}"
+    yield "choice", f"{result.because} ({result.rule_name})"
+    if result.drain_or_disable:
+        yield "taken out", result.drain_or_disable
+
+
+def _pools(result: Explanation) -> Tree:
+    tree = Tree(Text("pools", "dim"), guide_style="dim")
+    for pool in result.pools:
+        branch = tree.add(_candidate(pool, _choice_and_reason(pool)))
+        for address in pool.addresses:
+            reason = _choice_and_reason(address) if pool.chosen else _reason(address)
+            leaf = branch.add(_candidate(address, reason))
+            if address.check_warning:
+                leaf.add(Text(f"warning: {address.check_warning}", "yellow"))
+    return tree
+
+
+def _candidate(candidate: Considered, reason: str) -> Text:
+    sign = Text("✔ ", "green") if candidate.chosen else Text("· ", "dim")
+    name = Text(candidate.name, "bold" if candidate.chosen else "")
+    endpoint = f" {candidate.endpoint}" if candidate.endpoint else ""
+    lines = f" [{', '.join(candidate.lines)}]" if candidate.lines else ""
+    is_unchecked = candidate.health == "ok" and "cannot_check" in candidate.reason.codes
+    health = "unchecked" if is_unchecked else candidate.health
+    return Text.assemble(sign, name, endpoint, lines, "  ", health_text(health), (f"  {reason}", "dim"))
+
+
+def _choice_and_reason(candidate: Considered) -> str:
+    reason = _reason(candidate)
+    if candidate.chosen:
+        return f"{reason}; chosen" if reason else "chosen"
+    return f"not chosen: {reason}" if reason else "not chosen"
+
+
+def _reason(candidate: Considered) -> str:
+    return reason_beside(candidate.health, candidate.because)
+
+
+def _answer(row: Explanation | ProbeRow) -> Text:
+    if row.answer:
+        return Text(", ".join(row.answer))
+    messages = {"NOERROR": "no such record", "": "the records of the zone at that time"}
+    return Text(messages.get(row.rcode, row.rcode), "yellow")
+
+
+def simulate(
+    session: Session,
+    addresses: Addresses = None,
+    pools: Pools = None,
+    lines: Lines = None,
+    cuts: Cuts = None,
+    tries_all: Each = False,
+    pairs: Pairs = False,
+    only: Only = None,
+    check: Check = False,
+    list_all: ListAll = False,
+) -> None:
+    """Show which answers would change if these addresses failed, or find the weak points. Nothing is changed.
+
+    For example: trunkline simulate --line telecom --address server-mobile
+    """
+    if tries_all or pairs:
+        if addresses or pools or lines or cuts:
+            raise typer.BadParameter("--each and --pairs try all failures: leave out --address, --pool, --line, --cut")
+        show_weak_points(session, only or (), pairs=pairs, check=check, list_all=list_all)
+        return
+    if only or check:
+        raise typer.BadParameter("--only and --check need --each or --pairs")
+    result = session.client.simulate(addresses or (), pools or (), lines or (), cuts or ())
+    session.print(result, _render_simulation(result, list_all=list_all))
+
+
+def _render_simulation(result: Simulation, *, list_all: bool) -> Output:
+    yield grid(_failures(result))
+    yield from changed_answers(result.answers, list_all=list_all)
+    max_rows = None if list_all else MAX_ROWS
+    for group in groups_of(result.own_lines_lost, list_all=list_all)[:max_rows]:
+        answer = f"{', '.join(group.row.after)} ({group.row.rule_name})"
+        loss = "have nothing available" if group.row.rule_name == "as_if_up" else "lose their own line"
+        text = f"clients on {group.row.line} would {loss}, and get {answer}"
+        yield Text(f"{first_names(group.access_domains)}: {text}", "yellow")
+    for fallback in groups_of(result.fallen_back, list_all=list_all)[:max_rows]:
+        answer = f"{', '.join(fallback.row.after) or 'nothing'} ({fallback.row.rule_name})"
+        extent = " on some lines" if fallback.row.reason.codes & {"nothing_on_own_lines", "nothing_for_line"} else ""
+        text = f"would have nothing available{extent}, and answer {answer}"
+        yield Text(f"{first_names(fallback.access_domains)} {text}", "red")
+    yield from render_loads(result.traffic)
+    yield ""
+    changes = count(len(result.answers), "steered answer")
+    yield Text(f"with revision {result.revision} and the present health, {changes} would change")
+
+
+def _failures(result: Simulation) -> Iterator[tuple[str, str | Text]]:
+    yield "addresses down", ", ".join(result.addresses_out) or Text("none", "dim")
+    for name, lines in result.down_for.items():
+        yield "cut", f"{name} is down for {', '.join(lines)}"
+    for name, lines in result.unchecked_for.items():
+        yield "undetected", Text(f"{name}: no location on {', '.join(lines)} checks it", "yellow")
+    if ignored_cuts := [name for name in result.ignored_cuts if name not in result.unchecked_for]:
+        reason = "too few of the locations that decide would notice; see by_line in the settings"
+        yield "still answered", Text(f"{', '.join(ignored_cuts)}: {reason}", "yellow")
+    if result.pools_out:
+        yield "pools down", Text(", ".join(result.pools_out), "red")
+    if result.kept_by_hand:
+        yield "forced up", ", ".join(result.kept_by_hand)
+    if result.unnoticed:
+        yield "undetected", Text(f"{', '.join(result.unnoticed)}: no monitor would notice", "yellow")
+    if result.brake:
+        yield "brake", Text(f"would hold the changes until it is released: {result.brake}", "yellow")
+        yield "", "checks detect failures one after the other, so the first answers may still change"
+
+
+def references(
+    session: Session,
+    kind: Annotated[
+        str,
+        typer.Argument(
+            help="zone, monitor, address, pool, line, location or contact_group.", autocompletion=kinds_only
+        ),
+    ],
+    key: Annotated[str, typer.Argument(help="Its name.", autocompletion=name_after_kind)],
+) -> None:
+    """Show which objects refer to this one, directly or through others, and so depend on it.
+
+    For example: trunkline references address server-mobile
+    """
+    kind = read_kind(kind)
+    result = session.client.references(kind, full_key(session.client, kind, key))
+    if not result.referrers:
+        session.print(result, [Text(f"nothing refers to {document_title(result.kind, result.key)}")])
+        return
+    rows = table("kind", "name", "through")
+    for referrer in result.referrers:
+        rows.add_row(referrer.kind.replace("_", " "), referrer.key, referrer.through or Text("directly", "dim"))
+    session.print(result, [rows])

@@ -1,0 +1,227 @@
+"""The commands history and `trunkline log …`."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterable, Mapping, Sequence
+from typing import Annotated, TypeVar
+
+import typer
+from rich.text import Text
+
+from trunkline.cli import output
+from trunkline.cli.change_output import SIGNS, ListAll, action_of, groups_of
+from trunkline.cli.commands.events import events, logged_answers
+from trunkline.cli.commands.operations import sent_text
+from trunkline.cli.kinds import full_key, kinds_only, name_after_kind, read_kind
+from trunkline.cli.options import Contains, Limit, Since, Until, read_period
+from trunkline.cli.session import Command, Session, create_group
+from trunkline.client import Client
+from trunkline.client.answer_groups import AnswerGroup, group_answers
+from trunkline.documents.kind_names import ACCESS_DOMAIN_TYPES, plural_of
+from trunkline.errors import NotFound
+from trunkline.reasons.reason import Reason
+from trunkline.results.documents import ChangeGroup, HistoryEntry, RecordedChange
+from trunkline.results.logs import LoggedAlert, LoggedDelivery, LoggedStatus, LoggedSwitch, LoggedTable
+
+Entry = TypeVar("Entry")
+
+Key = Annotated[str | None, typer.Option("--key", help="Only about the object with this name.")]
+
+MAX_CHANGES = 3
+"""The most changes that are printed for one write. `history KIND KEY` prints all changes of a document."""
+
+
+def history(
+    session: Session,
+    kind: Annotated[
+        str | None, typer.Argument(help="Only changes of objects of this kind.", autocompletion=kinds_only)
+    ] = None,
+    key: Annotated[
+        str | None, typer.Argument(help="Only changes of this object.", autocompletion=name_after_kind)
+    ] = None,
+    limit: Annotated[int, typer.Option("--limit", "-n", min=1, max=1000, help="Number of writes.")] = 20,
+    before: Annotated[int | None, typer.Option("--before", min=1, help="Only before this revision.")] = None,
+    since: Since = None,
+    until: Until = None,
+    by: Annotated[str | None, typer.Option("--by", help="Only writes by the token of this name.")] = None,
+) -> None:
+    """Show who changed what, when and why, newest first.
+
+    For example: trunkline history pool Mobile --since 2h --by alice
+    """
+    filters = {**read_period(since, until), "by": by}
+    if kind is not None and kind != "token":
+        kind = read_kind(kind)
+    if kind is not None and key is not None:
+        key = key_in_history(session.client, kind, key)
+    max_changes = None if session.as_json else MAX_CHANGES
+    writes = session.client.history(kind, key, limit=limit, before=before, changes=max_changes, **filters)
+    session.print(writes, _render_writes(writes, with_values=key is not None))
+
+
+def key_in_history(client: Client, kind: str, key: str) -> str:
+    """The full key of a document that exists, or existed; raises NotFound if there never was one."""
+    try:
+        keys = [full_key(client, kind, key)]
+    except NotFound:  # a deleted access domain, whose type is unknown
+        keys = [f"{key}/{type_}" for type_ in ACCESS_DOMAIN_TYPES]
+    for candidate in keys:
+        if client.history(kind, candidate, limit=1, changes=1):
+            return candidate
+    raise NotFound(Reason("never_existed", kind=kind.replace("_", " "), name=output.display_key(key)))
+
+
+def _render_writes(writes: Iterable[HistoryEntry], *, with_values: bool) -> output.Output:
+    rows = output.table("revision", output.time_column("time"), "by", "changes", "reason")
+    for write in writes:
+        texts = [Text(_group_text(group), "bold") for group in write.groups]
+        texts += [_change(change, with_values=with_values) for change in write.changes]
+        texts += output.more(write.left_out)
+        rows.add_row(str(write.revision), output.time_cell(write.at), write.by, Text("\n").join(texts), write.why)
+    yield rows
+
+
+def _group_text(group: ChangeGroup) -> str:
+    """What a write did to many objects: `TTL → 30 on 120 access domains`."""
+    from trunkline.documents.differences import new_value_text  # slow to import
+
+    objects = f"{group.count:,} {plural_of(group.kind)}"
+    if not group.differences:
+        return f"{objects} {group.what}"
+    return f"{', '.join(map(new_value_text, group.differences))} on {objects}"
+
+
+def _change(change: RecordedChange, *, with_values: bool) -> Text:
+    from trunkline.documents.differences import body_changes, change_text  # slow to import
+
+    action = action_of(change)
+    text = Text(f"{SIGNS[action]} {output.document_title(change.kind, change.key)}", output.STYLES[action])
+    if action != "changed":
+        return text
+    if with_values:
+        for difference in body_changes(change.kind, change.before, change.after):
+            text.append(f"\n  {change_text(difference.field, difference.before, difference.after)}", "dim")
+    else:
+        text.append(f"\n  {_fields(change.before or {}, change.after or {})}", "dim")
+    return text
+
+
+def _fields(before: Mapping[str, object], after: Mapping[str, object]) -> str:
+    """The names of the fields that differ between two bodies. A body omits fields that have their default value."""
+    changed = sorted(name for name in before.keys() | after.keys() if before.get(name) != after.get(name))
+    # If `enabled` changed and is missing now, it has its default, which is the opposite of its former value.
+    is_enabled = after.get("enabled", not before.get("enabled"))
+    if not is_enabled:
+        changed = ["disabled" if name == "enabled" else name for name in changed]
+    return ", ".join(changed)
+
+
+def answers(
+    session: Session,
+    since: Since = None,
+    until: Until = None,
+    contains: Contains = None,
+    key: Key = None,
+    limit: Limit = 40,
+    list_all: ListAll = False,
+) -> None:
+    """Show changed answers: each line before and after, and why, newest first.
+
+    For example: trunkline log answers --since 2h --contains telecom
+    """
+    client = session.client
+    if key and "/" not in key:
+        key = key_in_history(client, "access_domain", key)
+    filters = {"contains": contains, "key": key, **read_period(since, until)}
+    if list_all or session.as_json:
+        entries = client.log(LoggedSwitch, limit=limit, **filters)
+        session.print(entries, _render_answers(groups_of(entries, list_all=True)))
+    else:
+        groups = group_answers(logged_answers(client, filters), limit).groups
+        session.print(groups, _render_answers(groups))
+
+
+def _render_answers(groups: Iterable[AnswerGroup[LoggedSwitch]]) -> output.Output:
+    rows = output.table(output.time_column("time"), "access domain", "line", "before", "after", "reason")
+    for group in groups:
+        switch = group.row
+        time = output.time_cell(switch.at)
+        domains = output.first_names(group.access_domains)
+        rows.add_row(time, domains, switch.line, _answer(switch.before), _answer(switch.after), switch.because)
+    yield rows
+
+
+def _answer(endpoints: Sequence[str]) -> Text:
+    return Text(", ".join(endpoints)) if endpoints else Text("not steered", "dim")
+
+
+def log_command(
+    name: str, entry_type: type[Entry], about: str, render: Callable[[Sequence[Entry]], output.Output]
+) -> Command:
+    """Creates the command `trunkline log NAME`, which fetches entries of `entry_type` and prints them with `render`."""
+
+    def command(
+        session: Session,
+        since: Since = None,
+        until: Until = None,
+        contains: Contains = None,
+        key: Key = None,
+        limit: Limit = 40,
+    ) -> None:
+        entries = session.client.log(entry_type, limit=limit, contains=contains, key=key, **read_period(since, until))
+        session.print(entries, render(entries))
+
+    command.__doc__ = f"{about}, newest first.\n\nFor example: trunkline log {name} --since 2h --contains telecom"
+    return command
+
+
+def _alerts(entries: Iterable[LoggedAlert]) -> output.Output:
+    rows = output.table("number", output.time_column("time"), "event", "severity", "title", "contact groups")
+    for alert in entries:
+        groups = f"not sent: {alert.not_sent}" if alert.not_sent else ", ".join(alert.groups)
+        rows.add_row(str(alert.number), output.time_cell(alert.at), alert.event, alert.severity, alert.title, groups)
+    yield rows
+
+
+def _notifications(entries: Iterable[LoggedDelivery]) -> output.Output:
+    rows = output.table("alert", output.time_column("time"), "group", "channel", "sent", "attempts", "detail")
+    for entry in entries:
+        time = output.time_cell(entry.at)
+        sent = sent_text(entry.ok)
+        rows.add_row(str(entry.alert), time, entry.group, entry.channel, sent, str(entry.tries), entry.detail)
+    yield rows
+
+
+def _health(entries: Iterable[LoggedStatus]) -> output.Output:
+    rows = output.table(output.time_column("time"), "object", "state", "health", "reason")
+    for entry in entries:
+        title = output.document_title(entry.kind, entry.key)
+        state = output.availability_text(enabled=entry.enabled, available=entry.available)
+        rows.add_row(output.time_cell(entry.at), title, state, output.health_text(entry.health), entry.because)
+    yield rows
+
+
+def _tables(entries: Iterable[LoggedTable]) -> output.Output:
+    rows = output.table(output.time_column("time"), "by", "change", "new version", "reason")
+    for entry in entries:
+        rows.add_row(output.time_cell(entry.at), entry.by, entry.key, entry.version, entry.why)
+    yield rows
+
+
+_LOGS: Mapping[str, Command] = {
+    "events": events,
+    "answers": answers,
+    "health": log_command("health", LoggedStatus, "Show changes of the health of addresses and pools", _health),
+    "alerts": log_command("alerts", LoggedAlert, "Show alerts, and their contact groups", _alerts),
+    "notifications": log_command(
+        "notifications", LoggedDelivery, "Show which channels the alerts reached", _notifications
+    ),
+    "tables": log_command("tables", LoggedTable, "Show changes of the line table", _tables),
+}
+
+commands = create_group(
+    "Show logged events, newest first. Without a command, it shows `events`.",
+    _LOGS,
+    old_names={"switches": "answers", "standings": "health", "deliveries": "notifications"},
+    default="events",
+)

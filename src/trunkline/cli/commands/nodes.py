@@ -1,0 +1,98 @@
+"""The commands `trunkline nodes …` and `trunkline promote`, for nodes that share documents."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from typing import Annotated
+
+import typer
+from rich.text import Text
+
+from trunkline.cli.change_output import reasons_of
+from trunkline.cli.output import Output, table, time_cell, time_column
+from trunkline.cli.session import Session, create_group
+from trunkline.results.nodes import Member, Promoted, RolloutState
+
+NAMES = ("node", "nodes")
+"""The arguments that make `trunkline show` list nodes, as in `trunkline show nodes`."""
+
+
+def show_nodes(session: Session) -> None:
+    """Show all nodes, and whether they use the same revision and give the same answers.
+
+    For example: trunkline nodes list
+    """
+    nodes = session.client.nodes()
+    session.print(nodes, _render(nodes))
+
+
+def remove_node(session: Session, name: Annotated[str, typer.Argument(help="Name of the node.")]) -> None:
+    """Remove a node that you have stopped, so that its location no longer counts for health checks.
+
+    For example: trunkline nodes remove ns3
+    """
+    from trunkline.cli.progress import progress_bar  # slow to import
+
+    with progress_bar(f"checking that {name} has stopped"):
+        result = session.client.remove_node(name)
+    session.print(result, [Text(f"node {result.name} is removed")])
+
+
+def promote(
+    session: Session,
+    name: Annotated[str, typer.Argument(help="Name of the node; default: the one that gets the command.")] = "",
+    force: Annotated[
+        bool, typer.Option("--force", help="Promote even without the writes of other nodes or the primary's consent.")
+    ] = False,
+) -> None:
+    """Make a replica the primary: it decides about writes, and the other nodes follow it.
+
+    If the primary is gone, run the command on the replica itself: it first copies the writes that other nodes have. A
+    primary restored from an old backup takes their newer configuration; with --force, it keeps its own.
+
+    For example: trunkline promote ns2
+    """
+    promoted = session.client.promote_node(name, force=force)
+    session.print(promoted, _render_promoted(promoted))
+
+
+def _render_promoted(promoted: Promoted) -> Output:
+    yield Text(f"{promoted.name} is the primary, from revision {promoted.revision} on")
+    if promoted.replaced:
+        text = (
+            f"The node at {promoted.replaced} could not be reached. The new primary lacks the writes that only that "
+            "node has; when it is back, it saves them in a file and reports that."
+        )
+        yield Text(text, "yellow")
+    if promoted.silent:
+        yield Text(f"{', '.join(promoted.silent)} could not be reached either; the same applies to them.", "yellow")
+
+
+def _render(nodes: Sequence[Member]) -> Output:
+    rows = table("node", "role", "state", "revision", "answers", "version", time_column("last contact"))
+    newest_revision = max(node.published for node in nodes)
+    reachable = [node for node in nodes if node.reachable]  # the others' digests are out of date
+    digests = {node.digest for node in reachable if node.published == newest_revision and node.digest}
+    for node in nodes:
+        last_contact = time_cell(node.heard) if node.heard else ""
+        state = _state(node, newest_revision, same_answers=len(digests) < 2)
+        rows.add_row(node.name, node.role, state, str(node.published), node.digest, node.version, last_contact)
+    yield rows
+    yield from map(Text, reasons_of(nodes))
+
+
+def _state(node: Member, newest_revision: int, *, same_answers: bool) -> Text:
+    if not node.reachable:
+        return Text("unreachable", "red")
+    if node.heard is None:
+        return Text("no status yet", "yellow")
+    if node.rollout is RolloutState.HELD:
+        return Text("held back", "red")
+    if node.published < newest_revision:
+        return Text(f"{newest_revision - node.published} revisions behind", "yellow")
+    return Text("up", "green") if same_answers else Text("answers differ", "red")
+
+
+commands = create_group(
+    "Show and remove nodes that share the configuration.", {"list": show_nodes, "remove": remove_node}
+)

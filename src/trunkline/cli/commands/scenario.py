@@ -1,0 +1,160 @@
+"""The commands `trunkline scenario …`: one for each preset scenario, with an option for each of its parameters."""
+
+from __future__ import annotations
+
+import inspect
+from collections.abc import Mapping
+from enum import StrEnum
+from typing import Annotated, Any
+
+import typer
+from rich.text import Text
+
+from trunkline.cli.change_output import render_applied
+from trunkline.cli.commands.export import sections_to_yaml
+from trunkline.cli.harm import print_harm, print_undo
+from trunkline.cli.options import Reason
+from trunkline.cli.output import Output
+from trunkline.cli.session import Command, Session, create_group
+from trunkline.client import Json
+from trunkline.results.documents import ScenarioSetUp
+from trunkline.scenarios.presets import SCENARIOS
+from trunkline.scenarios.scenario import Scenario, schema_of
+
+ABOUT = """Create all objects of a common set-up with one command.
+
+The result is ordinary objects, which can be changed like any others. Without a name and addresses, the command
+creates an example with loopback addresses.
+"""
+
+DryRun = Annotated[bool, typer.Option("--dry-run", help="Only print the objects, as YAML for `trunkline apply`.")]
+
+_TYPES: Mapping[str, type[Any]] = {"string": str, "integer": int, "number": float, "boolean": bool}
+
+
+def _command(model: type[Scenario]) -> Command:
+    """Creates the command for a scenario. Its options and its help are derived from the scenario's JSON schema."""
+    properties = schema_of(model)["properties"]
+    names = sorted(properties, key=lambda name: name not in model.__annotations__)  # inherited parameters come last
+    schemas = {name: _without_null(properties[name]) for name in names}
+
+    def command(session: Session, reason: str, dry_run: bool, **options: Any) -> None:
+        values = {name: _read(value, schemas[name]) for name, value in options.items() if value is not None}
+        result = session.client.set_up(model.code, values, why=reason, dry_run=dry_run)
+        if dry_run and not session.as_json:
+            comments = (f"# {sentence}" for sentence in (*result.notes, *result.next_steps))
+            print(*comments, sections_to_yaml(result.documents), sep="\n", end="")
+        else:
+            session.print(result, _render(result))
+        if result.applied:
+            print_harm(result.applied.harm)
+            print_undo(result.applied)
+
+    example = f"For example: trunkline scenario {model.command()} --dry-run"
+    command.__doc__ = f"{_sentence(model.summary)}\n\n{inspect.getdoc(model)}\n\n{example}"
+    parameters = [_parameter("session", Session), *(_option(name, schema) for name, schema in schemas.items())]
+    parameters += [_parameter("dry_run", DryRun, False), _parameter("reason", Reason, "")]
+    command.__signature__ = inspect.Signature(parameters)  # type: ignore[attr-defined]
+    # Typer reads either the signature or the annotations.
+    command.__annotations__ = {parameter.name: parameter.annotation for parameter in parameters}
+    return command
+
+
+def _option(name: str, schema: Mapping[str, Any]) -> inspect.Parameter:
+    """The option for a parameter of a scenario.
+
+    It has no default: an option that the user leaves out is not sent, so the node uses its own default.
+    """
+    settings: dict[str, Any] = {"help": _sentence(schema["description"]), "show_default": _default(schema) or False}
+    if name == "name":
+        return _parameter(name, Annotated[str | None, typer.Argument(metavar="NAME", **settings)])
+    if schema["type"] == "array":
+        settings["metavar"] = "ONE,TWO,…"
+        if _is_list_of_lists(schema):
+            settings["help"] += " Repeat the option for each."
+    option = typer.Option(f"--{name.replace('_', '-')}", **settings)
+    return _parameter(name, Annotated[_type(name, schema) | None, option])
+
+
+def _type(name: str, schema: Mapping[str, Any]) -> Any:
+    if "enum" in schema:
+        return StrEnum(name, {value: value for value in schema["enum"]})
+    return list[str] if schema["type"] == "array" else _TYPES[schema["type"]]
+
+
+def _parameter(name: str, annotation: Any, default: Any = None) -> inspect.Parameter:
+    return inspect.Parameter(name, inspect.Parameter.KEYWORD_ONLY, annotation=annotation, default=default)
+
+
+def _without_null(schema: Mapping[str, Any]) -> Mapping[str, Any]:
+    """The schema of an optional parameter, without the alternative null."""
+    for alternative in schema.get("anyOf", ()):
+        if alternative.get("type") != "null":
+            return {**alternative, **schema}
+    return schema
+
+
+def _is_list_of_lists(schema: Mapping[str, Any]) -> bool:
+    return bool(schema["items"]["type"] == "array")
+
+
+def _sentence(text: str) -> str:
+    return f"{text[:1].upper()}{text[1:]}."
+
+
+def _default(schema: Mapping[str, Any]) -> str:
+    """The default as the user would type it."""
+    default = schema.get("default")
+    if isinstance(default, list):
+        return " and ".join(map(_as_typed, default))
+    return "" if default in (None, False) else str(default)
+
+
+def _as_typed(member: Any) -> str:
+    return ",".join(map(str, member)) if isinstance(member, list) else str(member)
+
+
+def _read(value: Any, schema: Mapping[str, Any]) -> Json:
+    """The value of an option for the API.
+
+    For a list, the user separates the members with commas, or repeats the option. For a list of lists, each use of the
+    option gives one inner list.
+    """
+    if schema["type"] != "array":
+        return value
+    lists = [_members(text, schema) for text in value]  # `value` has one text for each use of the option
+    if _is_list_of_lists(schema):
+        return lists
+    return [member for members in lists for member in members]
+
+
+def _members(text: str, schema: Mapping[str, Any]) -> list[str | int]:
+    return [_member(part, schema) for part in text.split(",") if part.strip()]
+
+
+def _member(text: str, schema: Mapping[str, Any]) -> str | int:
+    if schema["items"]["type"] != "integer":
+        return text.strip()
+    try:
+        return int(text)
+    except ValueError:
+        raise typer.BadParameter(f"{text!r} is not a whole number") from None
+
+
+def _render(result: ScenarioSetUp) -> Output:
+    if result.applied:
+        yield from render_applied(result.applied)
+    for note in result.notes:
+        yield Text.assemble(("note: ", "dim"), note)
+    for step in result.next_steps:
+        yield Text.assemble(("next: ", "dim"), step)
+
+
+def print_help(context: typer.Context) -> None:
+    """Lists the scenarios if the user has not named one."""
+    if context.invoked_subcommand is None:
+        print(context.get_help())
+
+
+scenario = create_group(ABOUT, {model.command(): _command(model) for model in SCENARIOS.values()})
+scenario.callback(invoke_without_command=True, no_args_is_help=False)(print_help)

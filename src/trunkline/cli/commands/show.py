@@ -1,0 +1,283 @@
+"""The command show."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+from itertools import chain
+from typing import Annotated
+
+import typer
+from rich.text import Text
+
+from trunkline.cli import kinds
+from trunkline.cli.commands.nodes import NAMES as NODES
+from trunkline.cli.commands.nodes import show_nodes
+from trunkline.cli.commands.status import document_counts, readiness
+from trunkline.cli.output import MAX_ROWS, Output, format_time, grid, state_text
+from trunkline.cli.session import Session
+from trunkline.cli.tables import TABLES, health_filter, resolved_hosts, results_by_location
+from trunkline.cli.traffic import render_loads
+from trunkline.cli.watch import Watch, watch
+from trunkline.client import Client, Fetched, Json, StatusPage
+from trunkline.documents.kind_names import SECTION_OF
+from trunkline.errors import NotFound, NotReady
+from trunkline.reasons.reason import Reason
+from trunkline.results.status import (
+    AddressStatus,
+    DomainStatus,
+    MonitorStatus,
+    NodeStatus,
+    PoolStatus,
+    WatchedDelegation,
+    ZoneStatus,
+)
+from trunkline.results.traffic import Loads
+
+MAX_TABLE_ROWS = 1000
+"""The most rows in the table of one kind. Formatting more rows takes seconds."""
+
+Filters = Mapping[str, str | bool]
+"""Filters of the API, by name."""
+
+Status = AddressStatus | PoolStatus | DomainStatus | ZoneStatus
+
+KINDS_WITH_HEALTH = ("access_domain", "pool", "address")
+"""The kinds that have health."""
+
+NOTABLE_LOOKUPS = frozenset({"host_same_for_lines", "host_never_resolved"})
+"""Reasons with these codes are printed below the table of a flattened host, because its rows do not show them."""
+
+
+def show(
+    session: Session,
+    kind: Annotated[
+        str | None,
+        typer.Argument(
+            help="Only this kind: pools, addresses, zones … Not needed before a name.",
+            autocompletion=kinds.kind_or_name,
+        ),
+    ] = None,
+    key: Annotated[str | None, typer.Argument(help="Only this object.", autocompletion=kinds.name_after_kind)] = None,
+    contains: Annotated[
+        str | None, typer.Option(help="Only with this text in the name or remark, in upper or lower case.")
+    ] = None,
+    health: Annotated[
+        str | None, typer.Option(help="Only with this health: up, degraded, down, not monitored.")
+    ] = None,
+    available: Annotated[
+        bool | None, typer.Option("--available/--unavailable", help="Only those that are available, or are not.")
+    ] = None,
+    enabled: Annotated[
+        bool | None, typer.Option("--enabled/--disabled", help="Only those that are enabled, or are not.")
+    ] = None,
+    type: Annotated[str | None, typer.Option(help="Only of this type: IPv4, A …")] = None,
+    zone: Annotated[str | None, typer.Option(help="Only access domains in this zone.")] = None,
+    pool: Annotated[str | None, typer.Option(help="Only access domains that use this pool.")] = None,
+    address: Annotated[str | None, typer.Option(help="Only pools that contain this address.")] = None,
+    monitor: Annotated[str | None, typer.Option(help="Only addresses that this monitor checks.")] = None,
+    team: Annotated[str | None, typer.Option(help="Only those of this team.")] = None,
+    watched: Watch = False,
+) -> None:
+    """Show the node, all objects of a kind, or one object with its status.
+
+    For example: trunkline show gtm.example.com --watch
+    """
+    options = {
+        "contains": contains,
+        "health": health_filter(health) if health else health,
+        "available": available,
+        "enabled": enabled,
+        "type": type,
+        "zone": zone,
+        "pool": pool,
+        "address": address,
+        "monitor": monitor,
+        "team": team,
+    }
+    filters = {name: value for name, value in options.items() if value is not None}
+    if filters and (kind is None or key is not None):
+        raise typer.BadParameter(f"{', '.join(filters)} can only filter a list: trunkline show KIND")
+    watch(session, lambda: _show(session, kind, key, filters), is_repeated=watched)
+
+
+def _show(session: Session, kind: str | None, key: str | None, filters: Filters) -> None:
+    if kind is None:
+        _show_all(session)
+    elif key is not None:
+        kind = kinds.read_kind(kind)
+        _show_one(session, kind, kinds.full_key(session.client, kind, key))
+    elif kind in NODES:
+        show_nodes(session)
+    elif kinds.is_kind(kind):
+        _show_kind(session, kinds.read_kind(kind), filters)
+    elif filters:
+        kinds.read_kind(kind)  # raises the usage error
+    else:
+        name = kind  # the only argument is not a kind
+        _show_one(session, *_find(session.client, name))
+
+
+def _find(client: Client, name: str) -> tuple[str, str]:
+    """Kind and key of the document of this name. If there is none, the name may be a misspelled kind."""
+    try:
+        return kinds.find_by_name(client, name, kinds.NAMED_KINDS)
+    except NotFound:
+        if kinds.similar_kind(name):
+            kinds.read_kind(name)  # raises the usage error
+        raise
+
+
+def _show_kind(session: Session, kind: str, filters: Filters) -> None:
+    if kind in (*KINDS_WITH_HEALTH, "place"):
+        page = _read_rows(session, kind, MAX_TABLE_ROWS, filters)
+    else:
+        rows = session.client.list(kind, **filters).body
+        page = StatusPage(rows, len(rows))
+    session.print(page.rows, _render_table(kind, page, MAX_TABLE_ROWS))
+
+
+def _read_rows(session: Session, kind: str, limit: int, filters: Filters) -> StatusPage[object]:
+    """The first `limit` rows for a table, or all rows for JSON."""
+    if session.as_json:
+        rows = session.client.statuses(kind, **filters)
+        return StatusPage(rows, len(rows))
+    order = {"order": "severity"} if kind == "address" else {}
+    return session.client.status_page(kind, limit=limit, **order, **filters)
+
+
+def _show_all(session: Session) -> None:
+    node = session.client.status()
+    try:
+        pages = {kind: _read_rows(session, kind, MAX_ROWS, filters={}) for kind in KINDS_WITH_HEALTH}
+    except NotReady:
+        session.print({"node": node}, _render_all(node, pages={}))
+        raise
+    result = {"node": node, **{kind: page.rows for kind, page in pages.items()}}
+    session.print(result, _render_all(node, pages))
+
+
+def _render_all(node: NodeStatus, pages: Mapping[str, StatusPage[object]]) -> Output:
+    state = readiness(node)
+    if state == "ready" and node.problems:
+        state = "degraded"
+    proxies = ", ".join(node.dns_proxy_from)
+    rows: list[tuple[str, str | Text]] = [
+        ("node", Text.assemble(state_text(state), f": {node.because}")),
+        ("DNS", ", ".join(node.dns)),
+        *(("PROXY protocol", f"{address}, from {proxies}") for address in node.dns_proxy),
+        *(("AF_XDP", f"{xdp.interface}: {xdp.mode} mode, queues: {xdp.queues}") for xdp in node.dns_xdp),
+        ("line table", node.line_table),
+        ("objects", document_counts(node.documents) or "none yet: trunkline apply PATH"),
+    ]
+    if node.held:
+        rows.append(("brake", Text(f"holds changes: {node.held}; to release: trunkline brake release", "yellow")))
+    yield grid(rows)
+    for kind, page in pages.items():
+        if page.rows:
+            yield ""
+            yield from _render_table(kind, page, MAX_ROWS)
+
+
+def _render_table(kind: str, page: StatusPage[object], limit: int) -> Output:
+    yield TABLES[kind](page.rows[:limit])
+    if page.count > limit:
+        command = f"trunkline show {SECTION_OF[kind]}"
+        if limit == MAX_TABLE_ROWS:  # the user has typed that command already
+            command += " --json"
+        yield Text(f"  … and {page.count - limit:,} more: {command}", "dim")
+
+
+def _show_one(session: Session, kind: str, key: str) -> None:
+    client = session.client
+    status = None
+    failover = None
+    fetched = client.get(kind, key)
+    result = {"document": fetched.body, "revision": fetched.revision}
+    if kind in KINDS_WITH_HEALTH:
+        status = _status(client, kind, key)
+        result["status"] = status
+        failover = status.failover if isinstance(status, DomainStatus) else None
+    elif kind == "zone" and (fetched.body["secondaries"] or fetched.body.get("watch_delegation")):
+        status = _status(client, kind, key)
+        body = client.json_of(status) if status else {}
+        result["unconfirmed"] = body.get("unconfirmed", [])
+        result["delegation"] = body.get("delegation")
+    elif kind == "monitor":
+        failover = _failover_time(client, fetched.body)
+        result["failover"] = failover
+    loads = _loads(client, kind, key) if status and kind in ("address", "pool") else None
+    if loads:
+        result["traffic"] = loads
+    session.print(result, chain(_render_one(kind, fetched, status, failover), render_loads(loads or Loads())))
+
+
+def _failover_time(client: Client, monitor: Json) -> Reason:
+    if monitor.get("retry_interval"):  # only the node knows whether all agents use it
+        status = _status(client, "monitor", monitor["name"])
+        if isinstance(status, MonitorStatus) and status.failover:
+            return status.failover
+    from trunkline.documents.failover_time import monitor_failover  # slow to import
+    from trunkline.documents.monitors.monitor import Monitor
+
+    return monitor_failover(Monitor.model_validate(monitor))
+
+
+def _loads(client: Client, kind: str, key: str) -> Loads | None:
+    """The queries per second of an address or pool; None if the node is too old to report them."""
+    try:
+        return client.loads(pools=[key]) if kind == "pool" else client.loads(addresses=[key])
+    except NotFound:
+        return None
+
+
+def _status(client: Client, kind: str, key: str) -> Status | None:
+    """The status of a document; None while the node is not ready."""
+    name = key.rpartition("/")[0] if kind == "access_domain" else key
+    try:
+        rows: Sequence[Status] = client.statuses(kind, contains=name)
+    except NotReady:
+        return None
+    by_key = {_key_of(row): row for row in rows}
+    return by_key.get(key)
+
+
+def _key_of(status: Status) -> str:
+    return f"{status.name}/{status.type}" if isinstance(status, DomainStatus) else status.name
+
+
+def _delegation_text(result: WatchedDelegation | None) -> Text:
+    if result is None:
+        return Text("delegation: not checked yet")
+    verdict = Text("ok", "green") if result.in_order else Text("not ok", "red")
+    return Text.assemble(f"delegation at {format_time(result.checked)}: ", verdict, f": {result.because}")
+
+
+def _render_one(kind: str, fetched: Fetched[Json], status: Status | None, failover: Reason | None) -> Output:
+    from trunkline.cli.commands.export import body_to_yaml  # slow to import
+
+    yield body_to_yaml(fetched.body).rstrip()
+    yield Text(f"revision {fetched.revision}", "dim")
+    if isinstance(status, ZoneStatus):
+        for secondary in status.unconfirmed:
+            yield Text(f"{secondary.server} has not confirmed the latest serial: {secondary.because}", "yellow")
+        if fetched.body.get("watch_delegation"):
+            yield _delegation_text(status.delegation)
+    elif status:
+        yield ""
+        yield TABLES[kind]([status])
+    if isinstance(status, AddressStatus) and status.check_warning:
+        yield ""
+        yield Text(f"warning: {status.check_warning}", "yellow")
+    if isinstance(status, AddressStatus) and status.states_load:
+        yield ""
+        yield from (Text(str(note)) for note in status.load_notes)
+    if isinstance(status, AddressStatus) and status.hosts:
+        yield ""
+        yield resolved_hosts(status)
+        yield from (Text(host.because, "dim") for host in status.hosts if host.reason.codes & NOTABLE_LOOKUPS)
+    if isinstance(status, AddressStatus) and status.tasks:
+        yield ""
+        yield results_by_location(status)
+    if failover:
+        yield ""
+        yield Text(str(failover))

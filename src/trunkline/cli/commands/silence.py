@@ -1,0 +1,69 @@
+"""The commands silence and unsilence: stop and resume the alerts about a known failure."""
+
+from __future__ import annotations
+
+from typing import Annotated
+
+import typer
+
+from trunkline.cli.addresses import (
+    Addresses,
+    OverrideReason,
+    Pools,
+    apply_feature,
+    chosen_addresses,
+    delete_each,
+    require_address,
+    title_of,
+)
+from trunkline.cli.change_output import print_change, print_warnings
+from trunkline.cli.options import DURATION_EXAMPLES, Reason, read_duration
+from trunkline.cli.output import format_time
+from trunkline.cli.session import Session
+from trunkline.reasons.shell import shell_arguments
+
+
+def silence(
+    session: Session,
+    addresses: Addresses = None,
+    *,
+    reason: OverrideReason,
+    duration: Annotated[str, typer.Option("--for", help=f"End after {DURATION_EXAMPLES}.")],
+    pools: Pools = None,
+) -> None:
+    """Stop the alerts about a known failure of addresses for a time. Answers do not change.
+
+    An outage, or a failing server that is in answers, still causes an alert. So does a failure that outlasts the
+    silence.
+
+    For example: trunkline silence server-mobile --reason 'the carrier is on it' --for 4h
+    """
+    from trunkline.documents.reading.read import read_document  # slow to import
+    from trunkline.documents.silence import Silence
+
+    client = session.client
+    seconds = read_duration(duration)
+    names = chosen_addresses(client, addresses, pools)
+    for name in names:
+        require_address(client, name)
+    expires = client.node_time() + seconds
+    fields = {"reason": reason, "expires": expires}
+    silences = [read_document(Silence, {"name": name, **fields}, lambda path: Silence.kind) for name in names]
+    result = apply_feature(client, silences, reason, "silences")
+    print_warnings(result)
+    replaced = [change.key for change in result.documents if change.what == "changed"]
+    lines = [
+        f"no alerts about {title_of(names)} until {format_time(expires)}, except critical ones",
+        *(f"this replaces the earlier silence of {name}" for name in replaced),
+        f"to end the silence: trunkline unsilence {shell_arguments(*names)}",
+    ]
+    session.print(result, lines)
+
+
+def unsilence(session: Session, addresses: Addresses = None, *, pools: Pools = None, reason: Reason = "") -> None:
+    """End the silence of addresses. An address that still fails causes an alert.
+
+    For example: trunkline unsilence server-mobile
+    """
+    names = chosen_addresses(session.client, addresses, pools)
+    print_change(session, delete_each(session.client, "silence", names, reason), wait=False)

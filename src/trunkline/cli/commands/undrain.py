@@ -1,0 +1,139 @@
+"""The command undrain: puts addresses back, or cancels their planned maintenance."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+from typing import TYPE_CHECKING, Annotated
+
+import typer
+from rich.text import Text
+
+from trunkline.cli.addresses import (
+    Addresses,
+    Pools,
+    chosen_addresses,
+    delete_each,
+    require_address,
+    statuses_of,
+    title_of,
+)
+from trunkline.cli.change_output import effect_of, print_change, render_moves
+from trunkline.cli.harm import Yes, confirm_harm, print_harm
+from trunkline.cli.options import AllNodes, DryRun
+from trunkline.cli.options import Reason as ReasonOption
+from trunkline.cli.output import Output
+from trunkline.cli.schedule import describe_schedule
+from trunkline.cli.session import Session
+from trunkline.client import Client
+from trunkline.client.drains import planned_maintenance
+from trunkline.errors import NotFound
+from trunkline.reasons.reason import Reason
+from trunkline.results.documents import ApplyResult, ChangeKind, DocumentChange, Plan
+
+if TYPE_CHECKING:
+    from trunkline.documents.maintenance import Maintenance
+
+MISSING_ROUTE = "there is no route "
+"""The beginning of the error that a node of an earlier release returns for a route that it lacks."""
+
+
+def undrain(
+    session: Session,
+    addresses: Addresses = None,
+    *,
+    pools: Pools = None,
+    planned: Annotated[
+        bool, typer.Option("--planned", help="Cancel the next planned maintenance; a present drain continues.")
+    ] = False,
+    series: Annotated[bool, typer.Option("--series", help="End repeated maintenance with all occurrences.")] = False,
+    dry_run: DryRun = False,
+    reason: ReasonOption = "",
+    wait: AllNodes = False,
+    yes: Yes = False,
+) -> None:
+    """Put addresses back: end their drain or forced state, so that health checks decide again.
+
+    Planned maintenance stays, unless you add --planned or --series.
+
+    For example: trunkline undrain server-mobile
+    """
+    client = session.client
+    names = chosen_addresses(client, addresses, pools)
+    for name in names:
+        require_address(client, name)
+    try:
+        plan = client.plan_undrain(names, planned=planned, series=series)
+    except NotFound as error:
+        if not str(error).startswith(MISSING_ROUTE):
+            raise
+        kind = "maintenance" if planned or series else "override"
+        _undrain_on_older_node(session, names, kind, reason, dry_run=dry_run, wait=wait)
+        return
+    if dry_run:
+        print_harm(plan.harm)
+        lines = [f"would end: {_subject(change)}" for change in plan.documents]
+        session.print(plan, [*_render_preview(plan), *lines, "dry run: nothing was changed"])
+        return
+
+    def render(result: ApplyResult) -> Output:
+        yield from _render_preview(plan)
+        yield from (f"ended: {_subject(change)}" for change in result.documents)
+        new_warnings = [warning for warning in result.warnings if warning not in plan.warnings]
+        yield from (Text(f"warning: {warning}", "yellow") for warning in new_warnings)
+        yield f"revision {result.revision}: {effect_of(result)}"
+        yield from _render_remaining(client, names, is_in_effect=result.published)
+
+    confirmed = None
+    if plan.harm:
+        confirmed = confirm_harm(lambda: client.plan_undrain(names, planned=planned, series=series), yes=yes)
+    result = client.undrain(names, planned=planned, series=series, why=reason)
+    print_change(session, result, wait, render, confirmed)
+
+
+def _undrain_on_older_node(
+    session: Session, names: Sequence[str], kind: str, reason: str, *, dry_run: bool, wait: bool
+) -> None:
+    """Deletes the overrides or the maintenance one by one, for a node that is too old for the route /undrain.
+
+    Such a node has no repeated maintenance, and cannot preview the change of several addresses at once.
+    """
+    client = session.client
+    stored_names = {body["name"] for body in client.list(kind).body}
+    affected_names = [name for name in names if name in stored_names]
+    if not affected_names:
+        code = "no_override_to_end" if kind == "override" else "no_maintenance_to_end"
+        raise NotFound(Reason(code, addresses=title_of(names)))
+    if not dry_run:
+        print_change(session, delete_each(client, kind, affected_names, reason), wait)
+        return
+    plans = [client.plan_deletion(kind, name) for name in affected_names]
+    changes = tuple(change for plan in plans for change in plan.documents)
+    lines = [f"would end: {_subject(change)}" for change in changes]
+    session.print(client.replace(plans[0], documents=changes), [*lines, "dry run: nothing was changed"])
+
+
+def _render_preview(plan: Plan) -> Output:
+    if any(change.kind == "override" for change in plan.documents):
+        yield from render_moves(plan)
+
+
+def _subject(change: DocumentChange) -> str:
+    if change.kind == "override":
+        return f"the drain or forced state of {change.key}"
+    if change.what == ChangeKind.DELETED:
+        return f"the planned maintenance of {change.key}"
+    return f"the next occurrence of the maintenance of {change.key}"
+
+
+def _render_remaining(client: Client, names: Sequence[str], *, is_in_effect: bool) -> Output:
+    """What still keeps these addresses out of the answers, now or later."""
+    statuses = statuses_of(client, names) if is_in_effect else {}
+    for name, status in statuses.items():
+        if not status.available:
+            yield Text(f"{name} is still not available: {status.because}", "yellow")
+    for name, maintenance in _planned_for(client, names).items():
+        yield f"{name} will be drained {describe_schedule(maintenance)}"
+
+
+def _planned_for(client: Client, names: Sequence[str]) -> Mapping[str, Maintenance]:
+    return {planned.name: planned for planned in planned_maintenance(client) if planned.name in names}

@@ -1,0 +1,146 @@
+"""Repeats the check of the delegation for the zones with `watch_delegation`, and reports what it finds as problems.
+
+Every node checks by itself, so each has a recent result. Only one node sends the alerts.
+"""
+
+from __future__ import annotations
+
+import asyncio
+from collections.abc import Callable, Iterator, Mapping, Sequence
+from dataclasses import replace
+from pathlib import Path
+
+from trunkline.control.delegation.check import observe_delegation
+from trunkline.control.dns_client import DnsClient
+from trunkline.documents.zones.move_rules import listed_nameservers
+from trunkline.documents.zones.zone import Zone
+from trunkline.health.delegation import DelegationState, Observation, after_check
+from trunkline.node.disk.delegations_file import DELEGATIONS, read_delegations, write_delegations
+from trunkline.node.loops.loop import Loop, Now, Outcome, Trigger
+from trunkline.node.problems import Finding
+from trunkline.node.store_session import StoreSession
+from trunkline.reasons.reason import Reason
+from trunkline.results.status import WatchedDelegation
+from trunkline.runtime.logs import log
+
+MAX_ZONES_AT_ONCE = 20
+"""The maximum number of zones that one step checks."""
+
+CHECK_TIMEOUT = 120
+"""Seconds that the check of one zone may take, with all its queries."""
+
+SAVE_DELAY = 1.0
+"""Seconds between reporting a result and saving it. The alert goes first, so that a crash cannot lose it."""
+
+
+class DelegationWatch(Loop):
+    """Checks each watched zone when it is due. A change of its NS records or check settings makes it due at once."""
+
+    name = "delegations"
+    triggers = frozenset({Trigger.DOCUMENTS})
+
+    def __init__(
+        self, documents: StoreSession, state_folder: Path, dns_client: DnsClient, on_result: Callable[[], None]
+    ) -> None:
+        super().__init__()
+        self._documents = documents
+        self._file = state_folder / DELEGATIONS
+        self._dns_client = dns_client
+        self._on_result = on_result
+        self._states: dict[str, DelegationState] = {}
+        self._saved: Mapping[str, DelegationState] | None = None
+        """What the file contains; None until it has been read."""
+        self._all_zones: Mapping[str, Zone] = {}
+        self._watched: Mapping[str, Zone] = {}
+        self._changed: set[str] = set()
+        """The zones that have changed since their last check, in a way that can affect the result of the check."""
+
+    def status(self, zone: str) -> WatchedDelegation | None:
+        """The last result for a zone; None if it is not watched, or has not been checked yet."""
+        state = self._states.get(zone)
+        return WatchedDelegation(state.checked, state.in_order, str(state.reason), state.reason) if state else None
+
+    async def step(self, now: Now) -> Outcome:
+        """Checks the zones that are due."""
+        if not self._documents.config.documents:  # the documents have not been read yet
+            return Outcome()
+        if self._saved is None:
+            return await self._resume()
+        await self._save()
+        self._follow_zones()
+        ended = {name: self._states.pop(name) for name in self._states.keys() - self._watched.keys()}
+        due_times = {name: self._due_time(name, now.wall) for name in self._watched}
+        due_zones = sorted((name for name, due in due_times.items() if due <= now.wall), key=due_times.__getitem__)
+        await asyncio.gather(*(self._check(name, now.wall) for name in due_zones[:MAX_ZONES_AT_ONCE]))
+        findings = [*_findings(self._states), *map(_no_longer_watched, _findings(ended))]
+        if due_zones or ended:
+            self._on_result()  # open pages read the new result
+            return Outcome(findings=findings, due_in=SAVE_DELAY)
+        due_in = min(due_times.values()) - now.wall if due_times else None
+        return Outcome(findings=findings, due_in=due_in)
+
+    async def _resume(self) -> Outcome:
+        """Reports the problems that the previous process knew."""
+        self._saved = await asyncio.to_thread(read_delegations, self._file)
+        self._states = dict(self._saved)
+        return Outcome(findings=list(_findings(self._states, are_resumed=True)), due_in=0.0)
+
+    async def _save(self) -> None:
+        if self._states == self._saved or self._documents.is_used_elsewhere:
+            return
+        self._saved = dict(self._states)
+        try:
+            await asyncio.to_thread(write_delegations, self._file, self._saved)
+        except OSError as error:  # the next check tries again
+            log.warning(f"{DELEGATIONS} cannot be saved, so a restart may repeat alerts about delegations: {error}")
+
+    def _follow_zones(self) -> None:
+        """Finds the watched zones in the newest documents, and notes those that have changed."""
+        zones = self._documents.config.zones
+        if zones is self._all_zones:
+            return
+        watched = {name: zone for name, zone in zones.items() if zone.watch_delegation and not zone.awaits_transfer}
+        for name in watched.keys() & self._watched.keys():
+            if _checked_fields(watched[name]) != _checked_fields(self._watched[name]):
+                self._changed.add(name)
+        self._all_zones = zones
+        self._watched = watched
+
+    def _due_time(self, name: str, now: float) -> float:
+        state = self._states.get(name)
+        if state is None or name in self._changed or state.checked > now:  # the clock may have been set back
+            return 0.0
+        return state.next_check(name)
+
+    async def _check(self, name: str, now: float) -> None:
+        self._changed.discard(name)
+        zone = self._watched[name]
+        lookup = self._dns_client.for_zone(zone)
+        try:
+            async with asyncio.timeout(CHECK_TIMEOUT):
+                observation = await observe_delegation(self._documents.config, zone, lookup)
+        except TimeoutError:
+            reason = Reason("no_answer", seconds=CHECK_TIMEOUT)
+            observation = Observation(reason, obstacle=reason, has_nameservers=False)
+        self._states[name] = after_check(self._states.get(name), observation, now)
+
+
+def _checked_fields(zone: Zone) -> Sequence[object]:
+    """The parts of a zone whose change makes a new check due at once."""
+    return zone.parent_server, zone.dnssec, listed_nameservers(zone)
+
+
+def _findings(states: Mapping[str, DelegationState], *, are_resumed: bool = False) -> Iterator[Finding]:
+    for zone, state in states.items():
+        for problem_type, problem in state.problems(zone).items():
+            resumed_since = problem.since if are_resumed else None
+            yield Finding(problem_type, problem.reason, problem.keys, resumed_since, zone)
+
+
+def _no_longer_watched(finding: Finding) -> Finding:
+    """The last report of a problem whose zone is no longer watched.
+
+    The report says that the watch has ended, so that the closing alert does not claim that the problem was repaired.
+    """
+    parameters = dict(finding.reason.parameters)
+    return replace(finding, reason=Reason(finding.reason.code, **parameters, ended=Reason("watch_ended")))

@@ -1,0 +1,77 @@
+"""Runs a search for weak points on a node without delaying its other work."""
+
+from __future__ import annotations
+
+import asyncio
+import time
+from collections.abc import Awaitable, Callable, Collection
+from dataclasses import replace
+from weakref import WeakKeyDictionary
+
+from trunkline.control.present import read_present
+from trunkline.errors import NotReady
+from trunkline.impact.weak_points.report import report
+from trunkline.impact.weak_points.search import Search, take_steps
+from trunkline.node.node import Node
+from trunkline.reasons.reason import Reason
+from trunkline.results.weak_points import DEFAULT_ROWS, FAILURE_KINDS, FailureKind, WeakPoints
+from trunkline.runtime.threads import is_set_within
+from trunkline.snapshot.advance import advance
+
+SEARCH_TIMEOUT = 60.0
+"""Seconds after which a search ends with what it has found. A search also waits this long for an earlier one."""
+
+SLICE_SECONDS = 0.02
+"""How long the search computes before it checks whether it must pause or end."""
+
+MAX_PAUSE = 2.0
+"""The most seconds that the search pauses at a time while the node publishes answers."""
+
+_turns: WeakKeyDictionary[Node, asyncio.Lock] = WeakKeyDictionary()
+"""For each node, the lock that lets only one search run at a time."""
+
+
+async def _never() -> bool:
+    return False
+
+
+async def find_weak_points(
+    node: Node,
+    kinds: Collection[FailureKind] = FAILURE_KINDS,
+    *,
+    pairs: bool = False,
+    rows_of_sort: int = DEFAULT_ROWS,
+    is_abandoned: Callable[[], Awaitable[bool]] = _never,
+    seconds: float = SEARCH_TIMEOUT,
+) -> WeakPoints:
+    """Tries every failure of these kinds with the current documents and health. A node runs one search at a time.
+
+    The search ends early after `seconds`, or when `is_abandoned` says that the result is no longer wanted.
+    Raises DocumentError if there are too many pairs. Raises NotReady if the node does not answer queries yet, or if
+    other searches keep it busy.
+    """
+    turn = _turns.setdefault(node, asyncio.Lock())
+    try:
+        async with asyncio.timeout(SEARCH_TIMEOUT):
+            await turn.acquire()
+    except TimeoutError:
+        raise NotReady(Reason("search_busy")) from None
+    try:
+        search = await _new_search(node)
+        steps = search.steps(search.config.access_domains, kinds, pairs=pairs)
+        deadline = time.monotonic() + seconds
+        is_complete = False
+        while not is_complete and time.monotonic() < deadline and not await is_abandoned():
+            await is_set_within(node.publishing.idle, MAX_PAUSE)
+            is_complete = await asyncio.to_thread(take_steps, steps, SLICE_SECONDS, time.monotonic)
+        return await asyncio.to_thread(report, search, rows_of_sort, is_complete=is_complete)
+    finally:
+        turn.release()
+
+
+async def _new_search(node: Node) -> Search:
+    present = await read_present(node)
+    if present.state.held:  # `simulate` includes what the brake holds, too
+        released = await asyncio.to_thread(advance, present.state, release=True)
+        present = replace(present, state=released.state)
+    return Search(present)

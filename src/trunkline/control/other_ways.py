@@ -1,0 +1,115 @@
+"""Finds the ways in which users still get a server although its address is drained."""
+
+from __future__ import annotations
+
+from collections import defaultdict, deque
+from collections.abc import Iterator, Mapping, Sequence
+
+from trunkline.documents.access_domain import AccessDomain
+from trunkline.documents.config import Config
+from trunkline.documents.pool import Address
+from trunkline.documents.zones.zone import Zone
+from trunkline.health.resolution import Resolutions
+from trunkline.reasons.reason import Reason
+from trunkline.reasons.shell import shell_arguments
+from trunkline.results.status import DrainGap, GapKind
+
+MAX_NAMED_RECORDS = 5
+"""The most records or zones that a gap lists by name."""
+
+
+class OtherWays:
+    """The addresses and records of one configuration, by what they lead to."""
+
+    def __init__(self, config: Config, resolutions: Resolutions) -> None:
+        self._config = config
+        self._resolutions = resolutions
+        self._addresses: Mapping[str, list[str]] = defaultdict(list)
+        for address in config.addresses.values():
+            for target in self._targets(address):
+                self._addresses[target].append(address.name)
+        self._gaps: dict[str, tuple[DrainGap, ...]] = {}
+
+    def is_for(self, config: Config, resolutions: Resolutions) -> bool:
+        """Whether it was made from these objects."""
+        return self._config is config and self._resolutions is resolutions
+
+    def gaps(self, name: str) -> tuple[DrainGap, ...]:
+        """What a drain of this address leaves in the answers."""
+        if name not in self._gaps:
+            self._gaps[name] = tuple(self._find_gaps(name))
+        return self._gaps[name]
+
+    def sharing(self, name: str) -> set[str]:
+        """The other addresses that lead to the server of this one."""
+        targets = self._targets(self._config.addresses[name])
+        return {other for target in targets for other in self._addresses[target]} - {name}
+
+    def _find_gaps(self, name: str) -> Iterator[DrainGap]:
+        address = self._config.addresses[name]
+        targets = self._targets(address)
+        if in_use := tuple(sorted(filter(self._is_in_use, self.sharing(name)))):
+            command = f"trunkline drain --reason '…' {shell_arguments(*in_use)}"
+            reason = Reason("drain_same_endpoint", endpoint=address.endpoint, names=in_use, command=command)
+            yield DrainGap.of(GapKind.UNCERTAIN, reason)
+        if zones := self._copied_zones(name):
+            yield DrainGap.of(GapKind.UNCERTAIN, Reason("drain_not_in_copies", zones=zones, name=name))
+        records = [record for zone in self._config.zones.values() for record in _records_with(zone, targets)]
+        if records:
+            named = tuple(records[:MAX_NAMED_RECORDS])
+            more = len(records) - len(named) or None
+            reason = Reason("drain_static_records", endpoint=address.endpoint, names=named, more=more)
+            yield DrainGap.of(GapKind.RECORDS, reason)
+        if large := sorted(zone.name for zone in self._config.zones.values() if zone.is_large):
+            named = tuple(large[:MAX_NAMED_RECORDS])
+            more = len(large) - len(named) or None
+            reason = Reason("drain_zones_not_searched", endpoint=address.endpoint, zones=named, more=more)
+            yield DrainGap.of(GapKind.RECORDS, reason)
+
+    def _targets(self, address: Address) -> set[str]:
+        """The endpoint, and the IP addresses that it is flattened to."""
+        hosts = self._config.hosts_of(address) if address.flatten else ()
+        return {address.endpoint, *(ip for host in hosts for ip in self._resolutions.of(host).ips)}
+
+    def _is_in_use(self, name: str) -> bool:
+        """Whether the address is in answers, or is as soon as health changes."""
+        override = self._config.overrides.get(name)
+        is_taken_out = override is not None and override.state != "up"
+        return self._config.addresses[name].enabled and not is_taken_out and bool(self._domains_of(name))
+
+    def _domains_of(self, name: str) -> Sequence[AccessDomain]:
+        dependents = self._config.dependents([(Address.kind, name)])
+        domains = (self._config.access_domains[key] for kind, key in dependents if kind == AccessDomain.kind)
+        return [domain for domain in domains if domain.enabled]
+
+    def _copied_zones(self, name: str) -> tuple[str, ...]:
+        """The zones with secondary servers in which the address is used."""
+        has_copies = any(zone.secondaries for zone in self._config.zones.values())
+        if not (has_copies and self._config.addresses[name].enabled):
+            return ()
+        zones = (self._config.zone_of(domain.name) for domain in self._domains_of(name))
+        return tuple(sorted({zone.name for zone in zones if zone and zone.secondaries}))
+
+
+_last_made: deque[OtherWays] = deque(maxlen=1)
+
+
+def other_ways(config: Config, resolutions: Resolutions) -> OtherWays:
+    """The ways of a configuration. The last result is reused, because a list of statuses asks for each drain."""
+    for ways in tuple(_last_made):
+        if ways.is_for(config, resolutions):
+            return ways
+    ways = OtherWays(config, resolutions)
+    _last_made.append(ways)
+    return ways
+
+
+def _records_with(zone: Zone, targets: set[str]) -> Iterator[str]:
+    """The names of the zone's records that have one of the targets. Large zones would take too long to search."""
+    if zone.is_large:
+        return
+    texts = targets | {f"{target}." for target in targets}
+    for record_set in (*zone.records, *zone.dynamic_records):
+        if record_set.type.upper() in ("A", "AAAA", "CNAME", "ALIAS") and not texts.isdisjoint(record_set.data):
+            is_absolute = record_set.name.endswith(".")
+            yield record_set.name[:-1] if is_absolute else f"{record_set.name}.{zone.name}".removeprefix("@.")

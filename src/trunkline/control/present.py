@@ -1,0 +1,28 @@
+"""Reads the value from which all previews start."""
+
+from __future__ import annotations
+
+import asyncio
+import time
+from dataclasses import replace
+
+from trunkline.impact.present import Present
+from trunkline.node.node import Node
+
+
+def present_without_queries(node: Node) -> Present:
+    """The answers and health checks of a node now. Raises NotReady before the first publication."""
+    return Present(
+        state=node.published,
+        health=node.health.copy(),
+        location=node.place,
+        now=time.time(),
+        monotonic=time.monotonic(),
+        waiting=node.stored if node.staged.waits else None,
+    )
+
+
+async def read_present(node: Node) -> Present:
+    """The answers, health checks and counted queries of a node now. Raises NotReady before the first publication."""
+    present = present_without_queries(node)
+    return replace(present, counted=await asyncio.to_thread(node.queries.read))

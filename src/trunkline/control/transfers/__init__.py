@@ -1,0 +1,1 @@
+"""Transfers secondary zones from their primary servers, and keeps the secondary servers of zones up to date."""

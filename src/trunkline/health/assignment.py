@@ -1,0 +1,159 @@
+"""Determines which location runs which health tasks."""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Iterable
+from dataclasses import dataclass
+
+from trunkline.documents.config import Config, differences, with_other_hosts
+from trunkline.documents.failover_time import lasts
+from trunkline.documents.monitors.monitor import Monitor
+from trunkline.documents.pool import Address
+from trunkline.health.address_status import checked_endpoints, endpoint_of
+from trunkline.health.by_line import ByLine, locations_by_line
+from trunkline.health.health_state import ExpectedTask
+from trunkline.health.line_verdicts import LineRules
+from trunkline.health.lost_locations import Deadlines
+from trunkline.health.observation import Task
+from trunkline.health.resolution import NOTHING_RESOLVED, Resolutions
+
+
+@dataclass(frozen=True, slots=True)
+class Assignment:
+    """How to run a task: with which monitor, on which endpoint."""
+
+    monitor: Monitor
+    endpoint: str
+
+    def request(self, task: Task) -> object:
+        """Identifies the request and its endpoint. Tasks with equal requests have the same results."""
+        return self.endpoint, task.ip, task.port, self.monitor.check_key
+
+
+def assignments_of(
+    config: Config, location: str, names: Iterable[str] | None = None, resolutions: Resolutions = NOTHING_RESOLVED
+) -> dict[Task, Assignment]:
+    """The tasks that this location runs. It runs a task if the task's monitor lists this location, or no location.
+
+    With `names`, only the tasks of the addresses with these names are returned.
+    """
+    assignments = {}
+    for address in _addresses(config, names):
+        for task, endpoint in checked_endpoints(address, config, resolutions).items():
+            monitor = config.monitors[task.monitor]
+            if runs_at(monitor, location):
+                assignments[task] = Assignment(monitor, endpoint)
+    return assignments
+
+
+def assignment_of(task: Task, config: Config, location: str) -> Assignment | None:
+    """How this location runs a task; None if the task does not exist or only other locations run it."""
+    endpoint = endpoint_of(task, config)
+    if endpoint is None or not runs_at(config.monitors[task.monitor], location):
+        return None
+    return Assignment(config.monitors[task.monitor], endpoint)
+
+
+def runs_at(monitor: Monitor, location: str) -> bool:
+    """Whether this location runs the monitor. A monitor that lists no location runs at all locations."""
+    return not monitor.places or location in monitor.places
+
+
+def expected_of(
+    config: Config, local_location: str, names: Iterable[str] | None = None, resolutions: Resolutions = NOTHING_RESOLVED
+) -> dict[Task, ExpectedTask]:
+    """Every task with the locations that run it.
+
+    If the task's monitor lists locations, only these locations run the task. Otherwise all locations run it, including
+    `local_location`. With `names`, only the tasks of the addresses with these names are returned.
+    """
+    everywhere = config.locations | {local_location}
+    lines = _lines(config, everywhere)
+    by_monitor = {
+        name: ExpectedTask(
+            failure_rate=monitor.failure_rate,
+            places=frozenset(monitor.places) or everywhere,
+            runs_here=runs_at(monitor, local_location),
+            request=monitor.check_key,
+            keeps_tie=config.keeps_tie,
+            by_line=line_rules(monitor, lines, config) if lines else None,
+            deadlines=Deadlines.of(monitor) if len(monitor.places or everywhere) > 1 else None,
+            references_break_tie=config.settings.tie is None,
+        )
+        for name, monitor in config.monitors.items()
+    }
+    expected = {}
+    for address in _addresses(config, names):
+        for task, endpoint in checked_endpoints(address, config, resolutions).items():
+            of_monitor = by_monitor[task.monitor]
+            request = endpoint, task.ip, task.port, of_monitor.request
+            expected[task] = ExpectedTask(
+                of_monitor.failure_rate,
+                of_monitor.places,
+                of_monitor.runs_here,
+                request,
+                of_monitor.keeps_tie,
+                of_monitor.by_line,
+                of_monitor.deadlines,
+                of_monitor.references_break_tie,
+            )
+    return expected
+
+
+def line_rules(monitor: Monitor, lines: ByLine[frozenset[str]], config: Config) -> LineRules:
+    """How the locations on these lines judge the tasks of a monitor."""
+    running_by_line = []
+    for line, locations in lines:
+        if monitor.places:
+            locations = locations.intersection(monitor.places)
+        if locations:
+            running_by_line.append((line, locations))
+    return LineRules(tuple(running_by_line), monitor.failure_rate, lasts(monitor), config.settings.stale_seconds)
+
+
+def addresses_with_changed_checks(before: Config, after: Config) -> Collection[str]:
+    """The names of the addresses whose tasks may differ between two configs, including deleted addresses."""
+    if not (before.monitors or after.monitors):
+        return ()
+    if is_judged_otherwise(before, after):
+        return before.addresses.keys() | after.addresses.keys()
+    names = set(with_other_hosts(before, after))
+    for kind, name in differences(before, after, (Address.kind, Monitor.kind)):
+        if kind == Address.kind:
+            names.add(name)
+        else:
+            names.update(before.addresses_of_monitor.get(name, ()))
+            names.update(after.addresses_of_monitor.get(name, ()))
+    return names
+
+
+def may_change_verdicts(before: Config, after: Config) -> bool:
+    """Whether a change of the configuration may change verdicts without a new report."""
+    has_changed_monitor = any(name in before.monitors for _, name in differences(before, after, (Monitor.kind,)))
+    return has_changed_monitor or is_judged_otherwise(before, after)
+
+
+def is_judged_otherwise(before: Config, after: Config) -> bool:
+    """Whether the same reports may give different verdicts under `after` than under `before`.
+
+    That can happen if the settings for verdicts have changed, or if a location was added, removed or moved to other
+    lines.
+    """
+    old_lines = _lines(before, {*before.locations, *before.found_lines})
+    new_lines = _lines(after, {*after.locations, *after.found_lines})
+    return (
+        before.locations != after.locations
+        or (before.keeps_tie, before.settings.tie) != (after.keeps_tie, after.settings.tie)
+        or before.settings.stale_seconds != after.settings.stale_seconds
+        or old_lines != new_lines
+    )
+
+
+def _lines(config: Config, locations: Iterable[str]) -> ByLine[frozenset[str]]:
+    return locations_by_line(locations, config) if config.settings.by_line else ()
+
+
+def _addresses(config: Config, names: Iterable[str] | None) -> Iterable[Address]:
+    if names is None:
+        return config.addresses.values()
+    return (config.addresses[name] for name in names if name in config.addresses)

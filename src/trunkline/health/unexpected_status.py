@@ -1,0 +1,102 @@
+"""Finds HTTP checks that pass with a 4xx status that their monitor does not ask for.
+
+Such a check usually reaches the wrong virtual host or a page that does not exist, so it stays up while the site fails.
+The status is read from the reports and compared with the present monitor, so agents of any release can provide it.
+"""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterable, Mapping
+from typing import NamedTuple
+
+from trunkline.documents.config import Config
+from trunkline.documents.monitors.http import WebMonitor
+from trunkline.health.health_state import HealthState
+from trunkline.health.observation import Report, Task
+from trunkline.reasons.reason import Reason
+from trunkline.results.checks import TaskState
+
+MAX_NAMED = 5
+"""The maximum number of monitors in a warning, and of addresses for each of them."""
+
+_PASSED_AS_TEXT = re.compile(r"HTTP ([0-9]{3}) in ")
+"""The reason `http_ok` as a sentence. Early releases report only sentences."""
+
+
+class UnexpectedStatus(NamedTuple):
+    """A status with which a monitor passes."""
+
+    monitor: str
+    status: int
+    locations: tuple[str, ...] = ()
+    """The locations that get the status; empty if all passing checks get it."""
+
+
+def find_unexpected(
+    tasks: Iterable[Task], health: HealthState, config: Config, now: float
+) -> dict[Task, list[UnexpectedStatus]]:
+    """The tasks of enabled addresses whose last check has passed with an unexpected status at some location."""
+    statuses_by_task = {}
+    for task in tasks:
+        monitor = config.monitors.get(task.monitor)
+        address = config.addresses.get(task.address)
+        if not (isinstance(monitor, WebMonitor) and address and address.enabled):
+            continue
+        if statuses := _unexpected_in(_reports_of_up(task, health, now), monitor):
+            statuses_by_task[task] = statuses
+    return statuses_by_task
+
+
+def has_just_failed(task: Task, health: HealthState, now: float) -> bool:
+    """Whether a location still finds the task up although its last check has failed, so that its status is unknown."""
+    return any(_passed_status(report.reason) is None for report in _reports_of_up(task, health, now))
+
+
+def warning_of(statuses_by_task: Mapping[Task, Iterable[UnexpectedStatus]]) -> Reason | None:
+    """The warning about the result of `find_unexpected`, with its remedy; None if there is nothing to warn of."""
+    addresses_by_status: dict[UnexpectedStatus, set[str]] = {}
+    for task, statuses in statuses_by_task.items():
+        for status in statuses:
+            addresses_by_status.setdefault(status, set()).add(task.address)
+    if not addresses_by_status:
+        return None
+    statuses = sorted(addresses_by_status)
+    causes = tuple(_cause(status, sorted(addresses_by_status[status])) for status in statuses[:MAX_NAMED])
+    return Reason("unexpected_status", causes=causes, more=len(statuses[MAX_NAMED:]) or None, status=statuses[0].status)
+
+
+def _cause(unexpected: UnexpectedStatus, addresses: list[str]) -> Reason:
+    return Reason(
+        "passes_with_status",
+        monitor=unexpected.monitor,
+        status=unexpected.status,
+        servers=Reason("first_names", names=tuple(addresses[:MAX_NAMED]), more=len(addresses[MAX_NAMED:]) or None),
+        places=unexpected.locations or None,
+    )
+
+
+def _reports_of_up(task: Task, health: HealthState, now: float) -> list[Report]:
+    return [report for report, counts in health.reports_on(task, now) if counts and report.state is TaskState.OK]
+
+
+def _unexpected_in(reports: Iterable[Report], monitor: WebMonitor) -> list[UnexpectedStatus]:
+    locations_by_status: dict[int, list[str]] = {}
+    for report in reports:
+        if status := _passed_status(report.reason):
+            locations_by_status.setdefault(status, []).append(report.place)
+    locations_differ = len(locations_by_status) > 1
+    return [
+        UnexpectedStatus(monitor.name, status, tuple(locations) if locations_differ else ())
+        for status, locations in locations_by_status.items()
+        if monitor.passes_unasked(status)
+    ]
+
+
+def _passed_status(reason: Reason) -> int | None:
+    """The status of an HTTP check that has passed; None for any other result."""
+    status = dict(reason.parameters).get("status")
+    if reason.code == "http_ok" and isinstance(status, int):
+        return status
+    passed = _PASSED_AS_TEXT.match(str(reason))  # also finds a result that is followed by a note on the certificate
+    return int(passed[1]) if passed else None

@@ -1,0 +1,63 @@
+"""What operators are shown about a state of the engine. Each result is computed once for each state."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from functools import wraps
+from typing import TypeVar
+from weakref import WeakKeyDictionary
+
+from trunkline.health.availability import DomainStatuses
+from trunkline.impact.dead_ends import DeadEnds, find_dead_ends
+from trunkline.impact.incidents import find_incidents
+from trunkline.impact.outages import Outage, find_outages
+from trunkline.impact.spilled_lines import Spills, find_spills
+from trunkline.results.answers import Incident
+from trunkline.snapshot.state import EngineState
+
+T = TypeVar("T")
+
+
+def once_per_state(analyse: Callable[[EngineState], T]) -> Callable[[EngineState], T]:
+    """Caches the results of a function. A result must not refer to the state itself, or neither is ever freed."""
+    results: WeakKeyDictionary[EngineState, T] = WeakKeyDictionary()
+
+    @wraps(analyse)
+    def cached(state: EngineState) -> T:
+        if state not in results:
+            results[state] = analyse(state)
+        return results[state]
+
+    return cached
+
+
+@once_per_state
+def domain_statuses_of(state: EngineState) -> DomainStatuses:
+    """The status of every access domain."""
+    return DomainStatuses(state.config, state.availability.pools, dead_ends_of(state).access_domains)
+
+
+@once_per_state
+def dead_ends_of(state: EngineState) -> DeadEnds:
+    """The names that are answered with a CNAME record that leads to no address."""
+    return find_dead_ends(state.compiled, state.availability)
+
+
+@once_per_state
+def outages_of(state: EngineState) -> list[Outage]:
+    """The names without a working server, by cause. Slow, so call it in a thread."""
+    return find_outages(state.compiled, state.availability, dead_ends_of(state))
+
+
+@once_per_state
+def spills_of(state: EngineState) -> Spills | None:
+    """Where spill-over moves clients; None if it moves none. Slow, so call it in a thread."""
+    return find_spills(state.compiled)
+
+
+@once_per_state
+def incidents_of(state: EngineState) -> tuple[Incident, ...]:
+    """What fails or is not available, and what clients get because of it. Slow, so call it in a thread."""
+    held_names = state.held.statuses if state.held else ()
+    held = {name: state.current.addresses[name] for name in held_names if name in state.current.addresses}
+    return find_incidents(state.compiled, state.availability, held)

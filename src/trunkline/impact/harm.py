@@ -1,0 +1,95 @@
+"""Describes the harm of a change for users: which names are affected, how, and with how much traffic."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Mapping, Sequence
+from heapq import nsmallest
+
+from trunkline.documents.zones.zone import Zone
+from trunkline.impact.counted import Counted
+from trunkline.impact.forecast import Transition
+from trunkline.impact.incidents import widest_lines
+from trunkline.impact.losses import Loss, Losses, Service, find_losses
+from trunkline.impact.outages import names_of
+from trunkline.impact.traffic import queries_with_views
+from trunkline.reasons.reason import Reason
+from trunkline.results.documents import DocumentChange
+from trunkline.results.harm import Effect, Harm, HarmedNames
+from trunkline.results.traffic import rate_text
+from trunkline.snapshot.state import EngineState
+
+MAX_EXAMPLES = 20
+
+MAX_LINES = 5
+"""The maximum number of client lines that one sentence lists."""
+
+_CODES: Mapping[Effect, tuple[str, str]] = {
+    "no_answer": ("name_stops_resolving", "names_stop_resolving"),
+    "no_server": ("name_loses_server", "names_lose_server"),
+}
+"""For each effect, two reason codes: the sentence about one name, and the sentence about several names."""
+
+
+def find_harm(transitions: Sequence[Transition], changes: Iterable[DocumentChange]) -> Harm | None:
+    """The harm of these changes in any of the transitions that they cause; None if there is none."""
+    zone_names = [change.key for change in changes if change.kind == Zone.kind]
+    losses = _worst([find_losses(old.state, new.state, keys, zone_names) for old, new, keys in transitions])
+    if not losses.by_key:
+        return None
+    before = transitions[0].before.state
+    counted = transitions[0].before.counted
+    unanswered = {key: loss for key, loss in losses.by_key.items() if loss.service is Service.NO_ANSWER}
+    unanswered_names = names_of(unanswered)
+    without_server = {
+        key: loss for key, loss in losses.by_key.items() if key.rpartition("/")[0] not in unanswered_names
+    }
+    groups = []
+    if unanswered:
+        groups.append(_group("no_answer", unanswered, before, counted, lists_types=losses.keep_other_types))
+    if without_server:
+        groups.append(_group("no_server", without_server, before, counted))
+    count = sum(group.count for group in groups)
+    first_name, _, _ = groups[0].examples[0].rpartition("/")
+    return Harm(count, first_name if count == 1 else str(count), tuple(groups))
+
+
+def _worst(all_losses: Sequence[Losses]) -> Losses:
+    """The worst loss of each key. Of equally bad losses, the first one counts."""
+    by_key: dict[str, Loss] = {}
+    for losses in all_losses:
+        by_key |= {
+            key: loss for key, loss in losses.by_key.items() if key not in by_key or loss.service > by_key[key].service
+        }
+    return Losses(by_key, any(losses.keep_other_types for losses in all_losses))
+
+
+def _group(
+    effect: Effect, losses: Mapping[str, Loss], before: EngineState, counted: Counted, *, lists_types: bool = False
+) -> HarmedNames:
+    """The names with these losses. With `lists_types`, the sentence says which record types are affected."""
+    names = names_of(losses)
+    partial_names = names - names_of(key for key, loss in losses.items() if not loss.lines)
+    lines = widest_lines(line for loss in set(losses.values()) for line in loss.lines) if partial_names else ()
+    views_by_key = {key: losses[key].views for key, _ in counted.counts if key in losses}
+    queries = queries_with_views(counted.counts, before.compiled, before.compiler.table, views_by_key)
+    steered_count = sum(1 for key in losses if before.compiled.choices.get(key))
+    rate = counted.rate(sum(queries.values())) if steered_count else None
+    may_be_left_out = counted.left_out > 0 and len(views_by_key) < len(losses)
+    is_lower_bound = steered_count < len(losses) or may_be_left_out or bool(counted.missing)
+
+    is_only_partial = len(partial_names) == len(names)
+    is_one_name = len(names) == 1
+    single_code, plural_code = _CODES[effect]
+    reason = Reason(
+        single_code if is_one_name else plural_code,
+        name=min(names) if is_one_name else None,
+        count=None if is_one_name else len(names),
+        types=tuple(sorted({key.rpartition("/")[2] for key in losses})) if lists_types else None,
+        lines=lines[:MAX_LINES] if is_only_partial else None,
+        more=len(lines) - MAX_LINES if is_only_partial and len(lines) > MAX_LINES else None,
+        partly=len(partial_names) if partial_names and not is_only_partial else None,
+        rate=rate_text(rate) if rate is not None and not is_lower_bound else None,
+        least_rate=rate_text(rate) if rate and is_lower_bound else None,
+    )
+    examples = nsmallest(MAX_EXAMPLES, losses, key=lambda key: (-queries.get(key, 0), key))
+    return HarmedNames(effect, len(names), tuple(examples), len(partial_names), lines, rate, str(reason), reason)

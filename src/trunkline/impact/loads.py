@@ -1,0 +1,99 @@
+"""Turns counted queries into the loads of addresses and pools. Every figure that operators see is made here."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable
+from dataclasses import dataclass
+
+from trunkline.impact.counted import Counted
+from trunkline.impact.traffic import Divided, divide
+from trunkline.lines.table import LineTable
+from trunkline.results.traffic import Load, Loads, Rates, Total
+from trunkline.snapshot.compile import Compiled
+from trunkline.snapshot.state import EngineState
+
+ROUNDING_ERROR = 0.0015
+"""Queries per second by which two rounded rates can differ although the load is the same."""
+
+
+@dataclass(frozen=True, slots=True)
+class Distribution:
+    """How the answers in `compiled` divide the queries of this node (`local`), and those of all nodes (`total`)."""
+
+    counted: Counted
+    compiled: Compiled
+    local: Divided
+    total: Divided
+
+    @classmethod
+    def of(cls, counted: Counted, compiled: Compiled, table: LineTable) -> Distribution:
+        """Divides the queries. Blocks, so call it in a thread."""
+        total = divide(counted.counts, compiled, table)
+        local = divide(counted.local.counts, compiled, table) if counted.sources else total
+        return cls(counted, compiled, local, total)
+
+    def address(self, name: str, after: Distribution | None = None) -> Load:
+        """The load of an address now. If `after` is given, the result also has the load after that change."""
+        sides = [self, after] if after else [self]
+        local = Rates(*(side.counted.local.rate(side.local.addresses.get(name, 0)) for side in sides))
+        total = Rates(*(side.counted.rate(side.total.addresses.get(name, 0)) for side in sides))
+        compiled = sides[-1].compiled
+        config = compiled.config
+        capacity = config.addresses[name].capacity if name in config.addresses else None
+        has_spill_over = bool(capacity) and name in compiled.spill_addresses
+        return Load(name, local.now, local.then, capacity, total if self.counted.sources else None, has_spill_over)
+
+    def pool(self, name: str, after: Distribution | None = None) -> Load:
+        """The load of a pool now. If `after` is given, the result also has the load after that change."""
+        sides = [self, after] if after else [self]
+        local = Rates(*(side.counted.local.rate(side.local.pools.get(name, 0)) for side in sides))
+        total = Rates(*(side.counted.rate(side.total.pools.get(name, 0)) for side in sides))
+        return Load(name, local.now, local.then, total=total if self.counted.sources else None)
+
+    def loads(self, addresses: Iterable[Load], pools: Iterable[Load], after: Distribution | None = None) -> Loads:
+        """Sorts these loads, and adds the period and the nodes for which queries were counted."""
+        after = after or self
+        counted = self.counted
+        total = None
+        if counted.sources:
+            total = Total(
+                nodes=counted.sources.nodes,
+                missing=counted.sources.missing,
+                seconds=round(counted.seconds, 1),
+                estimated=counted.rate(max(self.total.estimated, after.total.estimated)),
+                left_out=counted.rate(counted.left_out),
+                sticky=counted.rate(max(self.total.sticky, after.total.sticky)),
+            )
+        local = counted.local
+        return Loads(
+            seconds=round(local.seconds, 1),
+            addresses=_largest_first(addresses),
+            pools=_largest_first(pools),
+            estimated=local.rate(max(self.local.estimated, after.local.estimated)),
+            left_out=local.rate(local.left_out),
+            sticky=local.rate(max(self.local.sticky, after.local.sticky)),
+            total=total,
+        )
+
+
+def changed_loads(counted: Counted, old: EngineState, new: EngineState) -> Loads:
+    """The addresses and pools whose query rate or capacity would change if the answers changed from `old` to `new`."""
+    before = Distribution.of(counted, old.compiled, old.compiler.table)
+    after = Distribution.of(counted, new.compiled, new.compiler.table)
+    address_loads = []
+    for name in before.total.addresses.keys() | after.total.addresses.keys():
+        load = before.address(name, after)
+        present = before.address(name)
+        if _has_changed(load) or (load.capacity, load.spill_over) != (present.capacity, present.spill_over):
+            address_loads.append(load)
+    pool_loads = (before.pool(name, after) for name in before.total.pools.keys() | after.total.pools.keys())
+    return before.loads(address_loads, filter(_has_changed, pool_loads), after)
+
+
+def _has_changed(load: Load) -> bool:
+    return max(abs(load.rate - load.now), abs(load.summed.gain)) > ROUNDING_ERROR
+
+
+def _largest_first(loads: Iterable[Load]) -> tuple[Load, ...]:
+    """Loads with a warning come first. Then they are ordered by their increase, and then by their rate."""
+    return tuple(sorted(loads, key=lambda load: (not load.warning, -load.summed.gain, -load.summed.rate, load.name)))

@@ -1,0 +1,125 @@
+"""Finds the names that have no working server, for all clients or for some lines, and groups them by cause."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator, Sequence
+from dataclasses import dataclass, field
+from itertools import chain
+
+from trunkline.documents.access_domain import AccessDomain
+from trunkline.documents.config import Config, Key
+from trunkline.health.availability import Availability, can_serve, missed_pools
+from trunkline.impact.dead_ends import DeadEnds
+from trunkline.impact.incidents import keys_by_choices, widest_lines
+from trunkline.snapshot.compile import Choices, Compiled
+
+
+@dataclass(slots=True)
+class Outage:
+    """Access domains that are down for the same causes: addresses, empty pools, or the access domain itself.
+
+    `keys` are down for all clients, and `partial_keys` only for the clients on some of the `lines`.
+    """
+
+    causes: set[Key]
+    keys: list[str] = field(default_factory=list)
+    partial_keys: list[str] = field(default_factory=list)
+    lines: set[str] = field(default_factory=set)
+
+    def absorb(self, other: Outage) -> None:
+        """Adds the causes and access domains of another outage."""
+        self.causes |= other.causes
+        self.keys += other.keys
+        self.partial_keys += other.partial_keys
+        self.lines |= other.lines
+
+
+def find_outages(compiled: Compiled, availability: Availability, dead_ends: DeadEnds) -> list[Outage]:
+    """The outages. No two of them have a cause in common."""
+    outages = chain(_without_server(compiled, availability), _without_answers(compiled), _leading_nowhere(dead_ends))
+    return _merged(outages)
+
+
+def names_of(keys: Iterable[str]) -> set[str]:
+    """The names of these access domains. Access domains for A and AAAA can have the same name."""
+    return {key[: key.rindex("/")] for key in keys}
+
+
+def _without_server(compiled: Compiled, availability: Availability) -> Iterator[Outage]:
+    """The access domains whose clients get a fallback, or get servers that are down for their line."""
+    config = compiled.config
+    failed_pools = [name for name, status in availability.pools.items() if status.lines or not status.available]
+    for keys in keys_by_choices(compiled, failed_pools):
+        choices = compiled.choices[keys[0]]
+        down_views = [view for view, choice in choices.items() if choice.lacks_server]
+        if not down_views:
+            continue
+        domain = config.access_domains[keys[0]]
+        pools = [config.pools[ref.pool] for ref in domain.pools]
+        members = {ref.address for pool in pools if pool.enabled for ref in pool.addresses}
+        is_total = len(down_views) == len(choices)
+        suspects = members if is_total else _answered(choices, down_views) | _missed(domain, config, availability)
+        enabled = [name for name in suspects if config.addresses[name].enabled]
+        failed = [name for name in enabled if availability.addresses[name].lines or not _is_up(name, availability)]
+        causes = {("address", name) for name in failed or enabled}
+        if is_total:
+            yield Outage(causes, keys)
+        else:
+            lines = widest_lines(view[0] if view else "default" for view in down_views)
+            yield Outage(causes, partial_keys=keys, lines=set(lines))
+
+
+def _missed(domain: AccessDomain, config: Config, availability: Availability) -> set[str]:
+    """The addresses that could serve the lines that get the fallback. This includes standbys, which cannot be found by
+    looking at the answers."""
+    available = {name for name in domain.settings.pool_names if availability.pools[name].anywhere.available}
+    pools = [config.pools[name] for name in missed_pools(domain, config, available)]
+    return {ref.address for pool in pools if pool.enabled for ref in pool.addresses}
+
+
+def _is_up(address: str, availability: Availability) -> bool:
+    """Whether an address is available for every record type."""
+    status = availability.addresses[address]
+    return status.available and not status.types
+
+
+def _answered(choices: Choices, views: Sequence[tuple[str, ...]]) -> set[str]:
+    """The names of the addresses that the clients with these views get."""
+    pools = (pool for view in views for pool in choices[view].pools)
+    return {address.name for pool in pools for address in pool.addresses if address.name}
+
+
+def _without_answers(compiled: Compiled) -> Iterator[Outage]:
+    """The enabled access domains that have no enabled address."""
+    config = compiled.config
+    keys_by_pools: dict[tuple[str, ...], list[str]] = {}
+    for key in [key for key, choices in compiled.choices.items() if not choices]:
+        if pools := tuple(ref.pool for ref in config.access_domains[key].pools):
+            keys_by_pools.setdefault(pools, []).append(key)
+        else:
+            yield Outage({("access_domain", key)}, [key])
+    for pools, keys in keys_by_pools.items():
+        yield Outage({("pool", name) for name in pools if not can_serve(config.pools[name], config)}, keys)
+
+
+def _leading_nowhere(dead_ends: DeadEnds) -> Iterator[Outage]:
+    """The access domains that answer only with CNAME records that lead to no address."""
+    for name, keys in dead_ends.users.items():
+        if down_keys := [key for key in keys if not dead_ends.access_domains[key].available]:
+            yield Outage({("address", name)}, down_keys)
+
+
+def _merged(outages: Iterable[Outage]) -> list[Outage]:
+    """Joins the outages that share a cause. Two outages are also joined if each shares a cause with a third."""
+    by_cause: dict[Key, Outage] = {}
+    merged: dict[int, Outage] = {}
+    for outage in outages:
+        related = {id(by_cause[cause]): by_cause[cause] for cause in outage.causes if cause in by_cause}
+        largest = max(related.values(), key=lambda other: len(other.causes), default=Outage(set()))
+        merged[id(largest)] = largest
+        for other in (*related.values(), outage):
+            if other is not largest:
+                largest.absorb(other)
+                by_cause |= dict.fromkeys(other.causes, largest)
+                merged.pop(id(other), None)
+    return list(merged.values())

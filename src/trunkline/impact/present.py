@@ -1,0 +1,39 @@
+"""Everything that previews read of a node, as one value that never changes."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+from functools import cached_property
+
+from trunkline.documents.config import Config
+from trunkline.health.health_state import HealthState
+from trunkline.impact.assumed_checks import AssumedChecks
+from trunkline.impact.counted import NO_QUERIES, Counted
+from trunkline.snapshot.state import EngineState
+
+
+@dataclass(frozen=True)
+class Present:
+    """The answers, the health checks and the queries of a node at one moment, real or assumed."""
+
+    state: EngineState
+    health: HealthState
+    """A copy that nothing changes."""
+    location: str
+    """The name of the node, which is also that of its location."""
+    now: float = 0.0
+    """Seconds since the epoch."""
+    monotonic: float = 0.0
+    """Seconds on a clock that is never adjusted."""
+    counted: Counted = NO_QUERIES
+    waiting: Config | None = None
+    """The stored configuration, while a staged rollout holds it back at this node."""
+
+    @cached_property
+    def checks(self) -> AssumedChecks:
+        """The results of the health checks, to which failures can be added."""
+        state = self.state
+        health = self.health
+        return AssumedChecks(
+            state.config, state.current.resolutions, self.location, health.verdicts, health.reports, self.now
+        )

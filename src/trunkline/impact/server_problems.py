@@ -1,0 +1,281 @@
+"""Turns outages, incidents and flapping into rows of the list of problems. Each cause gets one row."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Hashable, Iterable, Mapping, Sequence
+from heapq import nsmallest
+
+from trunkline.documents.config import Config, Key
+from trunkline.health.by_line import main_lines
+from trunkline.impact.incidents import MAX_EXAMPLES, MAX_IN_SENTENCE
+from trunkline.impact.outages import Outage, names_of
+from trunkline.reasons.causes import DEAD_ENDS
+from trunkline.reasons.flapping import Flaps
+from trunkline.reasons.reason import Reason, several
+from trunkline.results import problem_kinds as kinds
+from trunkline.results.answers import Incident
+from trunkline.results.problem_kinds import Kind
+from trunkline.results.problems import ListedProblem
+
+MAX_DETAILED = 10
+"""The maximum number of incidents that the details of one problem describe."""
+
+
+def server_problems(
+    outages: Sequence[Outage], incidents: Sequence[Incident], flapping: Mapping[str, Flaps], config: Config
+) -> list[ListedProblem]:
+    """The problems of servers, pools and access domains. `flapping` has the flapping addresses by name.
+
+    Each incident and each flapping address appears only in the row of its worst effect.
+    """
+    rows = _Rows(config, flapping, incidents)
+    unlisted: dict[Key, Incident] = {(incident.kind, incident.name): incident for incident in incidents}
+    problems = []
+    for outage in outages:
+        causes = [unlisted.pop(cause) for cause in sorted(outage.causes) if cause in unlisted]
+        problems.append(rows.of_outage(outage, causes))
+    for related in _grouped(unlisted.values(), rows.cause_of):
+        problems.append(rows.of_incidents(related))
+    with_incident = {incident.name for incident in incidents if incident.kind == "address"}
+    for name in sorted(flapping.keys() - with_incident):
+        problems.append(rows.of_flapping(name))
+    return problems
+
+
+def headline(outages: Sequence[Outage]) -> tuple[int, Reason | None]:
+    """The number of names that are down for all or some clients, and the sentence that says so."""
+    down = names_of(key for outage in outages for key in outage.keys)
+    partly_down = names_of(key for outage in outages for key in outage.partial_keys) - down
+    names = down | partly_down
+    if not names:
+        return 0, None
+    lines = None if down else _first_lines(line for outage in outages for line in outage.lines)
+    if len(names) == 1:
+        return 1, Reason("name_is_down", name=min(names), lines=lines)
+    partly = len(partly_down) if down else 0
+    return len(names), Reason("names_are_down", count=len(names), lines=lines, partly=partly or None)
+
+
+def critical_addresses(outages: Sequence[Outage], incidents: Sequence[Incident]) -> set[str]:
+    """The names of the addresses that cause an outage, or that users get although they fail."""
+    causes = {name for outage in outages for kind, name in outage.causes if kind == "address"}
+    return causes | {incident.name for incident in incidents if _is_answered(incident)}
+
+
+class _Rows:
+    """Makes the rows for one configuration."""
+
+    def __init__(self, config: Config, flapping: Mapping[str, Flaps], incidents: Sequence[Incident]) -> None:
+        self._config = config
+        self._flapping = flapping
+        self._failed_by_pool = _failed_by_pool(incidents, config)
+
+    def of_outage(self, outage: Outage, incidents: Sequence[Incident]) -> ListedProblem:
+        """The row that says which names are down, and because of which incidents."""
+        keys = {*outage.keys, *outage.partial_keys}
+        examples = nsmallest(MAX_EXAMPLES, outage.keys or keys)
+        (first_name,) = names_of(examples[:1])
+        causes = [_state(alike) for alike in _grouped(incidents, _state_key)]
+        summary = Reason(
+            "no_working_server",
+            name=first_name,
+            more=len(names_of(keys)) - 1 or None,
+            lines=None if outage.keys else _first_lines(outage.lines),
+            causes=(*causes[:MAX_IN_SENTENCE], *self._flaps(incidents)) or None,
+        )
+        subject = incidents[0].name if incidents else examples[0]
+        return self._problem(kinds.OUTAGE, subject, summary, incidents, len(keys), examples)
+
+    def of_flapping(self, name: str) -> ListedProblem:
+        """The row for a flapping address that is up at the moment."""
+        flaps = self._flapping[name]
+        summary = Reason("server_flaps", name=name, cause=flaps.reason)
+        kind = kinds.FLAPPING
+        if silence := self._config.silences.get(name):
+            kind = kinds.SILENCED
+            summary = silence.added_to(summary)
+        is_overridden = name in self._config.overrides
+        return kind.problem(name, summary, since=flaps.first, addresses=[name], overridden=is_overridden)
+
+    def cause_of(self, incident: Incident) -> Hashable:
+        """A value that is equal for incidents that probably have one cause.
+
+        It groups the addresses that the brake holds, the addresses that an operator took out for the same reason, and
+        the addresses that are in the same pools and fail in the same way.
+        """
+        kind = self._kind_of(incident)
+        if incident.state == "held":
+            return kind, incident.state
+        if incident.kind != "address" or incident.name in self._flapping:
+            return incident.kind, incident.name
+        if kind is kinds.SILENCED:
+            silence = self._config.silences[incident.name]
+            return kind, _state_key(incident), silence.reason, silence.expires
+        if kind is kinds.DRAIN:
+            return kind, _state_key(incident)
+        return kind, _state_key(incident), tuple(self._config.pools_of_address.get(incident.name, ()))
+
+    def of_incidents(self, incidents: Sequence[Incident]) -> ListedProblem:
+        """The row for incidents with one cause. The row's number of access domains comes from the incident that
+        affects the most."""
+        widest = max(incidents, key=lambda incident: incident.access_domains)
+        kind = self._kind_of(widest)
+        count = widest.access_domains
+        state = _state(incidents)
+        if kind is not kinds.DRAIN and _is_answered(widest):
+            code = "brake_keeps_failing" if widest.state == "held" else "users_get_failing"
+            summary = Reason(code, count=count, cause=state)
+        elif count:
+            summary = Reason("failed_over", cause=state, count=count, servers=first_names(_replacements(incidents)))
+        elif widest.state not in ("degraded", "held") and (failed := self._failed_beside(incidents)):
+            summary = Reason("cannot_replace", cause=state, servers=first_names(failed))
+        else:
+            summary = Reason("without_effect", cause=state)
+        flaps = self._flaps(incidents)
+        summary = several([*flaps, summary] if kind is kinds.FLAPPING else [summary, *flaps])
+        if kind is kinds.SILENCED:
+            summary = self._config.silences[widest.name].added_to(summary)
+        subject = min(incident.name for incident in incidents)
+        return self._problem(kind, subject, summary, incidents, count, widest.examples)
+
+    def _failed_beside(self, incidents: Sequence[Incident]) -> list[str]:
+        """The servers that have failed over in access domains which also have these addresses."""
+        pools = {pool for name in _addresses(incidents) for pool in self._config.pools_of_address.get(name, ())}
+        return sorted({name for pool in pools for name in self._failed_by_pool.get(pool, ())})
+
+    def _kind_of(self, incident: Incident) -> Kind:
+        if incident.state in ("drain", "forced_down"):
+            return kinds.DRAIN
+        if _is_answered(incident):
+            return kinds.FAILING_SERVER
+        is_silenced = incident.kind == "address" and incident.name in self._config.silences
+        if is_silenced and incident.state != "held":  # only an operator can release the brake
+            return kinds.SILENCED
+        if incident.kind == "address" and incident.name in self._flapping:
+            return kinds.FLAPPING
+        return kinds.FAILOVER if incident.access_domains else kinds.SPARE
+
+    def _flaps(self, incidents: Sequence[Incident]) -> list[Reason]:
+        names = [name for name in _addresses(incidents) if name in self._flapping][:MAX_IN_SENTENCE]
+        return [Reason("server_flaps", name=name, cause=self._flapping[name].reason) for name in names]
+
+    def _problem(
+        self,
+        kind: Kind,
+        subject: str,
+        summary: Reason,
+        incidents: Sequence[Incident],
+        access_domains: int,
+        examples: Sequence[str],
+    ) -> ListedProblem:
+        addresses = _addresses(incidents)
+        details = tuple(map(_details, incidents[:MAX_DETAILED]))
+        return kind.problem(
+            subject,
+            summary,
+            Reason("message", sentences=details) if details else None,
+            since=self._flapping[subject].first if kind is kinds.FLAPPING else None,
+            addresses=addresses,
+            overridden=bool(addresses) and all(name in self._config.overrides for name in addresses),
+            access_domains=access_domains,
+            examples=examples,
+        )
+
+
+def _failed_by_pool(incidents: Sequence[Incident], config: Config) -> Mapping[str, Sequence[str]]:
+    """For each pool: a few servers that have failed over in the access domains that use the pool.
+
+    Only the examples of each incident are examined, so that the time does not grow with the number of access domains.
+    """
+    failed: dict[str, list[str]] = {}
+    moved = [incident for incident in incidents if incident.kind == "address" and incident.access_domains]
+    for incident in [incident for incident in moved if not _is_answered(incident)][:MAX_DETAILED]:
+        for pool in {ref.pool for key in incident.examples for ref in config.access_domains[key].pools}:
+            failed.setdefault(pool, []).append(incident.name)
+    return failed
+
+
+def _is_answered(incident: Incident) -> bool:
+    """Whether users get the failing server. A name that leads nowhere for only some queries stays in answers."""
+    is_answered_dead_end = not incident.changes and not incident.reason.codes.isdisjoint(DEAD_ENDS)
+    stays_in_answers = incident.state in ("degraded", "held") or is_answered_dead_end
+    return stays_in_answers and incident.access_domains > 0
+
+
+def _grouped(incidents: Iterable[Incident], key: Callable[[Incident], Hashable]) -> Iterable[list[Incident]]:
+    groups: dict[Hashable, list[Incident]] = {}
+    for incident in incidents:
+        groups.setdefault(key(incident), []).append(incident)
+    return groups.values()
+
+
+def _addresses(incidents: Sequence[Incident]) -> list[str]:
+    return sorted(incident.name for incident in incidents if incident.kind == "address")
+
+
+def _state_key(incident: Incident) -> Hashable:
+    return incident.kind, incident.state, incident.lines, _short_cause(incident)
+
+
+def _state(incidents: Sequence[Incident]) -> Reason:
+    """What is the matter with objects that are in the same state, such as "a, b down (refused)"."""
+    first = incidents[0]
+    names = first_names(sorted(incident.name for incident in incidents))
+    cause = _short_cause(first)
+    if first.state == "empty":
+        return Reason("pools_empty", pools=names, cause=cause) if first.kind == "pool" else first.reason
+    if first.state == "drain":
+        return Reason("servers_drained", cause=cause, servers=names)
+    if first.state == "forced_down":
+        return Reason("servers_forced_down", cause=cause, servers=names)
+    if first.state == "degraded":
+        return Reason("servers_failing", cause=cause, servers=names)
+    code = "servers_held" if first.state == "held" else "servers_down"
+    return Reason(code, lines=_first_lines(first.lines) or None, cause=cause, servers=names)
+
+
+def _short_cause(incident: Incident) -> Reason | None:
+    """The bare cause of an incident, without the author of an override, a note on a silence, or the judgement rule.
+
+    None if the cause differs by line, because it is then too long.
+    """
+    if incident.lines:
+        return None
+    reason = incident.reason
+    if reason.code == "silenced":
+        reason = dict(reason.parameters)["cause"]
+    if reason.code == "set_by_hand":
+        parameters = dict(reason.parameters)
+        return Reason("set_by_hand", why=parameters["why"], cause=parameters.get("cause"))
+    if reason.code in ("judgement_met", "held_failing"):
+        cause: Reason = dict(reason.parameters)["cause"]
+        return cause
+    return reason
+
+
+def _details(incident: Incident) -> Reason:
+    return Reason(
+        "incident",
+        name=incident.name,
+        endpoint=incident.endpoint,
+        cause=incident.reason,
+        effect=incident.effect_reason,
+    )
+
+
+def _replacements(incidents: Sequence[Incident]) -> list[str]:
+    """The names of the servers that clients get instead."""
+    servers = (name for incident in incidents for change in incident.changes for name in change.servers)
+    return list(dict.fromkeys(servers))
+
+
+def first_names(names: Sequence[str]) -> Reason | None:
+    """The first few names, and how many more there are; None if there are no names."""
+    if not names:
+        return None
+    return Reason("first_names", names=tuple(names[:MAX_IN_SENTENCE]), more=len(names[MAX_IN_SENTENCE:]) or None)
+
+
+def _first_lines(lines: Iterable[str]) -> tuple[str, ...]:
+    distinct = sorted(set(lines))
+    return tuple(main_lines(distinct)[:MAX_DETAILED]) if distinct else ()

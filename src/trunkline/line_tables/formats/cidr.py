@@ -1,0 +1,389 @@
+"""Plain lists of networks. Either all networks belong to one line, or each network is followed by a line code.
+
+In this module, a "line" is a set of clients such as `telecom`. A line of the file is called its `text`, or a row.
+"""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator, Mapping
+from difflib import get_close_matches
+from functools import cache, lru_cache
+from itertools import chain
+from pathlib import Path
+from unicodedata import normalize
+
+from trunkline.errors import LayerRefused
+from trunkline.line_tables.formats.format import Format, ImportOptions, Progress
+from trunkline.line_tables.formats.text import (
+    HostBits,
+    first_line,
+    parse_masked,
+    parse_network,
+    parse_range,
+    printable,
+    read_lines,
+    sample,
+)
+from trunkline.lines.catalogue import (
+    CARRIERS_WITH_AREAS,
+    CARRIERS_WITH_PROVINCES,
+    DEFAULT,
+    Category,
+    canonical,
+    catalogue,
+    country_line,
+    find_line,
+    read_rows,
+)
+from trunkline.lines.layer import NO_FACTS, Facts, Row
+from trunkline.reasons.reason import Reason, reason_of
+
+_DIGIT_OR_DOUBLE_COLON = re.compile(r"\d|::")
+"""Every network contains a digit or `::`. The header of a table, such as `network,line`, contains neither."""
+_LIKE_NETWORK = re.compile(r"\d\.\d+\.\d|[0-9a-fA-F]:.*:|::")
+_MASK = re.compile(r"(255|0)(\.\d{1,3}){3}")
+_PREFIX_OR_RANGE_MARK = re.compile("[/-]")
+_MEMBERSHIP_FLAGS = ("1", "yes", "on", "true")
+"""Values that may follow a network in place of a line code, and say only that the network is in the list."""
+
+
+def read_cidr(path: Path, options: ImportOptions, progress: Progress) -> Iterator[Row]:
+    """Reads prefixes, addresses and ranges `first-last`, each with an optional line code. `#` begins a comment."""
+    try:
+        default_facts = facts_of_line(options.line) if options.line else NO_FACTS
+    except ValueError as error:
+        raise LayerRefused(path.name, reason_of(error)) from error
+    parser = _RowParser(default_facts)
+    header = _header(path)
+
+    def parse_unless_header(text: str) -> list[Row]:
+        if header and text.strip() == header:
+            return []
+        return parser.parse(text)
+
+    yield from chain.from_iterable(read_lines(path, progress, parse_unless_header))
+    options.notices.extend(parser.notices())
+
+
+def looks_like_cidr(head: bytes, tail: bytes) -> bool:
+    """Whether a file looks like a list of networks.
+
+    The first row that has a network decides. That row must hold nothing but networks (valid or not) and one line code.
+    """
+    text = first_line(head, _LIKE_NETWORK.search)
+    try:
+        words = _with_code_last(ListSyntax().words(text))
+    except ValueError:  # the row excludes a network; `read_cidr` reports that
+        return True
+    # In a row of two words, the second may be any code, such as that of a country.
+    ends_with_code = len(words) == 2 or (words and find_line(words[-1]))
+    if ends_with_code:
+        words.pop()
+    if not words or not is_network(words[0]):
+        return False
+    # Rows of the other formats begin with a plain address, so a prefix is enough to identify this format.
+    starts_with_prefix = "/" in words[0]
+    return starts_with_prefix or all(map(is_network, words))
+
+
+def _with_code_last(words: list[str]) -> list[str]:
+    """Moves the line code to the end: in some tables it comes before its networks."""
+    if len(words) < 2:
+        return words
+    first, *others = words
+    if not is_network(first) and find_line(first):
+        return [*others, first]
+    return words
+
+
+def _header(path: Path) -> str | None:
+    """The header row of a table; None if the first row has a network or begins a named list."""
+    head, _ = sample(path)
+    text = first_line(head)
+    return None if _DIGIT_OR_DOUBLE_COLON.search(text) or _NAMED_LIST.match(text) else text
+
+
+def _is_prefix_length(words: list[str], length: str) -> bool:
+    """Whether the number after a single address is its prefix length.
+
+    The number can also be a flag such as 1, so it counts as a length only if the network has no host bits set.
+    """
+    if len(words) != 1:
+        return False
+    try:
+        parse_network(f"{words[0]}/{length}")
+    except ValueError:
+        return False
+    return True
+
+
+class _RowParser:
+    """Parses the rows of one file. It counts the rows whose meaning it had to guess, for `notices`."""
+
+    def __init__(self, default_facts: Facts) -> None:
+        self._default_facts = default_facts
+        self._syntax = ListSyntax()
+        self._host_bits_count = 0
+        self._host_bits_example = ""
+        self._range_count = 0
+
+    def parse(self, text: str) -> list[Row]:
+        """The networks in one row, each with the carrier, province and country that the row's line code stands for."""
+        words = _with_code_last(self._syntax.words(text))
+        if not words:
+            return []
+        code = ""
+        if len(words) > 1 and not is_network(words[-1]):
+            code = words.pop()
+        if not all(map(is_network, words[1:])):
+            raise ValueError(Reason("import_extra_words"))
+        if code.isdecimal() and _is_prefix_length(words, code):
+            words = [f"{words[0]}/{code}"]
+            code = ""
+        networks = self._networks(words)
+        is_flag = code in _MEMBERSHIP_FLAGS and self._default_facts is not NO_FACTS
+        facts = facts_of_line(code) if code and not is_flag else self._default_facts
+        if facts is NO_FACTS:
+            raise ValueError(Reason("import_no_line_code"))
+        return [(*network, facts) for network in networks]
+
+    def notices(self) -> list[str]:
+        """Remarks for the operator: which kinds of rows were ambiguous, and how they were read."""
+        notices = []
+        if self._host_bits_count:
+            count = "1 network has" if self._host_bits_count == 1 else f"{self._host_bits_count:,} networks have"
+            notices.append(f"{count} host bits set, such as {self._host_bits_example}: the whole network was imported")
+        if self._range_count:
+            count = "1 row has" if self._range_count == 1 else f"{self._range_count:,} rows have"
+            notices.append(f"{count} two addresses: everything from the first to the last one was imported")
+        return notices
+
+    def _networks(self, words: list[str]) -> list[tuple[int, int, int]]:
+        """The networks in the words of a row, each as (32 or 128 bits, first address, last address)."""
+        if len(words) == 2:
+            first, second = words
+            if _MASK.fullmatch(second):
+                return [parse_masked(first, second)]
+            are_addresses = not _PREFIX_OR_RANGE_MARK.search(first + second)
+            is_one_family = (":" in first) == (":" in second)
+            if are_addresses and is_one_family:
+                return [self._first_and_last(first, second)]
+        return [self._network(word) for word in words]
+
+    def _first_and_last(self, first: str, last: str) -> tuple[int, int, int]:
+        """The range between two addresses in one row.
+
+        The addresses could also mean two single servers. They count as a range if they enclose whole networks (/24,
+        or /64 for IPv6), if an earlier row had a range, or if no address lies between them.
+        """
+        address_bits, low, high = parse_range(first, last)
+        host_bits = 8 if address_bits == 32 else 64
+        host_mask = (1 << host_bits) - 1
+        is_whole_networks = (low & host_mask) == 0 and (high & host_mask) == host_mask
+        earlier_row_had_range = self._range_count > 0
+        are_adjacent = high - low <= 1
+        if not (is_whole_networks or earlier_row_had_range or are_adjacent):
+            raise ValueError(Reason("import_two_addresses"))
+        self._range_count += 1
+        return address_bits, low, high
+
+    def _network(self, text: str) -> tuple[int, int, int]:
+        first, dash, last = text.partition("-")
+        if dash:
+            return parse_range(first, last)
+        address, _, mask = text.partition("/")
+        if "." in mask:
+            return parse_masked(address, mask)
+        try:
+            return parse_network(text)
+        except HostBits as error:
+            self._host_bits_count += 1
+            self._host_bits_example = self._host_bits_example or text
+            return error.network
+
+
+@lru_cache(maxsize=1 << 12)
+def facts_of_line(code: str) -> Facts:
+    """The facts that a line code or alias stands for: cn_telecom_guangdong means China Telecom, Guangdong and China.
+
+    Raises ValueError with a remedy for unknown lines, for `default`, and for lines that combine provinces or countries
+    (cn_telecom_huanan, os_asia), because a network is in a single province or country.
+    """
+    facts = _facts_by_line().get(canonical(code))
+    if facts:
+        return facts
+    line = find_line(code)
+    if line is None:
+        code = printable(code)
+        similar_codes = get_close_matches(code.lower(), _facts_by_line(), n=1)
+        guess = similar_codes[0] if similar_codes else None
+        raise ValueError(Reason("import_line_unknown", name=code, close=guess))
+    if code == DEFAULT:
+        raise ValueError(Reason("import_default_line"))
+    example = next(child.code for child in catalogue().values() if child.parent == line.code)
+    raise ValueError(Reason("import_line_too_wide", name=code, example=example))
+
+
+@cache
+def _facts_by_line() -> Mapping[str, Facts]:
+    """The facts of each line that a network can be imported into, by code."""
+    facts = {}
+    for code, line in catalogue().items():
+        match line.category:
+            case Category.ISP if line.parent == DEFAULT:
+                facts[code] = Facts(carrier=code, evidence=code)
+            case Category.CLOUD:
+                facts[code] = Facts(cloud=code, evidence=code)
+            case Category.SEARCH:
+                facts[code] = Facts(search=code, evidence=code)
+    for row in read_rows("provinces.csv"):
+        for code_part in (*CARRIERS_WITH_AREAS, *CARRIERS_WITH_PROVINCES):
+            carrier = "" if code_part == "region" else code_part  # the lines cn_region_… are for any carrier
+            code = f"cn_{code_part}_{row['code']}"
+            facts[code] = Facts(carrier, row["iso"], "CN", evidence=code)
+    countries = [row["iso"] for row in read_rows("continents.csv")]
+    for iso in ("CN", *countries):
+        code = country_line(iso)
+        facts[code] = Facts(country=iso, evidence=code)
+    return facts
+
+
+_SEPARATORS = re.compile(r"""[\s,;|"'{}=\u3001\u3002]+""")  # the escapes are the Chinese comma and full stop
+_COMMENT = re.compile(
+    r"""
+    \# | //                   # anywhere in a row
+    | ^\s*```                 # a code fence of Markdown
+    | ^\s*;                   # at the start of a row
+    | ^\s*!(?!.*\d[.:])       # at the start of a row, unless an address follows: then the ! excludes that address
+    """,
+    re.VERBOSE,
+)
+"""Matches the start of a comment that extends to the end of the row."""
+_BLOCK_COMMENT = re.compile(r"/\*.*?\*/")
+_RANGE_DASH = re.compile(r"(?<=\S)\s+-\s+|\s*[~\u2013\u2014]\s*")  # " - ", a tilde, an en dash or an em dash
+_BULLET = re.compile(r"^\s*-\s+")
+_NETWORK = re.compile(r"[0-9a-fA-F]*[.:][0-9a-fA-F.:/-]*")
+
+_NAMED_LIST = re.compile(
+    r"""
+    \s*
+    (?:
+        (?:ip\s+|ipv6\s+)?
+        (?:
+            acl                               # BIND, Squid
+            | define | set                    # nftables
+            | object-group\s+network          # Cisco
+            | prefix-list                     # Cisco
+            | access-list(?:\s+standard)?     # Cisco
+            | add(?!\s+\w+=)                  # ipset
+        )
+        \s+
+        | add\s.*\blist=                      # RouterOS
+    )
+    "?(?P<name>[\w.-]+)
+    """,
+    re.VERBOSE,
+)
+"""Matches a statement that names a list, in the configuration of a name server, firewall or router."""
+
+_FAMILY_SUFFIX = re.compile(r"[-_]?(?:ip)?v?(?<!\d)[46]$")
+"""The suffix that distinguishes the IPv4 and IPv6 versions of a list, as in telecom_v4 and telecom6."""
+
+_STATEMENT_KEYWORDS = {
+    *("acl", "geo", "allow", "default", "ranges", "set_real_ip_from"),  # BIND, nginx, Squid
+    *("add", "create", "table", "set", "define", "type", "typeof", "flags", "interval", "auto-merge", "elements"),
+    *("ip", "ipv6", "/ip", "/ipv6", "access-list", "prefix-list", "permit"),  # Cisco, RouterOS
+    *("object-group", "network-object", "network", "remark"),
+    *("ip-cidr", "ip-cidr6", "payload:"),  # rules of proxies
+}
+"""The first words of configuration statements. From a row that begins with such a word, only the networks are used."""
+
+_EXCLUDING_WORDS = {
+    *("deny", "drop", "reject", "del", "delete", "destroy"),  # actions
+    *("no", "not", "!", "except", "exclude"),  # negations
+    *("route", "via"),  # routing tables
+}
+"""Words which mean that the networks in their row are not part of the list."""
+
+
+class ListSyntax:
+    """Extracts the networks from the rows of one file, which may be the configuration of another program."""
+
+    def __init__(self) -> None:
+        self._in_comment = False
+        self._current_list = ""
+        self._list_with_networks = ""
+
+    def words(self, text: str) -> list[str]:
+        """The networks in a row, and its line code if it has one. Raises ValueError if the row excludes networks."""
+        if not text.isascii():
+            text = normalize("NFKC", text)
+        text = self._without_block_comments(text)
+        text = _COMMENT.split(text, maxsplit=1)[0]
+        if named_list := _NAMED_LIST.match(text):
+            self._current_list = named_list["name"]
+        statement, brace, elements = text.rpartition("{")
+        if brace:
+            words = _words_of_statement(_words(statement)) + _words(elements)
+        else:
+            words = _words_of_statement(_words(text))
+        if any(map(is_network, words)):
+            self._refuse_another_list()
+        return words
+
+    def _refuse_another_list(self) -> None:
+        """Raises ValueError if a second list has networks, because two lists usually belong to different carriers."""
+        earlier = self._list_with_networks
+        current = self._current_list
+        if earlier and _FAMILY_SUFFIX.sub("", current) != _FAMILY_SUFFIX.sub("", earlier):
+            raise ValueError(Reason("import_several_lists", first=earlier, second=current))
+        self._list_with_networks = current
+
+    def _without_block_comments(self, text: str) -> str:
+        """The row without comments between /* and */. A comment may have begun in an earlier row."""
+        if self._in_comment:
+            self._in_comment = "*/" not in text
+            _, _, text = text.partition("*/")
+        if "/*" not in text:
+            return text
+        text = _BLOCK_COMMENT.sub(" ", text)
+        self._in_comment = "/*" in text
+        before_comment, _, _ = text.partition("/*")
+        return before_comment
+
+
+def is_network(word: str) -> bool:
+    """Whether a word has the form of a network, an address or a range, possibly an invalid one."""
+    return _NETWORK.fullmatch(word) is not None
+
+
+def _words(text: str) -> list[str]:
+    text = _BULLET.sub("", text)
+    text = _RANGE_DASH.sub("-", text)
+    text = text.replace("!", " ! ")
+    words = [word.strip("[]()") for word in _SEPARATORS.split(text)]
+    return [word for word in words if word]
+
+
+def _words_of_statement(words: list[str]) -> list[str]:
+    """Returns the networks of a configuration statement, or all words of any other row.
+
+    A statement begins with a keyword, or with the number of an entry and then a keyword. Raises ValueError if the
+    words exclude networks from the list.
+    """
+    if not words:
+        return []
+    lower_words = [word.lower() for word in words]
+    networks = [word for word in words if is_network(word)]
+    if networks:
+        words_before_networks = lower_words[: words.index(networks[0])]
+        if _EXCLUDING_WORDS.intersection(words_before_networks):
+            raise ValueError(Reason("import_excluded_network"))
+    leading_words = lower_words[:2] if lower_words[0].isdecimal() else lower_words[:1]
+    starts_with_keyword = bool(_STATEMENT_KEYWORDS.intersection(leading_words))
+    is_statement = starts_with_keyword or lower_words[0] in _EXCLUDING_WORDS
+    return networks if is_statement else words
+
+
+FORMAT = Format("cidr", "networks of one line, or each with a line's code", looks_like_cidr, read_cidr)

@@ -1,0 +1,167 @@
+"""ip2region databases, *.xdb. A file has one address family. Each range has a text: country, province, owner …
+
+A file consists of:
+
+    header          little endian: u16 version, u16 policy, u32 build time, u32 offset of the first entry,
+                    u32 offset of the last entry, u16 address family (4 or 6), …
+    vector index    256 × 256 × 8 bytes, for lookups; not used here
+    texts           UTF-8
+    entries         first and last address (u32; 16 bytes big endian for IPv6), u16 text length, u32 text offset
+
+A file of version 2 is always IPv4. In version 3, the header gives the address family.
+
+The texts have three layouts. A field that is `0` or empty means "unknown". Files that users build themselves can have
+more fields at the end.
+
+    country|area|province|city|owner        until 2024
+    country|province|city|owner             2025
+    country|province|city|owner|code        since 2026; `code` is the country code, and names abroad are in English
+"""
+
+from __future__ import annotations
+
+import struct
+from collections.abc import Iterator
+from functools import lru_cache, partial
+from mmap import ACCESS_READ, mmap
+from pathlib import Path
+
+from trunkline.errors import LayerRefused
+from trunkline.line_tables.formats.format import MAX_ROWS, Format, ImportOptions, Progress
+from trunkline.line_tables.formats.names import SEPARATE_REGIONS, country_code, owner_facts, region_codes
+from trunkline.lines.layer import Facts, Row, merge_adjacent
+from trunkline.reasons.reason import Reason, reason_of
+
+_HEADER = struct.Struct("<HHIIIHH")
+_TEXTS_OFFSET = 256 + 256 * 256 * 8
+"""Offset of the first text: it follows the header and the vector index."""
+
+_ENTRY_BY_BITS = {32: struct.Struct("<IIHI"), 128: struct.Struct("<16s16sHI")}
+_MAX_TEXT_BYTES = 2048
+"""The maximum length of the text of a range."""
+
+_ENTRIES_PER_READ = 1 << 15
+
+
+def read_xdb(path: Path, options: ImportOptions, progress: Progress) -> Iterator[Row]:
+    """The ranges about which the file says something. Adjacent ranges with equal facts are joined."""
+    if not path.stat().st_size:
+        raise LayerRefused(path.name, Reason("import_empty"))
+    try:
+        with path.open("rb") as file, mmap(file.fileno(), 0, access=ACCESS_READ) as content:
+            yield from merge_adjacent(_rows(content, progress))
+            progress(len(content), len(content))
+    except ValueError as error:
+        raise LayerRefused(path.name, Reason("xdb_damaged", cause=reason_of(error))) from error
+
+
+def looks_like_xdb(head: bytes, tail: bytes) -> bool:
+    """Whether an uncompressed file begins with a valid header."""
+    try:
+        return bool(tail and _locate_entries(head))
+    except ValueError:
+        return False
+
+
+def _locate_entries(content: mmap | bytes) -> tuple[int, int, int]:
+    """Reads the header. Returns (32 or 128 bits, offset of the first entry, offset after the last entry)."""
+    if len(content) < _HEADER.size:
+        raise ValueError(Reason("xdb_header_incomplete"))
+    version, _policy, _built_at, first_offset, last_offset, family, _width = _HEADER.unpack_from(content)
+    if version == 2:
+        family = 4
+    bits = {4: 32, 6: 128}.get(family)
+    if version not in (2, 3) or bits is None:
+        raise ValueError(Reason("xdb_version_unknown"))
+    entry_size = _ENTRY_BY_BITS[bits].size
+    are_in_order = _TEXTS_OFFSET <= first_offset <= last_offset
+    has_whole_entries = (last_offset - first_offset) % entry_size == 0
+    if not (are_in_order and has_whole_entries):
+        raise ValueError(Reason("xdb_header_offsets"))
+    return bits, first_offset, last_offset + entry_size
+
+
+def _rows(content: mmap, progress: Progress) -> Iterator[Row]:
+    bits, begin, end = _locate_entries(content)
+    if end > len(content):
+        raise ValueError(Reason("import_incomplete"))
+    if (end - begin) // _ENTRY_BY_BITS[bits].size > MAX_ROWS:
+        raise ValueError(Reason("xdb_too_many_rows", count=MAX_ROWS))
+    facts_at = lru_cache(maxsize=1 << 17)(partial(_facts_at, content))
+    lowest_allowed = 0
+    for first, last, length, offset in _ranges(content, bits, begin, end, progress):
+        if not lowest_allowed <= first <= last:
+            raise ValueError(Reason("xdb_not_sorted"))
+        lowest_allowed = last + 1
+        yield bits, first, last, facts_at(offset, length)
+
+
+def _ranges(content: mmap, bits: int, begin: int, end: int, progress: Progress) -> Iterator[tuple[int, int, int, int]]:
+    """(first address, last address, length of the text, offset of the text) of each entry."""
+    entry = _ENTRY_BY_BITS[bits]
+    part_size = _ENTRIES_PER_READ * entry.size
+    for position in range(begin, end, part_size):
+        progress(position, len(content))
+        part = content[position : min(end, position + part_size)]
+        for first, last, length, offset in entry.iter_unpack(part):
+            if bits == 32:
+                yield first, last, length, offset
+            else:
+                yield int.from_bytes(first, "big"), int.from_bytes(last, "big"), length, offset
+
+
+def _facts_at(content: mmap, offset: int, length: int) -> Facts:
+    if length > _MAX_TEXT_BYTES or offset + length > len(content):
+        raise ValueError(Reason("xdb_text_offset"))
+    return facts_of_region(content[offset : offset + length].decode())
+
+
+def xdb_built_at(path: Path) -> float:
+    """The time in the header."""
+    with path.open("rb") as file:
+        _version, _policy, built_at, *_ = _HEADER.unpack(file.read(_HEADER.size))
+    return float(built_at)
+
+
+FORMAT = Format("xdb", "ip2region, *.xdb", looks_like_xdb, read_xdb, xdb_built_at)
+
+
+def facts_of_region(text: str) -> Facts:
+    """The facts in the text of a range: its country, and in mainland China its province and carrier or cloud vendor.
+
+    `evidence` has only the fields that were used. Without the city, many ranges share the same Facts.
+    """
+    fields = ["" if field == "0" else field.strip() for field in text.split("|")]
+    return _facts(*_named_fields(fields))
+
+
+def _named_fields(fields: list[str]) -> tuple[str, str, str, str]:
+    """The (country, country code, province, owner) in the fields of any of the three layouts, each "" if unknown."""
+    padded = [*fields, "", "", "", ""]
+    country, second, third, fourth, fifth = padded[:5]
+    if len(fields) < 5:  # the layout of 2025
+        return country, "", second, fourth
+    if code := _country_code_in(country, fifth):  # the layout since 2026
+        return country, code, second, fourth
+    return country, "", third, fifth  # the layout until 2024
+
+
+def _country_code_in(country: str, last_field: str) -> str:
+    """The last field if it is the code of that country; otherwise "".
+
+    Two letters alone are not enough, because in the oldest layout the last field is the owner, such as BT.
+    """
+    code = country_code(last_field) if len(last_field) == 2 and last_field.isascii() else ""
+    code_of_name = country_code(country)
+    is_separate_region = code_of_name == "CN" and code in SEPARATE_REGIONS
+    return code if code_of_name in ("", code) or is_separate_region else ""
+
+
+@lru_cache(maxsize=1 << 16)
+def _facts(country: str, code: str, province: str, owner: str) -> Facts:
+    country_iso, province_iso = region_codes(code or country, province)
+    network = owner_facts(owner, country_iso)
+    uses_province = province_iso or country_iso in SEPARATE_REGIONS
+    used_fields = (country, province if uses_province else "", network.evidence)
+    evidence = "|".join(filter(None, used_fields)) if country_iso else ""
+    return Facts(network.carrier, province_iso, country_iso, network.cloud, evidence=evidence)

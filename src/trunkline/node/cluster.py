@@ -1,0 +1,71 @@
+"""What a node needs to know about the other nodes that share its documents."""
+
+from __future__ import annotations
+
+import time
+from collections.abc import Iterable, Sequence
+from typing import NamedTuple, Protocol
+
+from trunkline.documents.document import Document
+from trunkline.errors import Problem
+from trunkline.node.staged_documents import FirstNodes
+from trunkline.results.status import DrainGap
+
+
+class DrainProgress(NamedTuple):
+    """When the answers of the nodes that have applied a drain expire from caches, and which nodes have not."""
+
+    expires: float
+    gaps: tuple[DrainGap, ...]
+
+
+class Cluster(Protocol):
+    """The other nodes; implemented by replication.cluster.KnownNodes."""
+
+    @property
+    def first_nodes(self) -> FirstNodes | None:
+        """The nodes that apply new documents first; None if this node never waits for others."""
+        ...
+
+    def is_responsible(self) -> bool:
+        """Whether this node does what only one of the nodes should do: it sends the alerts about addresses and pools,
+        and runs the loops with `on_one_node`."""
+        ...
+
+    def earliest_clock(self) -> float | None:
+        """The present time on the clock that is furthest behind; None while the other nodes' clocks are unknown."""
+        ...
+
+    def unreadable_by_others(self, documents: Iterable[Document]) -> Sequence[Problem]:
+        """The parts of these objects that nodes of older releases could not read. It may be called in a thread."""
+        ...
+
+    def without_shared_changes(self) -> tuple[str, ...]:
+        """The reachable nodes whose release takes no unwritten changes from other nodes."""
+        ...
+
+    def drain_progress(self, name: str, since: float) -> DrainProgress | None:
+        """How far the drain of that address, begun at `since`, has got; None if there is nothing to add to this node's
+        answers."""
+        ...
+
+
+class Alone:
+    """The cluster of a node that has joined none."""
+
+    first_nodes = None
+
+    def is_responsible(self) -> bool:
+        return True
+
+    def earliest_clock(self) -> float | None:
+        return time.time()
+
+    def unreadable_by_others(self, documents: Iterable[Document]) -> Sequence[Problem]:
+        return ()
+
+    def without_shared_changes(self) -> tuple[str, ...]:
+        return ()
+
+    def drain_progress(self, name: str, since: float) -> DrainProgress | None:
+        return None

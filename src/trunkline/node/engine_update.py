@@ -1,0 +1,31 @@
+"""What an update of the engine has changed. `Publisher` passes it to the other parts of the node."""
+
+from __future__ import annotations
+
+from collections.abc import Collection
+from dataclasses import dataclass
+
+from trunkline.documents.config import Config, Key
+from trunkline.health.availability import Availability
+from trunkline.results.answers import AnswerChange
+
+
+@dataclass(frozen=True, slots=True)
+class EngineUpdate:
+    """What changed when the engine was updated, for logs, alerts and watchers."""
+
+    at: float
+    """The time of the update, in seconds since the epoch."""
+    config: Config
+    current: Availability
+    """The availability as it would be without the brake."""
+    held: Collection[str]
+    """The failing addresses that the brake keeps in answers."""
+    changes: tuple[AnswerChange, ...]
+    """The changed answers, at most `advance.MAX_CHANGES` of them."""
+    keys: Collection[str]
+    """The keys of the access domains that were recompiled."""
+    reevaluated: Collection[Key]
+    """The addresses and pools whose status was determined again. All others have the same status as before."""
+    left_out: int = 0
+    """The number of changed answers that are not in `changes`."""

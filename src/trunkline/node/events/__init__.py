@@ -1,0 +1,1 @@
+"""Turns changes of health, answers and problems into alerts and log entries."""

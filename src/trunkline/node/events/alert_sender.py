@@ -1,0 +1,151 @@
+"""Passes each alert to the delivery once. After a restart, sends the alerts that were not delivered."""
+
+from __future__ import annotations
+
+import time
+from collections import deque
+from collections.abc import AsyncIterator, Callable, Iterable, Mapping, Sequence
+from dataclasses import replace
+from typing import Protocol
+
+from trunkline.alerts.channels import title_of, url_of
+from trunkline.alerts.compose import NODE
+from trunkline.alerts.text import Alert
+from trunkline.documents.config import Config
+from trunkline.documents.contact_group import ContactGroup
+from trunkline.node.events.entries import alert_of
+from trunkline.store.contract import ALERT, DELIVERY, LogEntry, Store
+
+RESEND_WINDOW = 3600.0
+"""Undelivered alerts are sent after a restart if they are not older than this many seconds."""
+
+MAX_REMEMBERED_ALERTS = 100_000
+"""The maximum number of sent alerts that are remembered, so that they are not sent twice."""
+
+HOLD_TIME = 60.0
+"""Seconds for which a node keeps alerts that another node should send."""
+
+MAX_HELD_ALERTS = 10_000
+"""Maximum number of alerts that a node keeps for another node."""
+
+ALL_NODES = "all"
+"""Replaces the node's name in an alert about a problem that several nodes share. Only one node sends such an alert."""
+
+SHARED_PROBLEM_SPREAD = 10.0
+"""Seconds within which all nodes notice a shared problem. So the alert that this node holds may be this much newer than
+the alert that the former sender has already sent about the same problem."""
+
+AlertId = tuple[float, str, str, str]
+"""Identifies an alert before it has a number in the log: time, kind, key and event."""
+
+
+class AlertDelivery(Protocol):
+    """Delivers alerts to contact groups."""
+
+    def take(self, alert: Alert, groups: Sequence[ContactGroup]) -> None:
+        """Starts the delivery, without waiting for it."""
+        ...
+
+
+class AlertSender:
+    """Passes each alert to the delivery once. `config` returns the newest documents.
+
+    If there are several nodes, only the node where `is_sender()` is True sends alerts about addresses and pools. The
+    other nodes keep these alerts for HOLD_TIME, so that the next sender can send what a failed sender has missed.
+
+    `last` is the time of the last event that this node sent an alert for. `console_url` is the URL of this node's
+    console, if it has one.
+    """
+
+    def __init__(
+        self, delivery: AlertDelivery, config: Callable[[], Config], is_sender: Callable[[], bool], console_url: str
+    ) -> None:
+        self._delivery = delivery
+        self._config = config
+        self._sent: dict[AlertId, None] = {}
+        self._held: deque[tuple[Alert, Sequence[ContactGroup]]] = deque(maxlen=MAX_HELD_ALERTS)
+        self._is_sender = is_sender
+        self._console_url = console_url
+        self.last = 0.0
+
+    def send(self, alerts: Iterable[Alert]) -> None:
+        """Sends alerts to their contact groups."""
+        groups = self._config().contact_groups
+        for alert in alerts:
+            self._hand_over(alert, [groups[name] for name in alert.groups if name in groups])
+
+    async def resend(self, store: Store, logged: Iterable[Alert], since: float) -> None:
+        """Sends the `logged` alerts that an earlier process did not deliver to all channels."""
+        groups = self._config().contact_groups
+        delivered: dict[tuple[int, str], set[str]] = {}
+        async for entry in _entries_since(store, DELIVERY, since):
+            body = entry.body
+            delivered.setdefault((body["alert"], body["group"]), set()).add(body["channel"])
+        for alert in logged:
+            if _id(alert) not in self._sent:
+                self._hand_over(alert, _not_reached(alert, delivered, groups))
+
+    def release(self, after: float) -> None:
+        """Called when this node becomes the sender. Sends the kept alerts for events later than `after`, which is the
+        time of the former sender's last alert."""
+        since = max(after, time.time() - HOLD_TIME)
+        held = list(self._held)
+        self._held = deque(maxlen=MAX_HELD_ALERTS)
+        for alert, groups in held:
+            margin = SHARED_PROBLEM_SPREAD if alert.key == ALL_NODES else 0.0
+            if alert.at > since + margin:
+                self._hand_over(alert, groups)
+
+    def _hand_over(self, alert: Alert, groups: Sequence[ContactGroup]) -> None:
+        self._sent[_id(alert)] = None
+        if len(self._sent) > MAX_REMEMBERED_ALERTS:
+            oldest = next(iter(self._sent))
+            del self._sent[oldest]
+        is_for_all_nodes = alert.kind != NODE or alert.key == ALL_NODES
+        if is_for_all_nodes and not self._is_sender():
+            self._held.append((alert, groups))
+        elif groups:
+            self.last = max(self.last, alert.at)
+            settings = self._config().settings.alerts
+            console = settings.console_url or self._console_url
+            self._delivery.take(replace(alert, time_zone=settings.zone, console_url=console), groups)
+
+
+async def logged_alerts(store: Store, since: float) -> Sequence[Alert]:
+    """The alerts that were logged after `since` (seconds since the epoch), oldest first."""
+    alerts = [alert_of(entry) async for entry in _entries_since(store, ALERT, since)]
+    alerts.reverse()
+    return alerts
+
+
+def _id(alert: Alert) -> AlertId:
+    return alert.at, alert.kind, alert.key, str(alert.event)
+
+
+def _not_reached(
+    alert: Alert, delivered: Mapping[tuple[int, str], set[str]], groups: Mapping[str, ContactGroup]
+) -> list[ContactGroup]:
+    """The contact groups of an alert, each reduced to the channels that have not received the alert.
+
+    `delivered` has the titles of the channels that were reached, by alert number and group.
+    """
+    unreached_groups = []
+    for name in alert.groups:
+        group = groups.get(name)
+        if group is None:
+            continue
+        titles = delivered.get((alert.number, group.name), ())
+        reached_urls = {url_of(channel) for channel in group.channels if title_of(channel) in titles}
+        channels = tuple(channel for channel in group.channels if url_of(channel) not in reached_urls)
+        if channels:
+            unreached_groups.append(group.model_copy(update={"channels": channels}))
+    return unreached_groups
+
+
+async def _entries_since(store: Store, name: str, since: float) -> AsyncIterator[LogEntry]:
+    """All log entries since that time, newest first."""
+    before = None
+    while page := await store.read_log(name, since=since, limit=1000, before=before):
+        for entry in page:
+            yield entry
+        before = page[-1].number

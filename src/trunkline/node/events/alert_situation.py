@@ -1,0 +1,60 @@
+"""Finds what alerts say about the state of a node: what clients get instead, and where the load moves."""
+
+from __future__ import annotations
+
+import time
+from collections.abc import Collection, Mapping, Set
+
+from trunkline.alerts.compose import Situation
+from trunkline.health.address_status import tasks_of
+from trunkline.health.by_line import lines_of_location
+from trunkline.health.health_state import HealthState
+from trunkline.impact.analyses import incidents_of, outages_of
+from trunkline.impact.incidents import find_effects
+from trunkline.impact.moved_load import MovedLoad, moved_load
+from trunkline.impact.server_problems import critical_addresses
+from trunkline.node.host_lookups import HostLookups
+from trunkline.node.loops.overload import OverloadWatch
+from trunkline.node.publisher import Publisher
+from trunkline.node.traffic.query_sum import QuerySum
+from trunkline.reasons.reason import Reason
+from trunkline.results.checks import TaskState
+
+
+def live_situation(
+    publisher: Publisher, health: HealthState, hosts: HostLookups, queries: QuerySum, overload: OverloadWatch
+) -> Situation:
+    """A Situation whose functions read the current state of these parts of the node on every call."""
+
+    def effects(addresses: Collection[str]) -> Mapping[str, Reason]:
+        published = publisher.published
+        return find_effects(published.compiled, published.availability, addresses)
+
+    def find_critical_addresses() -> Set[str]:
+        published = publisher.published
+        return critical_addresses(outages_of(published), incidents_of(published))
+
+    def find_moved_load(failed: Collection[str]) -> MovedLoad:
+        published = publisher.published
+        counted = queries.read()
+        table = published.compiler.table
+        return moved_load(counted.counts, counted.seconds, published.compiled, published.availability, table, failed)
+
+    def is_reached(name: str, line: str) -> bool:
+        """Whether a location on the line has a current, successful result for the address."""
+        config = publisher.compiled.config
+        if name not in config.addresses:
+            return False
+        for task in tasks_of(config.addresses[name], config, hosts.resolutions):
+            for report, is_current in health.reports_on(task, time.time()):
+                if is_current and report.state is TaskState.OK and line in lines_of_location(report.place, config):
+                    return True
+        return False
+
+    return Situation(
+        effects=effects,
+        overloads=overload.overloads,
+        is_reached=is_reached,
+        moved_load=find_moved_load,
+        critical_addresses=find_critical_addresses,
+    )

@@ -1,0 +1,287 @@
+"""Sends alerts at once, and writes changes of status and answers to the logs as soon as the store can be written."""
+
+from __future__ import annotations
+
+import asyncio
+import time
+from collections import deque
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence, Set
+from dataclasses import replace
+from itertools import chain
+
+from trunkline.alerts.compose import Situation, alerts_for, node_alert
+from trunkline.alerts.gate import Gate
+from trunkline.alerts.text import Alert
+from trunkline.documents.config import Config
+from trunkline.documents.contact_group import Event
+from trunkline.errors import StoreUnreadable
+from trunkline.health.events import StatusChange
+from trunkline.node.engine_update import EngineUpdate
+from trunkline.node.events.alert_sender import ALL_NODES, RESEND_WINDOW, AlertDelivery, AlertSender, logged_alerts
+from trunkline.node.events.entries import (
+    MAX_ROWS,
+    ROWS_AT_ONCE,
+    PendingEvents,
+    PendingQueue,
+    delivery_entry,
+    entries_of,
+    statuses_of,
+)
+from trunkline.node.events.status_tracker import Statuses, StatusTracker, log_answers
+from trunkline.node.problems import PRIMARY_GONE, NodeProblem, Problems
+from trunkline.reasons.flapping import Flaps
+from trunkline.reasons.reason import Reason
+from trunkline.results.logs import DeliveryResult
+from trunkline.results.problem_types import LOG_NOT_WRITABLE
+from trunkline.runtime.logs import log
+from trunkline.runtime.supervise import uninterrupted
+from trunkline.runtime.threads import in_background
+from trunkline.store.contract import STATUS, LogEntry, Store
+
+RETRY_DELAY = 5.0
+"""Seconds until the next attempt to write the logs after an error."""
+
+PROBLEM_DELAY = 5.0
+"""Seconds for which a problem must last before an alert is sent."""
+
+
+class EventLog:
+    """Turns changes of health, answers and problems into alerts and log entries. Only for the event loop's thread.
+
+    `config` returns the newest documents. `node` is the name of this node in alerts. Errors while writing the logs are
+    reported to `problems`. `situation` has the functions that find what is wrong now.
+    """
+
+    def __init__(
+        self,
+        delivery: AlertDelivery,
+        config: Callable[[], Config],
+        problems: Problems | None = None,
+        *,
+        node: str = "",
+        problem_delay: float = PROBLEM_DELAY,
+        situation: Situation | None = None,
+        is_sender: Callable[[], bool] = lambda: True,
+        console_url: str = "",
+    ) -> None:
+        self._config = config
+        self._problems = problems or Problems()
+        self._node = node
+        self._alerts = AlertSender(delivery, config, is_sender, console_url)
+        self._statuses = StatusTracker()
+        self._left_out: set[str] = set()
+        """The codes of problems for which no alert was sent."""
+        self._node_alerts = NodeAlerts(self._alert_of_node, problem_delay)
+        self._without_alerts: deque[tuple[PendingEvents, Sequence[StatusChange], Situation]] = deque()
+        """The publications whose alerts have not been created yet, oldest first."""
+        self._gate = Gate()
+        self.flapping: Mapping[str, Flaps] = {}
+        """The addresses that are flapping, by name. It is replaced as a whole, so any thread may read it."""
+        self.on_flapping: Callable[[Set[str]], None] = lambda names: None
+        """Called with the addresses that have begun, continued or ceased to flap."""
+        self._using_gate = asyncio.Lock()
+        self._gate_timer: asyncio.TimerHandle | None = None
+        self._situation = situation or Situation()
+        self._creating_alerts: asyncio.Task[None] | None = None
+        self._pending = PendingQueue()
+        self._due = asyncio.Event()
+        self._delivered: deque[tuple[float, DeliveryResult]] = deque(maxlen=MAX_ROWS)
+        self._numbers: dict[int, int] = {}
+        """The log numbers of alerts that were sent before they were logged, by their temporary numbers."""
+
+    def take(self, update: EngineUpdate) -> None:
+        """Called after each update of the engine: sends alerts and logs the changes."""
+        statuses, changes = self._statuses.take(update)
+        self._situation = replace(self._situation, config=update.config, availability=update.current)
+        log_answers(update.changes, update.left_out)
+        if update.left_out:
+            log.warning(f"too many answers changed at once: {update.left_out} of these changes are not in the log")
+        self._queue(PendingEvents(update.at, statuses, switches=update.changes), changes)
+
+    @property
+    def alerts(self) -> AlertSender:
+        """Sends the alerts."""
+        return self._alerts
+
+    def delivered(self, result: DeliveryResult, at: float) -> None:
+        """Called with the result of a delivery. `at` is in seconds since the epoch."""
+        self._delivered.append((at, result))
+        self._due.set()
+
+    def node_problem(self, problem: NodeProblem, exists: bool) -> None:
+        """Called when a problem of this node begins or ends. Sends an alert if the problem lasts."""
+        self._node_alerts.take(problem, exists)
+
+    async def keep(self, store: Store) -> None:
+        """Writes the logs until cancelled. If the store refuses a write, tries again later.
+
+        First sends the alerts that an earlier process missed or did not deliver. Raises StoreUnreadable only if the
+        store cannot be read.
+        """
+        logged = statuses_of(await store.last_per_subject(STATUS))
+        since = time.time() - RESEND_WINDOW
+        alerts = await logged_alerts(store, since)
+        if not self._statuses.knows_log:
+            async with self._using_gate:
+                await asyncio.to_thread(self._gate.restore, alerts, logged, since, self._config())
+        await self._catch_up(logged)
+        await self._alerts.resend(store, alerts, since)
+        del alerts  # frees the list, because this method never returns
+        while True:
+            self._due.clear()
+            while self._pending or self._delivered:
+                if not await uninterrupted(self._write_next(store, logged)):
+                    await asyncio.sleep(RETRY_DELAY)
+            await self._due.wait()
+
+    def _queue(self, events: PendingEvents, changes: Sequence[StatusChange] = ()) -> None:
+        self._without_alerts.append((events, changes, self._situation))
+        if self._creating_alerts is None or self._creating_alerts.done():
+            self._creating_alerts = asyncio.create_task(self._create_alerts())
+
+    async def _create_alerts(self) -> None:
+        """Creates the alerts of each publication, in order. Uses a thread, because many addresses may fail at once."""
+        while self._without_alerts:
+            events, changes, situation = self._without_alerts[0]
+            alerts = await self._alerts_for(changes, situation, events.at)
+            self._without_alerts.popleft()
+            self._send(PendingEvents(events.at, events.statuses, alerts, events.switches))
+
+    async def _alerts_for(self, changes: Sequence[StatusChange], situation: Situation, now: float) -> list[Alert]:
+        """The alerts for these changes, and the delayed alerts that are due. Sets the timer for the next due alert."""
+        async with self._using_gate:
+            if not changes and (self._gate.is_empty or not situation.config.documents):
+                return []
+            alerts = await asyncio.to_thread(alerts_for, changes, situation, self._gate, now)
+            self._note_flapping(self._gate.flapping_addresses)
+            if self._gate_timer:
+                self._gate_timer.cancel()
+            due = self._gate.next_due
+            if due is not None:
+                self._gate_timer = asyncio.get_running_loop().call_later(due - time.time(), self._release_due_alerts)
+            return alerts
+
+    def _note_flapping(self, flapping: Mapping[str, Flaps]) -> None:
+        if changed := {name for name, _ in flapping.items() ^ self.flapping.items()}:
+            self.flapping = flapping
+            self.on_flapping(changed)
+
+    def _release_due_alerts(self) -> None:
+        self._queue(PendingEvents(time.time()))
+
+    def _send(self, events: PendingEvents) -> None:
+        self._alerts.send(events.alerts)
+        self._pending.append(events)
+        self._due.set()
+
+    def _alert_of_node(self, event: Event, problem: NodeProblem) -> None:
+        config = self._config()
+        now = time.time()
+        same_code = (current for current in self._problems.present if current.code == problem.code)
+        newest = next(same_code, problem)  # the reason may have changed while the alert was delayed
+        if self._is_left_out(event, newest):
+            return
+        key = ALL_NODES if newest.type.shared else self._node
+        alert = node_alert(event, self._node, key, newest.type, newest.reason, config, now)
+        self._send(PendingEvents(now, alerts=[alert]))
+
+    def _is_left_out(self, event: Event, problem: NodeProblem) -> bool:
+        """Whether to leave out the alert for this event, because another node sends an alert about its cause.
+
+        Problems whose alerts were left out are remembered, so that the alerts about their end are left out too.
+        """
+        if event is Event.NODE_PROBLEM and problem.reason.codes & PRIMARY_GONE:
+            self._left_out.add(problem.code)
+            return True
+        is_left_out = problem.code in self._left_out
+        self._left_out.discard(problem.code)
+        return is_left_out
+
+    async def _catch_up(self, logged: Statuses) -> None:
+        """Compares the current statuses with those in the log. Sends alerts for what changed while the node was not
+        running, and logs the current statuses.
+
+        The alerts are logged before the statuses. Otherwise the alerts would be lost if the process ended in between.
+        """
+        missed = self._statuses.missed(logged)
+        alerts = await self._alerts_for(missed, self._situation, time.time())
+        outdated = {
+            change.subject for change in missed if self._statuses.newest.get(change.subject) is not change.status
+        }
+        alerts = [alert for alert in alerts if (alert.kind, alert.key) not in outdated]
+        self._statuses.log_was_read(logged)
+        self._alerts.send(alerts)
+        self._pending.put_back([PendingEvents(time.time(), alerts=alerts)])
+        self._queue(PendingEvents(time.time(), dict(self._statuses.newest)))
+
+    async def _write_next(self, store: Store, logged: Statuses) -> bool:
+        """Writes the oldest events and delivery results. If the store refuses them, keeps them and returns False."""
+        events = self._pending.take()
+        delivered: list[tuple[float, DeliveryResult]] = []
+        while not events and self._delivered and len(delivered) < ROWS_AT_ONCE:
+            delivered.append(self._delivered.popleft())
+        entries, statuses = await in_background(entries_of, events, logged)
+        entries += self._delivery_entries(delivered)
+        try:
+            numbers = await store.record(entries) if entries else ()
+        except StoreUnreadable as error:
+            self._pending.put_back(events)
+            self._delivered.extendleft(reversed(delivered))
+            self._problems.report(LOG_NOT_WRITABLE, Reason("log_not_writable", error=str(error)))
+            return False
+        logged |= statuses
+        self._remember_numbers(chain.from_iterable(publication.alerts for publication in events), numbers)
+        if entries:
+            self._problems.clear(LOG_NOT_WRITABLE)
+        return True
+
+    def _delivery_entries(self, delivered: Iterable[tuple[float, DeliveryResult]]) -> Iterator[LogEntry]:
+        """The log entries for delivery results.
+
+        The alert that a result refers to is normally in the log already. If the alert was dropped from the full queue,
+        the result is ignored.
+        """
+        for at, outcome in delivered:
+            number = self._numbers.get(outcome.alert, outcome.alert)
+            if number >= 0:  # temporary numbers are negative: such an alert was never logged
+                yield delivery_entry(at, outcome, number)
+
+    def _remember_numbers(self, alerts: Iterable[Alert], numbers: Iterable[int]) -> None:
+        """Records the log numbers of these alerts. `numbers` is for all written entries, of which alerts come first."""
+        self._numbers.update(zip((alert.number for alert in alerts), numbers, strict=False))
+        while len(self._numbers) > MAX_ROWS:
+            oldest = next(iter(self._numbers))
+            del self._numbers[oldest]
+
+
+class NodeAlerts:
+    """Calls `alert` when a problem has lasted for `delay` seconds, and again when it has ended."""
+
+    def __init__(self, alert: Callable[[Event, NodeProblem], None], delay: float) -> None:
+        self._alert = alert
+        self._delay = delay
+        self._new: dict[str, asyncio.TimerHandle] = {}
+        self._alerted: set[str] = set()
+
+    def take(self, problem: NodeProblem, exists: bool) -> None:
+        """Called when a problem begins or spreads, and when it ends."""
+        code = problem.code
+        if exists and problem.is_resumed and code not in self._alerted:
+            self._alerted.add(code)
+            return
+        if exists:
+            if code not in self._new:
+                own_delay = problem.type.alert_delay
+                delay = self._delay if own_delay is None else own_delay
+                self._new[code] = asyncio.get_running_loop().call_later(delay, self._lasts, problem)
+            return
+        if timer := self._new.pop(code, None):
+            timer.cancel()
+        if code in self._alerted:
+            self._alerted.remove(code)
+            self._alert(Event.NODE_RECOVERED, problem)
+
+    def _lasts(self, problem: NodeProblem) -> None:
+        del self._new[problem.code]
+        self._alerted.add(problem.code)
+        self._alert(Event.NODE_PROBLEM, problem)

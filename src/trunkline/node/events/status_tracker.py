@@ -1,0 +1,222 @@
+"""Tracks the status of each address and pool, and finds the changes that cause alerts. Works without a store.
+
+Also writes a log message for each change of an address, a pool or an answer.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Mapping, Sequence
+from dataclasses import replace
+from typing import NamedTuple, cast
+
+from trunkline.documents.config import Config
+from trunkline.documents.index import names_by_kind
+from trunkline.documents.pool import Address, Pool
+from trunkline.health.availability import Availability
+from trunkline.health.events import StatusChange, StatusRecord, Subject, SubjectKey, alert_event, in_maintenance
+from trunkline.health.status import Status
+from trunkline.health.tally import CANNOT_CHECK, UNKNOWN
+from trunkline.node.engine_update import EngineUpdate
+from trunkline.results.answers import AnswerChange
+from trunkline.runtime.logs import log
+
+MAX_LINES = 100
+"""The maximum number of log lines of one kind for each update. Further changes are only counted."""
+
+Statuses = dict[SubjectKey, StatusRecord]
+
+
+class StatusTracker:
+    """Compares each update of the engine with the previous update.
+
+    Once after a start, it also compares the statuses with the log, to find what changed while the node was not running.
+    """
+
+    def __init__(self) -> None:
+        self.newest: Statuses = {}
+        self._availability = Availability()
+        self._held: frozenset[str] = frozenset()
+        self._not_compared: set[SubjectKey] | None = set()
+        """Subjects whose earlier status is only in the log; None after the log was read."""
+
+    @property
+    def knows_log(self) -> bool:
+        """Whether `log_was_read` was called."""
+        return self._not_compared is None
+
+    def take(self, update: EngineUpdate) -> tuple[Statuses, list[StatusChange]]:
+        """Returns the statuses that this update changed, and the changes that can cause alerts."""
+        changed = changed_since(self._availability, self._held, update)
+        self._availability = update.current
+        self._held = frozenset(update.held)
+        for kind, name in update.reevaluated:
+            if (kind, name) not in update.config.documents:
+                self.newest.pop((cast(Subject, kind), name), None)
+        _log_statuses(changed, self.newest, update.config)
+        events = []
+        for subject, status in changed.items():
+            if change := self._change(subject, status):
+                events.append(change)
+        self.newest |= changed
+        return changed, events
+
+    def _change(self, subject: SubjectKey, status: StatusRecord) -> StatusChange | None:
+        before = self.newest.get(subject)
+        if self._not_compared is not None and (before is None or before.because == UNKNOWN.detail):
+            self._not_compared.add(subject)
+            return None
+        kind, _ = subject
+        event = alert_event(kind, before, status)
+        if event and self._not_compared:
+            self._not_compared.discard(subject)
+        return StatusChange(event, subject, status, before) if event else None
+
+    def missed(self, logged: Statuses) -> list[StatusChange]:
+        """The changes that happened while the node was not running.
+
+        For each subject that has not been compared with the log yet, its present status is compared with `logged`.
+        """
+        changes = []
+        for subject in sorted(self._not_compared or ()):
+            status = self.newest.get(subject)
+            if status is None:
+                continue
+            kind, _ = subject
+            before = logged.get(subject)
+            if event := alert_event(kind, before, status):
+                changes.append(StatusChange(event, subject, status, before))
+        return changes
+
+    def log_was_read(self, logged: Statuses) -> None:
+        """Called with the last statuses in the log. The tracker does not need the log after this."""
+        if self._not_compared is not None:
+            self._not_compared = None
+            self.newest = logged | self.newest
+
+
+def changed_since(before: Availability, held: Collection[str], update: EngineUpdate) -> Statuses:
+    """The addresses and pools whose status differs from `before`, or that the brake has begun or ceased to hold.
+
+    `held` are the addresses that the brake held before.
+    """
+    config = update.config
+    current = update.current
+    reevaluated = names_by_kind(update.reevaluated)
+    hold_changed = set(held) ^ set(update.held)
+    records: dict[tuple[int, bool, bool, bool], StatusRecord] = {}
+
+    def record_of(status: Status, enabled: bool, is_held: bool, planned: bool) -> StatusRecord:
+        """Subjects with the same status object share one record, as the addresses of a large import do."""
+        key = id(status), enabled, is_held, planned
+        if key not in records:
+            records[key] = StatusRecord(
+                health=status.health,
+                available=status.available,
+                enabled=enabled,
+                reason=status.reason,
+                held=is_held,
+                at=update.at,
+                planned=planned,
+                lines=status.lines,
+            )
+        return records[key]
+
+    changed: Statuses = {}
+    for name in sorted(hold_changed.union(reevaluated.get(Address.kind, ()))):
+        status = current.addresses.get(name)
+        if status and (_differs(before.addresses.get(name), status) or name in hold_changed):
+            planned = in_maintenance("address", name, config, current)
+            changed["address", name] = record_of(status, config.addresses[name].enabled, name in update.held, planned)
+    for name in sorted(reevaluated.get(Pool.kind, ())):
+        status = current.pools.get(name)
+        if status and _differs(before.pools.get(name), status):
+            planned = in_maintenance("pool", name, config, current)
+            changed["pool", name] = record_of(status, config.pools[name].enabled, is_held=False, planned=planned)
+    return changed
+
+
+def _differs(before: Status | None, now: Status) -> bool:
+    return before is None or (before is not now and before != now)
+
+
+def worth_logging(before: StatusRecord | None, now: StatusRecord) -> bool:
+    """Whether to log a status. A new reason alone is not logged, because reasons change too often.
+
+    There are two exceptions: "not checked yet" must not stay the last entry, and the log must show when an address
+    could not be checked.
+    """
+    if before is None or replace(before, reason=now.reason) != now or before.down_lines != now.down_lines:
+        return True
+    if before.reason.codes.isdisjoint(CANNOT_CHECK) != now.reason.codes.isdisjoint(CANNOT_CHECK):
+        return True
+    return before.because == UNKNOWN.detail and now.because != UNKNOWN.detail
+
+
+def not_logged(statuses: Statuses, logged: Mapping[SubjectKey, StatusRecord]) -> Statuses:
+    """The statuses to log. `logged` are the last statuses in the log."""
+    return {subject: status for subject, status in statuses.items() if worth_logging(logged.get(subject), status)}
+
+
+def _log_statuses(changed: Statuses, before: Mapping[SubjectKey, StatusRecord], config: Config) -> None:
+    """Logs the addresses and pools that became available or unavailable, and new ones that are unavailable."""
+    for kind, plural in (("address", "addresses"), ("pool", "pools")):
+        flipped = []
+        for subject, now in changed.items():
+            subject_kind, name = subject
+            if subject_kind == kind and _reach(now) != _reach(before.get(subject)):
+                flipped.append((name, before.get(subject), now))
+        for name, previous, now in flipped[:MAX_LINES]:
+            endpoint = f" ({config.addresses[name].endpoint})" if kind == "address" else ""
+            write = log.info if _reach(now) == _EVERYWHERE else log.warning
+            write(f"{kind} {name}{endpoint} {_describe(previous, now)}")
+        if unlisted := flipped[MAX_LINES:]:
+            unavailable = [name for name, _, now in unlisted if not now.available]
+            log.warning(
+                f"{len(unlisted)} more {plural} changed their status: {len(unavailable)} of them are not available"
+            )
+
+
+def _describe(previous: StatusRecord | None, now: StatusRecord) -> str:
+    """The new status, as the rest of a sentence about its subject."""
+    if now.status.is_split:
+        return f"is {now.because}"
+    if now.available:
+        return f"is available again: {now.because}"
+    if previous is None or previous.because == UNKNOWN.detail:
+        return f"is not available: {now.because}"
+    return f"is no longer available: {now.because}"
+
+
+class _Reach(NamedTuple):
+    """Whether an address or pool is available, and the lines on which it is not."""
+
+    available: bool
+    down_lines: tuple[str, ...] = ()
+
+
+_EVERYWHERE = _Reach(available=True)
+_NOWHERE = _Reach(available=False)
+
+
+def _reach(status: StatusRecord | None) -> _Reach:
+    """Where a subject with this status is available. A subject without a status is available everywhere."""
+    if status is None:
+        return _EVERYWHERE
+    if status.lines and status.status.is_split:
+        return _Reach(status.available, status.down_lines)
+    return _EVERYWHERE if status.available else _NOWHERE
+
+
+def log_answers(changes: Sequence[AnswerChange], others: int) -> None:
+    """Logs each changed answer, with the line of the clients that get it.
+
+    `others` is the number of further changes, which are missing from `changes` and are only counted.
+    """
+    for change in changes[:MAX_LINES]:
+        line = "all clients" if change.line == "any" else f"clients on {change.line}"
+        now = f"now get {', '.join(change.after)}" if change.after else "are no longer steered"
+        before = ", ".join(change.before) or "not steered"
+        log.info(f"{change.access_domain}: {line} {now}, until now {before}: {change.because}")
+    more = len(changes[MAX_LINES:]) + others
+    if more:
+        log.info(f"and {more} more answers changed")

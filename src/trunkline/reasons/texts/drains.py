@@ -1,0 +1,58 @@
+"""Where a drained address may still be answered."""
+
+from trunkline.reasons.texts import Text
+
+TEXTS = {
+    "drain_unconfirmed": Text("not yet confirmed by {nodes:, }", "{nodes:、} 尚未确认"),
+    "drain_needed_at_node": Text(
+        "node {node} still answers with it, because nothing else is available | see `trunkline status` at that node",
+        "节点 {node} 没有其他可用地址，仍解析到该地址 | 请在该节点上查看 `trunkline status`",
+    ),
+    "drain_not_at_node": Text(
+        "node {node} lacks the drain, and still answers with it | repeat the command at that node",
+        "节点 {node} 未收到此次摘除，仍解析到该地址 | 请在该节点上重复此命令",
+    ),
+    "drain_not_at_older_node": Text(
+        "node {node} lacks the drain, because its release gets drains only from the store | "
+        "repeat the command at that node",
+        "节点 {node} 未收到此次摘除：其版本只能从存储获得摘除 | 请在该节点上重复此命令",
+    ),
+    "drain_node_cut_off": Text(
+        "node {node} cannot be reached and lacks the drain, but its DNS port is open | repeat the command at that node",
+        "节点 {node} 不可达，未收到此次摘除，但其 DNS 端口仍然开放 | 请在该节点上重复此命令",
+    ),
+    "drain_node_silent": Text(
+        "node {node} does not respond and lacks the drain: if it still runs, it answers with the address | "
+        "make sure that it is off, or repeat the command at that node",
+        "节点 {node} 没有响应，未收到此次摘除：如果该节点仍在运行，就仍会解析到该地址 | "
+        "请确认该节点已关闭，或在该节点上重复此命令",
+    ),
+    "drain_node_stopped": Text(
+        "node {node} has stopped: it refuses connections. After a start it lacks the drain "
+        "until it reaches another node",
+        "节点 {node} 已停止，拒绝连接。该节点启动后要连上其他节点才会收到此次摘除",
+    ),
+    "drain_same_endpoint": Text(
+        "users still get {endpoint} through {names:, } | to drain these too: {command}",
+        "用户仍会通过 {names:、} 解析到 {endpoint} | 如需一并摘除：{command}",
+    ),
+    "drain_same_endpoint_needed": Text(
+        "users still get {endpoint} through {names:, }: taken out too, but nothing else is available | "
+        "add another server to those names",
+        "用户仍会通过 {names:、} 解析到 {endpoint}：虽已下线，但没有其他可用地址 | 请为相关域名添加其他服务器",
+    ),
+    "drain_not_in_copies": Text(
+        "the secondary servers of {zones:, } ignore drains | "
+        "to take it out of their copies: `trunkline disable address {name}`",
+        "{zones:、} 的辅服务器不受摘除影响 | 如需将其从副本中移除：`trunkline disable address {name}`",
+    ),
+    "drain_static_records": Text(
+        "{endpoint} stays in the records of {names:, }[ and {more} more]",
+        "{names:、}[ 及另外 {more} 个名称]的记录中仍有 {endpoint}",
+    ),
+    "drain_zones_not_searched": Text(
+        "the records of {zones:, }[ and {more} more] are too many to be searched for {endpoint}",
+        "{zones:、}[ 及另外 {more} 个区域]的记录过多，未在其中查找 {endpoint}",
+    ),
+    "drain_incomplete": Text("{name} is still answered: {cause}", "仍会解析到 {name}：{cause}"),
+}

@@ -1,0 +1,240 @@
+"""The state of a node, and node problems."""
+
+from trunkline.reasons.texts import Text
+
+TEXTS = {
+    # The state of the node
+    "answering": Text(
+        "answering from revision {revision}[ with the last known health, until {count} health tasks have a first "
+        "result][; revision {rejected} cannot be used because of an internal error]",
+        "按配置版本 {revision} 应答[，在 {count} 项检查任务完成首轮检查之前沿用先前的健康状态][；"
+        "配置版本 {rejected} 因内部错误无法使用]",
+    ),
+    "answering_snapshot": Text("answering from the snapshot of {at}", "按 {at} 的快照应答"),
+    "first_round": Text(
+        "waiting for the first round of {count} health tasks, such as {task}",
+        "正在等待 {count} 项检查任务的首轮检查，例如 {task}",
+    ),
+    "revision_unusable": Text(
+        "revision {revision} cannot be used because of an internal error: {error}",
+        "配置版本 {revision} 因内部错误无法用于应答：{error}",
+    ),
+    "handing_over": Text("answering while another process takes over the store", "另一进程正在接管存储，期间继续应答"),
+    "store_not_open": Text("the store is not open yet", "存储尚未打开"),
+    "store_being_read": Text("the store is being read", "正在读取存储"),
+    # Node problems: what does not work, and what still does
+    "without_store": Text(
+        "{cause}; writes are refused and nothing is logged until it works; DNS answers, health checks and failover "
+        "continue",
+        "{cause}；恢复之前拒绝写入，也不记录日志；DNS 应答、健康检查和故障切换照常进行",
+    ),
+    "store_unusable": Text("the store cannot be used: {error}", "存储无法使用：{error}"),
+    "store_not_writable": Text("the store does not accept writes: {error}", "存储无法写入：{error}"),
+    "store_silent": Text(
+        "the store does not answer: it is blocked by the disk or by another program",
+        "存储没有响应：磁盘或其他程序使其等待",
+    ),
+    "log_not_writable": Text(
+        "events cannot be written to the logs now; they are kept in memory and written later; alerts and DNS answers "
+        "continue: {error}",
+        "目前无法写入日志；事件暂存于内存，稍后写入；告警和查询应答照常：{error}",
+    ),
+    "documents_not_saved": Text(
+        "the configuration cannot be saved in {path}: {error}; this copy is only needed to start without the store",
+        "配置无法保存到 {path}：{error}；仅在没有存储时启动才需要该副本",
+    ),
+    "state_not_saved": Text(
+        "the state cannot be saved in {path}: {error}; answers and health checks continue, but a restart would begin "
+        "with an old state",
+        "状态无法保存到 {path}：{error}；应答和健康检查照常，但重启后将从旧状态开始",
+    ),
+    "documents_not_compiled": Text(
+        "{causes:; }[; and {more:,} more]. They keep their previous answers, and all other names are still updated | "
+        "change them, or roll the last change back",
+        "{causes:；}[；另有 {more:,} 项]。这些对象保持原来的应答，其他配置的变更照常生效 | 请修改这些对象，"
+        "或回滚最近一次变更",
+    ),
+    "not_published": Text(
+        "changes cannot be published because of an internal error: {error}",
+        "因内部错误，变更无法生效：{error}",
+    ),
+    "loop_failing": Text(
+        "the background task {name} keeps failing, and is retried: {cause} | see the node's log",
+        "后台任务 {name} 持续失败，正在重试：{cause} | 请查看节点日志",
+    ),
+    "loop_timeout": Text("it did not finish within {seconds} s", "未能在 {seconds} 秒内完成"),
+    "no_checks": Text(
+        "health checks cannot run: {cause}; addresses affected: {count}; answers continue with the last verdicts",
+        "无法执行健康检查：{cause}；受影响的地址：{count} 个；应答按最近的判定继续",
+    ),
+    "certificate_not_read": Text(
+        "{error}; HTTPS continues with the previous certificate",
+        "{error}；HTTPS 继续使用之前的证书",
+    ),
+    "certificate_ends": Text(
+        "the certificate {path} is valid until {at}: renew it, or agents, other nodes and browsers cannot connect any "
+        "more",
+        "证书 {path} 的有效期至 {at}：请续期，否则探测程序、其他节点和浏览器将无法连接",
+    ),
+    "network_down": Text(
+        "this machine's network is down: see its interface and gateway",
+        "本机网络中断：请检查网络接口和网关",
+    ),
+    "resolver_down": Text(
+        "the DNS resolver of this machine does not answer: see /etc/resolv.conf; addresses affected: {count}; they "
+        "are checked at their last known IP addresses, and answers continue",
+        "本机的 DNS 解析器没有响应：请检查 /etc/resolv.conf；受影响的地址：{count} 个；按最近已知的 IP 地址检查，"
+        "应答照常",
+    ),
+    "locations_silent": Text(
+        "no reports from the location {places:, }[, so {effect}]: its agent or node has stopped, or reaches no "
+        "node. See its log, or delete the location",
+        "探测点 {places:、} 没有上报[，因此{effect}]：其探测程序或节点已停止，或无法连接任何节点。"
+        "请查看其日志，或删除该探测点",
+    ),
+    "monitors_skipped": Text(
+        "the agent at {places:, } is running, but sends no results for the monitor {monitors:, }[ and {more} more]: "
+        "it may be too old for the monitor's settings. Read its log, and upgrade it",
+        "探测点 {places:、} 的探测程序正在运行，但没有上报监控 {monitors:、}[ 及另外 {more} 个监控] 的结果："
+        "可能是版本过旧，不支持监控的设置。请查看其日志并升级",
+    ),
+    "locations_cut_off": Text(
+        "the location {places:, } reaches no server, although others do: it may be cut off itself. With by_line, its "
+        "line gets the servers that other locations reach",
+        "探测点 {places:、} 无法访问任何服务器，而其他探测点可以：可能是该探测点自身断网。开启 by_line 时，"
+        "其线路会解析到其他探测点能访问的服务器",
+    ),
+    "checks_impossible": Text("{effect}; at the location {location}: {cause}", "{effect}；探测点 {location}：{cause}"),
+    "failures_unnoticed": Text(
+        "a failure of {addresses:, }[ and {more} more addresses][ for {lines:, }] would not be noticed",
+        "无法[在{lines:、}线路上]发现 {addresses:、} [及另外 {more} 个地址]的故障",
+    ),
+    "locations_late": Text(
+        "health checks begin late at {places}, so a failover may take longer than promised: raise their --max-checks, "
+        "shorten the timeouts of monitors, or provide more CPU time",
+        "{places} 的健康检查未能按时开始，故障切换可能慢于承诺的时间：请调高该处的 --max-checks、缩短监控的超时时间，"
+        "或提供更多 CPU 时间",
+    ),
+    "checks_late": Text(
+        "the checks are more than a minute late: give the node more CPU time, or raise --max-checks",
+        "检查已延迟一分钟以上：请为节点提供更多 CPU 时间，或调高 --max-checks",
+    ),
+    "node_name_taken": Text(
+        "another node named {name} runs at {url}: start each node with its own --place",
+        "另一个同名节点 {name} 正在 {url} 运行：请用不同的 --place 启动每个节点",
+    ),
+    "nodes_run_twice": Text(
+        "two nodes run with the name {nodes:, }, perhaps a virtual machine and its clone: stop the wrong one, remove "
+        "everything from its state folder, and start it with its own --place",
+        "有两个节点同时以 {nodes:、} 为名运行，可能是虚拟机及其克隆：请停止多余的节点，清空其状态目录，"
+        "再用不同的 --place 启动",
+    ),
+    "two_primaries": Text(
+        "{nodes: and } each accept writes that the other does not receive, perhaps because one is a copy of the "
+        "other: stop the wrong one, remove everything in its state folder but `token`, and start it with --follow",
+        "{nodes:、} 各自接受写入，却得不到对方的写入，其中一个可能是另一个的拷贝：请停止多余的节点，"
+        "删除其状态目录中除 `token` 以外的所有内容，再用 --follow 启动",
+    ),
+    "clocks_differ": Text(
+        "the clock of {nodes: and } differs from this node's clock by up to {seconds} seconds: synchronize the clocks "
+        "of all nodes with NTP, for example with chrony",
+        "节点 {nodes:、} 的时钟与本节点最多相差 {seconds} 秒：请用 NTP（例如 chrony）同步所有节点的时钟",
+    ),
+    "primary_unreachable": Text(
+        "node {nodes:, } cannot be reached; this node answers and fails over without it; writes are refused until the "
+        "primary is back, or until `trunkline promote` makes another node the primary",
+        "节点 {nodes:、} 无法访问；本节点继续应答和故障切换；主节点恢复之前，"
+        "或用 `trunkline promote` 提升另一节点之前，写操作会被拒绝",
+    ),
+    "nodes_unreachable": Text(
+        "node {nodes:, } cannot be reached; this node answers and fails over without it",
+        "节点 {nodes:、} 无法访问；本节点继续应答和故障切换",
+    ),
+    "node_without_url": Text(
+        "node {nodes:, } has no URL for other nodes and agents, so a failure of another node can cut it off: restart "
+        "it with --https and --advertise",
+        "节点 {nodes:、} 没有可供其他节点和探测程序访问的 URL，其他节点故障时该节点可能被隔离："
+        "请加上 --https 和 --advertise 重启该节点",
+    ),
+    "node_url_fails": Text(
+        "node {nodes:, } runs, but this node cannot connect to its URL: check its --advertise, its certificate and "
+        "the firewall",
+        "节点 {nodes:、} 正在运行，但本节点无法连接其 URL：请检查其 --advertise、证书和防火墙",
+    ),
+    "agents_with_one_node": Text(
+        "the agent at {places:, } reports to only one node, and falls silent if that node fails: see the agent's log "
+        "for the nodes that it cannot use, or upgrade it",
+        "探测点 {places:、} 的探测程序只向一个节点上报，该节点故障时将无法上报："
+        "请在探测程序的日志中查看哪些节点无法使用，或将其升级",
+    ),
+    "nodes_differ": Text(
+        "node {nodes:, } gives different answers from the same revision, probably because health reports "
+        "do not reach it: check the connections between the nodes, and see its log",
+        "节点 {nodes:、} 按同一配置版本给出不同应答，可能是健康检查结果没有送达：请检查节点之间的连接，并查看其日志",
+    ),
+    "serials_differ": Text(
+        "node {nodes:, } runs an older release that answers with other zone serials than this node, so secondary "
+        "servers may ignore its changes: upgrade it",
+        "节点 {nodes:、} 运行较旧的版本，其应答的区域序列号与本节点不同，辅助服务器可能忽略该节点的变更：请升级该节点",
+    ),
+    "needs_upgrade": Text(
+        "{cause} | upgrade all nodes first; if {name} is gone for good, run `trunkline nodes remove {name}`",
+        "{cause} | 请先升级所有节点；如果 {name} 已永久下线，请运行 `trunkline nodes remove {name}`",
+    ),
+    "field_too_new": Text(
+        "this field is unknown to node {nodes:, }, which would stop following all changes",
+        "节点 {nodes:、} 不认识此字段，写入后该节点将停止同步所有变更",
+    ),
+    "value_too_new": Text(
+        "the value[ {value}] is not accepted by node {nodes:, }, which would stop following all changes",
+        "节点 {nodes:、} 不接受该值[ {value}]，写入后该节点将停止同步所有变更",
+    ),
+    "kind_too_new": Text(
+        "the section {section} is unknown to node {nodes:, }, which would ignore this object",
+        "节点 {nodes:、} 不认识 {section} 类对象，会忽略此对象",
+    ),
+    "node_with_version": Text("{name} (older release {version})", "{name}（较旧的版本 {version}）"),
+    "node_without_contact": Text(
+        "{name} (no contact, so it may run an older release)",
+        "{name}（无法联系，可能运行较旧的版本）",
+    ),
+    "nodes_lag": Text(
+        "node {nodes:, } does not use the newest revision; see its log",
+        "节点 {nodes:、} 未按最新配置应答；请查看其日志",
+    ),
+    "revision_waits": Text(
+        "revision {revision} waits for the nodes that apply it first: {causes:, }",
+        "配置版本 {revision} 正在等待先行应用的节点：{causes:，}",
+    ),
+    "first_node_behind": Text(
+        "{node} does not answer correctly from it[ ({cause})]",
+        "{node} 尚未按该配置版本正确应答[（{cause}）]",
+    ),
+    "first_node_unreachable": Text("{node} cannot be reached", "{node} 无法访问"),
+    "plan_meets_held_rollout": Text(
+        "the staged rollout is held, and this node still answers from revision {revision}: the first nodes use this "
+        "change at once, the others when the rollout continues | `trunkline show nodes` says why it is held",
+        "灰度发布已暂停，本节点仍按配置版本 {revision} 应答：先行节点会立即应用此变更，"
+        "其他节点在灰度发布继续后应用 | 暂停的原因见 `trunkline show nodes`",
+    ),
+    "revision_held": Text(
+        "{cause}; the others keep answering from the previous revision: repair that node, correct the configuration "
+        "or roll back; the next revision is tried from the start",
+        "{cause}；其余节点继续按之前的配置应答：请修复该节点、更正配置或回滚，下一个配置版本将重新开始尝试",
+    ),
+    "unreplicated_writes": Text(
+        "{count} writes that only this node had when another node became the primary are not in effect; see "
+        "{paths:, }, apply what is still needed, and remove the file",
+        "另一节点被提升为主节点时，有 {count} 次写入仅存在于本节点，目前未生效；请查看 {paths:、}，"
+        "应用仍需要的内容后删除该文件",
+    ),
+    "table_waits": Text(
+        "the new line table waits for the nodes that use it first: {causes:, }",
+        "新的线路表正在等待先行使用的节点：{causes:，}",
+    ),
+    "table_held": Text(
+        "{cause}; the others keep the previous line table: import a corrected file, or discard the new table with "
+        "`trunkline lines rollback`",
+        "{cause}；其余节点继续使用之前的线路表：请导入更正后的文件，或用 `trunkline lines rollback` 放弃",
+    ),
+}

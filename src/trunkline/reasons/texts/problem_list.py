@@ -1,0 +1,61 @@
+"""The ranked list of problems."""
+
+from trunkline.reasons.texts import Text
+
+TEXTS = {
+    "name_is_down": Text("{name} is down[ for {lines:, }]", "{name} [对{lines:、}]不可用"),
+    "names_are_down": Text(
+        "{count:,} names are down[ for {lines:, }][, {partly:,} of them only for some lines]",
+        "{count:,} 个域名[对{lines:、}]不可用[，其中 {partly:,} 个仅影响部分线路]",
+    ),
+    "no_working_server": Text(
+        "no working server for {name}[ and {more:,} more][ on {lines:, }][: {causes:; }]",
+        "{name} [及另外 {more:,} 个域名][对{lines:、}]没有可用的服务器[：{causes:；}]",
+    ),
+    "users_get_failing": Text(
+        "users of {count:access domain|access domains} get a failing server: {cause}",
+        "{count} 个接入域名的用户仍解析到故障服务器：{cause}",
+    ),
+    "brake_keeps_failing": Text(
+        "users of {count:access domain|access domains} get a failing server, because the brake holds changes: {cause} "
+        "| see `trunkline brake`",
+        "切换保护暂缓了变更，{count} 个接入域名的用户仍解析到故障服务器：{cause} | 请查看 `trunkline brake`",
+    ),
+    "brake_holds": Text(
+        "the brake holds changes: {cause} | see `trunkline brake`",
+        "切换保护暂缓了变更：{cause} | 请查看 `trunkline brake`",
+    ),
+    "failed_over": Text(
+        "{cause}: {count:access domain|access domains} moved[ to {servers}]",
+        "{cause}：{count} 个接入域名已切换[到 {servers}]",
+    ),
+    "without_effect": Text("{cause}: no answer changes", "{cause}：应答不受影响"),
+    "cannot_replace": Text("{cause}: cannot replace {servers}", "{cause}：无法接替 {servers}"),
+    "servers_down": Text("{servers} down[ for {lines:, }][ ({cause})]", "{servers} [对{lines:、}]异常[（{cause}）]"),
+    "servers_failing": Text("{servers} failing[ ({cause})]", "{servers} 检查失败[（{cause}）]"),
+    "servers_drained": Text("{servers} drained[ ({cause})]", "{servers} 已摘除[（{cause}）]"),
+    "servers_forced_down": Text("{servers} forced down[ ({cause})]", "{servers} 已强制下线[（{cause}）]"),
+    "pools_empty": Text("pool {pools} unusable[ ({cause})]", "地址池 {pools} 无法使用[（{cause}）]"),
+    "first_names": Text("{names:, }[ and {more:,} more]", "{names:、}[ 及另外 {more:,} 个]"),
+    "server_flaps": Text("{name} is flapping, {cause}", "{name} 状态抖动，{cause}"),
+    "flaps": Text("{count:change|changes} in {minutes} min", "{minutes} 分钟内变化 {count} 次"),
+    "incident": Text("{name}[ ({endpoint})]: {cause}; {effect}", "{name}[（{endpoint}）]：{cause}；{effect}"),
+    "not_answering": Text("the node does not answer DNS queries: {cause}", "节点未应答 DNS 查询：{cause}"),
+    "maintenance_starts": Text(
+        "maintenance of {servers} starts at {at}: {why}[; with the present health, that leaves {outage}]",
+        "{servers} 将于 {at} 开始维护：{why}[；按当前的健康状态，届时 {outage}]",
+    ),
+    "disabled_names": Text(
+        "disabled, without records, and still queried: {name}[ and {more:,} more]",
+        "{name} [及另外 {more:,} 个域名]已停用且没有记录，但仍有查询",
+    ),
+    "disabled_names_advice": Text(
+        "enable the access domain, add records for its name to the zone, or delete it",
+        "请启用该接入域名、在区域中为其添加记录，或将其删除",
+    ),
+    "disabled_names_title": Text("disabled names are still queried", "已停用的域名仍有查询"),
+    "overload_title": Text("servers are above their capacity", "服务器负载超过容量"),
+    "on_node": Text("{title} (node {node})", "{title}（节点 {node}）"),
+    "load_moved": Text("{rate} queries/s moved[ to {servers}]", "每秒 {rate} 次查询已转移[到 {servers}]"),
+    "load_stays": Text("{rate} queries/s still go to {servers}", "每秒 {rate} 次查询仍解析到 {servers}"),
+}

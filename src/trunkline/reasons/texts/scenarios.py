@@ -1,0 +1,42 @@
+"""Scenarios: the choice of how soon users move, and what the created objects promise and cost."""
+
+from trunkline.reasons.texts import Text
+
+TEXTS = {
+    "within_invalid": Text(
+        "{given} is not a duration | write 10s, 30s or 1m30s", "{given} 不是时长 | 请写成 10s、30s 或 1m30s"
+    ),
+    "within_too_short": Text(
+        "{seconds} s is too short to confirm a failure and let caches expire | choose {shortest}s or more",
+        "{seconds} 秒不足以确认故障并等待缓存过期 | 请选择 {shortest}s 或更长",
+    ),
+    "within_exceeded": Text(
+        "with {values:, }, users move within {seconds} s, not {within} s | give lower values, or leave out these "
+        "options or within",
+        "按 {values:、}，用户在 {seconds} 秒内切换，达不到 {within} 秒 | 请调低或去掉这些选项，或去掉 within",
+    ),
+    "replace_within": Text(
+        "upgrade all nodes first, or replace --within with `{options}`, with which users move a little later",
+        "请先升级所有节点，或将 --within 换成 `{options}`（用户切换会稍慢）",
+    ),
+    "users_move_within": Text("users move within {seconds} s: {cause}", "用户在 {seconds} 秒内切换：{cause}"),
+    "within_missed": Text(
+        "this is longer than the chosen {within} s | lower the TTL, or check the existing addresses more often",
+        "这超过了所选的 {within} 秒 | 请调低 TTL，或提高已有地址的检查频率",
+    ),
+    "failover_price": Text(
+        "checks of each server: {rate} a second from each location; resolvers ask again every {ttl} s; "
+        "a response slower than {timeout} s counts as a failure",
+        "每个探测点每秒检查每台服务器 {rate} 次；递归解析器每 {ttl} 秒重新查询；响应慢于 {timeout} 秒即算失败",
+    ),
+    "checks_ask_for": Text(
+        "checks ask for {host} | if users type another name, make it the host of the monitor {monitor}",
+        "检查请求的域名是 {host} | 如果用户访问的是其他域名，请将其设为监控 {monitor} 的 host",
+    ),
+    "second_address": Text(
+        "{name} has the same server, {endpoint}, as {others:, }[ and {more} more]; each address has its own state | "
+        "to take the server out, drain them all",
+        "{name} 与 {others:、}[ 及另外 {more} 个地址] 是同一台服务器 {endpoint}，各地址的状态相互独立 | "
+        "要停用该服务器，请摘除所有这些地址",
+    ),
+}

@@ -1,0 +1,269 @@
+"""Warnings about documents, and mistakes in channels of alerts."""
+
+from trunkline.reasons.texts import Text
+
+TEXTS = {
+    # Warnings about documents
+    "no_enabled_pool": Text(
+        "it has no enabled pool with an enabled address, so the other records of the zone answer | "
+        "enable one, or disable the access domain",
+        "没有任何已启用的地址池含有已启用的地址，因此返回区域自身的记录 | 请启用一个地址池，或停用接入域名",
+    ),
+    "wider_line_skipped": Text(
+        "when nothing on {line} is available, its clients get the line default and skip {name} on their wider line | "
+        "set parent_lines: true in the access domain",
+        "{line} 上没有可用成员时，其客户端会改用默认线路，跳过上级线路上的 {name} | "
+        "请在接入域名中设置 parent_lines: true",
+    ),
+    "one_monitor_suffices": Text(
+        "it stays in answers while any one of its {count} checks passes, so each further check hides failures | "
+        "set judgement: all_ok",
+        "{count} 项检查中只要有一项正常，该地址就仍在应答中，因此多加的检查反而会掩盖故障 | 请设置 judgement: all_ok",
+    ),
+    "silence_passes": Text(
+        "no reply counts as up, so a server that hangs or is powered off stays in answers | "
+        "set send and expect, or use another protocol",
+        "没有回复也算正常，因此卡死或断电的服务器仍在应答中 | 请设置 send 和 expect，或改用其他协议",
+    ),
+    "refused_certificate_passes": Text(
+        "in TLS 1.3 a server refuses it after the handshake, when this check has already passed | "
+        "set expect or pattern, so that the check waits for a reply",
+        "在 TLS 1.3 中，服务器在握手之后才拒绝客户端证书，此时检查已判为正常 | "
+        "请设置 expect 或 pattern，让检查等待回复",
+    ),
+    "only_checked_host_name": Text(
+        "{name} is the only host name that is checked, so if its DNS servers stop answering, that looks like a broken "
+        "resolver and it stays up | also monitor an address with a host name in another zone",
+        "{name} 是唯一被检查的主机名，其 DNS 服务器无响应时会被当作解析器故障，该地址仍视为正常 | "
+        "请再监控一个主机名属于其他区域的地址",
+    ),
+    "alerts_are_global": Text(
+        "alert_mode global ignores them | use alert_mode instance_config",
+        "告警配置为 global 时不使用这些设置 | 请将告警配置设为 instance_config",
+    ),
+    "nobody_alerted": Text(
+        "no contact group receives its alerts | set alert_groups, or use alert_mode global",
+        "其状态变化不会通知任何人 | 请指定 alert_groups，或将告警配置设为 global",
+    ),
+    "dname_above": Text(
+        "the DNAME at {above} answers for all names below it, so queries for {name} never reach it | "
+        "remove the DNAME, or use a name that is not below it",
+        "{above} 处的 DNAME 应答其下所有名称，因此对 {name} 的查询不会到达该接入域名 | 请删除该 DNAME，"
+        "或使用不在其下的名称",
+    ),
+    "below_dname": Text(
+        "{name} is below the DNAME at {above}, which answers instead | remove one of them (RFC 6672 section 2.4)",
+        "{name} 位于 {above} 处的 DNAME 之下，由后者应答 | 请删除其一（RFC 6672 第 2.4 节）",
+    ),
+    "wildcard_gap": Text(
+        "{wildcard} does not match {name}, which exists[ because of {because}] but has no address | "
+        "add an access domain or an address record for {name}",
+        "{wildcard} 不应答 {name}：该名称已[因 {because} 而]存在，但没有地址 | 请为 {name} 添加接入域名或地址记录",
+    ),
+    "more_wildcard_gaps": Text(
+        "{wildcard} does not match {count:,} more names that exist but have no address",
+        "另有 {count:,} 个已存在但没有地址的名称，{wildcard} 不应答",
+    ),
+    "hides_records": Text(
+        "while it is enabled it hides {types:, } of {name} in zone {zone} | use type A or AAAA to keep them",
+        "启用期间将隐藏区域 {zone} 中 {name} 的 {types:、} 记录 | 如需保留，请使用类型 A 或 AAAA",
+    ),
+    "cname_hides_records": Text(
+        "resolvers that cache its CNAME do not query {types:, } of {name} in zone {zone} | "
+        "use IP addresses instead of domain names, or a name without other records",
+        "缓存其 CNAME 的递归解析器不会查询区域 {zone} 中 {name} 的 {types:、} 记录 | 请用 IP 地址代替域名，"
+        "或使用没有其他记录的名称",
+    ),
+    "cname_for_share": Text(
+        "only a share of the queries gets a CNAME, so queries for {type} get no answer unless the resolver has cached "
+        "it | give the IP addresses their own name, and use only pools of domain names",
+        "只有部分查询返回 CNAME，因此除非递归解析器已缓存该 CNAME，{type} 查询得不到应答 | "
+        "请为 IP 地址另设一个域名并只使用域名地址池",
+    ),
+    "host_is_alias": Text(
+        "the {type} of {owner} points to {host}, which is an alias: RFC 2181 does not allow that, and some mail "
+        "servers, resolvers and other clients do not follow it | point the record to a name with A or AAAA records",
+        "{owner} 的 {type} 记录指向别名 {host}：RFC 2181 不允许这样做，"
+        "部分邮件服务器、递归解析器和其他客户端不会跟随 | 请将记录指向有 A 或 AAAA 记录的名称",
+    ),
+    "host_can_be_alias": Text(
+        "it can answer with a CNAME, but the {type} of {owner}[ and of {more:other name|other names}] points to it: "
+        "RFC 2181 does not allow that, and some mail servers, resolvers and other clients do not follow it | "
+        "use pools of IP addresses, or point the record to another name",
+        "该接入域名可能返回 CNAME，但 {owner}[ 和另外 {more} 个名称]的 {type} 记录指向该域名：RFC 2181 不允许这样做，"
+        "部分邮件服务器、递归解析器和其他客户端不会跟随 | 请使用 IP 地址池，或将记录指向其他名称",
+    ),
+    "hint_not_steered": Text(
+        "the {hint} in the {type} record of {owner} is not steered: clients that use it still reach that address "
+        "after a failover or a drain | remove {hint} from the record",
+        "{owner} 的 {type} 记录中的 {hint} 不参与调度：故障切换或摘除后，使用该提示的客户端仍会访问原地址 | "
+        "请从记录中删除 {hint}",
+    ),
+    "address_not_steered": Text(
+        "the {type} record of {name} is not steered: clients that use it still reach that address after a failover or "
+        "a drain | add an access domain of type {type}, or delete the record",
+        "{name} 的 {type} 记录不参与调度：故障切换或摘除后，使用该记录的客户端仍会访问原地址 | "
+        "请添加 {type} 类型的接入域名，或删除该记录",
+    ),
+    "service_not_steered": Text(
+        "the HTTPS record of {name} sends browsers to {host}, which is not steered: they still use that host after a "
+        "failover or a drain | write . as the record's target",
+        "{name} 的 HTTPS 记录将浏览器指向不参与调度的 {host}：故障切换或摘除后，浏览器仍会访问该主机 | "
+        "请将记录的目标写成 .",
+    ),
+    "no_default": Text(
+        "no member has the line default, so clients on other lines get the first available member | "
+        "add the line default to one of them",
+        "没有成员设置全局默认线路，因此不属于任何线路的用户解析到第一个可用的成员 | 请为其中一个成员设置线路 default",
+    ),
+    "lines_ignored": Text(
+        "{policy} ignores lines | use the policy {policies: or }, or leave the lines out",
+        "策略 {policy} 不使用线路 | 请选择策略 {policies: 或 }，或删去线路",
+    ),
+    "weights_ignored": Text(
+        "{policy} ignores their weights | use the policy {policies: or }, or leave the weights out",
+        "策略 {policy} 不使用权重 | 请选择策略 {policies: 或 }，或删去权重",
+    ),
+    "sticky_needs_weight": Text(
+        "answers of the policy {policy} cannot be sticky | use the policy {policies: or }, or leave sticky out",
+        "策略 {policy} 不支持会话保持 | 请选择策略 {policies: 或 }，或删去 sticky",
+    ),
+    "pool_not_sticky": Text(
+        "clients keep their pool, but the pool {name} draws an address at random for each query | "
+        "set `sticky: true` on that pool too",
+        "客户端会固定在同一地址池，但地址池 {name} 每次查询仍随机选择地址 | 请在该地址池上也设置 `sticky: true`",
+    ),
+    "renaming_moves_clients": Text(
+        "{name} is in a sticky list, where its name decides which client networks get it, so renaming it moves "
+        "clients | rename it at a quiet time",
+        "{name} 所在的列表启用了会话保持，其名称决定哪些客户端网段解析到该成员，因此重命名会迁移部分客户端 | "
+        "请在业务低峰时重命名",
+    ),
+    "sequence_mode_ignored": Text(
+        "{policy} ignores it | use the policy {policies: or }, or leave sequence_mode out",
+        "策略 {policy} 不使用此项 | 请选择策略 {policies: 或 }，或删去 sequence_mode",
+    ),
+    "parent_lines_ignored": Text(
+        "neither its policy nor that of any pool uses lines | "
+        "use the policy {policies: or }, or leave parent_lines out",
+        "接入域名的策略和各地址池的策略都不使用线路 | 请选择策略 {policies: 或 }，或删去 parent_lines",
+    ),
+    "all_down_records_ignored": Text(
+        "they are not used, because all_down is {all_down} | use all_down records, or leave them out",
+        "all_down 为 {all_down}，因此不使用这些记录 | 请将 all_down 设为 records，或删去这些记录",
+    ),
+    "member_without_lines": Text(
+        "without lines it is only used when the members for the client's line and for default are down | "
+        "add lines, such as default",
+        "未设置线路的成员，仅在用户线路和全局默认线路的成员都不可用时使用 | 请设置线路，例如 default",
+    ),
+    "standbys_never_used": Text(
+        "{name} has no monitors, so it always counts as up, and {standbys:, } will never be used | "
+        "add monitors to {name}",
+        "{name} 没有监控，始终视为可用，因此不会切换到 {standbys:、} | 请为 {name} 添加监控",
+    ),
+    "standby_pools_never_used": Text(
+        "no address of the pool {name} has a monitor, so it always counts as up, and {standbys:, } will never be used "
+        "| add monitors to its addresses",
+        "地址池 {name} 的地址都没有监控，始终视为可用，因此不会切换到 {standbys:、} | 请为其中的地址添加监控",
+    ),
+    "manual_status_ignored": Text(
+        "it only applies in manual mode, so the address is used | use mode manual, or enabled false",
+        "仅在手动模式下有效，因此该地址仍会使用 | 请将 mode 设为 manual，或停用该地址",
+    ),
+    "first_node_missing": Text(
+        "there is no node {name}, so no change waits for it | `trunkline show nodes` lists the names",
+        "没有节点 {name}，因此变更不会等待该节点 | 可用 `trunkline show nodes` 列出节点名称",
+    ),
+    "tie_of_two": Text(
+        "it runs at two locations ({locations:, }), so a server that only one of them cannot reach stays in answers | "
+        "add a third location, start them with --reference, or set tie in the settings",
+        "该监控只在两个探测点（{locations:、}）运行，只有一个探测点无法访问的服务器会留在应答中 | "
+        "请增加第三个探测点、启动时加上 --reference，或在设置中指定 tie",
+    ),
+    "window_ignored": Text(
+        "it has no effect without per_cent | set brake.per_cent too",
+        "未设置 per_cent 时切换保护不生效 | 请同时设置 brake.per_cent",
+    ),
+    "not_delegated": Text(
+        "its parent zone {parent} does not delegate it, so resolvers that follow delegations do not find it | "
+        "add {{name: {name}., type: NS, data: […]}} to {parent}",
+        "父域 {parent} 没有委派该区域，递归解析器无法找到该区域 | "
+        "请在 {parent} 中添加 {{name: {name}., type: NS, data: […]}}",
+    ),
+    "lines_without_addresses": Text(
+        "the line table has no addresses for {lines:, }[ and {more} more], so no client matches",
+        "线路表中没有{lines:、}[和另外 {more} 条]线路的地址，因此不会匹配任何用户",
+    ),
+    "lines_with_few_addresses": Text(
+        "the line table has few IPv4 addresses for {found:, }[ and {more} more]",
+        "线路表中这些线路的 IPv4 地址很少：{found:、}[，另有 {more} 条]",
+    ),
+    "line_addresses": Text("{line} ({count:,})", "{line}（{count:,}）"),
+    "import_networks": Text(
+        "import networks: `trunkline lines import FILE --line {name}`",
+        "请导入网段：`trunkline lines import FILE --line {name}`",
+    ),
+    "add_wider_line": Text(
+        "add the wider line {line}, or import networks: `trunkline lines import FILE --line {name}`",
+        "请添加上级线路 {line}，或导入网段：`trunkline lines import FILE --line {name}`",
+    ),
+    "asns_unknown": Text(
+        "the line table knows no network of {asns:, }, so no client matches by it | "
+        "import AS data: `trunkline lines update`",
+        "线路表中没有 {asns:、} 的网段，因此不会匹配任何用户 | 请导入 AS 数据：`trunkline lines update`",
+    ),
+    "override_not_stored": Text(
+        "applies at once to this node and to those that it reaches, and is written to the store later: {error}",
+        "已在本节点及其可达的节点上立即生效，稍后写入存储：{error}",
+    ),
+    "earlier_change_unwritten": Text("an earlier change of it still waits for the store", "此前的变更仍在等待写入存储"),
+    "override_not_passed_on": Text(
+        "does not reach {nodes:, }, whose release gets overrides only from the store | repeat the command at that node",
+        "无法到达 {nodes:、}：其版本只能从存储获得强制状态 | 请在这些节点上重复此命令",
+    ),
+    "lines_overlap": Text(
+        "more than {limit} combinations of lines | reduce the overlap between custom lines",
+        "线路的组合超过 {limit} 种 | 请减少互相重叠的自定义线路",
+    ),
+    # Channels of alerts
+    "webhook": Text(
+        "is the address of a web page or webhook, not an Apprise URL",
+        "是网页或 webhook 的地址，而不是 Apprise URL",
+    ),
+    "alerts_missing": Text(
+        "alerts are not installed on this node | pip install {name}",
+        "该节点未安装告警功能 | pip install {name}",
+    ),
+    "scheme_missing": Text(
+        "has no scheme | it begins like mailto:// or dingtalk://; docs/alerts.md shows the usual ones",
+        "缺少协议 | 应以 mailto:// 或 dingtalk:// 等开头；常用格式见 docs/zh-CN/alerts.md",
+    ),
+    "url_incomplete": Text("is not a complete {scheme}:// URL", "不是完整的 {scheme}:// URL"),
+    "special_in_credentials": Text(
+        "contains special characters in the user name or password | write {spelled: and }",
+        "用户名或密码中含有特殊字符 | 请编码：{spelled:，}",
+    ),
+    "percent_in_query": Text(
+        "contains a % in user= or pass= | write USER:PASSWORD before the @ and the host, with % as %25",
+        "user= 或 pass= 中含有 % | 请将“用户名:密码”写在 @ 和主机名之前，并将 % 写成 %25",
+    ),
+    "semicolon_in_query": Text(
+        "contains a ; in a value after the ?, which would cut the value short | write ; as %3B",
+        "? 之后的某个值中含有 ;，该值会被截断 | 请将 ; 写成 %3B",
+    ),
+    "scheme_unknown": Text(
+        "{scheme}:// is not a scheme that Apprise supports | docs/alerts.md shows the usual ones",
+        "Apprise 不支持 {scheme}:// | 常用格式见 docs/zh-CN/alerts.md",
+    ),
+    "no_service_url": Text("not a URL | copy it from the page of the service", "这不是 URL | 请从服务的设置页面复制"),
+    "incomplete_service_url": Text(
+        "the URL of a {service} robot is {begins}… | copy it from the settings of the robot",
+        "{service} 机器人的 URL 形如 {begins}… | 请从机器人的设置页面复制",
+    ),
+    "no_mail_address": Text("not an e-mail address", "这不是邮件地址"),
+    "no_mail_server": Text(
+        "not a valid mail server | write its name, and its port if needed: mail.example.com:465",
+        "这不是邮件服务器 | 请填写服务器名称，必要时加上端口：mail.example.com:465",
+    ),
+}

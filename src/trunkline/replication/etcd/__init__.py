@@ -1,0 +1,1 @@
+"""Nodes that share their documents through etcd. Start with `source.py`."""

@@ -1,0 +1,107 @@
+"""Exchanges health check reports and lookups with one other node.
+
+    agents, own checks ──► this node ◄──► the other node ◄──► further nodes
+
+Each node passes on what is new to it, wherever that came from. So a report that reaches one node reaches all nodes that
+have a path to it. Two nodes need only one direction in which a connection can be made.
+"""
+
+from __future__ import annotations
+
+import asyncio
+from collections.abc import Collection, Iterator
+from contextlib import contextmanager
+
+from trunkline.checks.agent_protocol import Reports
+from trunkline.control.agents import accept_relayed
+from trunkline.node.health_checks import News
+from trunkline.node.node import Node
+from trunkline.replication.members import Members
+from trunkline.replication.remote_node import RemoteNode
+from trunkline.replication.report_queue import ReportQueue, current_reports
+from trunkline.replication.schema import RELAYED_REPORTS
+from trunkline.runtime.threads import is_set_within
+
+REPORT_INTERVAL = 0.05
+"""Seconds between two messages with reports. Reports that arrive in between are sent together."""
+
+STANDBY_INTERVAL = 0.25
+"""Seconds between checks whether the other node still fetches the reports itself."""
+
+
+class ReportExchange:
+    """The two steps that exchange reports with the node `name`, which is empty until that node has sent its status.
+
+    A step is repeated by its caller. It is called with True for its first run, and for the run after an error.
+    """
+
+    def __init__(self, node: Node, members: Members, other: RemoteNode, name: str = "") -> None:
+        self.name = name
+        self._node = node
+        self._members = members
+        self._other = other
+        self._queue = ReportQueue()
+        self._is_sending = False
+        self._is_receiving = False
+
+    @contextmanager
+    def listening(self) -> Iterator[None]:
+        """Collects the reports for `send` inside the context."""
+        self._node.checks.listeners.append(self._collect)
+        try:
+            yield
+        finally:
+            self._node.checks.listeners.remove(self._collect)
+
+    def _collect(self, news: Collection[News], sender: str) -> None:
+        if self._is_sending and not (sender and sender == self.name):
+            self._queue.put(news)
+
+    async def send(self, restarted: bool) -> None:
+        """Sends the next reports, and all current reports if the other node may have missed some."""
+        if restarted or not self._is_sending:
+            self._is_sending = True
+            self._queue.put(current_reports(self._node.checks, self._node.hosts))
+        if not await is_set_within(self._queue.due, STANDBY_INTERVAL):
+            return
+        place = self._node.place
+        messages = [message for message in self._queue.take(self._node.allowed, place) if message.place != self.name]
+        if not self._members.schemas.supports(self.name, RELAYED_REPORTS):
+            for message in filter(self._suits_older_release, messages):
+                await self._other.report(message)
+        elif messages:
+            await self._other.relay(place, messages)
+        await asyncio.sleep(REPORT_INTERVAL)
+
+    def _suits_older_release(self, message: Reports) -> bool:
+        """Whether a node of an older release can be sent this message. Such a node takes the sender for the location
+        itself, and would derive the lines of an agent from this node's IP address, unless they are configured."""
+        if message.place == self._node.place:
+            return True
+        config = self._node.stored
+        location = config.location_documents.get(message.place)
+        has_fixed_lines = message.place in config.nodes or bool(location and location.lines)
+        return bool(self.name) and has_fixed_lines
+
+    async def receive(self, restarted: bool) -> None:
+        """Fetches the next reports, and all current reports if this node may have missed some."""
+        messages = await self._other.reports(self._node.place, anew=restarted or not self._is_receiving)
+        self._is_receiving = True
+        accept_relayed(self._node, messages, self.name)
+        await asyncio.sleep(REPORT_INTERVAL)
+
+    async def send_unless_fetched(self, restarted: bool) -> None:
+        """Like `send`, but only while the other node does not fetch the reports, because it cannot connect."""
+        if self._members.is_fetching(self.name):
+            self._is_sending = False
+            await asyncio.sleep(STANDBY_INTERVAL)
+        else:
+            await self.send(restarted)
+
+    async def receive_unless_sent(self, restarted: bool) -> None:
+        """Like `receive`, but only while the other node, a replica that sends its reports itself, cannot connect."""
+        if self._members.is_fetching(self.name):
+            self._is_receiving = False
+            await asyncio.sleep(STANDBY_INTERVAL)
+        else:
+            await self.receive(restarted)

@@ -1,0 +1,203 @@
+"""The types of node problems. The list of problems, alerts and metrics all take their properties from this table.
+
+A new problem needs only an entry here. Its code is part of the API and of the metrics.
+"""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+
+from trunkline.reasons.reason import Reason
+from trunkline.results import problem_kinds as kinds
+from trunkline.results.problem_kinds import Kind
+
+
+@dataclass(frozen=True)
+class ProblemType:
+    """Something that can be wrong with a part of the node. The `kind` gives its severity and its place in the list."""
+
+    code: str
+    kind: Kind
+    shared: bool = False
+    """Whether several nodes have the problem at the same time. Then only one node sends the alert."""
+    alert_delay: float | None = None
+    """Seconds for which the problem must last before an alert is sent; None for the usual delay."""
+    advice: Reason | None = None
+    """What to do, for the details in the list of problems."""
+
+
+# Answers
+
+NOT_PUBLISHED = ProblemType("publishing", kinds.ANSWERING)
+"""An internal error prevents changes from being published."""
+
+NOT_COMPILED = ProblemType("compiling", kinds.ANSWERING)
+"""Zones or access domains keep their former answers because of an internal error."""
+
+DNS_OVERLOAD = ProblemType("dns_overload", kinds.ANSWERING)
+"""This node gets more queries than it can answer."""
+
+DNS_PROXY = ProblemType("dns_proxy", kinds.ANSWERING)
+"""Messages are dropped at the addresses for proxies."""
+
+DISABLED_NAMES = ProblemType("disabled_names", kinds.DISABLED_NAMES, advice=Reason("disabled_names_advice"))
+"""Disabled access domains are still queried, and have no records."""
+
+BRAKE = ProblemType("brake", kinds.NODE, shared=True, alert_delay=0.0)
+"""The brake holds failovers, which only an operator can release."""
+
+# Health checks and lookups
+
+CANNOT_CHECK = ProblemType("cannot_check", kinds.UNCHECKED, shared=True)
+"""No location can run some checks."""
+
+LOCATIONS_SILENT = ProblemType("locations_silent", kinds.UNCHECKED, shared=True, alert_delay=55.0)
+"""Locations send no reports. The delay is longer than a restart of an agent."""
+
+LOCATIONS_CUT_OFF = ProblemType("locations_cut_off", kinds.NOTICE, shared=True)
+"""Locations reach no server."""
+
+MONITORS_SKIPPED = ProblemType("monitors_skipped", kinds.UNCHECKED, shared=True)
+"""Agents are running, but send no results for some monitors."""
+
+UNEXPECTED_STATUS = ProblemType("unexpected_status", kinds.UNEXPECTED_STATUS, shared=True)
+"""HTTP checks pass with a 4xx status that their monitors do not ask for."""
+
+CHECKS_LATE = ProblemType("checks_late", kinds.UNCHECKED, shared=True)
+"""The checks of some locations begin late, so a failover may take longer than its printed time."""
+
+HOSTS_UNRESOLVED = ProblemType("hosts_unresolved", kinds.UNCHECKED, shared=True)
+"""Flattened host names cannot be resolved."""
+
+RESOLVER_DOWN = ProblemType("resolver", kinds.UNCHECKED)
+"""The resolver of this machine does not answer."""
+
+NETWORK_DOWN = ProblemType("network", kinds.UNCHECKED)
+"""The network of this machine is down."""
+
+NO_FREE_PORT = ProblemType("local_ports", kinds.UNCHECKED)
+"""This machine has no free port for checks."""
+
+NO_DESCRIPTORS = ProblemType("file_descriptors", kinds.UNCHECKED)
+"""This process has no free file descriptor for checks."""
+
+NO_MEMORY = ProblemType("memory", kinds.UNCHECKED)
+"""This machine has no memory for checks."""
+
+# Load
+
+OVERLOAD = ProblemType("overload", kinds.OVERLOAD)
+"""Addresses get more queries than their capacity."""
+
+SPILLING = ProblemType("spilling", kinds.SPILL_OVER, shared=True, advice=Reason("spill_advice"))
+"""Addresses are full, and their clients spill over to other addresses."""
+
+LOAD_IGNORED = ProblemType("load_ignored", kinds.LOAD_IGNORED, shared=True)
+"""Servers state an invalid utilisation, or none."""
+
+DEMAND_INCOMPLETE = ProblemType("demand_incomplete", kinds.NOTICE, shared=True)
+"""The query counts of some nodes are missing, although spill-over needs them."""
+
+# Store and disk
+
+STORE_FAILS = ProblemType("store", kinds.NODE)
+"""The store cannot be read or written."""
+
+WRITES_BLOCKED = ProblemType("writes_blocked", kinds.NODE)
+"""A write does not end, so that all others wait."""
+
+LOG_NOT_WRITABLE = ProblemType("event_log", kinds.NODE)
+"""The event logs cannot be written."""
+
+DOCUMENTS_NOT_SAVED = ProblemType("saved_documents", kinds.NODE)
+"""The copy of the documents, for a start without the store, cannot be written."""
+
+STATE_NOT_SAVED = ProblemType("state_file", kinds.NODE)
+"""The answers and the state of the checks cannot be saved for the next start."""
+
+# Several nodes
+
+ROLLOUT = ProblemType("rollout", kinds.NODE, shared=True)
+"""A staged rollout is held."""
+
+CLOCKS = ProblemType("clocks_differ", kinds.NOTICE, shared=True)
+"""The clocks of nodes differ."""
+
+UNREACHABLE = ProblemType("node_unreachable", kinds.NODE)
+"""Other nodes cannot be reached."""
+
+NO_URL = ProblemType("node_without_url", kinds.NOTICE, shared=True)
+"""Running nodes have no URL at which other nodes and agents could reach them."""
+
+URL_FAILS = ProblemType("node_url_fails", kinds.NOTICE)
+"""Other nodes run, but this node cannot connect to their URLs."""
+
+AGENTS_WITH_ONE_NODE = ProblemType("agents_with_one_node", kinds.NOTICE, shared=True)
+"""Agents report to only one of several nodes."""
+
+DIFFERS = ProblemType("node_differs", kinds.NODE)
+"""Other nodes give different answers from the same revision."""
+
+LAGS = ProblemType("node_lags", kinds.NODE)
+"""Other nodes answer from an older revision."""
+
+RUNS_TWICE = ProblemType("node_runs_twice", kinds.NODE)
+"""Several processes use the name of one node."""
+
+NAME_TAKEN = ProblemType("node_name_taken", kinds.NODE)
+"""Another node has the name of this node, or of one that connects to it."""
+
+SECOND_PRIMARY = ProblemType("second_primary", kinds.NODE)
+"""Several nodes accept writes as the primary."""
+
+SERIALS_DIFFER = ProblemType("serials_differ", kinds.NODE)
+"""Nodes give a zone different serials."""
+
+UNREPLICATED = ProblemType("unreplicated_writes", kinds.NODE)
+"""A former primary had writes that the other nodes never got."""
+
+NOT_COMPACTED = ProblemType("etcd_not_compacted", kinds.NODE)
+"""The history in etcd cannot be compacted."""
+
+# Zones. Each zone has its own problems of the delegation, which are reported only when confirmed, and so need no delay.
+
+DELEGATION_BROKEN = ProblemType("delegation_broken", kinds.BROKEN_DELEGATION, shared=True, alert_delay=0.0)
+"""Faults of a delegation keep resolvers from resolving the zone."""
+
+DELEGATION_FAULTY = ProblemType("delegation_faulty", kinds.DELEGATION, shared=True, alert_delay=0.0)
+"""A delegation has other faults."""
+
+DELEGATION_UNCHECKED = ProblemType("delegation_unchecked", kinds.DELEGATION, shared=True, alert_delay=0.0)
+"""A delegation could not be checked for a long time."""
+
+TRANSFER_FAILS = ProblemType("zone_transfer", kinds.NODE)
+"""Secondary zones cannot be copied from their primaries."""
+
+COPIES_OUTDATED = ProblemType("zone_copies", kinds.NODE)
+"""Other name servers do not have the newest version of a zone."""
+
+MOVE_OVERDUE = ProblemType("move_overdue", kinds.NODE, shared=True)
+"""The move of a signed zone from or to another provider was never finished."""
+
+# Other parts
+
+LOOP_FAILING = ProblemType("loop_failing", kinds.NODE)
+"""Loops that derive state fail repeatedly."""
+
+XDP_UNUSABLE = ProblemType("xdp", kinds.NODE)
+"""An interface cannot use AF_XDP, and falls back to sockets."""
+
+CERTIFICATE_UNREADABLE = ProblemType("certificate", kinds.NODE)
+"""The certificate of the API cannot be read."""
+
+CERTIFICATE_EXPIRES = ProblemType("certificate", kinds.NOTICE)
+"""The certificate of the API expires soon. It has the code of CERTIFICATE_UNREADABLE, so each replaces the other."""
+
+DNSTAP = ProblemType("dnstap", kinds.DNSTAP)
+"""dnstap messages cannot be written, or are lost."""
+
+SIGN_IN = ProblemType("sign_in", kinds.SIGN_IN, shared=True)
+"""The identity provider is down, or does not fit the settings."""
+
+TYPES = tuple(value for value in globals().values() if isinstance(value, ProblemType))
+"""All of the above."""

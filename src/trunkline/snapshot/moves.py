@@ -1,0 +1,169 @@
+"""Which clients have moved within the brake's window, and which answers a failure would change in addition.
+
+Access domains with the same settings share their choices and their history, so each combination is examined once.
+"""
+
+from __future__ import annotations
+
+from collections import Counter
+from collections.abc import Iterable, Mapping
+from dataclasses import dataclass, field
+from typing import Generic, NamedTuple, TypeVar
+
+from trunkline.health.availability import Availability
+from trunkline.snapshot.compile import Choices, Compiled, Compiler
+from trunkline.snapshot.views import View, view_of
+from trunkline.steering.brake import HeldAnswers, History, Move, still_held, with_hold
+from trunkline.steering.choice import Choice
+
+T = TypeVar("T")
+
+NO_HISTORY: History = {}
+
+
+@dataclass(frozen=True, slots=True)
+class Moves:
+    """The history of each access domain whose answers have changed lately."""
+
+    by_key: Mapping[str, History] = field(default_factory=dict)
+
+    def since(self, start: float) -> Moves:
+        """Without the moves up to that time."""
+        distinct = {id(history): history for history in self.by_key.values()}
+        recent = {identity: _since(history, start) for identity, history in distinct.items()}
+        by_key = {key: recent[id(history)] for key, history in self.by_key.items() if recent[id(history)]}
+        return Moves(by_key)
+
+    def merged_until(self, start: float) -> Moves:
+        """With one move for each view in place of its moves up to that time, so that a long hold needs no more room."""
+        distinct = {id(history): history for history in self.by_key.values()}
+        merged = {
+            identity: {view: _merged_until(moves, start) for view, moves in history.items()}
+            for identity, history in distinct.items()
+        }
+        return Moves({key: merged[id(history)] for key, history in self.by_key.items()})
+
+    def failover_count(self, compiled: Compiled) -> int:
+        """The number of answers in `compiled` that failures have changed, and that are not back where they began."""
+        counts: Counter[tuple[int, int]] = Counter()
+        examples: dict[tuple[int, int], tuple[History, Choices]] = {}
+        for key, history in self.by_key.items():
+            if choices := compiled.choices.get(key):
+                counts[id(history), id(choices)] += 1
+                examples[id(history), id(choices)] = history, choices
+        return sum(counts[identity] * _failover_count(*example) for identity, example in examples.items())
+
+
+class Change(NamedTuple):
+    """The moves after a step, and the former answers of the clients that a failure would move for the first time."""
+
+    moves: Moves
+    holdable: HeldAnswers
+    holdable_count: int
+
+
+class _DomainChange(NamedTuple):
+    history: History
+    former: Choices
+    holdable_count: int
+
+
+@dataclass(frozen=True)
+class MoveFinder:
+    """Compares the answers before and after a step. Only in a step `by_health` does a move count as a failover."""
+
+    compiler: Compiler
+    before: Compiled
+    availability_before: Availability
+    after: Compiled
+    availability_after: Availability
+    monotonic: float
+    by_health: bool
+
+    def change(self, moves: Moves, keys: Iterable[str]) -> Change:
+        """Adds the moves of these access domains."""
+        by_key = dict(moves.by_key)
+        holdable = {}
+        holdable_count = 0
+        examined: dict[tuple[int, int, int], _DomainChange] = {}
+        for key in keys:
+            old = self.before.choices.get(key)
+            new = self.after.choices.get(key)
+            if not new:
+                by_key.pop(key, None)
+            if not (old and new):  # after a restart there are no old answers, but there may be saved moves
+                continue
+            history = moves.by_key.get(key, NO_HISTORY)
+            identity = id(old), id(new), id(history)
+            if identity not in examined:
+                examined[identity] = self._domain_change(key, old, new, history)
+            change = examined[identity]
+            if any(change.history.values()):
+                by_key[key] = change.history
+            if change.holdable_count:
+                holdable[key] = change.former
+                holdable_count += change.holdable_count
+        return Change(Moves(by_key), holdable, holdable_count)
+
+    def _domain_change(self, key: str, old: Choices, new: Choices, history: History) -> _DomainChange:
+        old_choices = _ByView(old)
+        new_choices = _ByView(new)
+        earlier_moves = _ByView(history)
+        lines = old_choices.lines | new_choices.lines | earlier_moves.lines
+        new_history = {}
+        former = {}
+        holdable_views = set()
+        for view in self.compiler.transient_views(lines).distinct:
+            old_choice = old_choices.get(view)
+            new_choice = new_choices.get(view)
+            moves = earlier_moves.get(view) or ()
+            if old_choice and new_choice:
+                former[view] = new_choice
+                if old_choice.answers != new_choice.answers:
+                    held = self._held(key, view, old_choice, new_choice) if self.by_health else None
+                    if held and (old_choice.hold or not _has_moved(moves)):
+                        former[view] = held
+                        holdable_views.add(view_of(view, new_choices.lines))
+                    moves += (Move(self.monotonic, old_choice.answers, new_choice.answers, held is not None),)
+            new_history[view] = moves
+        return _DomainChange(new_history, former, len(holdable_views))
+
+    def _held(self, key: str, view: View, old: Choice, new: Choice) -> Choice | None:
+        config = self.after.config
+        domain = config.access_domains[key]
+        former = with_hold(old, domain, config, self.availability_before)
+        return still_held(former, new, domain, view, config, self.availability_after)
+
+
+class _ByView(Generic[T]):
+    """Finds values for views that have further lines."""
+
+    def __init__(self, values: Mapping[View, T]) -> None:
+        self._values = values
+        self.lines = frozenset[str]().union(*values)
+
+    def get(self, view: View) -> T | None:
+        return self._values.get(view_of(view, self.lines))
+
+
+def _since(history: History, start: float) -> History:
+    recent = {view: tuple(move for move in moves if move.at > start) for view, moves in history.items()}
+    return recent if any(recent.values()) else NO_HISTORY
+
+
+def _merged_until(moves: tuple[Move, ...], start: float) -> tuple[Move, ...]:
+    old = [move for move in moves if move.at <= start]
+    if not old:
+        return moves
+    merged = Move(old[-1].at, old[0].before, old[-1].after, any(move.is_failover for move in old))
+    return (merged, *moves[len(old) :])
+
+
+def _has_moved(moves: tuple[Move, ...]) -> bool:
+    return bool(moves) and moves[0].before != moves[-1].after
+
+
+def _failover_count(history: History, choices: Choices) -> int:
+    lines = frozenset[str]().union(*choices)
+    moved = (view for view, moves in history.items() if _has_moved(moves) and any(move.is_failover for move in moves))
+    return len({view_of(view, lines) for view in moved})

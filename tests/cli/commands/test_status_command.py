@@ -1,0 +1,97 @@
+"""The command status: the worst problem first, and an exit code for scripts."""
+
+from __future__ import annotations
+
+import json
+
+import pytest
+from rich.console import Console
+
+from tests.cli.conftest import Run
+from tests.support.given import domain, override
+from trunkline.cli.commands.status import duration, render
+from trunkline.cli.output import Escaped
+from trunkline.client import Client
+from trunkline.reasons.reason import text
+from trunkline.results.problem_kinds import DRAIN, FAILOVER, OUTAGE, Kind
+from trunkline.results.problems import ListedProblem, ProblemList
+from trunkline.results.status import NodeStatus
+
+WHY = text("refused")
+NODE = NodeStatus(True, "answering from revision 7", WHY, False, 7, "1", {"pools": 2}, ())
+
+
+def problems(kind: Kind, count: int) -> list[ListedProblem]:
+    return [kind.problem(str(number), text(f"{kind.name} {number}"), WHY, since=1e3) for number in range(count)]
+
+
+def printed(rows: list[ListedProblem], headline: str = "", *, width: int = 80, show_all: bool = False) -> list[str]:
+    listed = ProblemList(len(rows), tuple(rows), headline=headline)
+    terminal = Console(width=width, highlight=False, markup=False)
+    with terminal.capture() as output:
+        for line in render(NODE, listed, terminal, 1130.0, show_all=show_all):
+            terminal.print(Escaped(line))
+    return output.get().splitlines()
+
+
+def test_the_headline_and_the_problems_come_before_the_state_of_the_node() -> None:
+    assert printed([*problems(OUTAGE, 1), *problems(DRAIN, 1)], "19 names are down") == [
+        "19 names are down",
+        "critical  outage 0, for 2 min",
+        "planned   drain 0, for 2 min",
+        "node ready; revision 7: 2 pools",
+    ]
+    assert printed([]) == ["no problems", "node ready; revision 7: 2 pools"]
+    assert printed(problems(DRAIN, 1), show_all=True)[1].strip() == "refused"
+
+
+@pytest.mark.parametrize("width", [80, 30])
+def test_more_than_ten_lines_are_counted(width: int) -> None:
+    many = problems(FAILOVER, 20)
+    lines = printed(many, width=width)
+    shown = sum(line.startswith("warning") for line in lines)
+    assert shown
+    assert len(lines) <= 10
+    assert f"… and {20 - shown} more problems: trunkline status --all" in " ".join(" ".join(lines).split())
+    assert sum(line.startswith("warning") for line in printed(many, show_all=True)) == 20
+
+
+def test_critical_problems_are_never_left_out() -> None:
+    lines = printed([*problems(OUTAGE, 15), *problems(FAILOVER, 2)])
+    assert sum(line.startswith("critical") for line in lines) == 15
+    assert lines[15] == "… and 2 more problems: trunkline status --all"
+
+
+@pytest.mark.parametrize(
+    ("seconds", "shown"), [(-1, "0 s"), (59, "59 s"), (61, "1 min"), (7300, "2 h"), (2e5, "2 days")]
+)
+def test_a_duration_has_one_unit(seconds: float, shown: str) -> None:
+    assert duration(seconds) == shown
+
+
+@pytest.mark.usefixtures("tutorial")
+def test_a_drained_server_is_an_incident_until_the_drain_ends(run: Run, gtm: Client) -> None:
+    gtm.put(override("server-unicom", "drain", "new disks"))
+    ended = run("status")
+    assert ended.exit_code == 0
+    assert "server-unicom drained (new disks" in ended.stdout
+    assert "1 access domain moved to server-mobile" in " ".join(ended.stdout.split())
+    assert run("status", "--check").exit_code == 0
+    printed = json.loads(run("status", "--json").stdout)
+    assert [(incident["name"], incident["reason"]["why"]) for incident in printed["incidents"]] == [
+        ("server-unicom", "new disks")
+    ]
+    gtm.delete("override", "server-unicom")
+    assert run("status").stdout.splitlines()[0] == "no problems"
+
+
+@pytest.mark.usefixtures("tutorial")
+def test_only_check_fails_if_a_drain_causes_an_outage(run: Run, gtm: Client) -> None:
+    gtm.apply([domain("only.example.com", ["Unicom"]), override("server-unicom", "drain", "new disks")])
+    plain = run("status")
+    assert (plain.exit_code, plain.stdout.splitlines()[0]) == (0, "only.example.com is down")
+    assert run("status", "--check").exit_code == 11
+    checked = run("status", "--check", "--json")
+    assert (checked.exit_code, json.loads(checked.stdout)["problem_list"]["kinds"]) == (11, {"outage": 1})
+    assert run("status", "--check", "--watch").exit_code == 2
+    assert run("show", "addresses").stdout.split("server-")[1].startswith("unicom")

@@ -1,0 +1,207 @@
+"""The watch of a delegation, with Knot DNS as the parent, a node as the name server, a webhook, and a set clock."""
+
+from __future__ import annotations
+
+import time
+from collections.abc import AsyncIterator, Iterator
+from contextlib import asynccontextmanager
+from dataclasses import dataclass, replace
+from pathlib import Path
+from typing import Any
+
+import pytest
+
+from tests.support import given
+from tests.support.in_process_node import NodeHarness, StandingBy
+from tests.support.knot_process import Knot, running_knot
+from tests.support.local_servers import Webhook
+from tests.support.waiting import wait_until
+from trunkline.control.delegation.check import observe_delegation
+from trunkline.control.delegation.watch import DelegationWatch
+from trunkline.control.dns_client import DnsClient
+from trunkline.documents.contact_group import Channel, ContactGroup
+from trunkline.documents.settings import Settings
+from trunkline.documents.zones.zone import Zone
+from trunkline.health.delegation import BROKEN, CONFIRMATIONS, FAULTY, INTERVAL
+from trunkline.node.loops.loop import Now
+from trunkline.runtime.destinations import Destinations, read_networks
+
+pytestmark = [pytest.mark.anyio, pytest.mark.slow]
+
+ZONE = "shop.example.com"
+NODE = "127.0.0.2"
+NS = "shop 60 NS ns1.shop"
+GLUE = f"ns1.shop 60 A {NODE}"
+DS = "shop 60 DS 60485 13 2 d4b7d520e7bb5f0f67674a0cceb1e3e0614b93c4f9e99b8383f6a1e4469da50a"
+OTHER_PROVIDER = ("shop 60 NS other", f"other 60 A {NODE}")
+
+
+@pytest.fixture
+def parent(tmp_path: Path) -> Iterator[Knot]:
+    with running_knot(tmp_path / "parent", NS, GLUE) as knot:
+        yield knot
+
+
+def shop(parent: Knot, **fields: Any) -> Zone:
+    settings = {"watch_delegation": True, "parent_server": parent.address} | fields
+    return given.zone(ZONE, given.records("ns1", "A", NODE), **settings)
+
+
+@dataclass
+class Watcher:
+    """A running node whose watch takes a step only when the test says so."""
+
+    harness: NodeHarness
+    watch: DelegationWatch
+    now: float
+
+    async def step(self, after: float = 0) -> float | None:
+        self.now += after
+        return await self.harness.node.loops.step(self.watch, Now(self.now, time.monotonic()))
+
+    async def check(self, times: int = CONFIRMATIONS) -> list[tuple[str, str]]:
+        """Lets the time for that many checks pass. Returns the kinds and severities in the list of problems."""
+        for _ in range(times):
+            await self.step(INTERVAL)
+        node = self.harness.node
+        return [(problem.kind, problem.severity) for problem in node.problem_lister.list(node.problem_sources).problems]
+
+
+def resolving_at(parent: Knot, folder: Path) -> NodeHarness:
+    return NodeHarness(folder, resolvers=(("127.0.0.1", parent.port),))
+
+
+@asynccontextmanager
+async def watching(
+    harness: NodeHarness, parent: Knot, *, now: float = 2e9, address: str = NODE
+) -> AsyncIterator[Watcher]:
+    harness.engine.bind([(address, parent.port)])
+    try:
+        async with harness.running():
+            await harness.first_checks()
+            node = harness.node
+            watch = DelegationWatch(node.documents, node.state_folder, DnsClient(node.network), node.send_status)
+            watcher = Watcher(harness, watch, now)
+            await watcher.step()  # reads the saved results
+            yield watcher
+    finally:
+        harness.engine.stop()
+
+
+async def alerting(folder: Path, parent: Knot, hook: Webhook, language: str = "en") -> NodeHarness:
+    harness = resolving_at(parent, folder)
+    group = ContactGroup(name="ops", channels=(Channel(url=hook.url, language=language),))
+    await harness.put(shop(parent), group, Settings(alert_groups=("ops",)))
+    return harness
+
+
+async def next_message(hook: Webhook) -> tuple[str, str]:
+    await wait_until(hook.got.qsize)
+    posted = hook.got.get_nowait()
+    return posted["type"], posted["title"].removeprefix("trunkline: ")
+
+
+async def test_each_mistake_at_the_parent_is_found_with_its_severity(tmp_path: Path, parent: Knot) -> None:
+    cases = {
+        (NS, GLUE): [],
+        (NS, GLUE, DS): [(BROKEN, "parent_with_ds")],
+        (): [(BROKEN, "parent_without_ns")],
+        (NS,): [(FAULTY, "parent_without_glue")],
+        (NS, "ns1.shop 60 A 127.0.0.9"): [(FAULTY, "parent_with_other_glue")],
+        (NS, GLUE, *OTHER_PROVIDER): [(FAULTY, "parent_adds")],
+        (*OTHER_PROVIDER, DS): [(FAULTY, "parent_with_ds"), (FAULTY, "parent_omits"), (FAULTY, "parent_adds")],
+        ("shop 60 NS lame", "lame 60 A 127.0.0.1"): [
+            (FAULTY, "parent_omits"),
+            (FAULTY, "parent_adds"),
+            (FAULTY, "nameserver"),
+            (BROKEN, "no_nameserver_answers"),
+        ],
+    }
+    harness = resolving_at(parent, tmp_path)
+    zone = shop(parent)
+    await harness.put(zone)
+    async with watching(harness, parent):
+        for records, faults in cases.items():
+            parent.load(*records)
+            lookup = DnsClient(harness.node.network).for_zone(zone)
+            observation = await observe_delegation(harness.node.stored, zone, lookup)
+            assert [(fault.code, fault.reason.code) for fault in observation.faults] == faults, records
+            assert observation.obstacle is None
+
+        parent.load(NS, GLUE)
+        network = replace(harness.node.network, destinations=Destinations(denied=read_networks(NODE)))
+        lookup = DnsClient(network).for_zone(zone)
+        observation = await observe_delegation(harness.node.stored, zone, lookup)
+        assert (observation.faults, "nameserver_skipped" in observation.reason.codes) == ([], True)
+
+
+async def test_a_wrong_ds_record_is_one_critical_alert_across_a_restart(tmp_path: Path, parent: Knot) -> None:
+    async with Webhook().serving() as hook:
+        harness = await alerting(tmp_path, parent, hook)
+        await harness.put(shop(parent, dnssec=True))
+        async with watching(harness, parent) as watcher:
+            await wait_until(lambda: harness.node.stored.zone_keys)
+            assert await watcher.check(1) == []
+            status = watcher.watch.status(ZONE)
+            assert (status.in_order, status.checked) == (True, watcher.now)
+            parent.load(NS, GLUE, DS)
+            assert await watcher.check(CONFIRMATIONS - 1) == []
+            assert await watcher.check(1) == [("broken_delegation", "critical")]
+            assert await next_message(hook) == ("failure", f"the delegation of {ZONE} is broken")
+            await wait_until(lambda: harness.store.read_log("delivery", limit=1))
+            await watcher.step(1)  # saves the result
+            status = watcher.watch.status(ZONE)
+
+        async with watching(harness.restarted(), parent, now=watcher.now) as watcher:
+            assert watcher.watch.status(ZONE).because == status.because
+            assert await watcher.check(0) == await watcher.check() == [("broken_delegation", "critical")]
+            parent.load(NS, GLUE)
+            assert await watcher.check() == []
+            assert await next_message(hook) == ("success", f"the delegation of {ZONE} is no longer broken")
+
+
+async def test_one_of_two_nodes_alerts_and_switching_off_claims_no_repair(
+    tmp_path_factory: pytest.TempPathFactory, parent: Knot
+) -> None:
+    parent.load(NS)
+    async with Webhook().serving() as hook:
+        sender = await alerting(tmp_path_factory.mktemp("sender"), parent, hook, "zh")
+        other = await alerting(tmp_path_factory.mktemp("other"), parent, hook)
+        other.node.join(StandingBy())
+        async with watching(sender, parent) as first, watching(other, parent, address="127.0.0.3") as second:
+            assert await second.check() == [("delegation", "warning")]
+            await wait_until(lambda: other.store.read_log("alert", limit=1))
+            assert await first.check() == [("delegation", "warning")]
+            assert await next_message(hook) == ("warning", f"{ZONE} 的委派有误")
+            await sender.put(shop(parent, watch_delegation=False))
+            assert await first.check(2) == []
+            assert await next_message(hook) == ("success", f"已停止监控 {ZONE} 的委派")
+            assert (first.watch.status(ZONE), await first.step()) == (None, None)
+
+
+async def test_a_silent_parent_is_reported_after_an_hour(
+    tmp_path: Path, parent: Knot, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr("trunkline.control.dns_client.QUERY_TIMEOUT", 0.05)
+    parent.stop()
+    async with Webhook().serving() as hook, watching(await alerting(tmp_path, parent, hook), parent) as watcher:
+        assert await watcher.check(6) == []
+        assert await watcher.check(1) == [("delegation", "warning")]
+        assert await next_message(hook) == ("warning", f"the delegation of {ZONE} cannot be checked")
+
+
+async def test_only_watched_zones_are_checked_and_only_when_due_or_changed(tmp_path: Path, parent: Knot) -> None:
+    harness = resolving_at(parent, tmp_path)
+    await harness.put(shop(parent, watch_delegation=False))
+    async with watching(harness, parent) as watcher:
+        await watcher.check()
+        assert (watcher.watch.status(ZONE), harness.engine.counters().queries.get("udp", 0)) == (None, 0)
+        await harness.put(shop(parent))
+        await watcher.step()
+        checked = watcher.now
+        await harness.put(shop(parent, ttl=60))
+        await watcher.step(0.001)
+        assert watcher.watch.status(ZONE).checked == checked
+        await harness.put(shop(parent, dnssec=True))
+        await watcher.step(0.001)
+        assert watcher.watch.status(ZONE).checked == watcher.now

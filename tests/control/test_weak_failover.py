@@ -1,0 +1,86 @@
+"""Warnings about settings with which a failure goes unnoticed, or sends clients to the wrong line."""
+
+from typing import Any
+
+import pytest
+
+from tests.support import given
+from trunkline.control.documents.warnings import find_warnings
+from trunkline.documents.document import Document
+from trunkline.results.documents import DocumentChange
+
+CODES = {
+    "wider_line_skipped",
+    "one_monitor_suffices",
+    "silence_passes",
+    "refused_certificate_passes",
+    "only_checked_host_name",
+}
+PROVINCE = "cn_telecom_guangdong"
+OTHERS = [
+    given.monitor("web", protocol="http"),
+    given.monitor("port", protocol="tcp"),
+    given.addresses("x", "y", "z"),
+    [given.pool(name.upper(), [name]) for name in "xyz"],
+]
+
+
+def codes(changed: Document, *others: Document, fields: tuple[str, ...] = ()) -> list[str]:
+    config = given.config(changed, *others, *OTHERS)
+    change = DocumentChange(changed.kind, changed.key, "changed" if fields else "created", fields)
+    warnings = find_warnings(config, given.carriers(), [change])
+    return [warning.reason.code for warning in warnings if warning.reason.code in CODES]
+
+
+def by_line(x: list[str], y: list[str], z: list[str], **fields: Any) -> Document:
+    pools = [{"pool": "X", "lines": x}, {"pool": "Y", "lines": y}, {"pool": "Z", "lines": z}]
+    return given.domain(pools=pools, policy="source_nearest", **fields)
+
+
+def with_certificate(**fields: Any) -> Document:
+    monitor = given.monitor("m", protocol="tcp", tls=True, **fields)
+    return monitor.model_copy(update={"client_certificate": "a certificate"})
+
+
+@pytest.mark.parametrize(
+    ("document", "expected"),
+    [
+        (by_line([PROVINCE], ["telecom"], ["default"]), ["wider_line_skipped"]),
+        (by_line([PROVINCE], ["telecom"], ["default"], parent_lines=True), []),
+        (by_line([PROVINCE], ["telecom", PROVINCE], ["default"]), []),
+        (by_line([PROVINCE], ["telecom", "default"], ["default"]), []),
+        (by_line([PROVINCE], ["unicom"], ["default"]), []),
+        (given.address("a", monitors=["web", "port"]), ["one_monitor_suffices"]),
+        (given.address("a", monitors=["web", "port"], judgement="all_ok"), []),
+        (given.address("a", monitors=["web", "port"], mode="manual"), []),
+        (given.address("a", monitors=["web"]), []),
+        (given.monitor("m", protocol="udp", port=53), ["silence_passes"]),
+        (given.monitor("m", protocol="udp", port=53, expect="ok"), []),
+        (with_certificate(), ["refused_certificate_passes"]),
+        (with_certificate(expect="220"), []),
+        (given.address("a", "a.example.net", monitors=["web"]), ["only_checked_host_name"]),
+        (given.address("a", "a.example.net", monitors=["web"], flatten=True), []),
+        (given.address("a", "a.example.net"), []),
+    ],
+)
+def test_a_new_object_with_weak_failover_gets_a_warning(document: Document, expected: list[str]) -> None:
+    assert codes(document) == expected
+
+
+def test_a_second_host_name_tests_the_resolver() -> None:
+    second = given.address("b", "b.example.org", monitors=["web"])
+    assert codes(given.address("a", "a.example.net", monitors=["web"]), second) == []
+
+
+def test_the_addresses_of_a_pool_can_skip_a_wider_line_too() -> None:
+    members = [{"address": name, "lines": [line]} for name, line in {"x": PROVINCE, "y": "telecom"}.items()]
+    pool = given.pool("P", [*members, {"address": "z", "lines": ["default"]}], policy="source_nearest")
+    assert codes(pool, given.domain(pools=["P"])) == ["wider_line_skipped"]
+    assert codes(pool, given.domain(pools=["P"], parent_lines=True)) == []
+
+
+def test_the_warning_is_not_repeated_for_other_changes() -> None:
+    address = given.address("a", monitors=["web", "port"])
+    assert codes(address, fields=("monitors",)) == ["one_monitor_suffices"]
+    assert codes(address, fields=("remark",)) == []
+    assert codes(given.pool("P", ["a"]), address) == []

@@ -1,0 +1,166 @@
+"""Locations that are lost with their site, or cut off for a while."""
+
+from dataclasses import replace
+from random import Random
+
+import pytest
+
+from tests.health.simulated_sites import MAX_DELIVERY, Outage, Sites
+from tests.support import given
+from trunkline.documents.failover_time import lasts, monitor_detection_time
+from trunkline.documents.monitors.monitor import Location
+from trunkline.documents.node_documents import ClusterNode
+from trunkline.documents.settings import Settings
+from trunkline.health.assignment import expected_of
+from trunkline.health.health_state import HealthState
+from trunkline.health.lost_locations import Deadlines
+from trunkline.health.observation import Report, Task
+from trunkline.lines.catalogue import chain
+from trunkline.reasons.reason import Reason, text
+from trunkline.results.checks import TaskState
+
+CARRIERS = ["mobile", "telecom", "unicom"]
+SERVERS = ["a", "b", "c"]
+TIMES = [(1, 1, 2, 1), (5, 2, 3, 1), (10, 5, 3, 1), (60, 5, 2, None), (5, 1, 2, None), (10, 2, 1, None), (30, 1, 2, 1)]
+
+
+def installation(monitor, nodes, agents=(), **settings):
+    servers = [given.address(name, f"192.0.2.{number}", monitors=["web"]) for number, name in enumerate(SERVERS, 1)]
+    members = [ClusterNode(name=name, url="", joined=0) for name in nodes]
+    locations = [Location(name=name, lines=(name,)) for name in agents]
+    return given.config(monitor, servers, members, locations, Settings(**settings))
+
+
+@pytest.mark.parametrize("seed", range(120))
+def test_lost_sites_are_noticed_in_time_and_take_no_working_server_from_the_other_nodes(seed):
+    random = Random(seed)
+    interval, timeout, count, retry = random.choice(TIMES)
+    rate = random.choice([20, 50, 100])
+    monitor = given.monitor(
+        interval=interval, timeout=timeout, evaluation_count=count, retry_interval=retry, failure_rate=rate
+    )
+    nodes = ["ns1", "ns2", "ns3"][: random.randint(2, 3)]
+    agents = random.sample(CARRIERS, random.randint(0, 3))
+    config = installation(monitor, nodes, agents, by_line=random.random() < 0.5, tie=random.choice([None, "down"]))
+    spared = {random.choice(nodes), random.choice(SERVERS)}
+    lost = frozenset(name for name in (*SERVERS, *nodes, *agents) if name not in spared and random.random() < 0.5)
+    bound = monitor_detection_time(monitor) + MAX_DELIVERY
+    begins = 1000 + interval * random.uniform(2, 3)
+    outage = Outage(lost, begins, begins + bound + random.uniform(0, 2 * lasts(monitor)), random.random() < 0.3)
+    sites = Sites(config, nodes, outage, seed)
+
+    def states(server):
+        verdicts = [sites.health[node].verdicts.get(Task(server, "web", 80)) for node in nodes if node not in lost]
+        return {verdict.on(chain(line)).state for verdict in verdicts if verdict for line in (*CARRIERS, "default")}
+
+    last_event = sites.now
+    dead_servers = lost.intersection(SERVERS)
+    down_before = set()
+    for now in sites.run(until=outage.ends + 2 * lasts(monitor)):
+        if begins + bound < now and last_event < outage.ends:
+            assert down_before == dead_servers, f"{now - begins:.2f} s after the failure"
+        assert not any(TaskState.ALERT in states(server) for server in SERVERS if server not in lost)
+        down_before = {server for server in dead_servers if states(server) == {TaskState.ALERT}}
+        last_event = now
+    assert all(states(server) == {TaskState.OK} for server in SERVERS)
+
+
+MONITOR = given.monitor(interval=5, timeout=2, evaluation_count=3, retry_interval=1)
+TASK = Task("a", "web", 80)
+
+
+def two_nodes(**settings):
+    health = HealthState("ns1")
+    health.expect(expected_of(installation(MONITOR, ["ns1", "ns2"], **settings), "ns1"), 0.0)
+    health.add_reports([up("ns1", 100), up("ns2", 100)], 100)
+    return health
+
+
+def up(location, at):
+    return Report(TASK, location, TaskState.OK, text("connected"), 1, at + lasts(MONITOR), checked=at)
+
+
+def down(location, at, since=None, **fields):
+    return Report(
+        TASK, location, TaskState.ALERT, text("refused"), since or at, at + lasts(MONITOR), checked=at, **fields
+    )
+
+
+@pytest.mark.parametrize(
+    ("failure", "down_at"),
+    [
+        pytest.param(down("ns1", 103), 108.5, id="when the next report is overdue"),
+        pytest.param(down("ns1", 103, is_isolated=True), 117, id="at the expiry, if this node reaches nothing"),
+        pytest.param(down("ns1", 103, since=50), 117, id="at the expiry, if the lost node has long disagreed"),
+    ],
+)
+def test_an_up_of_a_lost_node_stops_counting_without_a_new_report(failure, down_at):
+    health = two_nodes()
+    health.add_reports([failure], 103)
+    assert (health.verdicts[TASK].state, health.verdicts[TASK].detail) == ("ok", "refused (fails at 1 of 2 locations)")
+    while not health.review(now := health.review_at):
+        assert now < down_at
+    assert (now, health.verdicts[TASK].state) == (down_at, TaskState.ALERT)
+    assert [is_counted for _, is_counted in health.reports_on(TASK, now)] == [True, False]
+
+
+def test_a_review_follows_a_jump_of_the_clock():
+    health = two_nodes()
+    health.add_reports([down("ns1", 103)], 103)
+    health.follow_clock(-50)
+    assert health.review_at == 58.5
+    assert health.review(58.5) == {"a"}
+
+
+def test_a_failure_from_the_time_without_contact_counts_once_a_new_check_confirms_it():
+    health = two_nodes(tie="down")
+    health.add_reports([up("ns1", 130)], 130)
+    assert health.add_reports([down("ns2", 129, since=110)], 131) == set()
+    assert health.add_reports([down("ns2", 132.5, since=110)], 132.5) == set()  # it began before the return
+    assert health.add_reports([down("ns2", 137.5, since=110)], 137.5) == {"a"}
+
+
+def test_a_location_that_waits_for_a_recovery_from_its_own_outage_moves_nobody():
+    health = two_nodes(tie="down")
+    for now in (131, 136, 141):
+        recovering = replace(down("ns2", now, since=110), reason=Reason("recovering_until", seconds=300))
+        assert health.add_reports([up("ns1", now), recovering], now) == set()
+
+
+def test_each_of_two_outages_in_a_row_needs_its_confirmation():
+    health = two_nodes(tie="down")
+    health.add_reports([up("ns1", 130), up("ns2", 130)], 130)
+    assert health.add_reports([up("ns1", 160), down("ns2", 159, since=140)], 160) == set()
+
+
+def test_a_failure_from_the_time_without_contact_counts_at_once_if_nobody_knows_better():
+    health = two_nodes()
+    assert health.add_reports([down("ns2", 129, since=110)], 131) == {"a"}
+
+
+@pytest.mark.parametrize(
+    ("tie", "has_references", "state"), [(None, False, "ok"), (None, True, "alert"), ("keep", True, "ok")]
+)
+def test_working_references_break_a_tie_unless_the_settings_decide(tie, has_references, state):
+    health = two_nodes(tie=tie)
+    health.add_reports([down("ns2", 102, has_references=has_references)], 102)
+    assert health.verdicts[TASK].state == state
+
+
+def test_a_location_is_not_waited_for_longer_than_a_detection_may_take():
+    monitor = given.monitor(interval=10, timeout=2, evaluation_count=1)
+    assert Deadlines.of(monitor).report_gap == monitor_detection_time(monitor) == 13
+
+
+@pytest.mark.parametrize(
+    ("nodes", "agents", "tie", "is_warned"),
+    [
+        (["ns1", "ns2"], [], None, True),
+        (["ns1", "ns2"], [], "keep", False),
+        (["ns1", "ns2"], ["mobile"], None, False),
+        (["ns1"], ["mobile"], None, False),
+    ],
+)
+def test_a_plan_says_that_one_of_two_nodes_takes_no_server_out(nodes, agents, tie, is_warned):
+    warnings = given.warnings(installation(MONITOR, nodes, agents, tie=tie).documents.values())
+    assert any("it runs at two locations (ns1, ns2)" in warning for warning in warnings) is is_warned

@@ -1,0 +1,40 @@
+"""The outage that planned maintenance announces."""
+
+from __future__ import annotations
+
+import pytest
+
+from tests.support.given import address, config, domain, pool, state, zone
+from trunkline.documents.document import Document
+from trunkline.impact import dead_ends
+from trunkline.impact.maintenance import outage_while_drained
+
+
+def with_standby(name: str, standby: str) -> list[Document]:
+    """An access domain that answers with a CNAME record, and has `standby` as its second target."""
+    return [
+        address(f"{name}-main", f"{name}.example.net"),
+        address(f"{name}-standby", standby),
+        pool(name, [f"{name}-main", f"{name}-standby"], type="domain", policy="sequence"),
+        domain(f"{name}.example.com", [name]),
+    ]
+
+
+def test_a_standby_that_leads_nowhere_is_an_outage() -> None:
+    answers = state(config(zone(), with_standby("shop", "gone.example.com")))
+    assert str(outage_while_drained(answers, ["shop-main"])) == "no working server for shop.example.com"
+
+
+def test_harmless_maintenance_examines_only_the_names_of_its_servers(monkeypatch: pytest.MonkeyPatch) -> None:
+    """Each row of planned maintenance is examined again after each publication."""
+    answers = state(config(zone(), with_standby("shop", "a.example.org"), with_standby("blog", "b.example.org")))
+    looked_up = set()
+    look_up = dead_ends._step
+
+    def recording(compiled, type_, name):
+        looked_up.add(name)
+        return look_up(compiled, type_, name)
+
+    monkeypatch.setattr(dead_ends, "_step", recording)
+    assert outage_while_drained(answers, ["shop-main"]) is None
+    assert looked_up == {"a.example.org"}

@@ -1,0 +1,120 @@
+"""A check that passes with a 4xx status that its monitor does not ask for is a warning, and changes no verdict."""
+
+from collections.abc import Set
+from typing import Any
+
+import pytest
+
+from tests.support import given
+from trunkline.documents.monitors.requests import HttpReply
+from trunkline.health.assignment import expected_of
+from trunkline.health.health_state import HealthState
+from trunkline.health.observation import Report, Task
+from trunkline.node.loops.loop import Now
+from trunkline.node.loops.unexpected_statuses import UnexpectedStatusWatch
+from trunkline.reasons.reason import Reason, text
+from trunkline.results.checks import TaskState
+
+pytestmark = pytest.mark.anyio
+
+NOW = 1000.0
+LIFETIME = 30
+LOCATIONS = ["beijing", "here"]
+
+
+class Watch:
+    """The loop, with addresses that two locations check with one monitor."""
+
+    def __init__(self, *names: str, enabled: bool = True, **fields: Any) -> None:
+        self.monitor = given.monitor("web", **{"protocol": "http", "port": 80, "places": LOCATIONS} | fields)
+        self.names = names or ("left",)
+        self.config = given.config(self.monitor, given.addresses(*self.names, monitors=["web"], enabled=enabled))
+        self.health = HealthState()
+        self.health.expect(expected_of(self.config, "here"), NOW)
+        self.changes: list[Set[str]] = []
+        self.loop = UnexpectedStatusWatch(self.health, lambda: self.config, self.changes.append)
+
+    def respond(self, status: int, location: str = "here") -> None:
+        head = f"HTTP/1.1 {status} Text\r\n\r\n".encode()
+        result = self.monitor.request(0).judge(HttpReply(status, 0.003, head=head, certificate_left=100))
+        self.report(result.reason, TaskState.OK if result.ok else TaskState.ALERT, location)
+
+    def report(self, reason: Reason, state: TaskState = TaskState.OK, location: str = "here") -> None:
+        reports = [Report(Task(name, "web", 80), location, state, reason, NOW, NOW + LIFETIME) for name in self.names]
+        self.health.add_reports(reports, NOW)
+
+    async def warning(self, now: float = NOW) -> str:
+        outcome = await self.loop.step(Now(now, now))
+        return "".join(str(finding.reason) for finding in outcome.findings)
+
+
+@pytest.mark.parametrize(
+    ("fields", "status", "is_warned"),
+    [
+        ({}, 200, False),
+        ({}, 399, False),
+        ({}, 400, True),
+        ({}, 499, True),
+        ({}, 500, False),
+        ({"host": "www.example.com", "path": "/health"}, 404, True),
+        ({"protocol": "https", "certificate_days": 14}, 403, True),
+        ({"status_threshold": 400}, 404, False),
+        ({"status_codes": ["200-399", 404]}, 404, False),
+        ({"status_codes": ["4xx"]}, 401, False),
+        ({"pattern": "^HTTP/1.1 (200|401) "}, 401, False),
+        ({"pattern": "^HTTP"}, 401, True),
+        ({"enabled": False}, 404, False),
+    ],
+)
+async def test_only_a_client_error_that_passes_unasked_is_a_warning(
+    fields: dict[str, Any], status: int, is_warned: bool
+) -> None:
+    watch = Watch(**fields)
+    watch.respond(status)
+    assert bool(await watch.warning()) == is_warned
+
+
+async def test_the_warning_has_the_cause_and_the_remedy() -> None:
+    watch = Watch(*"abcdefg")
+    watch.respond(404)
+    watch.respond(404, "beijing")
+    assert await watch.warning() == (
+        "monitor web passes on a, b, c, d, e and 2 more only with HTTP 404, so a failure of the site may go unnoticed "
+        "(set the monitor's host to the name that users type and its path to a page that works, "
+        "or list 404 in its status_codes if that is expected)"
+    )
+    assert {verdict.state for verdict in watch.health.verdicts.values()} == {TaskState.OK}
+
+
+async def test_the_location_is_named_if_others_get_another_status() -> None:
+    watch = Watch()
+    watch.respond(200)
+    watch.respond(403, "beijing")
+    assert "only with HTTP 403 (from beijing)," in await watch.warning()
+
+
+async def test_an_agent_that_reports_only_sentences_is_understood() -> None:
+    watch = Watch()
+    watch.report(text("HTTP 404 in 3.1 ms"), location="beijing")
+    assert "HTTP 404" in await watch.warning()
+    assert await watch.warning(NOW + LIFETIME) == ""
+
+
+async def test_the_warning_outlasts_one_failed_check_and_ends_with_another_status() -> None:
+    watch = Watch()
+    watch.respond(404)
+    warning = await watch.warning()
+    watch.respond(404)
+    assert (await watch.warning(), watch.changes) == (warning, [{"left"}])
+    watch.report(Reason("http_status", status=502, threshold=500))
+    assert await watch.warning() == warning
+    watch.respond(200)
+    assert (await watch.warning(), watch.changes) == ("", [{"left"}, {"left"}])
+
+
+async def test_listing_the_status_ends_the_warning_before_the_next_check() -> None:
+    watch = Watch()
+    watch.respond(404)
+    assert await watch.warning()
+    watch.config = Watch(status_codes=[404]).config
+    assert await watch.warning() == ""

@@ -1,0 +1,148 @@
+"""Users' seconds without service, behind real resolvers, for each failure of an installation made from the manual."""
+
+import argparse
+import multiprocessing
+import shutil
+import signal
+import subprocess
+import sys
+from collections import defaultdict
+from math import ceil
+from multiprocessing.connection import wait
+from pathlib import Path
+
+from compare.servers.debian import NotInstalled, install
+from namespaces import IP
+
+from tests.outages.batch import LOGS, STOP_SIGNALS, Run, interrupt, run_batch
+from tests.outages.installation import Programs
+from tests.outages.judge import Outcome
+from tests.outages.peers import PEERS
+from tests.outages.report import print_table, progress_line, save_figures
+from tests.outages.rows import PEER_ROWS, ROWS
+from tests.outages.world import PROGRAM_PATH
+from trunkline.scenarios.within import TIMINGS
+
+THIS_PROGRAM = str(Path(sys.executable).with_name("trunkline"))
+PARTS = ("primary", "replica", "agents")
+PROMISES = {f"{seconds}s": seconds for seconds in TIMINGS}
+SETUPS_AT_ONCE = 2
+
+
+def read_options():
+    parser = argparse.ArgumentParser(prog="make outages", description=__doc__)
+    parser.add_argument("--within", nargs="+", choices=PROMISES, default=["10s", "30s"])
+    parser.add_argument("--seeds", nargs="+", type=int, default=[1])
+    parser.add_argument("--rows", nargs="+", choices=ROWS)
+    parser.add_argument("--networks", type=int, default=6, help="how many run side by side")
+    parser.add_argument("--program", default=THIS_PROGRAM, help=f"another trunkline, or one of: {', '.join(PEERS)}")
+    parser.add_argument("--parts", nargs="+", choices=PARTS, default=PARTS, help="those that run the other trunkline")
+    parser.add_argument("--same-timing", action="store_true", help="give it the values of --within, if it lacks that")
+    parser.add_argument("--save", action="store_true", help="keep the figures for the page Performance")
+    parser.add_argument("--excuse-slow-machine", action="store_true", help="do not fail for rows that are not judged")
+    options = parser.parse_args()
+    if options.program not in PEERS and not shutil.which(options.program):
+        parser.error(f"{options.program} is no program: give the path of a trunkline, or one of: {', '.join(PEERS)}")
+    if options.save and options.program not in (THIS_PROGRAM, *PEERS):
+        parser.error("the page Performance has no figures of another trunkline: leave out SAVE or PROGRAM")
+    return options
+
+
+def obstacle():
+    """Why this machine cannot run the network; None if it can."""
+    if not IP or not all(shutil.which(program, path=PROGRAM_PATH) for program in ("unbound", "nginx")):
+        return "it needs ip, Unbound and nginx, which `make tools` installs"
+    if subprocess.run(["unshare", "--map-root-user", "--net", "--mount", "true"], capture_output=True).returncode:
+        return "namespaces cannot be created: run it with sudo, or in a container with --privileged"
+    return None
+
+
+def batches(runs, networks):
+    """Runs that can share an installation, divided so that all batches take about equally long; the longest first."""
+
+    def duration(some_runs):
+        return sum((run.within + 5) * (len(ROWS[run.row].steps) + 1) for run in some_runs)
+
+    groups = defaultdict(list)
+    for run in runs:
+        groups[run.within, ROWS[run.row].layout].append(run)
+    divided = []
+    for group in groups.values():
+        count = min(ceil(networks * duration(group) / duration(runs)), len(group))
+        divided += [group[index::count] for index in range(count)]
+    return sorted(divided, key=duration, reverse=True)
+
+
+def outcomes_of(runs, subject, networks):
+    """Yields each run with its outcome. What an installation has left undone gets a new one."""
+    context = multiprocessing.get_context("fork")
+    setup_turn = context.Semaphore(SETUPS_AT_ONCE)
+    waiting = batches(runs, networks)
+    running = {}
+    try:
+        while waiting or running:
+            while waiting and len(running) < networks:
+                batch = waiting.pop(0)
+                receiver, sender = context.Pipe(duplex=False)
+                process = context.Process(target=run_batch, args=(batch, subject, setup_turn, sender))
+                process.start()
+                sender.close()
+                running[receiver] = (process, batch)
+            for receiver in wait(running):
+                process, batch = running[receiver]
+                try:
+                    outcome = receiver.recv()
+                except EOFError:
+                    del running[receiver]
+                    process.join()
+                    if process.exitcode:
+                        yield from ((run, Outcome(problems=["the test itself has failed"])) for run in batch)
+                    elif batch:
+                        waiting.append(batch)
+                else:
+                    yield batch.pop(0), outcome
+    finally:
+        for process, _ in running.values():
+            process.terminate()
+
+
+def main():
+    options = read_options()
+    if reason := obstacle():
+        print(f"NOT TESTED: users' time without service, because {reason}")
+        return 0 if options.excuse_slow_machine else 1
+    if options.program in PEERS:
+        install(PEERS[options.program].packages)
+        subject = options.program
+        rows = options.rows or PEER_ROWS
+    else:
+        programs = (options.program if part in options.parts else THIS_PROGRAM for part in PARTS)
+        subject = Programs(*programs, options.same_timing)
+        rows = options.rows or ROWS
+    runs = [Run(row, PROMISES[within], seed) for within in options.within for row in rows for seed in options.seeds]
+    runs = list(dict.fromkeys(runs))
+    results = {}
+    for run, outcome in outcomes_of(runs, subject, max(options.networks, 1)):
+        results[run] = outcome
+        print(f"{len(results)}/{len(runs)} {progress_line(run, outcome)}", flush=True)
+    results = {run: results[run] for run in runs}
+    print_table(results)
+    unjudged = sum(outcome.is_too_slow for outcome in results.values())
+    failed = sum(bool(outcome.problems) for outcome in results.values()) - unjudged
+    print(f"{failed} of {len(runs)} runs failed" + (f"; their logs are in {LOGS}" if failed else ""))
+    if unjudged:
+        print(f"NOT JUDGED: {unjudged} more, because this machine was too slow: choose fewer NETWORKS")
+    if options.save:
+        save_figures(options.program if options.program in PEERS else "trunkline", results)
+    return 1 if failed or (unjudged and not options.excuse_slow_machine) else 0
+
+
+if __name__ == "__main__":
+    for number in STOP_SIGNALS:
+        signal.signal(number, interrupt)
+    try:
+        sys.exit(main())
+    except NotInstalled as error:
+        sys.exit(str(error))
+    except KeyboardInterrupt:
+        sys.exit(130)

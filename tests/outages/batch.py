@@ -1,0 +1,131 @@
+"""Runs rows one after the other in one installation, in a process with its own network."""
+
+import random
+import shutil
+import signal
+import subprocess
+import time
+from contextlib import ExitStack, suppress
+from dataclasses import dataclass
+from pathlib import Path
+from tempfile import TemporaryDirectory
+
+from tests.outages.installation import Installation
+from tests.outages.judge import Outcome, judge
+from tests.outages.peers import PEERS
+from tests.outages.rows import ROWS
+from tests.outages.users import start_users
+from tests.outages.world import NotReadyError, World, wait_until
+
+LOGS = Path("build/outages")
+"""The logs of the programs are copied there after a row with problems."""
+
+STOP_SIGNALS = (signal.SIGINT, signal.SIGTERM, signal.SIGHUP)
+
+WATCHED_BEYOND = 5
+"""Seconds for which users are watched after the promised time."""
+
+
+@dataclass(frozen=True)
+class Run:
+    """The seed decides the ages of the caches, and the moment of the failure between two checks."""
+
+    row: str
+    within: int
+    seed: int
+
+
+def interrupt(*_):
+    """Ignores further signals, which would end the cleaning up and leave programs running."""
+    for number in STOP_SIGNALS:
+        signal.signal(number, signal.SIG_IGN)
+    raise KeyboardInterrupt
+
+
+def run_batch(runs, subject, setup_turn, results):
+    """Sends an outcome for each run, until the installation does not recover. `subject` is a peer or `Programs`.
+
+    Setting up needs much CPU time, so only the holder of `setup_turn` does it.
+    """
+    layout = ROWS[runs[0].row].layout
+    with suppress(KeyboardInterrupt), TemporaryDirectory(prefix="outages-") as folder, ExitStack() as stack:
+        installation = None
+        for run in runs:
+            outcome = Outcome()
+            try:
+                if installation is None:
+                    with setup_turn:
+                        world = World(Path(folder), stack, layout.node_count)
+                        installation = _install(world, layout, run.within, subject)
+                    wait_until(installation.is_settled, "the first checks")
+                _measure(run, world, installation, outcome)
+            except (NotReadyError, OSError, subprocess.SubprocessError) as error:
+                outcome.problems.append(str(error))
+                _report(run, outcome, Path(folder), results)
+                return
+            _report(run, outcome, Path(folder), results)
+
+
+def _install(world, layout, within, subject):
+    if subject in PEERS:
+        return PEERS[subject](world, within)
+    return Installation(world, layout, within, subject)
+
+
+def _measure(run, world, installation, outcome):
+    row = ROWS[run.row]
+    chance = random.Random(f"{run}")
+    ttl = world.ttl()
+    if row.before:
+        row.before(world, installation)
+    with ExitStack() as stack:
+        users = start_users(world, stack, ttl, chance)
+        wait_until(lambda: all(user.is_at_home(since=0) for user in users), "the first pages")
+        time.sleep(chance.uniform(0, run.within / 6))
+        world.alerts.clear()
+        moves = {}
+        for step in row.steps:
+            start = time.monotonic()
+            step.act(world, installation)
+            visits = _watch(users, start, run.within + WATCHED_BEYOND)
+            _log_failures(world.folder, run, visits, start)
+            outcome.add(judge(step, moves, visits, start, run.within))
+            moves = step.moves
+        outcome.alerts = list(world.alerts)
+        world.repair()
+        if row.undo:
+            row.undo(world, installation)
+        wait_until(installation.is_settled, "the recovery")
+        settled = time.monotonic()
+        wait_until(lambda: all(user.is_at_home(since=settled) for user in users), "the users' return")
+
+
+def _watch(users, start, seconds):
+    """The carrier of each user, and the requests from `start` until so many seconds from now."""
+    time.sleep(seconds)
+    end = time.monotonic()
+
+    def have_ended():
+        return all(request.is_served is not None for user in users for request in user.requests if request.start < end)
+
+    wait_until(have_ended, "the last requests")
+    return [(user.carrier, user.between(start, end)) for user in users]
+
+
+def _log_failures(folder, run, visits, start):
+    with (folder / "users.log").open("a") as log:
+        print(f"{run}, a step that ended at {time.strftime('%X', time.gmtime())} UTC", file=log)
+        for number, (carrier, requests) in enumerate(visits):
+            for request in requests:
+                if not request.is_served:
+                    cause = f"no page from {', '.join(request.servers)}" if request.servers else "no address"
+                    print(f"user {number} on {carrier}, after {request.start - start:.1f} s: {cause}", file=log)
+
+
+def _report(run, outcome, folder, results):
+    if outcome.problems:
+        target = LOGS / f"{run.row}-{run.within}s-{run.seed}"
+        target.mkdir(parents=True, exist_ok=True)
+        for log in folder.glob("*.log"):
+            shutil.copy(log, target)
+    results.send(outcome)

@@ -1,0 +1,165 @@
+"""Nodes and agents, set up with the commands of the manual: several-nodes.md, agents.md, scenarios.md and alerts.md."""
+
+import os
+import subprocess
+from contextlib import suppress
+from dataclasses import dataclass
+from ipaddress import ip_network
+from itertools import islice
+
+import httpx
+import trustme
+import yaml
+from namespaces import BACKBONE
+from network import NAME, SERVERS
+
+from tests.outages.world import AGENTS, NODES, PATIENCE, SILENT_NETWORK, WEBHOOK_PORT, ZONE, NotReadyError, wait_until
+from trunkline.scenarios.within import timing_within
+
+HANGING_SERVERS = 600
+
+
+@dataclass(frozen=True)
+class Layout:
+    """What an installation consists of."""
+
+    node_count: int = 2
+    has_agents: bool = True
+    has_hanging_servers: bool = False
+
+
+@dataclass(frozen=True)
+class Programs:
+    """The command `trunkline` of each part. `has_same_timing` is for a primary without `scenario --within`: it gets
+    the interval, timeout, count and TTL of that choice, instead of its defaults."""
+
+    primary: str
+    replica: str
+    agents: str
+    has_same_timing: bool = False
+
+
+def url_of(node):
+    return f"https://{node}.{ZONE}:8443"
+
+
+class Installation:
+    """A primary, its replicas and an agent on each carrier."""
+
+    def __init__(self, world, layout, within, programs):
+        self._world = world
+        self._layout = layout
+        self._programs = programs
+        self._carriers = list(AGENTS) if layout.has_agents else []
+        self._issue_certificates()
+        self._serve("ns1", programs.primary)
+        wait_until(lambda: self._get("ns1", "/readyz"), "the primary")
+        self._apply(self._surroundings())
+        self._create_name(within)
+        if layout.has_hanging_servers:
+            self._apply(_hanging_servers())
+        for node in world.nodes[1:]:
+            token = self._create_token(node, "--role", "replica")
+            following = ["--follow", url_of("ns1"), "--follow-token-file", token]
+            self._serve(node, programs.replica, *following)
+        for carrier in self._carriers:
+            token = self._create_token(carrier, "--role", "agent", "--place", carrier)
+            options = ["--place", carrier, "--url", url_of("ns1"), "--token-file", token]
+            world.start(f"agent-{carrier}", programs.agents, "agent", *options)
+
+    def command(self, node, *arguments, accepted=(0,)):
+        """The output of a command on the machine of a node."""
+        program = self._programs.primary if node == "ns1" else self._programs.replica
+        environment = {**os.environ, "TRUNKLINE_STATE": str(self._world.folder / node)}
+        pipes = {"stdin": subprocess.DEVNULL, "stdout": subprocess.PIPE, "stderr": subprocess.STDOUT, "text": True}
+        process = self._world.hosts[node].run(lambda: subprocess.Popen([program, *arguments], env=environment, **pipes))
+        try:
+            output = process.communicate(timeout=PATIENCE)[0]
+        finally:
+            process.kill()
+        if process.returncode not in accepted:
+            raise NotReadyError(f"`trunkline {' '.join(arguments)}` exits with {process.returncode}: {output.strip()}")
+        return output
+
+    def is_settled(self):
+        """Whether each node knows that all locations find all three servers up, and answers accordingly."""
+        return self._world.steers_all_users_home() and all(map(self._knows_all_up, self._world.nodes))
+
+    def _knows_all_up(self, node):
+        location_count = len(self._carriers) + len(self._world.nodes)
+        addresses = self._get(node, f"/v1/status/addresses?limit={len(SERVERS)}")
+        reports = [report for address in addresses for task in address["tasks"] for report in task["places"]]
+        return sum(report["state"] == "ok" and report["counts"] for report in reports) == location_count * len(SERVERS)
+
+    def _get(self, node, path):
+        """The JSON of a successful response, or else an empty dictionary."""
+        with suppress(OSError, httpx.HTTPError):
+            token = (self._world.folder / node / "token").read_text().strip()
+            options = {"headers": {"Authorization": f"Bearer {token}"}, "verify": False}
+            response = self._world.hosts[node].run(lambda: httpx.get(f"http://127.0.0.1:8300{path}", **options))
+            return response.raise_for_status().json()
+        return {}
+
+    def _issue_certificates(self):
+        authority = trustme.CA()
+        authority.cert_pem.write_to_path(self._world.folder / "ca.pem")
+        os.environ["TRUNKLINE_CA_CERT"] = str(self._world.folder / "ca.pem")
+        for node in self._world.nodes:
+            certificate = authority.issue_cert(f"{node}.{ZONE}")
+            certificate.cert_chain_pems[0].write_to_path(self._world.folder / f"{node}-cert.pem")
+            certificate.private_key_pem.write_to_path(self._world.folder / f"{node}-key.pem")
+
+    def _serve(self, node, program, *options):
+        folder = self._world.folder
+        listening = ["--dns", f"{NODES[node]}:53", "--https", f"{NODES[node]}:8443", "--advertise", url_of(node)]
+        certificate = ["--tls-cert", folder / f"{node}-cert.pem", "--tls-key", folder / f"{node}-key.pem"]
+        self._world.start(
+            node, program, "serve", "--state", folder / node, "--place", node, *listening, *certificate, *options
+        )
+
+    def _create_token(self, name, *options):
+        """The file with the new token."""
+        output = self.command("ns1", "token", "create", name, *options)
+        file = self._world.folder / f"{name}-token"
+        file.write_text(next(line for line in output.splitlines() if line and " " not in line))
+        return file
+
+    def _apply(self, sections):
+        file = self._world.folder / "gtm.yaml"
+        file.write_text(yaml.safe_dump(sections))
+        self.command("ns1", "apply", str(file))
+
+    def _surroundings(self):
+        """Without `flapping_seconds: 0`, the alerts of a row would depend on the row before it."""
+        settings = {"by_line": self._layout.has_agents, "alert_groups": ["on call"], "alerts": {"flapping_seconds": 0}}
+        webhook = {"title": "webhook", "url": f"json://{BACKBONE}:{WEBHOOK_PORT}/"}
+        return {
+            "settings": [settings],
+            "places": [{"name": carrier} for carrier in self._carriers],
+            "contact_groups": [{"name": "on call", "channels": [webhook]}],
+        }
+
+    def _create_name(self, within):
+        nodes = self._world.nodes
+        zone = ["--zone", ZONE, "--nameservers", ",".join(f"{node}.{ZONE}" for node in nodes)]
+        zone += ["--nameserver-addresses", ",".join(NODES[node] for node in nodes)]
+        servers = [f"--{carrier}={address}" for carrier, address in SERVERS.items()]
+        self.command("ns1", "scenario", "multi-isp", NAME, *zone, *servers, *self._timing_options(within), "--enable")
+
+    def _timing_options(self, within):
+        if "--within" in self.command("ns1", "scenario", "multi-isp", "--help"):
+            return ["--within", f"{within}s"]
+        if not self._programs.has_same_timing:
+            return []
+        timing = timing_within(within)
+        checks = [f"--interval={timing.interval}", f"--timeout={timing.timeout}"]
+        return [*checks, f"--evaluation-count={timing.evaluation_count}", f"--ttl={timing.ttl}"]
+
+
+def _hanging_servers():
+    """Each of their checks lasts until the next one is due. Their names come last in lists."""
+    endpoints = islice(ip_network(SILENT_NETWORK).hosts(), HANGING_SERVERS)
+    return {
+        "monitors": [{"name": "slow", "protocol": "http", "interval": 30, "timeout": 30}],
+        "addresses": [{"name": f"yard-{host}", "endpoint": str(host), "monitors": ["slow"]} for host in endpoints],
+    }

@@ -1,0 +1,100 @@
+"""gdnsd and PowerDNS on the nodes' machines, with the same steering, interval and TTL. Each checks by itself."""
+
+from network import NAME, SERVERS, USERS
+
+from tests.outages.world import NODES, ZONE
+from trunkline.scenarios.within import timing_within
+
+START_OF_AUTHORITY = f"{ZONE}. 86400 SOA ns1.{ZONE}. hostmaster.{ZONE}. 1 3600 600 86400 60\n"
+
+GDNSD = """\
+options => {{ listen => {address}, run_dir => {folder}/run, state_dir => {folder}/state }}
+service_types => {{ web => {{
+  plugin => http_status, vhost => {name}, interval => {interval}, timeout => {timeout},
+  down_thresh => {count}, ok_thresh => 1, up_thresh => 1
+}} }}
+plugins => {{ geoip => {{
+  maps => {{ carriers => {{ datacenters => [{carriers}], nets => {{ {networks} }} }} }}
+  resources => {{ www => {{ map => carriers, service_types => web, dcmap => {{ {servers} }} }} }}
+}} }}
+"""
+
+POWERDNS = """\
+launch=bind
+bind-config={folder}/named.conf
+socket-dir={folder}
+local-address={address}
+security-poll-suffix=
+enable-lua-records=yes
+lua-health-checks-interval={interval}
+"""
+
+
+class Peer:
+    """Another name server. A subclass has its Debian `packages`, and `prepare`, which returns its command."""
+
+    def __init__(self, world, within):
+        self._world = world
+        self._timing = timing_within(within)
+        self._zone_head = START_OF_AUTHORITY + world.name_server_records()
+        for node in world.nodes:
+            (world.folder / node).mkdir()
+            world.start(node, *self.prepare(world.folder / node, NODES[node]))
+
+    def is_settled(self):
+        return self._world.steers_all_users_home()
+
+
+def _preferred(carrier):
+    """The servers in the order in which the users of a carrier should get them."""
+    return list(dict.fromkeys([carrier, *SERVERS]))
+
+
+class Gdnsd(Peer):
+    """It needs whole seconds, and a timeout below the interval, so it cannot check more often than every 2 s. It also
+    gets the same count of failures, instead of its ten. It lowers the TTL by itself while checks fail."""
+
+    packages = ("gdnsd",)
+
+    def prepare(self, folder, address):
+        timing = self._timing
+        networks = (f"{users}/32 => [{', '.join(_preferred(carrier))}]" for carrier, users in USERS.items())
+        configuration = GDNSD.format(
+            address=address,
+            folder=folder,
+            name=NAME,
+            interval=int(max(timing.interval, timing.timeout + 1)),
+            timeout=int(timing.timeout),
+            count=timing.evaluation_count,
+            carriers=", ".join(SERVERS),
+            networks=", ".join(networks),
+            servers=", ".join(f"{carrier} => {server}" for carrier, server in SERVERS.items()),
+        )
+        (folder / "config").write_text(configuration)
+        (folder / "zones").mkdir()
+        (folder / "zones" / ZONE).write_text(f"{self._zone_head}{NAME}. {timing.ttl} DYNA geoip!www\n")
+        return ["gdnsd", "-c", folder, "start"]
+
+
+class PowerDns(Peer):
+    """A Lua record with `ifurlup`, which takes a server out at its first failed check."""
+
+    packages = ("pdns-server", "pdns-backend-bind")
+
+    def prepare(self, folder, address):
+        branches = "".join(
+            f"if netmask({{'{users}/32'}}) then return {self._first_working(carrier)} end "
+            for carrier, users in USERS.items()
+        )
+        (folder / "zone").write_text(f'{self._zone_head}{NAME}. {self._timing.ttl} IN LUA A ";{branches}"\n')
+        (folder / "named.conf").write_text(f'zone "{ZONE}" {{ type master; file "{folder}/zone"; }};\n')
+        configuration = POWERDNS.format(folder=folder, address=address, interval=int(self._timing.interval))
+        (folder / "pdns.conf").write_text(configuration)
+        return ["pdns_server", f"--config-dir={folder}", "--daemon=no"]
+
+    def _first_working(self, carrier):
+        groups = ",".join(f"{{'{SERVERS[server]}'}}" for server in _preferred(carrier))
+        return f"ifurlup('http://{NAME}/', {{{groups}}}, {{timeout='{int(self._timing.timeout)}'}})"
+
+
+PEERS = {"gdnsd": Gdnsd, "powerdns": PowerDns}

@@ -1,0 +1,169 @@
+"""The failures, and which servers users must get after them.
+
+Mobile's server shares its site with the primary ns1, Telecom's with the replica ns2, and Unicom's with Unicom's agent.
+"""
+
+import signal
+from collections.abc import Callable, Mapping
+from dataclasses import dataclass, field
+
+from network import SERVERS
+
+from tests.outages.installation import Layout
+from tests.outages.world import wait_until
+
+NODE_NOT_REACHED = 15
+"""The exit code of `drain --wait` when caches have expired, but a node has not confirmed the drain."""
+
+
+@dataclass(frozen=True)
+class Step:
+    """`act` gets the world and the installation. `moves` has the server of each carrier whose users are not at home
+    afterwards. If it is None, users may get any server.
+
+    A planned step allows no failed request. In a hopeless one no server works, and answers must have all of them.
+    """
+
+    act: Callable
+    moves: Mapping[str, str] | None = field(default_factory=dict)
+    is_planned: bool = False
+    is_hopeless: bool = False
+
+
+@dataclass(frozen=True)
+class Row:
+    """`before` happens before the users begin, and `undo` after the world is repaired."""
+
+    description: str
+    steps: tuple[Step, ...]
+    layout: Layout = field(default_factory=Layout)
+    before: Callable | None = None
+    undo: Callable | None = None
+
+
+def stop(*machines):
+    def act(world, _):
+        for machine in machines:
+            world.programs[machine].stop()
+
+    return act
+
+
+def power_off(*machines):
+    return lambda world, _: world.power_off(*machines)
+
+
+def cut_from_mobile(*machines):
+    return lambda world, _: world.cut(["users-mobile", "agent-mobile"], machines)
+
+
+def hang(world, _):
+    world.programs["server-mobile"].process.send_signal(signal.SIGSTOP)
+
+
+def answer_502(world, _):
+    (world.folder / "server-mobile" / "broken").touch()
+
+
+def cut_agent_from_primary(world, _):
+    world.cut(["agent-mobile"], ["ns1"])
+
+
+def repair(world, _):
+    world.repair()
+
+
+def lose_check(world, _):
+    world.lose_one_check("mobile")
+
+
+def lose_uplink(node):
+    return Step(lambda world, _: world.disconnect(node)), Step(repair)
+
+
+def restart(machine):
+    def act(world, installation):
+        world.programs[machine].stop(signal.SIGTERM)
+        world.programs[machine].start()
+        wait_until(installation.is_settled, f"the restart of {machine}")
+
+    return Step(act)
+
+
+def drain(node, accepted=(0,)):
+    def act(world, installation):
+        installation.command(node, "drain", SERVERS["unicom"], "--reason", "new disks", "--wait", accepted=accepted)
+        world.programs["server-unicom"].stop()
+
+    return Step(act, {"unicom": "mobile"}, is_planned=True)
+
+
+def undrain(_, installation):
+    """The replica may still have to write the drain, and refuses writes until it has found the primary again."""
+
+    def is_undrained():
+        installation.command("ns2", "undrain", SERVERS["unicom"], accepted=range(256))
+        return installation.is_settled()
+
+    wait_until(is_undrained, "the end of the drain")
+
+
+MOBILE_MOVES = {"mobile": "telecom"}
+TELECOM_MOVES = {"telecom": "mobile"}
+ALL_SERVERS = [f"server-{carrier}" for carrier in SERVERS]
+
+ROWS = {
+    "refuses": Row("a server refuses connections", (Step(stop("server-mobile"), MOBILE_MOVES),)),
+    "hangs": Row("a server hangs", (Step(hang, MOBILE_MOVES),)),
+    "off": Row("a server is powered off", (Step(power_off("server-mobile"), MOBILE_MOVES),)),
+    "502": Row("a server answers 502 for the users' name", (Step(answer_502, MOBILE_MOVES),)),
+    "site-primary": Row("site lost: server and primary", (Step(power_off("server-mobile", "ns1"), MOBILE_MOVES),)),
+    "site-replica": Row("site lost: server and replica", (Step(power_off("server-telecom", "ns2"), TELECOM_MOVES),)),
+    "site-agent": Row(
+        "site lost: server and agent", (Step(power_off("server-unicom", "agent-unicom"), {"unicom": "mobile"}),)
+    ),
+    "site-no-agents": Row(
+        "site lost: server and replica, without agents",
+        (Step(power_off("server-telecom", "ns2"), TELECOM_MOVES),),
+        Layout(has_agents=False),
+    ),
+    "path": Row("a carrier loses a server", (Step(cut_from_mobile("server-mobile"), MOBILE_MOVES),)),
+    "path-primary": Row(
+        "a carrier loses a server and the primary", (Step(cut_from_mobile("server-mobile", "ns1"), MOBILE_MOVES),)
+    ),
+    "path-replica": Row(
+        "it loses a server; its agent reaches only the replica",
+        (Step(cut_from_mobile("server-mobile"), MOBILE_MOVES),),
+        before=cut_agent_from_primary,
+    ),
+    "two": Row(
+        "two servers, one after the other",
+        (
+            Step(stop("server-mobile"), MOBILE_MOVES),
+            Step(stop("server-telecom"), {"mobile": "unicom", "telecom": "unicom"}),
+        ),
+    ),
+    "all": Row("all three servers, and back", (Step(stop(*ALL_SERVERS), None, is_hopeless=True), Step(repair, None))),
+    "crowd": Row(
+        "a server is powered off while 600 others hang",
+        (Step(power_off("server-mobile"), MOBILE_MOVES),),
+        Layout(has_hanging_servers=True),
+    ),
+    "drain": Row("drain --wait, then the server stops", (drain("ns1"),), undo=undrain),
+    "drain-no-primary": Row(
+        "the same while the primary of three nodes is off",
+        (drain("ns2", accepted=(0, NODE_NOT_REACHED)),),
+        Layout(node_count=3),
+        before=power_off("ns1"),
+        undo=undrain,
+    ),
+    "lost-check": Row("one check is lost", (Step(lose_check),)),
+    "restart-agent": Row("an agent restarts", (restart("agent-mobile"),)),
+    "restart-primary": Row("the primary restarts", (restart("ns1"),)),
+    "restart-replica": Row("the replica restarts", (restart("ns2"),)),
+    "uplink-primary": Row("the primary loses its uplink, and gets it back", lose_uplink("ns1")),
+    "uplink-replica": Row("the replica loses its uplink, and gets it back", lose_uplink("ns2")),
+}
+
+PEER_ROWS = ("refuses", "off", "path")
+"""The rows for other name servers, unless others are chosen."""

@@ -1,0 +1,55 @@
+"""`make outages` finds each way to break a promise, and no row passes without a failure that users notice."""
+
+from types import SimpleNamespace
+
+import pytest
+
+from tests.outages.judge import judge
+
+SERVERS = {"m": ("mobile",), "t": ("telecom",), "u": ("unicom",), "a": ("mobile", "telecom", "unicom")}
+MOVES = {"moves": {"mobile": "telecom"}}
+
+
+def outcome_of(letters, *, delay=0.0, **fields):
+    """A user on Mobile, with a promise of 3 s. Each letter is the answer in one second; a capital one has failed."""
+    step = SimpleNamespace(**{"moves": {}, "is_planned": False, "is_hopeless": False, **fields})
+    requests = [
+        SimpleNamespace(
+            start=second, delay=delay, lookup_seconds=0, servers=SERVERS[letter.lower()], is_served=letter.islower()
+        )
+        for second, letter in enumerate(letters)
+    ]
+    return judge(step, {}, [("mobile", requests)], start=0, promise=3)
+
+
+@pytest.mark.parametrize(
+    ("letters", "step", "problems"),
+    [
+        ("MMMMtt", MOVES, []),
+        ("MMMMMt", MOVES, ["mobile is without service for too long"]),
+        ("MttMMt", MOVES, ["mobile is without service for too long"]),
+        ("mmtttt", MOVES, ["no user noticed the failure"]),
+        ("MMmmmm", MOVES, ["mobile does not get the server of telecom"]),
+        ("MMuutt", MOVES, ["mobile moves needlessly"]),
+        ("mmtttt", {**MOVES, "is_planned": True}, []),
+        ("mMtttt", {**MOVES, "is_planned": True}, ["requests from mobile fail"]),
+        ("mmmmmm", {}, []),
+        ("mmammm", {}, ["mobile moves needlessly"]),
+        ("mMmmmm", {}, ["requests from mobile fail"]),
+        ("MTAAAA", {"moves": None, "is_hopeless": True}, []),
+        ("MMMMMM", {"moves": None, "is_hopeless": True}, ["mobile does not get all three dead servers"]),
+    ],
+)
+def test_the_problems_of_a_step_follow_from_the_requests(letters, step, problems):
+    assert outcome_of(letters, **step).problems == problems
+
+
+def test_the_time_without_service_ends_with_the_start_of_the_last_failed_request():
+    assert outcome_of("MtMttt", **MOVES).seconds == [2]
+
+
+@pytest.mark.parametrize(
+    ("letters", "delay", "is_too_slow"), [("MMMMMt", 1, True), ("MMMMMt", 0, False), ("Mt", 1, False)]
+)
+def test_the_machine_is_blamed_only_for_problems_with_late_requests(letters, delay, is_too_slow):
+    assert outcome_of(letters, delay=delay, **MOVES).is_too_slow == is_too_slow

@@ -1,0 +1,137 @@
+"""Users who resolve the name and fetch a page twice a second. They know nothing of the nodes."""
+
+import asyncio
+import socket
+import time
+from contextlib import suppress
+from dataclasses import dataclass
+from threading import Event, Thread
+
+import dns.message
+from network import NAME, SERVERS, USERS
+
+from tests.outages.world import wait_until
+
+USERS_PER_CARRIER = 6
+"""Each has a resolver of their own, because all users of one resolver get a new answer at the same moment."""
+
+PERIOD = 0.5
+LOOKUP_TIMEOUT = 5
+LOOKUP_ATTEMPTS = 2
+"""As in the C library. While a name server is silent, Unbound leaves a few queries without a response."""
+
+FETCH_TIMEOUT = 2
+FIRST_PORT = 5301
+
+QUERY = dns.message.make_query(NAME, "A").to_wire()
+REQUEST = f"GET / HTTP/1.0\r\nHost: {NAME}\r\n\r\n".encode()
+
+
+@dataclass
+class Request:
+    """`servers` are those in the answer. `is_served` is None until it has ended. `delay` is how late it began."""
+
+    start: float
+    delay: float = 0.0
+    lookup_seconds: float = 0.0
+    servers: tuple[str, ...] = ()
+    is_served: bool | None = None
+
+
+class User:
+    def __init__(self, carrier, port, first_request):
+        self.carrier = carrier
+        self.requests = []
+        self._port = port
+        self._first_request = first_request
+
+    def between(self, start, end=float("inf")):
+        """The requests that began in that time, and have ended."""
+        return [request for request in self.requests if start <= request.start < end and request.is_served is not None]
+
+    def is_at_home(self, since):
+        """Whether the last request was served by the server of the user's own carrier."""
+        return any(request.is_served and request.servers == (self.carrier,) for request in self.between(since)[-1:])
+
+    async def browse(self, stopped):
+        """A request does not wait for the one before it."""
+        due = self._first_request
+        async with asyncio.TaskGroup() as visits:
+            while not stopped.is_set():
+                await asyncio.sleep(due - time.monotonic())
+                now = time.monotonic()
+                self.requests.append(Request(now, now - due))
+                visits.create_task(self._visit(self.requests[-1]))
+                due += PERIOD
+
+    async def _visit(self, request):
+        """Tries the servers of an answer in their order, as browsers do."""
+        for _ in range(LOOKUP_ATTEMPTS):
+            with suppress(OSError):
+                async with asyncio.timeout(LOOKUP_TIMEOUT):
+                    request.servers = await self._resolve()
+                break
+        request.lookup_seconds = time.monotonic() - request.start
+        for server in request.servers:
+            with suppress(OSError):
+                async with asyncio.timeout(FETCH_TIMEOUT):
+                    request.is_served = await _fetch(SERVERS[server])
+                return
+        request.is_served = False
+
+    async def _resolve(self):
+        response = await _exchange(socket.SOCK_DGRAM, ("127.0.0.1", self._port), QUERY)
+        positions = {server: response.find(socket.inet_aton(address)) for server, address in SERVERS.items()}
+        return tuple(sorted((server for server in SERVERS if positions[server] >= 0), key=positions.get))
+
+
+async def _fetch(address):
+    response = await _exchange(socket.SOCK_STREAM, (address, 80), REQUEST)
+    return response.startswith(b"HTTP/1.1 200")
+
+
+async def _exchange(kind, destination, message):
+    loop = asyncio.get_running_loop()
+    with socket.socket(type=kind) as connection:
+        connection.setblocking(False)
+        await loop.sock_connect(connection, destination)
+        await loop.sock_sendall(connection, message)
+        return await loop.sock_recv(connection, 1500)
+
+
+def _is_listening(port):
+    with socket.socket() as connection:
+        return connection.connect_ex(("127.0.0.1", port)) == 0
+
+
+async def _browse_all(users, stopped):
+    await asyncio.gather(*(user.browse(stopped) for user in users))
+
+
+def start_users(world, stack, ttl, chance):
+    """The users of all carriers, with new resolvers: an old one would avoid a node that an earlier row has stopped.
+
+    Their first requests are spread evenly over the life of an answer, so their caches have all ages.
+    """
+    stopped = Event()
+    spacing = (ttl + 1) / USERS_PER_CARRIER
+    ports = range(FIRST_PORT, FIRST_PORT + USERS_PER_CARRIER)
+    for carrier in USERS:
+        for port in ports:
+            resolver = world.resolver(carrier, port)
+            resolver.start()
+            stack.callback(resolver.stop)
+    for carrier in USERS:
+        host = world.hosts[f"users-{carrier}"]
+        host.run(lambda: wait_until(lambda: all(map(_is_listening, ports)), "the resolvers"))
+    stack.callback(stopped.set)
+    everyone = []
+    for carrier in USERS:
+        first = time.monotonic() + PERIOD + chance.uniform(0, spacing)
+        users = [User(carrier, port, first + index * spacing) for index, port in enumerate(ports)]
+        browsing = _browse_all(users, stopped)
+        world.hosts[f"users-{carrier}"].run(
+            lambda work=browsing: Thread(target=asyncio.run, args=(work,), daemon=True).start()
+        )
+        everyone += users
+    return everyone

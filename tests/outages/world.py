@@ -1,0 +1,256 @@
+"""Everything around the name servers: machines, paths, web servers, the parent zone, resolvers and a webhook.
+
+Each carrier has a machine with users and their resolvers, and one for an agent. A site has a server and a node.
+"""
+
+import json
+import os
+import shutil
+import signal
+import socket
+import subprocess
+import time
+from contextlib import suppress
+from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
+from threading import Thread
+
+import dns.exception
+import dns.message
+import dns.query
+from namespaces import BACKBONE, Host, ip, leave_network, unshare
+from network import NAME, SERVERS, USERS
+
+ZONE = "example.com"
+NODES = {"ns1": "192.0.2.53", "ns2": "192.0.2.54", "ns3": "192.0.2.55"}
+AGENTS = {carrier: address.rpartition(".")[0] + ".10" for carrier, address in USERS.items()}
+SILENT_NETWORK = "198.18.0.0/15"
+"""The backbone drops all packets to it."""
+
+WEBHOOK_PORT = 8000
+NEW_MOUNTS = 0x20000
+PATIENCE = 150
+"""Seconds for what would otherwise never end."""
+
+PROGRAM_PATH = f"{os.environ.get('PATH', '')}:/usr/sbin:/sbin"
+
+NGINX = """\
+daemon off; master_process off; user root; pid {folder}/pid; error_log stderr crit;
+events {{ worker_connections 2048; }}
+http {{
+  access_log off;
+  client_body_temp_path {folder}; proxy_temp_path {folder}; fastcgi_temp_path {folder};
+  uwsgi_temp_path {folder}; scgi_temp_path {folder};
+  server {{ listen 80 default_server; return 404; }}
+  server {{
+    listen 80; server_name {name};
+    if (-f {folder}/broken) {{ return 502; }}
+    if (-f {folder}/lose-$remote_addr) {{ rewrite ^ /lost last; }}
+    location / {{ return 200 "welcome"; }}
+    location /lost {{ proxy_pass http://unix:{folder}/lost; }}
+  }}
+}}
+"""
+
+UNBOUND = """\
+server:
+  interface: {address}@{port}
+  access-control: 0.0.0.0/0 allow
+  directory: "{folder}"
+  chroot: ""
+  username: ""
+  pidfile: ""
+  use-syslog: no
+  do-ip6: no
+  module-config: "iterator"
+  outgoing-port-avoid: 0-60000  # with fewer ports, it starts four times as fast
+  outgoing-range: 64
+  num-queries-per-thread: 32
+  root-hints: "root.hints"
+"""
+
+PARENT = 'auth-zone:\n  name: "."\n  zonefile: "root.zone"\n'
+ROOT_HINTS = f". 86400 NS root.\nroot. 86400 A {BACKBONE}\n"
+
+
+class NotReadyError(Exception):
+    """A step has failed that a row needs before it can measure."""
+
+
+def wait_until(condition, what):
+    deadline = time.monotonic() + PATIENCE
+    while not condition():
+        if time.monotonic() > deadline:
+            raise NotReadyError(f"waited {PATIENCE} s for {what}")
+        time.sleep(0.5)
+
+
+class Program:
+    """A program on a machine, which can be started again with the same command."""
+
+    def __init__(self, host, command, log):
+        self._host = host
+        self._command = [shutil.which(command[0], path=PROGRAM_PATH) or command[0], *map(str, command[1:])]
+        self._log = log
+        self.process = None
+
+    @property
+    def is_running(self):
+        return self.process is not None and self.process.poll() is None
+
+    def start(self):
+        """Starts it, or lets it continue."""
+        if self.is_running:
+            self.process.send_signal(signal.SIGCONT)
+        else:
+            self.process = self._host.run(self._spawn) if self._host else self._spawn()
+
+    def stop(self, number=signal.SIGKILL):
+        if self.is_running:
+            self.process.send_signal(number)
+            self.process.wait(PATIENCE)
+
+    def _spawn(self):
+        with self._log.open("ab") as log:
+            return subprocess.Popen(self._command, stdin=subprocess.DEVNULL, stdout=log, stderr=log)
+
+
+class Webhook(BaseHTTPRequestHandler):
+    def do_POST(self):
+        message = json.loads(self.rfile.read(int(self.headers["Content-Length"])))
+        self.server.titles.append(message["title"].removeprefix("trunkline: "))
+        self.send_response(204)
+        self.end_headers()
+
+    def log_message(self, *arguments):
+        pass
+
+
+class World:
+    """It moves this process to a new network. `programs` has what runs on each machine, by the machine's name."""
+
+    def __init__(self, folder, stack, node_count):
+        self.folder = folder
+        self.nodes = list(NODES)[:node_count]
+        self.programs = {}
+        self._stack = stack
+        self._cuts = []
+        leave_network()
+        self._replace_name_lookups()
+        ip(f"route add blackhole {SILENT_NETWORK}")
+        addresses = {node: NODES[node] for node in self.nodes}
+        for kind, machines in (("users", USERS), ("agent", AGENTS), ("server", SERVERS)):
+            addresses |= {f"{kind}-{carrier}": address for carrier, address in machines.items()}
+        self.hosts = {name: Host(name, address) for name, address in addresses.items()}
+        for carrier in SERVERS:
+            self._start_web_server(f"server-{carrier}")
+        self._start_parent()
+        webhook = ThreadingHTTPServer((BACKBONE, WEBHOOK_PORT), Webhook)
+        self.alerts = webhook.titles = []
+        Thread(target=webhook.serve_forever, daemon=True).start()
+
+    def start(self, machine, *command):
+        """Starts the machine's program, which `repair` starts again."""
+        self.programs[machine] = self._program(self.hosts[machine], command, machine)
+        self.programs[machine].start()
+
+    def resolver(self, carrier, port):
+        """An Unbound at this port of the users' loopback address, not started yet. It sends no client subnets."""
+        configuration = self.folder / f"unbound-{carrier}-{port}.conf"
+        configuration.write_text(UNBOUND.format(address="127.0.0.1", port=port, folder=self.folder))
+        return self._program(self.hosts[f"users-{carrier}"], ["unbound", "-d", "-c", configuration], "unbound")
+
+    def name_server_records(self):
+        """The NS records of the zone and their addresses, as lines of a zone file."""
+        lines = (f"{ZONE}. 86400 NS {node}.{ZONE}.\n{node}.{ZONE}. 86400 A {NODES[node]}\n" for node in self.nodes)
+        return "".join(lines)
+
+    def cut(self, machines, others):
+        """The backbone drops all packets between each of these machines and each of the others."""
+        pairs = [(self.hosts[near].address, self.hosts[far].address) for near in machines for far in others]
+        self._drop(f"from {source} to {target}" for pair in pairs for source, target in (pair, pair[::-1]))
+
+    def disconnect(self, *machines):
+        """The backbone drops all packets from and to these machines."""
+        self._drop(f"{direction} {self.hosts[name].address}" for name in machines for direction in ("from", "to"))
+
+    def power_off(self, *machines):
+        """Nobody is told: connections are neither closed nor refused."""
+        self.disconnect(*machines)
+        for machine in machines:
+            self.programs[machine].stop()
+
+    def lose_one_check(self, carrier):
+        """The next check of that carrier's agent gets no response from that carrier's server."""
+        folder = self.folder / f"server-{carrier}"
+        mark = folder / f"lose-{AGENTS[carrier]}"
+        (folder / "lost").unlink(missing_ok=True)
+        with socket.socket(socket.AF_UNIX) as listener:
+            listener.bind(str(folder / "lost"))
+            listener.listen()
+            listener.settimeout(PATIENCE)
+            mark.touch()
+            with listener.accept()[0] as request:
+                mark.unlink()
+                request.settimeout(PATIENCE)
+                while request.recv(4096):  # nginx closes it when the agent gives up
+                    pass
+
+    def repair(self):
+        """Ends all failures."""
+        for carrier in SERVERS:
+            (self.folder / f"server-{carrier}" / "broken").unlink(missing_ok=True)
+        ip(*(f"rule delete {selector} blackhole" for selector in self._cuts))
+        self._cuts.clear()
+        for program in self.programs.values():
+            program.start()
+
+    def steers_all_users_home(self):
+        """Whether each node answers each carrier with only that carrier's server."""
+        return all(self._answer(carrier, node) == [SERVERS[carrier]] for carrier in USERS for node in self.nodes)
+
+    def ttl(self):
+        """The TTL of the first node's answers."""
+        return self._ask("mobile", self.nodes[0], PATIENCE).answer[0].ttl
+
+    def _answer(self, carrier, node):
+        with suppress(OSError, dns.exception.Timeout):
+            return [record.address for records in self._ask(carrier, node, 1).answer for record in records]
+        return []
+
+    def _ask(self, carrier, node, timeout):
+        query = dns.message.make_query(NAME, "A")
+        return self.hosts[f"users-{carrier}"].run(lambda: dns.query.udp(query, NODES[node], timeout))
+
+    def _drop(self, selectors):
+        added = [selector for selector in dict.fromkeys(selectors) if selector not in self._cuts]
+        ip(*(f"rule add {selector} blackhole" for selector in added))
+        self._cuts += added
+
+    def _program(self, host, command, log_name):
+        program = Program(host, command, self.folder / f"{log_name}.log")
+        self._stack.callback(program.stop)
+        return program
+
+    def _replace_name_lookups(self):
+        """Nodes and agents find the nodes by name, as in the manual, and have no resolver for other names."""
+        hosts = "127.0.0.1 localhost\n" + "".join(f"{address} {node}.{ZONE}\n" for node, address in NODES.items())
+        unshare(NEW_MOUNTS)
+        subprocess.run(["mount", "--make-rprivate", "/"], check=True)
+        for name, text in (("hosts", hosts), ("resolv.conf", "nameserver 127.0.0.1\n")):
+            (self.folder / name).write_text(text)
+            subprocess.run(["mount", "--bind", self.folder / name, f"/etc/{name}"], check=True)
+
+    def _start_web_server(self, machine):
+        folder = self.folder / machine
+        folder.mkdir()
+        (folder / "nginx.conf").write_text(NGINX.format(folder=folder, name=NAME))
+        self.start(machine, "nginx", "-e", "stderr", "-c", folder / "nginx.conf")
+
+    def _start_parent(self):
+        """The root zone delegates the zone to the nodes."""
+        start_of_authority = ". 86400 SOA root. hostmaster. 1 3600 600 86400 60\n"
+        (self.folder / "root.hints").write_text(ROOT_HINTS)
+        (self.folder / "root.zone").write_text(start_of_authority + ROOT_HINTS + self.name_server_records())
+        configuration = self.folder / "parent.conf"
+        configuration.write_text(UNBOUND.format(address=BACKBONE, port=53, folder=self.folder) + PARENT)
+        self._program(None, ["unbound", "-d", "-c", configuration], "parent").start()
