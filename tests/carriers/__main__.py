@@ -19,8 +19,9 @@ WATCHED = 3.2
 EXPIRED = 5.5
 """Seconds after which the reports of a silent location have expired, and the next report of another one has come."""
 
-COUNTED = 40.0
-"""Seconds within which the nodes must have counted enough queries for spill-over. They need about ten."""
+COUNTED = 120.0
+"""Seconds within which spill-over must know the demand. It needs about ten. But the engine restarts the counters of a
+name whose lines change, and if that loses the first queries, the rate is too low until a whole window has passed."""
 
 TOLERANCE = 10
 """Points by which the share among a few hundred networks may differ from the published share."""
