@@ -14,6 +14,7 @@ from tests.console.accessibility import findings, findings_in_both_themes
 from tests.console.conftest import Open
 from tests.console.console_server import TutorialConsole
 from tests.console.steps import CANVAS, EVERY_CHANGE, card, enter
+from tests.console.translated_steps import TRANSLATORS
 from tests.support.given import address, domain, monitor, override
 from tests.support.ports import free_port
 from tests.support.processes import MOBILE, UNICOM
@@ -25,9 +26,9 @@ from trunkline.results.logs import LoggedAlert
 COUNT_CLICKS = "addEventListener('mousedown', () => sessionStorage.clicks = +(sessionStorage.clicks ?? 0) + 1, true)"
 
 
-@pytest.fixture(params=["en", "zh"])
+@pytest.fixture(params=TRANSLATORS)
 def t(request: pytest.FixtureRequest) -> Translator:
-    return Translator(request.param)
+    return request.param
 
 
 @pytest.fixture

@@ -8,7 +8,11 @@ from playwright.sync_api import Locator, Page, expect
 from trunkline.console.i18n import Translator
 
 CLIENT = "192.0.2.99"
-in_both_languages = pytest.mark.parametrize("t", [Translator("en"), Translator("zh")], ids=["en", "zh"])
+TRANSLATORS = [
+    pytest.param(Translator("en"), id="en", marks=pytest.mark.repeated),  # nearly all other tests are in English
+    pytest.param(Translator("zh"), id="zh"),
+]
+in_both_languages = pytest.mark.parametrize("t", TRANSLATORS)
 
 
 def button(within: Page | Locator, label: str) -> Locator:

@@ -10,6 +10,7 @@ from octodns.zone import Zone
 from octodns_trunkline.steering import documents_of, is_dynamic
 
 from tests.importers.imported import Imported, imported, same_answers
+from tests.importers.models import MORE_SEEDS
 from tests.importers.models import octodns as model
 from trunkline.documents.config import Config
 from trunkline.documents.monitors.status_codes import is_listed
@@ -48,9 +49,7 @@ def import_of(zone):
     return imported("octodns", {f"{model.ZONE}.yaml": json.dumps(zone)})
 
 
-@pytest.mark.parametrize(
-    "seeds", [range(25), pytest.param(range(25, 1025), marks=pytest.mark.slow)], ids=["few", "many"]
-)
+@pytest.mark.parametrize("seeds", [range(25), pytest.param(range(25, 1025), marks=MORE_SEEDS)], ids=["few", "many"])
 def test_every_name_that_is_not_listed_gets_the_answers_of_the_model(seeds):
     name_count = 0
     listed_count = 0

@@ -1,0 +1,3 @@
+import pytest
+
+MORE_SEEDS = (pytest.mark.slow, pytest.mark.repeated)
