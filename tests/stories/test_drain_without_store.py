@@ -50,6 +50,9 @@ def test_drain_and_undrain_reach_all_replicas_and_are_written_once_with_their_au
         assert "node ns1 has stopped" in drained.stdout
         assert "left is no longer in any answer; caches have expired" in drained.stdout
 
+        refused = second.run("disable", "address", "right")
+        assert refused.returncode == 9, refused.stderr
+
         passed_on = third.run("undrain", "left")
         assert passed_on.returncode == 0
         assert "has not confirmed" not in passed_on.stderr

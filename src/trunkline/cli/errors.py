@@ -77,7 +77,7 @@ EXIT_CODES: Mapping[int, str] = {
     6: "the token is missing, unknown or expired",
     7: "the node cannot be reached, or is not ready",
     8: "the address or port is in use, or may not be used",
-    9: "the store or a line table on disk cannot be read",
+    9: "the store cannot be read or written, as while the primary is down; or a line table on disk cannot be read",
     10: "plan --detailed-exitcode: there are changes",
     11: "a test, a drill or --check found something wrong; compare, import --strict: answers differ",
     12: "the token's role does not permit this",

@@ -17,7 +17,16 @@ from trunkline.client.decode import decode, read_problems, rows_of
 from trunkline.client.json_results import register_with_yaml, with_json
 from trunkline.client.keywords import also_named
 from trunkline.client.tls import tls_context
-from trunkline.errors import DocumentError, NotTrunkline, TrunklineError, Unauthorized, Unreachable
+from trunkline.errors import (
+    DocumentError,
+    NotTrunkline,
+    StoreNotWritable,
+    StoreUnreadable,
+    TrunklineError,
+    Unauthorized,
+    Unreachable,
+    WriteTimeout,
+)
 from trunkline.reasons.reason import Reason, read_reason
 from trunkline.runtime.destinations import UNIX, is_local, shown_url
 
@@ -253,7 +262,11 @@ def error_of(response: httpx.Response) -> TrunklineError:
     return error_class(read_reason(reason_body, message))
 
 
-_ERRORS = {error.__name__: error for error in TrunklineError.__subclasses__()}
+_ERRORS = {error.__name__: error for error in TrunklineError.__subclasses__()} | {
+    # Only the base class: a replica takes StoreNotWritable to be about its own copy, not about the primary's store.
+    error.__name__: StoreUnreadable
+    for error in (StoreNotWritable, WriteTimeout)
+}
 
 
 def decoded(response: httpx.Response, shape: type[T]) -> T:
