@@ -13,7 +13,7 @@ from trunkline.cli.commands.status import duration, render
 from trunkline.cli.output import Escaped
 from trunkline.client import Client
 from trunkline.reasons.reason import text
-from trunkline.results.problem_kinds import DRAIN, FAILOVER, OUTAGE, Kind
+from trunkline.results.problem_kinds import DRAIN, FAILOVER, FLAPPING, OUTAGE, Kind
 from trunkline.results.problems import ListedProblem, ProblemList
 from trunkline.results.status import NodeStatus
 
@@ -43,6 +43,10 @@ def test_the_headline_and_the_problems_come_before_the_state_of_the_node() -> No
     ]
     assert printed([]) == ["no problems", "node ready; revision 7: 2 pools"]
     assert printed(problems(DRAIN, 1), show_all=True)[1].strip() == "refused"
+
+
+def test_the_age_of_flapping_is_not_printed_after_its_latest_failover() -> None:
+    assert printed(problems(FLAPPING, 1))[0] == "warning   flapping 0"
 
 
 @pytest.mark.parametrize("width", [80, 30])

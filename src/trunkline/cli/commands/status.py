@@ -103,7 +103,7 @@ def _problem_text(problem: ListedProblem, now: float, *, with_details: bool) -> 
     """One line: the severity, the summary, and how long the problem has lasted."""
     summary = " ".join(problem.summary.split())  # a user's reason may have line breaks
     text = Text.assemble((f"{problem.severity:8}", STYLES.get(problem.severity, "")), "  ", summary)
-    if problem.since:
+    if problem.since and problem.kind != "flapping":  # its summary has that time, and may end with a newer failover
         text.append(f", for {duration(now - problem.since)}", "dim")
     if with_details:
         for sentence in problem.because.splitlines():
