@@ -38,6 +38,7 @@ STYLES = {
     "down": "red",
     "expired": "red",
     "fallback": "red",
+    "held": "red",
     "not ready": "red",
     "overloaded": "red",
     "unavailable": "red",

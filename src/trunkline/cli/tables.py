@@ -63,7 +63,8 @@ def _addresses(rows: Iterable[AddressStatus]) -> RenderableType:
         time = output.time_cell(since) if since else ""
         health = _address_health(row)
         name = _with_team(row.name, row.team)
-        result.add_row(name, row.endpoint, _state(row), output.health_text(health), time, _address_reason(row))
+        address_state = output.state_text("held") if row.held else _state(row)
+        result.add_row(name, row.endpoint, address_state, output.health_text(health), time, _address_reason(row))
         for line_status in row.lines:
             label = f"for {line_status.line}"
             state = output.state_text("available" if line_status.available else "unavailable")

@@ -18,17 +18,17 @@ UP = given.availability(CONFIG)
 DOWN = given.availability(CONFIG, down=NAMES)
 
 
-def logged(capsys: pytest.CaptureFixture[str], before: Availability, after: Availability) -> list[str]:
+def logged(capsys: pytest.CaptureFixture[str], before: Availability, after: Availability, held=()) -> list[str]:
     """The lines for the second of these states."""
     tracker = StatusTracker()
     tracker.take(update(CONFIG, before))
     capsys.readouterr()
-    tracker.take(update(CONFIG, after))
+    tracker.take(update(CONFIG, after, held))
     return capsys.readouterr().out.splitlines()
 
 
-def update(config: Config, current: Availability) -> EngineUpdate:
-    return EngineUpdate(0.0, config, current, (), (), (), config.documents)
+def update(config: Config, current: Availability, held=()) -> EngineUpdate:
+    return EngineUpdate(0.0, config, current, held, (), (), config.documents)
 
 
 def test_mass_change_is_summarized_in_numbers(capsys: pytest.CaptureFixture[str]) -> None:
@@ -39,6 +39,11 @@ def test_mass_change_is_summarized_in_numbers(capsys: pytest.CaptureFixture[str]
 
 def test_unchanged_status_is_not_logged(capsys: pytest.CaptureFixture[str]) -> None:
     assert logged(capsys, DOWN, given.availability(CONFIG, down=NAMES)) == []
+
+
+def test_a_server_that_the_brake_holds_is_not_called_unavailable(capsys: pytest.CaptureFixture[str]) -> None:
+    (line,) = logged(capsys, UP, given.availability(CONFIG, down=NAMES[:1]), held=NAMES[:1])
+    assert "address server-000 (10.0.0.1) is down, held by the brake: " in line
 
 
 def test_recovery_is_logged(capsys: pytest.CaptureFixture[str]) -> None:

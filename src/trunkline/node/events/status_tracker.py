@@ -178,6 +178,8 @@ def _log_statuses(changed: Statuses, before: Mapping[SubjectKey, StatusRecord], 
 
 def _describe(previous: StatusRecord | None, now: StatusRecord) -> str:
     """The new status, as the rest of a sentence about its subject."""
+    if now.held:
+        return f"is down, held by the brake: {now.because}"
     if now.status.is_split:
         return f"is {now.because}"
     if now.available:
