@@ -15,7 +15,7 @@ from trunkline.errors import Conflict, TrunklineError, Unauthorized, Unreachable
 from trunkline.node.node import Node
 from trunkline.node.traffic.agreed_demand import NOTHING_AGREED
 from trunkline.node.traffic.query_sum import Reading
-from trunkline.reasons.reason import Reason
+from trunkline.reasons.reason import Reason, reason_of
 from trunkline.replication.demand_messages import compose_news, known_demand, take_news
 from trunkline.replication.members import Members
 from trunkline.replication.remote_node import RemoteNode
@@ -105,6 +105,8 @@ class Exchange:
         For a rejected token, the text includes a remedy only if the nodes are equal, because such nodes learn each
         other's tokens from the shared documents. On a replica, the store reports the remedy.
         """
+        if reason_of(error).code == "location_not_found":
+            return "it does not know this node's location yet"  # which a node adds by itself when it joins
         if not isinstance(error, Unauthorized):
             return str(error)
         is_equal = self._members.role is NodeRole.EQUAL
