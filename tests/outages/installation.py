@@ -30,8 +30,8 @@ class Layout:
 
 @dataclass(frozen=True)
 class Programs:
-    """The command `trunkline` of each part. `has_same_timing` is for a primary without `scenario --within`: it gets
-    the interval, timeout, count and TTL of that choice, instead of its defaults."""
+    """The command `trunkline` of each part. `has_same_timing` is for nodes without `scenario --within`: they get
+    the interval, timeout, count and TTL of that choice, instead of their defaults."""
 
     primary: str
     replica: str
@@ -147,7 +147,7 @@ class Installation:
         self.command("ns1", "scenario", "multi-isp", NAME, *zone, *servers, *self._timing_options(within), "--enable")
 
     def _timing_options(self, within):
-        if "--within" in self.command("ns1", "scenario", "multi-isp", "--help"):
+        if all("--within" in self.command(node, "scenario", "multi-isp", "--help") for node in self._world.nodes):
             return ["--within", f"{within}s"]
         if not self._programs.has_same_timing:
             return []
