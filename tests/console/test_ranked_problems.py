@@ -103,6 +103,8 @@ def scene(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Scene]:
             eventually(lambda: node.ask(CLIENT, f"{name}.example.com") == {IPS[server]})
 
         eventually(lambda: all(row.checks for row in client.checks(["dead", "primary", "standby", "shaky"])))
+        # This alert is delayed. If it came with a change of `shaky`, that change would have two causes and its own row.
+        eventually(lambda: client.log(LoggedAlert, kind="address", key="half"))
         for _ in range(3):
             servers["shaky"].close()
             wait_for_answer("shaky", "good")
