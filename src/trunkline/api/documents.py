@@ -11,10 +11,10 @@ from fastapi import Query, Request, Response
 from pydantic import BaseModel, ConfigDict, create_model
 
 from trunkline.api.access import Caller, ThisNode
-from trunkline.api.bodies import encode, json_response, respond, respond_in_parts, take_bytes
+from trunkline.api.bodies import encode, json_response, read_json, respond, respond_in_parts, take_bytes
 from trunkline.api.change_request import Writing
 from trunkline.api.document_sections import read_sections
-from trunkline.api.resources import shown_to
+from trunkline.api.resources import Resource, shown_to
 from trunkline.api.router import JSON, Revision, V1Router, schema_reference
 from trunkline.control.documents.apply import apply, delete, parse_large_zones
 from trunkline.control.documents.change import Change, Precondition
@@ -24,9 +24,12 @@ from trunkline.control.documents.rollback import rollback
 from trunkline.control.documents.undo import undo
 from trunkline.control.roles import OPERATORS, VIEWERS, Principal, readable_keys, readers
 from trunkline.documents.config import Config
+from trunkline.documents.kind_names import SECTION_OF
 from trunkline.documents.kinds import OPTIONAL_SECTIONS, SECTIONS
 from trunkline.documents.secrets import without_secrets
+from trunkline.errors import NotFound
 from trunkline.node.node import Node
+from trunkline.reasons.reason import Reason
 from trunkline.results.documents import ApplyResult, Plan
 from trunkline.runtime.memory import gc_paused
 from trunkline.runtime.threads import operation
@@ -57,6 +60,9 @@ Prune = Annotated[
 ]
 
 Kind = Annotated[str, Query(description="pool, address, monitor, place, line or contact_group", examples=["address"])]
+
+AnyKind = Annotated[str, Query(description="the object's kind", examples=["override"])]
+AnyKey = Annotated[str, Query(description="its name; of an access domain with the type", examples=["server-mobile"])]
 
 Name = Annotated[str, Query(alias="key", description="its current name", examples=["server-mobile"])]
 NewName = Annotated[str, Query(alias="to", description="its new name", examples=["beijing-mobile"])]
@@ -121,6 +127,23 @@ async def plan_documents(request: Request, node: ThisNode, caller: Caller, prune
         return await respond_in_parts(result, etag=result.revision)
 
 
+@router.add(
+    "POST /plan/patch",
+    VIEWERS,
+    "Plan a change of some fields of one object",
+    response_model=Plan,
+    body={"application/merge-patch+json": {"type": "object"}},
+)
+async def plan_patch(request: Request, node: ThisNode, caller: Caller, kind: AnyKind, key: AnyKey) -> Response:
+    """The body is a JSON merge patch, as for PATCH. Nothing is written. The ETag is the revision that the plan was
+    compared with."""
+    if kind not in SECTION_OF:
+        raise NotFound(Reason("not_found", kind=kind, name=key))
+    resource = Resource(SECTIONS[SECTION_OF[kind]])
+    change = resource.planned_patch(key, await read_json(request), caller)
+    return _respond(await plan(node, change, caller))
+
+
 # A route's `name` is the start of its operationId, which generated clients use. So released names never change, even if
 # the function is renamed.
 
@@ -128,12 +151,7 @@ async def plan_documents(request: Request, node: ThisNode, caller: Caller, prune
 @router.add(
     "GET /deletion", VIEWERS, "Plan a deletion: the changed objects and answers", response_model=Plan, name="plan_end"
 )
-async def plan_deletion(
-    node: ThisNode,
-    caller: Caller,
-    kind: Annotated[str, Query(description="the object's kind", examples=["override"])],
-    key: Annotated[str, Query(description="its name; of an access domain with the type", examples=["server-mobile"])],
-) -> Response:
+async def plan_deletion(node: ThisNode, caller: Caller, kind: AnyKind, key: AnyKey) -> Response:
     """Nothing is written. The status is 409 if other objects refer to the object. The ETag is the revision that the
     plan was compared with."""
     return _respond(await plan(node, delete(kind, key), caller))

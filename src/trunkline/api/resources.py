@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import asyncio
 import re
-from collections.abc import Callable, Mapping
+from collections.abc import Callable, Iterator, Mapping
 from dataclasses import dataclass
 from typing import Annotated, Any
 
@@ -22,13 +22,14 @@ from trunkline.control.lookup import find_key
 from trunkline.control.roles import TEAM_KINDS, Principal, is_owned, readable_keys, readers, reads_secrets, writers
 from trunkline.control.teams.rights import require_owned
 from trunkline.documents.access_domain import AccessDomain
-from trunkline.documents.config import Config
+from trunkline.documents.config import Config, Key
 from trunkline.documents.dns_name import normalize_name
 from trunkline.documents.document import Document
 from trunkline.documents.kinds import SECTIONS
 from trunkline.documents.reading.read import read_document
 from trunkline.documents.reading.value_errors import coerced_booleans
 from trunkline.documents.secrets import without_private_key, without_secrets
+from trunkline.documents.settings import DEFAULT_SETTINGS, Settings
 from trunkline.documents.zones.zone import Zone
 from trunkline.documents.zones.zone_file import write_zone_file
 from trunkline.errors import DocumentError, NotFound, Problem
@@ -84,7 +85,7 @@ class Resource:
             teams = request.caller.teams
             if teams and not is_owned(stored, teams, config):
                 stored = without_secrets(stored)
-            return self._parse(bodies.merge_patch(stored.model_dump(mode="json"), patch), request.http)
+            return self._patched(stored, patch)
 
         # Patching a large zone takes many seconds. So it is done before the change is submitted, while other changes
         # can still be made. The result is used only if the zone is still the same by then.
@@ -96,7 +97,7 @@ class Resource:
             patched_earlier = document, warnings
 
         def derive(config: Config) -> Draft:
-            stored = require_document(config, key)
+            stored = _patch_target(config, key)
             if patched_earlier and stored is stored_earlier:
                 document, warnings = patched_earlier
             else:
@@ -104,6 +105,30 @@ class Resource:
             return draft_of([document], config, warnings)
 
         return await self._write(request, Change(derive))
+
+    def _patched(self, stored: Document, patch: Any) -> ParsedObject:
+        """The object with a merge patch applied, and warnings. Raises DocumentError."""
+        source = f"{stored.kind} {stored.key}"
+        fields = stored.model_dump(mode="json")
+        if isinstance(stored, Settings) and isinstance(patch, Mapping):
+            fields = stored.fields_for(patch)
+        data = bodies.merge_patch(fields, patch)
+        identity = {name: fields[name] for name in (("name", "type") if self.model is AccessDomain else ("name",))}
+        document, warnings = self._parse_as(stored.key, identity, data)
+        unknown = [Problem(source, field, Reason("nothing_to_reset")) for field in _unknown_resets(fields, patch)]
+        return document, (*warnings, *unknown)
+
+    def planned_patch(self, name: str, patch: Any, caller: Principal) -> Change:
+        """The change for the plan of a patch. It starts from the object as the caller may read it."""
+
+        def derive(config: Config) -> Draft:
+            stored = _patch_target(config, (self.model.kind, name))
+            if caller.role not in readers(stored.kind):
+                require_owned(caller, stored, config)
+            document, warnings = self._patched(shown_to(caller, stored, config), patch)
+            return draft_of([document], config, warnings)
+
+        return Change(derive)
 
     async def delete(self, request: Writing) -> Response:
         """The status is 409 if other objects refer to this object."""
@@ -131,9 +156,12 @@ class Resource:
     def _parse(self, data: Any, request: Request) -> ParsedObject:
         """Validates `data` as an object, and returns it with warnings. If the data has no name, the name in the path is
         used. Raises DocumentError."""
-        name = self._name_in(request)
+        return self._parse_as(self._name_in(request), request.path_params, data)
+
+    def _parse_as(self, name: str, identity: Mapping[str, Any], data: Any) -> ParsedObject:
+        """Validates `data` as the object with the key `name`. `identity` has the fields that make up this key."""
         source = f"{self.model.kind} {name}"
-        data_with_name = {**request.path_params, **data} if isinstance(data, Mapping) else data
+        data_with_name = {**identity, **data} if isinstance(data, Mapping) else data
         document = read_document(self.model, data_with_name, lambda path: source)
         if document.key != name:
             raise DocumentError([Problem(source, "name", Reason("body_has_other_name", name=document.key))])
@@ -145,6 +173,23 @@ class Resource:
         if self.model is Zone or not isinstance(data, Mapping):
             return MAX_OBJECTS_IN_LOOP + 1
         return max((len(value) for value in data.values() if isinstance(value, list)), default=0)
+
+
+def _patch_target(config: Config, key: Key) -> Document:
+    """The object that a patch starts from; raises NotFound. Settings that are not stored yet have their defaults."""
+    if key == (Settings.kind, DEFAULT_SETTINGS.key):
+        return config.settings
+    return require_document(config, key)
+
+
+def _unknown_resets(fields: Any, patch: Any) -> Iterator[str]:
+    """The paths that a patch sets to null although the object has no such field, as after a typing error."""
+    if not (isinstance(fields, Mapping) and isinstance(patch, Mapping)):
+        return
+    for name, value in patch.items():
+        if value is None and name not in fields:
+            yield name
+        yield from (f"{name}.{path}" for path in _unknown_resets(fields.get(name), value))
 
 
 def shown_to(caller: Principal, document: Document, config: Config) -> Document:

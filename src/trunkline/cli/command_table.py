@@ -39,6 +39,9 @@ COMMANDS: Groups = {
     "Change": {
         "plan": Entry("Show what apply would change", "trunkline.cli.commands.apply:plan"),
         "apply": Entry("Create or replace objects from files", "trunkline.cli.commands.apply:apply"),
+        "set": Entry(
+            "Change single fields of an object or the settings", "trunkline.cli.commands.set_fields:set_fields"
+        ),
         "export": Entry("Print the configuration as YAML", "trunkline.cli.commands.export:export"),
         "scenario": Entry("Create the objects of a common set-up", "trunkline.cli.commands.scenario:scenario"),
         "enable": Entry("Enable an access domain, a pool or an address", "trunkline.cli.commands.edit:enable"),

@@ -37,7 +37,7 @@ TEST_FAILED = 11
 """The exit code of a command that worked, but found something wrong."""
 
 NOT_CONFIRMED = 14
-"""The exit code if the user did not confirm a harmful change on a terminal."""
+"""The exit code if the user did not confirm a harmful change on a terminal, or --refuse-harm refused it."""
 
 DRAIN_UNCERTAIN = 15
 """The exit code of `drain --wait` if caches have expired, but users may get the server in another way."""
@@ -82,7 +82,7 @@ EXIT_CODES: Mapping[int, str] = {
     11: "a test, a drill or --check found something wrong; compare, import --strict: answers differ",
     12: "the token's role does not permit this",
     13: "compare: the other name server left queries unanswered",
-    14: "on a terminal: a change that takes names off the air was not confirmed",
+    14: "a harmful change was not confirmed on a terminal, or was refused by --refuse-harm",
     15: "drain --wait: caches have expired, but a silent node, a secondary server or another address may lead to it",
 }
 """Every exit code, with its meaning."""

@@ -1,4 +1,4 @@
-"""Warns when a command takes names off the air, asks first on a terminal, and says how to undo a write.
+"""Warns when a command does harm, asks first on a terminal, and says how to undo a write.
 
 All of it goes to standard error, so that scripts read the same output whatever a change does.
 """
@@ -23,12 +23,16 @@ if TYPE_CHECKING:
 
 MAX_EXAMPLES = 3
 
-Yes = Annotated[
-    bool, typer.Option("--yes", "-y", help="Do not ask, even if names stop resolving or lose their last server.")
+Yes = Annotated[bool, typer.Option("--yes", "-y", help="Do not ask, even if names stop working or settings are lost.")]
+RefuseHarm = Annotated[
+    bool,
+    typer.Option(
+        "--refuse-harm", help="If names would stop working or settings be lost, change nothing: exit code 14."
+    ),
 ]
 
 
-def confirm_harm(make_plan: Callable[[], Plan], *, yes: bool) -> Harm | None:
+def confirm_harm(make_plan: Callable[[], Plan], *, yes: bool, refuse: bool = False) -> Harm | None:
     """On a terminal, plans the change, and asks for confirmation if it does harm. Returns the confirmed harm.
 
     Ends the command if the user does not agree. If the change cannot be planned, nothing is asked: the write then
@@ -36,7 +40,12 @@ def confirm_harm(make_plan: Callable[[], Plan], *, yes: bool) -> Harm | None:
 
     The user may take long to answer, so the change is planned again after the answer. If the harm is different then,
     the user must confirm again.
+
+    With `refuse`, nothing is asked: the command ends unless a plan shows that the change is harmless.
     """
+    if refuse:
+        _refuse(make_plan().harm)
+        return None
     if yes or not _is_interactive():
         return None
     confirmed = None
@@ -49,12 +58,19 @@ def confirm_harm(make_plan: Callable[[], Plan], *, yes: bool) -> Harm | None:
     return confirmed
 
 
+def _refuse(harm: Harm | None) -> None:
+    if harm:
+        print_harm(harm)
+        print_error("refused because of --refuse-harm: nothing was changed")
+        raise typer.Exit(NOT_CONFIRMED)
+
+
 def _ask(harm: Harm) -> None:
     """Prints the harm, and ends the command unless the user types its confirmation."""
     from trunkline.results.harm import confirms  # slow to import
 
     print_harm(harm)
-    subject = "the name" if harm.count == 1 else "the number of names"
+    subject = {0: "this word", 1: "the name"}.get(harm.count, "the number of names")
     print_error(f"To continue, type {subject} ({harm.confirmation}): ", end="")
     try:
         typed = sys.stdin.readline()

@@ -86,6 +86,11 @@ class DocumentClient(HttpConnection):
         """Changes some fields of a document; None resets a field to its default."""
         return self._change("PATCH", path_of(kind, key), why, expected, json=dict(changes))
 
+    def plan_patch(self, kind: str, key: str, changes: Mapping[str, Json]) -> results.documents.Plan:
+        """What `patch` would change, without a write."""
+        query = {"kind": kind, "key": key}
+        return self.read(results.documents.Plan, "POST", "/v1/plan/patch", query, json=dict(changes))
+
     def delete(
         self, kind: str, key: str, *, why: str = "", expected: int | None = None
     ) -> results.documents.ApplyResult:

@@ -3,7 +3,8 @@
 from __future__ import annotations
 
 import re
-from typing import Annotated, ClassVar, Literal, Self
+from collections.abc import Collection
+from typing import Annotated, Any, ClassVar, Literal, Self
 from zoneinfo import ZoneInfo
 
 from pydantic import AfterValidator, Field, StringConstraints, model_validator
@@ -236,6 +237,14 @@ class Settings(Document):
         description="the console link and time zone in alerts, and when an object counts as flapping",
     )
     sign_in: SignIn = Field(SignIn(), description="sign-in with an identity provider, by OpenID Connect")
+
+    def fields_for(self, patch: Collection[str]) -> dict[str, Any]:
+        """The fields as JSON, with the rate limits under the name that a patch with these fields uses."""
+        fields = self.model_dump(mode="json")
+        if "rate_limit" in patch and "floods" not in patch:
+            del fields["floods"]
+            fields["rate_limit"] = self.rate_limit.model_dump(mode="json")
+        return fields
 
     @model_validator(mode="after")
     def _rate_limit_equals_floods(self) -> Self:

@@ -1,10 +1,12 @@
-"""Describes the harm of a change for users: which names are affected, how, and with how much traffic."""
+"""Describes the harm of a change for users: which names are affected and how, and which settings are lost."""
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Iterable, Iterator, Mapping, Sequence
+from dataclasses import replace
 from heapq import nsmallest
 
+from trunkline.documents.settings import Settings
 from trunkline.documents.zones.zone import Zone
 from trunkline.impact.counted import Counted
 from trunkline.impact.forecast import Transition
@@ -14,7 +16,7 @@ from trunkline.impact.outages import names_of
 from trunkline.impact.traffic import queries_with_views
 from trunkline.reasons.reason import Reason
 from trunkline.results.documents import DocumentChange
-from trunkline.results.harm import Effect, Harm, HarmedNames
+from trunkline.results.harm import LOST_SETTINGS, Effect, Harm, HarmedNames
 from trunkline.results.traffic import rate_text
 from trunkline.snapshot.state import EngineState
 
@@ -51,6 +53,33 @@ def find_harm(transitions: Sequence[Transition], changes: Iterable[DocumentChang
     count = sum(group.count for group in groups)
     first_name, _, _ = groups[0].examples[0].rpartition("/")
     return Harm(count, first_name if count == 1 else str(count), tuple(groups))
+
+
+def with_lost_settings(harm: Harm | None, before: Settings, after: Settings) -> Harm | None:
+    """Adds the settings whose loss nobody would notice until they are needed."""
+    lost = tuple(
+        HarmedNames(effect, 0, (), 0, (), None, str(reason), reason) for effect, reason in _lost_settings(before, after)
+    )
+    if not lost:
+        return harm
+    return replace(harm, groups=(*harm.groups, *lost)) if harm else Harm(0, LOST_SETTINGS, lost)
+
+
+def _lost_settings(before: Settings, after: Settings) -> Iterator[tuple[Effect, Reason]]:
+    if before.alert_groups and before.alert_events and not (after.alert_groups and after.alert_events):
+        field = "alert_events" if after.alert_groups else "alert_groups"
+        yield "no_alerts", Reason("recipients_lost", groups=before.alert_groups, field=field)
+    if before.sign_in.issuer and after.sign_in.issuer != before.sign_in.issuer:
+        yield "no_sign_in", Reason("sign_in_moved" if after.sign_in.issuer else "sign_in_lost")
+    if before.by_line and not after.by_line:
+        yield "no_by_line", Reason("by_line_lost")
+    lost_rates = tuple(
+        f"rate_limit.{rate}"
+        for rate in ("responses_per_second", "all_per_second")
+        if getattr(before.rate_limit, rate) and not getattr(after.rate_limit, rate)
+    )
+    if lost_rates:
+        yield "no_rate_limit", Reason("rate_limit_lost", fields=lost_rates)
 
 
 def _worst(all_losses: Sequence[Losses]) -> Losses:

@@ -93,7 +93,8 @@ class Plan:
     `answers` has the changed answers of access domains, and `zones` has the changes of all other answers. `traffic` has
     the addresses and pools that get more or fewer queries.
 
-    `harm` has the names that stop resolving or lose their last working server; it is null if there are none.
+    `harm` has the names that stop resolving or lose their last working server, and the important settings that are
+    lost; it is null if there are none.
 
     `servers` maps each record in `answers` to the name of its address. It omits addresses whose name equals the record.
 

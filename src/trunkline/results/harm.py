@@ -1,4 +1,4 @@
-"""The names that stop resolving or lose their last working server because of a change, as the API returns them."""
+"""The harm of a change, as the API returns it: names that stop working, and important settings that are lost."""
 
 from __future__ import annotations
 
@@ -7,7 +7,10 @@ from typing import Literal
 
 from trunkline.reasons.reason import Reason
 
-Effect = Literal["no_answer", "no_server"]
+Effect = Literal["no_answer", "no_server", "no_alerts", "no_sign_in", "no_by_line", "no_rate_limit"]
+
+LOST_SETTINGS = "settings"
+"""The confirmation of a change that loses settings, and harms no name."""
 
 
 @dataclass(frozen=True)
@@ -16,6 +19,8 @@ class HarmedNames:
 
     no_answer  they stop resolving: NXDOMAIN, NODATA, SERVFAIL or REFUSED, or a CNAME that leads to one of these
     no_server  they lose their last working server, so that clients get the fallback
+
+    The other effects are lost settings, and have no names: no_alerts, no_sign_in, no_by_line and no_rate_limit.
 
     The other fields:
 
@@ -39,8 +44,10 @@ class HarmedNames:
 @dataclass(frozen=True)
 class Harm:
     """The `count` names that stop resolving or lose their last working server. Each is in one of the `groups`.
+    Each lost setting has a group too.
 
-    `confirmation` is what a user types to agree: the name if there is only one, and otherwise the number of names.
+    `confirmation` is what a user types to agree: the name if there is only one, the number of names if there are
+    several, and "settings" if there is none.
     """
 
     count: int

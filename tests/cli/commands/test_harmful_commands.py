@@ -94,6 +94,20 @@ def test_harm_that_grows_during_the_question_needs_a_new_answer(node: NodeProces
     assert "type the number of names (2)" in screen
 
 
+@pytest.mark.slow
+def test_on_a_terminal_a_lost_setting_needs_a_word(node: NodeProcess, gtm: Client) -> None:
+    gtm.patch("settings", "global", {"by_line": True})
+    code, screen = on_terminal(node, "delete", "settings", "global", answer=b"settings\n")
+    assert (code, screen.count("by_line becomes false")) == (0, 1), screen
+    assert "To continue, type this word (settings)" in screen
+
+
+@pytest.mark.parametrize("command", ["disable Unicom", "drain server-unicom --reason disks"])
+def test_a_script_can_refuse_harm(run: Run, gtm: Client, command: str) -> None:
+    revision = gtm.put(domain(NAME, ["Unicom"])).revision
+    assert (run(*command.split(), "--refuse-harm").exit_code, gtm.documents().revision) == (14, revision)
+
+
 def test_a_drain_without_a_preview_reports_its_harm(run: Run, gtm: Client, monkeypatch: pytest.MonkeyPatch) -> None:
     def refuse(*_arguments: object) -> None:
         raise NotReady("the node is starting")

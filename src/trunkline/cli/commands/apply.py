@@ -12,7 +12,7 @@ import typer
 
 from trunkline.cli.change_output import ListAll, print_change, render_applied, render_plan
 from trunkline.cli.errors import HAS_CHANGES
-from trunkline.cli.harm import Yes, confirm_harm, print_harm
+from trunkline.cli.harm import RefuseHarm, Yes, confirm_harm, print_harm
 from trunkline.cli.options import AllNodes, IfRevision, Origin, Paths, Reason
 from trunkline.cli.session import Session
 from trunkline.errors import DocumentError
@@ -49,6 +49,7 @@ def apply(
     origin: Origin = None,
     wait: AllNodes = False,
     yes: Yes = False,
+    refuse_harm: RefuseHarm = False,
 ) -> None:
     """Create or replace the objects (zones, pools, addresses …) in these files: all, or none if there is an error.
 
@@ -62,7 +63,7 @@ def apply(
 
     def send(documents: list[Document]) -> ApplyResult:
         nonlocal confirmed
-        confirmed = confirm_harm(lambda: _plan(session, documents, prune=prune), yes=yes)
+        confirmed = confirm_harm(lambda: _plan(session, documents, prune=prune), yes=yes, refuse=refuse_harm)
         with waiting_for_node(len(documents)):
             return session.client.apply(documents, why=reason, prune=prune, expected=if_revision)
 

@@ -24,7 +24,7 @@ from trunkline.cli.addresses import (
 )
 from trunkline.cli.change_output import print_warnings, render_moves
 from trunkline.cli.errors import DRAIN_UNCERTAIN, print_error
-from trunkline.cli.harm import Yes, confirm_harm, print_harm
+from trunkline.cli.harm import RefuseHarm, Yes, confirm_harm, print_harm
 from trunkline.cli.options import DryRun, read_duration
 from trunkline.cli.output import Output, first_names, format_time
 from trunkline.cli.schedule import At, Repeats, TimeZone, describe_schedule, read_schedule
@@ -71,6 +71,7 @@ def drain(
     wait: Annotated[bool, typer.Option("--wait", help="Wait until the addresses expire from all caches.")] = False,
     alert: Annotated[bool, typer.Option("--alert", help="Send alerts about the addresses while drained.")] = False,
     yes: Yes = False,
+    refuse_harm: RefuseHarm = False,
 ) -> None:
     """Take addresses out of the answers, now or later. Shows where their clients go, and when work can begin.
 
@@ -99,7 +100,7 @@ def drain(
     if dry_run:
         _print_dry_run(session, names, schedule)
         return
-    shown_harm, shown_warnings = _print_preview(session, names, schedule, yes=yes)
+    shown_harm, shown_warnings = _print_preview(session, names, schedule, yes=yes, refuse=refuse_harm)
     if schedule:
         _plan_maintenance(session, names, schedule, shown_warnings)
         return
@@ -122,15 +123,18 @@ def _print_dry_run(session: Session, names: Sequence[str], schedule: Maintenance
 
 
 def _print_preview(
-    session: Session, names: Sequence[str], schedule: Maintenance | None, *, yes: bool
+    session: Session, names: Sequence[str], schedule: Maintenance | None, *, yes: bool, refuse: bool
 ) -> tuple[Harm | None, Sequence[Problem]]:
     """Prints what the drain changes; with --json, only its warnings. On a terminal, a harmful drain must be confirmed.
 
-    Returns the harm and the warnings that were printed. If the node cannot make a preview, the drain still goes ahead.
+    Returns the harm and the warnings that were printed. If the node cannot make a preview, the drain still goes ahead,
+    unless harm is to be refused.
     """
     try:
         preview = preview_drain(session.client, names, schedule)
     except NotReady as error:
+        if refuse:
+            raise
         print_error(f"no preview: {error}")
         return None, ()
     if session.as_json:
@@ -141,7 +145,7 @@ def _print_preview(
         session.print(None, _render_preview(preview, schedule))
     if preview.plan.harm is None:
         return None, preview.plan.warnings
-    if confirmed := confirm_harm(lambda: preview_drain(session.client, names, schedule).plan, yes=yes):
+    if confirmed := confirm_harm(lambda: preview_drain(session.client, names, schedule).plan, yes=yes, refuse=refuse):
         return confirmed, preview.plan.warnings
     print_harm(preview.plan.harm)
     return preview.plan.harm, preview.plan.warnings

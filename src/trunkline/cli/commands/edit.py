@@ -20,7 +20,7 @@ from trunkline.cli.addresses import (
 )
 from trunkline.cli.change_output import effect_of, print_change, print_plan, print_warnings
 from trunkline.cli.errors import print_error
-from trunkline.cli.harm import Yes, confirm_harm
+from trunkline.cli.harm import RefuseHarm, Yes, confirm_harm
 from trunkline.cli.kinds import (
     CAN_BE_DISABLED,
     enable_arguments,
@@ -66,17 +66,27 @@ class Action(StrEnum):
 
 
 def enable(
-    session: Session, document: KindAndName, reason: Reason = "", wait: AllNodes = False, yes: Yes = False
+    session: Session,
+    document: KindAndName,
+    reason: Reason = "",
+    wait: AllNodes = False,
+    yes: Yes = False,
+    refuse_harm: RefuseHarm = False,
 ) -> None:
     """Enable an access domain, a pool or an address.
 
     For example: trunkline enable gtm.example.com
     """
-    _set_enabled(session, document, enabled=True, reason=reason, wait=wait, yes=yes)
+    _set_enabled(session, document, enabled=True, reason=reason, wait=wait, yes=yes, refuse=refuse_harm)
 
 
 def disable(
-    session: Session, document: KindAndName, reason: Reason = "", wait: AllNodes = False, yes: Yes = False
+    session: Session,
+    document: KindAndName,
+    reason: Reason = "",
+    wait: AllNodes = False,
+    yes: Yes = False,
+    refuse_harm: RefuseHarm = False,
 ) -> None:
     """Disable an access domain, a pool or an address. Without its access domain, a name has the records of its zone.
 
@@ -85,7 +95,7 @@ def disable(
 
     For example: trunkline disable pool Mobile --reason 'new racks'
     """
-    _set_enabled(session, document, enabled=False, reason=reason, wait=wait, yes=yes)
+    _set_enabled(session, document, enabled=False, reason=reason, wait=wait, yes=yes, refuse=refuse_harm)
 
 
 def override(
@@ -98,6 +108,7 @@ def override(
     duration: Duration = None,
     wait: AllNodes = False,
     yes: Yes = False,
+    refuse_harm: RefuseHarm = False,
 ) -> None:
     """Force addresses up or down whatever their health, or let health decide again. To drain them: `trunkline drain`.
 
@@ -105,10 +116,12 @@ def override(
     """
     names = chosen_addresses(session.client, addresses, pools)
     if action is Action.CLEAR:
-        confirmed = confirm_harm(lambda: session.client.plan_undrain(names), yes=yes)
+        confirmed = confirm_harm(lambda: session.client.plan_undrain(names), yes=yes, refuse=refuse_harm)
         result = delete_each(session.client, "override", names, reason)
     else:
-        confirmed = confirm_harm(lambda: plan_overrides(session.client, names, action.value, reason, duration), yes=yes)
+        confirmed = confirm_harm(
+            lambda: plan_overrides(session.client, names, action.value, reason, duration), yes=yes, refuse=refuse_harm
+        )
         result = put_overrides(session.client, names, action.value, reason, duration)
     print_change(session, result, wait, confirmed=confirmed)
 
@@ -120,6 +133,7 @@ def delete(
     reason: Reason = "",
     wait: AllNodes = False,
     yes: Yes = False,
+    refuse_harm: RefuseHarm = False,
 ) -> None:
     """Delete an object, unless others refer to it.
 
@@ -127,18 +141,20 @@ def delete(
     """
     kind = read_kind(kind)
     key = full_key(session.client, kind, key)
-    confirmed = confirm_harm(lambda: session.client.plan_deletion(kind, key), yes=yes)
+    confirmed = confirm_harm(lambda: session.client.plan_deletion(kind, key), yes=yes, refuse=refuse_harm)
     print_change(session, session.client.delete(kind, key, why=reason), wait, confirmed=confirmed)
 
 
-def _set_enabled(session: Session, arguments: list[str], *, enabled: bool, reason: str, wait: bool, yes: bool) -> None:
+def _set_enabled(
+    session: Session, arguments: list[str], *, enabled: bool, reason: str, wait: bool, yes: bool, refuse: bool
+) -> None:
     kind, key = _find_document(session, arguments)
 
     def make_plan() -> Plan:
         body = {**session.client.get(kind, key).body, "enabled": enabled}
         return session.client.plan({SECTION_OF[kind]: [body]})
 
-    confirmed = confirm_harm(make_plan, yes=yes)
+    confirmed = confirm_harm(make_plan, yes=yes, refuse=refuse)
     result = session.client.patch(kind, key, {"enabled": enabled}, why=reason)
     print_warnings(result)
 
@@ -197,6 +213,7 @@ def rename(
     reason: Reason = "",
     wait: AllNodes = False,
     yes: Yes = False,
+    refuse_harm: RefuseHarm = False,
 ) -> None:
     """Rename an object together with all references to it.
 
@@ -206,7 +223,7 @@ def rename(
     if dry_run:
         print_plan(session, session.client.plan_rename(kind, name, new))
     else:
-        confirmed = confirm_harm(lambda: session.client.plan_rename(kind, name, new), yes=yes)
+        confirmed = confirm_harm(lambda: session.client.plan_rename(kind, name, new), yes=yes, refuse=refuse_harm)
         result = session.client.rename(kind, name, new, why=reason, store=if_revision)
         print_change(session, result, wait, confirmed=confirmed)
 
@@ -219,6 +236,7 @@ def rollback(
     reason: Reason = "",
     wait: AllNodes = False,
     yes: Yes = False,
+    refuse_harm: RefuseHarm = False,
 ) -> None:
     """Restore the configuration as it was at a revision, except overrides and tokens.
 
@@ -227,7 +245,7 @@ def rollback(
     if dry_run:
         print_plan(session, session.client.plan_rollback(revision))
     else:
-        confirmed = confirm_harm(lambda: session.client.plan_rollback(revision), yes=yes)
+        confirmed = confirm_harm(lambda: session.client.plan_rollback(revision), yes=yes, refuse=refuse_harm)
         result = session.client.rollback(revision, why=reason, expected=if_revision)
         print_change(session, result, wait, confirmed=confirmed)
 
@@ -240,6 +258,7 @@ def undo(
     reason: Reason = "",
     wait: AllNodes = False,
     yes: Yes = False,
+    refuse_harm: RefuseHarm = False,
 ) -> None:
     """Undo the changes of one revision. Later changes stay; if they conflict with this, nothing is changed.
 
@@ -254,6 +273,6 @@ def undo(
     if dry_run:
         print_plan(session, session.client.plan_undo(revision))
     else:
-        confirmed = confirm_harm(lambda: session.client.plan_undo(revision), yes=yes)
+        confirmed = confirm_harm(lambda: session.client.plan_undo(revision), yes=yes, refuse=refuse_harm)
         result = session.client.undo(revision, why=reason, expected=if_revision)
         print_change(session, result, wait, confirmed=confirmed)

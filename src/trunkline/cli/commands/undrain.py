@@ -18,7 +18,7 @@ from trunkline.cli.addresses import (
     title_of,
 )
 from trunkline.cli.change_output import effect_of, print_change, render_moves
-from trunkline.cli.harm import Yes, confirm_harm, print_harm
+from trunkline.cli.harm import RefuseHarm, Yes, confirm_harm, print_harm
 from trunkline.cli.options import AllNodes, DryRun
 from trunkline.cli.options import Reason as ReasonOption
 from trunkline.cli.output import Output
@@ -50,6 +50,7 @@ def undrain(
     reason: ReasonOption = "",
     wait: AllNodes = False,
     yes: Yes = False,
+    refuse_harm: RefuseHarm = False,
 ) -> None:
     """Put addresses back: end their drain or forced state, so that health checks decide again.
 
@@ -64,7 +65,7 @@ def undrain(
     try:
         plan = client.plan_undrain(names, planned=planned, series=series)
     except NotFound as error:
-        if not str(error).startswith(MISSING_ROUTE):
+        if refuse_harm or not str(error).startswith(MISSING_ROUTE):
             raise
         kind = "maintenance" if planned or series else "override"
         _undrain_on_older_node(session, names, kind, reason, dry_run=dry_run, wait=wait)
@@ -85,7 +86,9 @@ def undrain(
 
     confirmed = None
     if plan.harm:
-        confirmed = confirm_harm(lambda: client.plan_undrain(names, planned=planned, series=series), yes=yes)
+        confirmed = confirm_harm(
+            lambda: client.plan_undrain(names, planned=planned, series=series), yes=yes, refuse=refuse_harm
+        )
     result = client.undrain(names, planned=planned, series=series, why=reason)
     print_change(session, result, wait, render, confirmed)
 

@@ -11,7 +11,7 @@ from rich.text import Text
 
 from trunkline.cli.change_output import print_change
 from trunkline.cli.errors import TEST_FAILED
-from trunkline.cli.harm import Yes, confirm_harm
+from trunkline.cli.harm import RefuseHarm, Yes, confirm_harm
 from trunkline.cli.kinds import names_of
 from trunkline.cli.options import Reason
 from trunkline.cli.output import Output, format_time, grid, table
@@ -201,12 +201,13 @@ def delete_dynamic(
     type_: Annotated[str, typer.Argument(metavar="[TYPE]", help="Only those of this type, such as TXT.")] = "",
     reason: Reason = "",
     yes: Yes = False,
+    refuse_harm: RefuseHarm = False,
 ) -> None:
     """Delete records that a tool wrote by dynamic updates and has forgotten. `trunkline show zone` lists them.
 
     For example: trunkline zone delete-dynamic _acme-challenge.www.example.com TXT
     """
-    confirmed = confirm_harm(lambda: session.client.plan_dynamic_deletion(name, type_), yes=yes)
+    confirmed = confirm_harm(lambda: session.client.plan_dynamic_deletion(name, type_), yes=yes, refuse=refuse_harm)
     result = session.client.delete_dynamic_records(name, type_, why=reason)
     print_change(session, result, wait=False, confirmed=confirmed)
 

@@ -2,6 +2,7 @@
 
 WORDS = {
     "Confirm the outage": "确认中断服务",
+    "Confirm the loss of settings": "确认关闭这些设置",
     "Queries for plain records are not counted.": "普通记录的查询不计入统计。",
     "Last change": "最近一次变更",
     "Dismiss": "关闭提示",

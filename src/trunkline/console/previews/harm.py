@@ -21,7 +21,7 @@ def draw_harm(t: Translator, harm: Harm | None) -> None:
         if group.count > 1:
             ellipsis = " …" if len(group.examples) > MAX_EXAMPLES else ""
             parts.append(span(t(", ").join(group.examples[:MAX_EXAMPLES]) + ellipsis, "block"))
-        if group.rate is None:
+        if group.count and group.rate is None:
             parts.append(span(t("Queries for plain records are not counted."), "block"))
         MarkupElement("div", icon("error"), html_tag("div", {}, *parts), classes="harm").props("role=alert")
 
@@ -52,7 +52,8 @@ async def confirm_harm(t: Translator, harm: Harm | None, action: str) -> bool:
     """
     if harm is None:
         return True
-    with titled_dialog(t("Confirm the outage"), "plan", role="alertdialog") as dialog:
+    title = t("Confirm the outage") if harm.count else t("Confirm the loss of settings")
+    with titled_dialog(title, "plan", role="alertdialog") as dialog:
         draw_harm(t, harm)
         _, button = dialog_buttons(dialog, t("Back"), action)
         guard_by_typing(t, harm.confirmation, button, lambda: dialog.submit(True))

@@ -24,7 +24,7 @@ from trunkline.health.assignment import may_change_verdicts
 from trunkline.impact.analyses import dead_ends_of
 from trunkline.impact.dead_ends import causes
 from trunkline.impact.forecast import Forecast, Transition, forecast
-from trunkline.impact.harm import find_harm
+from trunkline.impact.harm import find_harm, with_lost_settings
 from trunkline.impact.loads import changed_loads
 from trunkline.impact.present import Present
 from trunkline.impact.weak_points.created import WEAK_POINT_CODES, warn_of_weak_points
@@ -79,6 +79,7 @@ def _plan(present: Present, prepared: PreparedChange) -> Plan:
         *warn_of_weak_points(first, time.thread_time),
     )
     sides = [side.state.compiled for before, after, _ in expected.transitions for side in (before, after)]
+    harm = find_harm(expected.transitions, changes)
     return Plan(
         revision=prepared.before.revision,
         documents=changes,
@@ -88,7 +89,7 @@ def _plan(present: Present, prepared: PreparedChange) -> Plan:
         zones=zone_changes(prepared.before.zones, changes, last.before.state.compiled, last.after.state.compiled),
         traffic=changed_loads(present.counted, first.before.state, first.after.state),
         servers=_server_names((*answers, *later_answers), *sides),
-        harm=find_harm(expected.transitions, changes),
+        harm=with_lost_settings(harm, prepared.before.settings, prepared.after.settings),
         answers_after_rollout=later_answers,
     )
 

@@ -36,6 +36,7 @@ from trunkline.documents.monitors.monitor import Location
 from trunkline.documents.pool import Address, Override, Pool
 from trunkline.documents.settings import Settings
 from trunkline.errors import NotReady, Problem, StoreUnreadable, TrunklineError
+from trunkline.impact.harm import with_lost_settings
 from trunkline.impact.present import Present
 from trunkline.node.node import Node
 from trunkline.reasons.reason import Reason, reason_of
@@ -96,6 +97,10 @@ async def _submit(node: Node, change: Change, principal: Principal, entry: Entry
             counted = await asyncio.to_thread(node.queries.read)
         earlier = replace(earlier, counted=counted)
         result = replace(result, harm=await asyncio.to_thread(harm_done, earlier, node.published, prepared, result))
+    if prepared and result.documents:
+        result = replace(
+            result, harm=with_lost_settings(result.harm, prepared.before.settings, prepared.after.settings)
+        )
     return replace(result, undoable=change.is_undoable and submission.is_stored and bool(result.documents))
 
 

@@ -160,7 +160,8 @@ def _merge(key: Key, versions: _Versions, present: Config) -> Document:
     is_handed_over = isinstance(after, TeamObject) and isinstance(now, TeamObject) and after.team != now.team
     if before is None or after is None or is_handed_over:
         raise DocumentError([Problem(source, "", changed_later)])
-    fields, conflicts = _revert_fields(body_of(before), body_of(after), body_of(now))
+    revert = _revert_settings if kind == Settings.kind else _revert_fields
+    fields, conflicts = revert(body_of(before), body_of(after), body_of(now))
     if conflicts:
         raise DocumentError([Problem(source, field, changed_later) for field in conflicts])
     return read_document(KINDS[kind], fields, lambda path: source)
@@ -186,6 +187,21 @@ def _revert_fields(before: Fields, after: Fields, now: Fields) -> tuple[Fields, 
             conflicts.append(name)
         else:
             fields[name] = records
+    return fields, conflicts
+
+
+def _revert_settings(before: Fields, after: Fields, now: Fields) -> tuple[Fields, list[str]]:
+    """Like `_revert_fields`, but each field in a group of settings, such as `dns.nsid`, counts on its own."""
+    reverted, conflicting_names = _revert_fields(before, after, now)
+    fields = dict(reverted)
+    conflicts = []
+    for name in conflicting_names:
+        groups = [version.get(name, {}) for version in (before, after, now)]
+        if all(isinstance(group, Mapping) for group in groups):
+            fields[name], inner_conflicts = _revert_fields(*groups)
+            conflicts += [f"{name}.{inner}" for inner in inner_conflicts]
+        else:
+            conflicts.append(name)
     return fields, conflicts
 
 

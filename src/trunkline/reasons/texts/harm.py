@@ -1,4 +1,4 @@
-"""Names that stop resolving, or lose their last working server, because of a change."""
+"""Names that stop resolving, or lose their last working server, because of a change; and lost settings."""
 
 from trunkline.reasons.texts import Text
 
@@ -30,5 +30,25 @@ TEXTS = {
     "names_lose_server": Text(
         "{count:,} names will have no working server" + _OF_MANY,
         "{count:,} 个域名将" + _LINES + "没有可用的服务器" + _TYPES + _PARTLY + _RATE,
+    ),
+    "recipients_lost": Text(
+        "the settings will send no more alerts to {groups:, }: {field} becomes empty",
+        "全局设置将不再向 {groups:、} 发送告警：{field} 将变为空",
+    ),
+    "sign_in_lost": Text(
+        "sign-in will be off, and all users who have signed in will be logged out: sign_in.issuer becomes empty",
+        "单点登录将关闭，所有已登录的用户都会退出：sign_in.issuer 将变为空",
+    ),
+    "sign_in_moved": Text(
+        "all users who have signed in will be logged out: sign_in.issuer changes",
+        "所有已登录的用户都会退出：sign_in.issuer 将改变",
+    ),
+    "by_line_lost": Text(
+        "a server that fails on one line will no longer be taken out for that line alone: by_line becomes false",
+        "服务器仅在某条线路上故障时，将不再单独从该线路摘除：by_line 将变为 false",
+    ),
+    "rate_limit_lost": Text(
+        "a limit against floods will be off: {fields: and } will have no value",
+        "抵御洪水攻击的限速将关闭：{fields:、} 将被清除",
     ),
 }

@@ -101,6 +101,10 @@ TEXTS = {
     "leave_out_for_none": Text("leave it out if you mean none", "如不需要，请留空"),
     # Documents
     "unknown_field": Text("unknown field", "未知字段"),
+    "nothing_to_reset": Text(
+        "the object has no such field, so null changes nothing | check the spelling",
+        "该对象没有此字段，null 不会改变任何内容 | 请检查拼写",
+    ),
     "field_of_other_protocol": Text(
         "unknown field: {protocol} has no {field}; only {other} has it | leave it out, or use that protocol",
         "未知字段：{protocol} 没有 {field}；{other} 有此字段 | 请删去，或选择相应的协议",

@@ -1,0 +1,103 @@
+"""The command set, which changes single fields of an object."""
+
+from __future__ import annotations
+
+import json
+from collections.abc import Sequence
+from typing import Annotated, Any
+
+import typer
+
+from trunkline.cli.change_output import print_change, print_plan
+from trunkline.cli.harm import RefuseHarm, Yes, confirm_harm
+from trunkline.cli.kinds import full_key, kinds_only, name_after_kind, read_kind
+from trunkline.cli.options import AllNodes, DryRun, Reason
+from trunkline.cli.session import Session
+from trunkline.errors import DocumentError
+
+YAML_STARTS = ("[", "{", '"', "'")
+"""A value that begins otherwise is one plain value, so that `#` and `: ` in a remark or a secret stay text."""
+
+
+def set_fields(
+    session: Session,
+    kind: Annotated[
+        str, typer.Argument(help="settings, access_domain, pool, address, monitor …", autocompletion=kinds_only)
+    ],
+    name: Annotated[str, typer.Argument(help="Its name; global for the settings.", autocompletion=name_after_kind)],
+    assignments: Annotated[
+        list[str],
+        typer.Argument(
+            metavar="FIELD=VALUE…",
+            help="Such as ttl=30, dns.nsid=true or 'alert_groups=[ops, night watch]'. null restores the default.",
+        ),
+    ],
+    dry_run: DryRun = False,
+    reason: Reason = "",
+    wait: AllNodes = False,
+    yes: Yes = False,
+    refuse_harm: RefuseHarm = False,
+) -> None:
+    """Change single fields of an object. All other fields stay as they are.
+
+    Values are written as in YAML. A dot leads to a nested field. A list is replaced as a whole.
+
+    For example: trunkline set settings global by_line=true --dry-run
+    """
+    client = session.client
+    kind = read_kind(kind)
+    if "=" in name and kind == "settings":
+        raise typer.BadParameter("the name is missing: write trunkline set settings global FIELD=VALUE")
+    patch = read_assignments(assignments)
+    key = full_key(client, kind, name)
+    if dry_run:
+        print_plan(session, client.plan_patch(kind, key, patch))
+        return
+    confirmed = confirm_harm(lambda: client.plan_patch(kind, key, patch), yes=yes, refuse=refuse_harm)
+    print_change(session, client.patch(kind, key, patch, why=reason), wait, confirmed=confirmed)
+
+
+def read_assignments(assignments: Sequence[str]) -> dict[str, Any]:
+    """The JSON merge patch for arguments of the form FIELD=VALUE. Errors repeat no value: it may be a secret."""
+    patch: dict[str, Any] = {}
+    fields: list[str] = []
+    for number, assignment in enumerate(assignments, start=1):
+        field, equals_sign, text = assignment.partition("=")
+        path = field.split(".")
+        if not (equals_sign and all(path)):
+            raise typer.BadParameter(
+                f"change {number} is not FIELD=VALUE: write ttl=30, and put quotes around a value with spaces"
+            )
+        for earlier in fields:
+            if f"{field}.".startswith(f"{earlier}.") or earlier.startswith(f"{field}."):
+                raise typer.BadParameter(f"{min(field, earlier)} is set twice: leave one out")
+        fields.append(field)
+        parent = patch
+        for step in path[:-1]:
+            parent = parent.setdefault(step, {})
+        parent[path[-1]] = _read_value(field, text)
+    return patch
+
+
+def _read_value(field: str, text: str) -> Any:
+    from trunkline.documents.reading.decode import SURROGATE  # slow to import
+    from trunkline.documents.reading.yaml_text import plain_value, read_yaml
+
+    if SURROGATE.search(field + text):
+        raise typer.BadParameter("a change is not valid UTF-8: check the encoding of your terminal")
+    if not text:  # often a variable of the shell that is not set
+        raise typer.BadParameter(f"{field} has no value: to restore its default, write {field}=null")
+    if not text.startswith(YAML_STARTS):
+        value = plain_value(text)
+    else:
+        try:
+            value = read_yaml(field, text)
+        except DocumentError:
+            raise typer.BadParameter(
+                f"the value of {field} is not valid YAML: put the whole change in quotes, as in '{field}=[a, b]'"
+            ) from None
+    try:
+        json.dumps(value, allow_nan=False)
+    except ValueError:
+        raise typer.BadParameter(f"the value of {field} has a number that is too large") from None
+    return value

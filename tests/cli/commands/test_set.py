@@ -1,0 +1,116 @@
+"""`trunkline set`, and the settings whose loss is harm."""
+
+from __future__ import annotations
+
+from typing import Any
+
+import pytest
+import typer
+
+from tests.cli.conftest import Run
+from trunkline.cli.commands.set_fields import read_assignments
+from trunkline.client import Client
+from trunkline.documents.settings import Settings
+from trunkline.impact.harm import with_lost_settings
+
+GROUP: dict[str, Any] = {"name": "ops", "channels": [{"url": "json://127.0.0.1:9/secret-path"}]}
+SIGN_IN = {"issuer": "https://login.example.com"}
+
+
+@pytest.mark.parametrize(
+    ("assignments", "patch"),
+    [
+        (["ttl=30", "enabled=true", "tie=null"], {"ttl": 30, "enabled": True, "tie": None}),
+        (["dns.nsid=true", "dns.version='1.0'"], {"dns": {"nsid": True, "version": "1.0"}}),
+        (["alert_groups=[ops, night watch]"], {"alert_groups": ["ops", "night watch"]}),
+        (["remark=rack #3: a=b"], {"remark": "rack #3: a=b"}),
+        (["headers={X.Y: no}"], {"headers": {"X.Y": "no"}}),
+    ],
+)
+def test_assignments_become_a_patch(assignments: list[str], patch: dict[str, Any]) -> None:
+    assert read_assignments(assignments) == patch
+
+
+@pytest.mark.parametrize(
+    ("assignments", "message"),
+    [
+        (["ttl=1", "hunter2"], "change 2 is not FIELD=VALUE"),
+        (["dns..nsid=hunter2"], "change 1 is not FIELD=VALUE"),
+        (["ttl="], "write ttl=null"),
+        (["dns=1", "dns.nsid=true"], "dns is set twice"),
+        (["dns.nsid=true", "dns=1"], "dns is set twice"),
+        (["secret=[hunter2"], "not valid YAML"),
+        (["ttl=1e999"], "too large"),
+        (["remark=\udcff"], "not valid UTF-8"),
+    ],
+)
+def test_bad_assignments_are_refused_without_their_values(assignments: list[str], message: str) -> None:
+    with pytest.raises(typer.BadParameter, match=message) as refusal:
+        read_assignments(assignments)
+    assert "hunter2" not in str(refusal.value)
+
+
+@pytest.mark.parametrize(
+    ("before", "after", "effects"),
+    [
+        ({"alert_groups": ["a"]}, {}, ["no_alerts"]),
+        ({"alert_groups": ["a"]}, {"alert_groups": ["a"], "alert_events": []}, ["no_alerts"]),
+        ({"alert_groups": ["a"]}, {"alert_groups": ["b"]}, []),
+        ({"sign_in": SIGN_IN, "by_line": True}, {}, ["no_sign_in", "no_by_line"]),
+        ({"sign_in": SIGN_IN}, {"sign_in": {"issuer": "https://other.example.com"}}, ["no_sign_in"]),
+        ({"floods": {"alike_per_second": 5}}, {"rate_limit": {"all_per_second": 5}}, ["no_rate_limit"]),
+        ({"rate_limit": {"all_per_second": 5}}, {"rate_limit": {"all_per_second": 9}}, []),
+        ({}, {"sign_in": SIGN_IN, "by_line": True}, []),
+    ],
+)
+def test_lost_settings_are_harm(before: dict[str, Any], after: dict[str, Any], effects: list[str]) -> None:
+    harm = with_lost_settings(None, Settings.model_validate(before), Settings.model_validate(after))
+    assert [group.effect for group in (harm.groups if harm else ())] == effects
+
+
+def test_settings_are_set_undone_and_reset_one_by_one(run: Run, gtm: Client) -> None:
+    def set_settings(*arguments: str) -> str:
+        result = run("set", "settings", "global", *arguments)
+        assert result.exit_code == 0, result.output
+        return result.output
+
+    assert "+ settings global" in set_settings("dns.nsid=true", "--dry-run")
+    assert gtm.list("settings").body == []
+    set_settings("rate_limit.responses_per_second=100")
+    set_settings("dns.nsid=true")
+    revision = gtm.documents().revision
+    set_settings("dns.query_log=10", "rate_limit.all_per_second=2000", "stale_seconds=5")
+    gtm.undo(revision)
+    set_settings("stale_seconds=null")
+    assert "by_lien: the object has no such field" in set_settings("by_lien=null")
+
+    expected = {"dns": {"query_log": 10}, "rate_limit": {"responses_per_second": 100, "all_per_second": 2000}}
+    assert gtm.get("settings", "global").body == Settings.model_validate(expected).model_dump(mode="json")
+
+
+def test_a_secret_stays_and_is_not_printed(run: Run, gtm: Client) -> None:
+    gtm.apply({"contact_groups": [GROUP]})
+    for options in (["--dry-run"], []):
+        result = run("set", "contact-group", "ops", "remark=on call", *options)
+        assert (result.exit_code, "secret-path" in result.output) == (0, False)
+    group = gtm.get("contact_group", "ops").body
+    assert (group["remark"], group["channels"][0]["url"]) == ("on call", GROUP["channels"][0]["url"])
+
+
+def test_a_script_can_refuse_every_way_to_lose_a_setting(run: Run, gtm: Client) -> None:
+    earlier = gtm.apply({"contact_groups": [GROUP]}).revision
+    revision = gtm.patch("settings", "global", {"alert_groups": ["ops"]}).revision
+    warning = "warning: the settings will send no more alerts to ops"
+    for command in (
+        "set settings global alert_groups=null",
+        "apply -",
+        "delete settings global",
+        f"undo {revision}",
+        f"rollback {earlier}",
+    ):
+        result = run(*command.split(), "--refuse-harm", "--yes", typed="settings: [{by_line: true}]")
+        assert (result.exit_code, warning in result.stderr, gtm.documents().revision) == (14, True, revision), command
+
+    assert run("set", "settings", "global", "by_line=true", "--refuse-harm").exit_code == 0
+    result = run("apply", "-", typed="settings: [{by_line: true}]")
+    assert (result.exit_code, warning in result.stderr) == (0, True)
