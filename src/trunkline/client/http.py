@@ -28,7 +28,8 @@ from trunkline.errors import (
     WriteTimeout,
 )
 from trunkline.reasons.reason import Reason, read_reason
-from trunkline.runtime.destinations import UNIX, is_local, shown_url
+from trunkline.runtime.destinations import UNIX, shown_url
+from trunkline.runtime.proxies import proxy_for
 
 T = TypeVar("T")
 
@@ -91,7 +92,8 @@ class HttpConnection:
             timeout=httpx.Timeout(timeout, connect=min(timeout, 5.0)),
             transport=transport,
             headers=_authorization(token),
-            trust_env=not (direct or is_local(url)),
+            trust_env=False,
+            proxy=None if direct or transport else proxy_for(url),
             verify=_ssl_context(url),
         )
 

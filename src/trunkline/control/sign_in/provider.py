@@ -18,9 +18,10 @@ from urllib.parse import quote_plus
 import httpx
 
 from trunkline.documents.sign_in import SignIn, is_provider_url
-from trunkline.errors import NotReady, Unauthorized
-from trunkline.reasons.reason import Reason
-from trunkline.runtime.destinations import Destinations, is_local, shown_url
+from trunkline.errors import NotReady, Unauthorized, Unreachable
+from trunkline.reasons.reason import Reason, reason_of
+from trunkline.runtime.destinations import Destinations, shown_url
+from trunkline.runtime.proxies import proxy_for
 
 TIMEOUT = 5.0
 """Seconds that one request to the provider may take."""
@@ -51,7 +52,7 @@ class Provider:
     """A connection to the provider. Its methods raise NotReady if the provider is down or does not fit the settings."""
 
     settings: SignIn
-    http: httpx.AsyncClient
+    tls: ssl.SSLContext
     destinations: Destinations
 
     async def describe(self) -> JsonObject:
@@ -124,7 +125,7 @@ class Provider:
         try:
             async with asyncio.timeout(TIMEOUT):
                 await self._require_permitted(httpx.URL(url).host)
-                async with self.http.stream(method, url, **options) as response:
+                async with self._client_for(url) as http, http.stream(method, url, **options) as response:
                     async for chunk in response.aiter_bytes():
                         content += chunk
                         if len(content) > MAX_RESPONSE:
@@ -135,6 +136,15 @@ class Provider:
             code = "provider_not_trusted" if "CERTIFICATE_VERIFY_FAILED" in str(error) else "provider_unreachable"
             raise NotReady(Reason(code, url=shown_url(url), error=quoted(str(error) or repr(error)))) from None
         return response.status_code, json_object(content)
+
+    def _client_for(self, url: str) -> httpx.AsyncClient:
+        """A client for one request. The provider's endpoints can be on several hosts, with different proxies."""
+        try:
+            proxy = proxy_for(url)
+        except Unreachable as error:
+            raise NotReady(reason_of(error)) from None
+        headers = {"Accept": "application/json", "Accept-Encoding": "identity"}
+        return httpx.AsyncClient(verify=self.tls, proxy=proxy, trust_env=False, timeout=None, headers=headers)
 
     async def _require_permitted(self, host: str) -> None:
         """Raises NotReady if the start options of the node forbid an address of the host."""
@@ -158,10 +168,7 @@ def json_object(content: bytes) -> JsonObject:
 async def connect(settings: SignIn, destinations: Destinations) -> AsyncIterator[Provider]:
     """Connects to the provider of these settings. Redirects are not followed."""
     context = await asyncio.to_thread(_tls_context, settings.ca_certificate)
-    headers = {"Accept": "application/json", "Accept-Encoding": "identity"}
-    uses_proxy = not is_local(settings.issuer)
-    async with httpx.AsyncClient(verify=context, trust_env=uses_proxy, timeout=None, headers=headers) as http:
-        yield Provider(settings, http, destinations)
+    yield Provider(settings, context, destinations)
 
 
 @lru_cache(1)

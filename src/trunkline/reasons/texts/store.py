@@ -201,6 +201,11 @@ TEXTS = {
         "no node answers at {url}: {error} | is `trunkline serve` running?",
         "{url} 没有节点响应：{error} | `trunkline serve` 是否在运行？",
     ),
+    "proxy_unusable": Text(
+        "the variable {variable} is not the URL of a proxy | "
+        "begin it with http://, https:// or socks5://, or add {host} to NO_PROXY",
+        "环境变量 {variable} 不是代理的 URL | 请以 http://、https:// 或 socks5:// 开头，或把 {host} 加入 NO_PROXY",
+    ),
     "stored_object_unreadable": Text(
         "the store holds a {kind} {name} that this version cannot read: {error}",
         "当前软件版本无法读取存储中的{kind} {name}：{error}",
