@@ -120,6 +120,7 @@ def agent(
     token = given_token(context, token, token_file)
     other_urls = read_other_nodes(other_node or [], token)
     from trunkline.agents.agent import run_agent  # slow to import
+    from trunkline.runtime.trusted_authority import TrustedAuthority
 
     with _logged_errors(log_format):
         node, secret = wait_for_node(context, url, token, state, lambda text: _log(log_format).warning(text))
@@ -134,6 +135,7 @@ def agent(
             log_format=log_format.value,
             insecure=insecure,
             is_token_local=not token,
+            authority=TrustedAuthority(state),
         )
 
 

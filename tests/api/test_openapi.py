@@ -58,6 +58,7 @@ OTHERS = {
     "/v1/line_table", "/v1/line_table/at", "/v1/line_table/coverage", "/v1/line_table/test",
     "/v1/line_table/layers", "/v1/line_table/layers/{name}", "/v1/line_table/compose", "/v1/line_table/rollback",
     "/v1/line_table/diff", "/v1/line_table/agreement", "/v1/line_table/acts", "/v1/line_table/acts/{act}",
+    "/v1/authority", "/v1/authority/replace",
     "/v1/me", "/v1/logins",
     "/v1/logs/alerts", "/v1/logs/deliveries", "/v1/logs/switches", "/v1/logs/standings", "/v1/logs/tables",
     "/v1/logs/moments", "/v1/undo", "/v1/undrain", "/v1/plan/undrain",
@@ -82,6 +83,7 @@ def test_every_reference_has_a_schema(openapi: Any) -> None:
 def test_every_route_with_a_token_describes_its_errors(openapi: Any) -> None:
     guarded = [way for path, ways in openapi["paths"].items() if path.startswith("/v1") for way in ways.values()]
     assert all({"400", "401", "403", "404", "409", "412", "422", "503"} <= way["responses"].keys() for way in guarded)
+    guarded.remove(openapi["paths"]["/v1/authority"]["get"])  # clients read it before they send a token
     assert all(way["security"] == [{"HTTPBearer": []}] for way in guarded)
 
 
@@ -124,7 +126,14 @@ def test_each_monitor_protocol_is_described(openapi: Any) -> None:
 def test_all_routes_but_those_for_monitoring_and_sign_in_have_roles(openapi: Any) -> None:
     paths = openapi["paths"]
     there = {f"{method.upper()} {path}": way for path, ways in paths.items() for method, way in ways.items()}
-    open_to_all = {"GET /healthz", "GET /healthz/dns", "GET /readyz", "GET /metrics", "GET /sign_in"}
+    open_to_all = {
+        "GET /healthz",
+        "GET /healthz/dns",
+        "GET /readyz",
+        "GET /metrics",
+        "GET /sign_in",
+        "GET /v1/authority",
+    }
     open_to_all |= {f"POST /sign_in/{step}" for step in ("start", "finish", "terminal", "terminal/status")}
     described = {route: set(there[route]["x-roles"]) for route in there.keys() - open_to_all}
     assert described == {route.replace(" ", f" {PREFIX}", 1): roles for route, roles in roles_by_route().items()}

@@ -100,6 +100,7 @@ PERMISSIONS: list[tuple[str, str, Any, set[Role]]] = [
     ("DELETE", "/v1/settings/global", None, {Role.ADMIN}),
     ("POST", "/v1/apply", {"settings": [{"name": "global", "remark": "newer"}]}, {Role.ADMIN}),
     ("POST", "/v1/cookies/roll", None, {Role.ADMIN}),
+    ("POST", "/v1/authority/replace", None, {Role.ADMIN}),
     ("POST", "/v1/zones/none.example/dnssec/roll", None, WRITERS),
     ("POST", "/v1/zones/none.example/dnssec/move", None, WRITERS),
     ("POST", "/v1/zones/none.example/dnssec/retire", None, WRITERS),

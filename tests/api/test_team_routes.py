@@ -34,6 +34,7 @@ HARMLESS = {
 CLOSED = [
     "POST /brake/release",
     "POST /cookies/roll",
+    "POST /authority/replace",
     "POST /line_table/layers",
     "DELETE /line_table/layers/{name}",
     "POST /line_table/compose",

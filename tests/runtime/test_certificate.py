@@ -13,9 +13,14 @@ from pathlib import Path
 import pytest
 import trustme
 
+from tests.support.handshakes import handshake
+from trunkline.authority import NODE_NAME, member_context
+from trunkline.node.loops.authority import new_authority
 from trunkline.reasons.reason import Reason
 from trunkline.results.problem_types import CERTIFICATE_EXPIRES, ProblemType
 from trunkline.runtime import tls
+from trunkline.runtime.certificate_names import missing_names
+from trunkline.runtime.signed_certificate import SignedCertificate
 from trunkline.runtime.tls import Certificate
 from trunkline.runtime.tls_files import TlsFiles
 
@@ -76,6 +81,79 @@ def test_clients_of_a_former_authority_are_refused_when_its_file_has_changed(
 
     asyncio.run(follow())
     assert [_accepts(certificate, client) for client in clients] == [False, True]
+
+
+@pytest.mark.parametrize(
+    ("former", "renewed", "host", "missing"),
+    [
+        (["a.test"], ["a.test", "b.test"], "", []),
+        (["a.test"], ["b.test"], "", ["a.test"]),
+        (["a.test", "b.test"], ["b.test"], "", []),
+        (["a.test", "b.test"], ["b.test"], "a.test", ["a.test"]),
+        (["a.test"], ["*.test"], "a.test", []),
+        (["*.test"], ["a.test"], "", []),
+        (["*.test"], ["b.test"], "a.test", ["a.test"]),
+        (["a.test"], ["a.test"], "proxy.example", []),
+        (["192.0.2.1"], [], "192.0.2.1", ["192.0.2.1"]),
+        ([], ["a.test"], "", []),
+        (["a.test"], None, "a.test", []),
+    ],
+)
+def test_a_renewed_certificate_must_keep_the_names_in_use(
+    former: list[str], renewed: list[str] | None, host: str, missing: list[str]
+) -> None:
+    assert missing_names(former, renewed, host) == tuple(missing)
+
+
+def test_a_certificate_with_the_wrong_name_is_reported_and_not_used_until_it_is_corrected(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr(tls, "CHECK_INTERVAL", 0.0)
+    authority = trustme.CA()
+    client = _client(authority, authority)
+    path = tmp_path / "cert.pem"
+
+    def renew(name: str, modified: int) -> None:
+        new_path = tmp_path / "new.pem"
+        authority.issue_cert(name).private_key_and_cert_chain_pem.write_to_path(new_path)
+        os.utime(new_path, (modified, modified))
+        new_path.replace(path)
+
+    async def follow() -> None:
+        reasons: asyncio.Queue[Reason | None] = asyncio.Queue()
+        following = asyncio.create_task(certificate.follow(lambda _, reason: reasons.put_nowait(reason)))
+        assert await reasons.get() is None
+        first = handshake(client, certificate.context)
+        renew("wrong.example.com", 2)
+        while (reason := await reasons.get()) is None:
+            pass
+        assert "is not valid for ns1.example.com" in str(reason)
+        assert handshake(client, certificate.context) == first
+        renew("ns1.example.com", 3)
+        while await reasons.get():
+            pass
+        assert handshake(client, certificate.context) != first
+        following.cancel()
+
+    renew("ns1.example.com", 1)
+    certificate = Certificate(TlsFiles(path, path))
+    asyncio.run(follow())
+
+
+def test_members_get_the_certificate_of_the_authority_and_need_a_client_certificate_too(tmp_path: Path) -> None:
+    company = trustme.CA()
+    path = tmp_path / "cert.pem"
+    company.issue_cert("ns1.example.com").private_key_and_cert_chain_pem.write_to_path(path)
+    company.cert_pem.write_to_path(tmp_path / "ca.pem")
+    authority = new_authority(0)
+    signed = SignedCertificate(lambda: authority)
+    server = Certificate(TlsFiles(path, path, tmp_path / "ca.pem"), for_members=signed.current).context
+    assert handshake(_client(company, company), server)["subjectAltName"] == (("DNS", "ns1.example.com"),)
+    member = member_context(authority.certificate)
+    with pytest.raises(ssl.SSLError, match="PEER_DID_NOT_RETURN_A_CERTIFICATE"):
+        handshake(member, server)
+    company.issue_cert("client.example.com").configure_cert(member)
+    assert handshake(member, server)["subjectAltName"] == (("DNS", NODE_NAME),)
 
 
 def _client(server: trustme.CA, authority: trustme.CA) -> ssl.SSLContext:

@@ -51,7 +51,7 @@ async def test_a_new_node_takes_no_name_of_a_running_one(
     url = "https://ns2.example.com:8443"
     await primary.write([edit_of(ClusterNode(name="ns2", url=url, joined=1.0))], by="ns2", why="", at=time.time())
     monkeypatch.setattr(opening, "connect", lambda settings, url: StorePrimary(primary))
-    monkeypatch.setattr(opening, "RemoteNode", lambda url, token: NodeThere(error))
+    monkeypatch.setattr(opening, "RemoteNode", lambda url, token, authority: NodeThere(error))
     monkeypatch.setenv("TRUNKLINE_FOLLOW_TOKEN", "secret")
     settings = Settings(tmp_path, place="ns2", follow="https://ns1.example.com:8443")
     if starts:

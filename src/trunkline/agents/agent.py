@@ -15,11 +15,13 @@ from collections import deque
 from collections.abc import Callable, Iterable, Mapping, Sequence, Set
 from contextlib import ExitStack, suppress
 from dataclasses import dataclass, field, replace
+from functools import partial
 from itertools import islice
 from typing import Any
 
 import uvloop
 
+from trunkline.agents.learned_authority import learn_authority
 from trunkline.agents.learned_urls import UrlRules
 from trunkline.checks.agent_protocol import (
     MAX_REPORTS,
@@ -45,6 +47,7 @@ from trunkline.results.checks import TaskState
 from trunkline.runtime.destinations import Destinations, shown_url
 from trunkline.runtime.logs import log, set_up_logs
 from trunkline.runtime.threads import in_daemon_thread
+from trunkline.runtime.trusted_authority import TrustedAuthority
 
 LONG_POLL_TIMEOUT = 25.0
 """Maximum seconds for which the node delays its response while it waits for the assignments to change."""
@@ -77,6 +80,7 @@ def run_agent(
     log_format: str,
     insecure: bool,
     is_token_local: bool = False,
+    authority: TrustedAuthority | None = None,
 ) -> None:
     """Runs an agent until SIGTERM or SIGINT. Raises the node's error if the node does not know the location or
     rejects the token.
@@ -92,7 +96,7 @@ def run_agent(
     resolve = HostResolver(resolvers).resolve
     _, destinations = prober_options
     rules = UrlRules(destinations, is_token_local, warns_of_plain_http)
-    uvloop.run(_run(location, urls, token, NetworkProber(*prober_options), checks_at_once, resolve, rules))
+    uvloop.run(_run(location, urls, token, NetworkProber(*prober_options), checks_at_once, resolve, rules, authority))
 
 
 async def _run(
@@ -103,15 +107,18 @@ async def _run(
     checks_at_once: int,
     resolve: Resolve,
     rules: UrlRules,
+    authority: TrustedAuthority | None,
 ) -> None:
     with ExitStack() as stack:
 
         def connect(url: str) -> NodeLink:
-            reading = stack.enter_context(Client(url, token, timeout=LONG_POLL_TIMEOUT + REQUEST_TIMEOUT))
-            sending = stack.enter_context(Client(url, token, timeout=REQUEST_TIMEOUT))
+            client = partial(Client, url, token, authority=authority)
+            reading = stack.enter_context(client(timeout=LONG_POLL_TIMEOUT + REQUEST_TIMEOUT))
+            sending = stack.enter_context(client(timeout=REQUEST_TIMEOUT))
             return NodeLink(location, reading, sending, url.rstrip("/"))
 
-        agent = Agent(location, [connect(url) for url in urls], prober, checks_at_once, resolve, connect, rules)
+        nodes = [connect(url) for url in urls]
+        agent = Agent(location, nodes, prober, checks_at_once, resolve, connect, rules, authority)
         prober.reach.node_urls = agent.node_urls
         running = asyncio.create_task(agent.run())
         for number in (signal.SIGTERM, signal.SIGINT):
@@ -133,8 +140,11 @@ class Agent:
         resolve: Resolve = resolve_nothing,
         connect: Callable[[str], NodeLink] | None = None,
         rules: UrlRules | None = None,
+        authority: TrustedAuthority | None = None,
     ) -> None:
-        """`connect` creates the link to a node that another node names, if the `rules` allow its URL."""
+        """`connect` creates the link to a node that another node names, if the `rules` allow its URL. `authority` is
+        the one with which the links verify nodes."""
+        self._authority = authority
         self._connect = connect
         self._rules = rules or UrlRules()
         self._given_urls = {node.url for node in nodes}
@@ -264,6 +274,8 @@ class Agent:
 
     def _adopt(self, response: tuple[Json, str], source: NodeLink, group: asyncio.TaskGroup) -> None:
         body, self._etag = response
+        if self._authority:
+            learn_authority(self._authority, body.get("authority", ""))
         if self._connect and "nodes" in body:  # older nodes name none
             self._learn_nodes(body["nodes"], source)
         for node in self._nodes:

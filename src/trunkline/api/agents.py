@@ -65,7 +65,9 @@ async def read_assignments(
     while True:
         note_contact(node, place)
         has_changed = assignments_watch(node)
-        assignments = assignments_for(node, place).model_copy(update={"nodes": members.urls_for_agents()})
+        authority = node.stored.authority
+        cluster = {"nodes": members.urls_for_agents(), "authority": authority.certificate if authority else ""}
+        assignments = assignments_for(node, place).model_copy(update=cluster)
         members.note_agent(place)
         etag = sha256(await _json(assignments)).hexdigest()[:32]
         if not matches_etag(request, etag):

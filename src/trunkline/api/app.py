@@ -12,6 +12,7 @@ from trunkline import __version__
 from trunkline.api import (
     activity,
     agents,
+    authority,
     bulk,
     diagnostics,
     documents,
@@ -39,7 +40,7 @@ from trunkline.runtime.memory import Latest
 
 DESCRIPTION = """Authoritative DNS that answers each client on its own carrier's line, with health checks and failover.
 
-Every route under `/v1` needs a token (`Authorization: Bearer …`) with one of the roles in `x-roles`. An object's ETag
+A route that has `x-roles` needs a token (`Authorization: Bearer …`) with one of these roles. An object's ETag
 is its revision: send it back as `If-Match` to change only the version that you have read, or send `If-None-Match: *`
 to create only.
 
@@ -64,6 +65,8 @@ ROUTERS = (
     diagnostics.router,
     line_table.router,
     operations.router,
+    authority.public_router,
+    authority.router,
     undrain.router,
     logs.router,
     scenarios.router,

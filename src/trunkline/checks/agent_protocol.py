@@ -244,6 +244,7 @@ class Assignments(Message):
     retry_intervals: Mapping[Name, float] = Field(
         {}, description="the `retry_interval` of monitors, by name; earlier releases check without it"
     )
+    authority: str = Field("", description="the certificate of the installation's authority as PEM, if it has one")
 
 
 class Reports(Message):

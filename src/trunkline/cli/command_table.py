@@ -74,6 +74,10 @@ COMMANDS: Groups = {
         "cookies": Entry(
             "Show the state of DNS cookies, or replace their secret", "trunkline.cli.commands.operations:cookies"
         ),
+        "authority": Entry(
+            "Print or replace the authority that signs the nodes' certificates",
+            "trunkline.cli.commands.operations:authority",
+        ),
         "healthcheck": Entry(
             "Test whether the node answers queries, for containers", "trunkline.cli.commands.operations:healthcheck"
         ),

@@ -18,6 +18,7 @@ from trunkline.client import ONCE, Client, Json
 from trunkline.client.json_results import join
 from trunkline.errors import NotTrunkline, Problem, StoreUnreadable, Unreachable
 from trunkline.reasons.reason import Reason, reason_of
+from trunkline.runtime.trusted_authority import CERTIFICATE_REFUSALS
 
 if TYPE_CHECKING:
     from _typeshed import DataclassInstance
@@ -110,4 +111,6 @@ def with_origin(node: NodeAddress) -> Iterator[None]:
     except NodeTooSlow:
         raise
     except (Unreachable, NotTrunkline) as error:
+        if reason_of(error).code in CERTIFICATE_REFUSALS:
+            raise
         raise type(error)(Reason("with_origin_of_url", cause=reason_of(error), origin=node.origin)) from None

@@ -281,6 +281,14 @@ class Client(DocumentClient, SignInClient):
         """Replaces the secret of DNS cookies, on every node."""
         return self.write(results.documents.Rolled, "POST", "/v1/cookies/roll", {"why": why})
 
+    def authority(self) -> results.security.AuthorityStatus:
+        """The certificate of the installation's authority; raises NotFound if there is none."""
+        return self.read(results.security.AuthorityStatus, "GET", "/v1/authority")
+
+    def replace_authority(self, *, why: str = "") -> results.documents.Rolled:
+        """Gives the installation a new authority, to which all nodes and agents change."""
+        return self.write(results.documents.Rolled, "POST", "/v1/authority/replace", {"why": why})
+
     def test_contact_group(self, name: str) -> Sequence[results.logs.DeliveryResult]:
         """Sends a message to each channel of the group, and returns the results."""
         return self.read(tuple[results.logs.DeliveryResult, ...], "POST", f"{path_of('contact_group', name)}/test")

@@ -7,6 +7,7 @@ import time
 from collections.abc import Callable, Iterable, Iterator, Mapping
 from contextlib import suppress
 from email.utils import parsedate_to_datetime
+from functools import partial
 from typing import Any, Generic, Self, TypeVar, cast, overload
 from uuid import uuid4
 
@@ -16,7 +17,7 @@ from pydantic_core import from_json
 from trunkline.client.decode import decode, read_problems, rows_of
 from trunkline.client.json_results import register_with_yaml, with_json
 from trunkline.client.keywords import also_named
-from trunkline.client.tls import tls_context
+from trunkline.client.node_trust import NodeTrust
 from trunkline.errors import (
     DocumentError,
     NotTrunkline,
@@ -30,6 +31,7 @@ from trunkline.errors import (
 from trunkline.reasons.reason import Reason, read_reason
 from trunkline.runtime.destinations import UNIX, shown_url
 from trunkline.runtime.proxies import proxy_for
+from trunkline.runtime.trusted_authority import TrustedAuthority
 
 T = TypeVar("T")
 
@@ -70,6 +72,7 @@ class HttpConnection:
         transport: httpx.BaseTransport | None = None,
         direct: bool = False,
         keeps_json: bool = True,
+        authority: TrustedAuthority | None = None,
     ) -> None:
         """Prepares the connection.
 
@@ -78,6 +81,7 @@ class HttpConnection:
         transport   replaces the network, for tests
         direct      ignore HTTP proxies; they are always ignored for a node on this machine
         keeps_json  make results usable as JSON too; without it they have only attributes, which is faster
+        authority   the installation's authority, for nodes and agents; others name its file in TRUNKLINE_CA_CERT
         """
         self._keeps_json = keeps_json
         if keeps_json:
@@ -85,16 +89,19 @@ class HttpConnection:
         self._clock_ahead = 0.0  # seconds by which the node's clock is ahead of this machine's
         self._base = url.rstrip("/")
         self.url = shown_url(self._base)
+        # For plain HTTP no certificates are loaded, which would take longer than a request.
+        self._trust = None if url.lower().startswith(("http://", UNIX)) else NodeTrust(self.url, authority)
+        tls = self._trust.context if self._trust else ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
         if url.startswith(UNIX):
             self._base = "http://localhost"
-            transport = transport or httpx.HTTPTransport(uds=url.removeprefix(UNIX), verify=_ssl_context(url))
+            transport = transport or httpx.HTTPTransport(uds=url.removeprefix(UNIX), verify=tls)
         self._http = httpx.Client(
             timeout=httpx.Timeout(timeout, connect=min(timeout, 5.0)),
             transport=transport,
             headers=_authorization(token),
             trust_env=False,
             proxy=None if direct or transport else proxy_for(url),
-            verify=_ssl_context(url),
+            verify=tls,
         )
 
     def __enter__(self) -> Self:
@@ -206,12 +213,16 @@ class HttpConnection:
         retried_errors: tuple[type[httpx.RequestError], ...] = CONNECTION_BROKEN
         for delay in delays:
             try:
-                return self._http.request(method, self._base + path, **options)
+                return self._send(method, path, **options)
             except retried_errors:
                 # Once a connection has broken, a refused connection is retried too: the node may be restarting.
                 retried_errors = (*CONNECTION_BROKEN, httpx.ConnectError)
                 time.sleep(delay)
-        return self._http.request(method, self._base + path, **options)
+        return self._send(method, path, **options)
+
+    def _send(self, method: str, path: str, **options: Any) -> httpx.Response:
+        request = partial(self._http.request, method, self._base + path, **options)
+        return self._trust.send(request) if self._trust else request()
 
 
 class Rows(Generic[T]):
@@ -306,10 +317,3 @@ def _authorization(token: str | None) -> dict[str, str]:
     if not (token.isascii() and token.isprintable()):
         raise Unauthorized(Reason("token_malformed"))
     return {"Authorization": f"Bearer {token}"}
-
-
-def _ssl_context(url: str) -> ssl.SSLContext:
-    """The TLS settings for a URL. For plain HTTP no certificates are loaded, which would take longer than a request."""
-    if url.lower().startswith(("http://", UNIX)):
-        return ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
-    return tls_context()

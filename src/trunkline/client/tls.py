@@ -25,14 +25,24 @@ CLIENT_CERTIFICATE = "TRUNKLINE_CLIENT_CERT"
 
 def tls_context() -> ssl.SSLContext:
     """The TLS settings from the environment; raises Unreachable if one of the files cannot be used."""
-    authorities = os.environ.get(AUTHORITIES)
-    certificate = os.environ.get(CLIENT_CERTIFICATE)
+    authorities = named_authorities()
     try:
         context = _context_trusting(authorities) if authorities else httpx.create_ssl_context(trust_env=True)
     except OSError as error:
         variable = AUTHORITIES if authorities else "SSL_CERT_FILE"
         raise Unreachable(Reason("authorities_unreadable", error=str(error), variable=variable)) from None
-    if certificate:
+    load_client_certificate(context)
+    return context
+
+
+def named_authorities() -> str | None:
+    """The path of the file with the authorities to trust, if the environment names one."""
+    return os.environ.get(AUTHORITIES)
+
+
+def load_client_certificate(context: ssl.SSLContext) -> None:
+    """Adds the client certificate that the environment names, if any; raises Unreachable if it cannot be used."""
+    if certificate := os.environ.get(CLIENT_CERTIFICATE):
         try:
             context.load_cert_chain(certificate)
         except OSError as error:
@@ -40,7 +50,6 @@ def tls_context() -> ssl.SSLContext:
                 "client_certificate_unusable", path=certificate, error=str(error), variable=CLIENT_CERTIFICATE
             )
             raise Unreachable(reason) from None
-    return context
 
 
 def _context_trusting(authorities: str) -> ssl.SSLContext:

@@ -31,13 +31,15 @@ def assignments_for(node: Node, location: str) -> Assignments:
 def assignments_watch(node: Node) -> Callable[[], bool]:
     """Returns a function that says whether the assignments of any agent may have changed since this call."""
     config = node.allowed
+    authority = node.stored.authority
     hosts = node.hosts.usage.keys()
     resolutions = node.hosts.resolutions
     has_checked_ips = any(address.monitors for address in config.flattened.values())
 
     def has_changed() -> bool:
         ips_have_changed = has_checked_ips and node.hosts.resolutions is not resolutions
-        return node.allowed is not config or ips_have_changed or node.hosts.usage.keys() != hosts
+        documents_have_changed = node.allowed is not config or node.stored.authority != authority
+        return documents_have_changed or ips_have_changed or node.hosts.usage.keys() != hosts
 
     return has_changed
 

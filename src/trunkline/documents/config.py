@@ -336,6 +336,12 @@ class Config:
         stored = self.documents.get((node_documents.CookieSecret.kind, "cookies"))
         return stored if isinstance(stored, node_documents.CookieSecret) else None
 
+    @property
+    def authority(self) -> node_documents.Authority | None:
+        """The installation's certificate authority; None until it is needed."""
+        stored = self.documents.get((node_documents.Authority.kind, "nodes"))
+        return stored if isinstance(stored, node_documents.Authority) else None
+
     @cached_property
     def settings(self) -> Settings:
         """The stored settings, or the defaults."""

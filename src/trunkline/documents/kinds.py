@@ -41,6 +41,7 @@ _MODELS: tuple[type[Document], ...] = (
     node_documents.LastGood,
     node_documents.BrakeRelease,
     node_documents.CookieSecret,
+    node_documents.Authority,
     ZoneKeys,
     node_documents.ZoneDeletion,
     node_documents.KeptSerial,

@@ -140,6 +140,23 @@ class CookieSecret(Document):
         return CookieSecret(present=self.present, made=self.made)
 
 
+class Authority(Document):
+    """The certificate authority with which each node signs its own certificate; the only document of its kind.
+
+    There is none until a node or an invitation needs it. Its key is never shown.
+    """
+
+    kind: ClassVar[str] = "authority"
+
+    name: Literal["nodes"] = Field("nodes", description="always nodes")
+    certificate: str = Field(description="as PEM")
+    secret: str = Field(repr=False, description="the private key, as PEM")
+    endorsements: tuple[str, ...] = Field(
+        (), description="for each replacement, the new certificate signed by the former authority; the newest first"
+    )
+    made: float = Field(description="when the authority was created, in seconds since the epoch")
+
+
 class ZoneDeletion(Document):
     """The latest deletion of a document that changed the records that a zone's secondaries get.
 

@@ -28,6 +28,7 @@ from trunkline.replication.source import WriteRequest
 from trunkline.results.nodes import NodeRole
 from trunkline.results.problem_types import NAME_TAKEN, NOT_COMPACTED
 from trunkline.runtime.supervise import restart_on_error
+from trunkline.runtime.trusted_authority import TrustedAuthority
 
 if TYPE_CHECKING:
     from trunkline.replication.etcd.source import EtcdSource
@@ -44,7 +45,10 @@ class Mesh:
     """Runs one exchange with each other node. `url` is the URL of this node, and `secret` is the token that the APIs of
     all nodes accept."""
 
-    def __init__(self, node: Node, members: Members, url: str, secret: str) -> None:
+    def __init__(
+        self, node: Node, members: Members, url: str, secret: str, authority: TrustedAuthority | None = None
+    ) -> None:
+        self._authority = authority
         self._node = node
         self._members = members
         self._url = url
@@ -60,8 +64,7 @@ class Mesh:
             watch_history = partial(report_compaction, partial(_etcd_of, self._node), self._node.problems)
             group.create_task(restart_on_error(watch_history, "watch over etcd's history"))
             group.create_task(restart_on_error(self._allow_diffs, "diffs in etcd"))
-            connect = partial(_connect, self._secret)
-            group.create_task(Exchanges(self._node, self._members, self._url, connect).run())
+            group.create_task(Exchanges(self._node, self._members, self._url, self._connect).run())
 
     async def _allow_diffs(self) -> None:
         """Gives the source a function that checks whether all nodes can read diffs. This is repeated, because the store
@@ -100,7 +103,7 @@ class Mesh:
         if not can_connect(self._url, url):
             return True
         try:
-            await RemoteNode(url, self._secret).note(self._members.this())
+            await self._connect(url).note(self._members.this())
         except Conflict:
             return True
         except TrunklineError:
@@ -112,9 +115,8 @@ class Mesh:
         async with self._node.writing:
             await create_internal_documents(self._node.store, self._secret, local_name(self._node.place))
 
-
-def _connect(secret: str, url: str) -> RemoteNode:
-    return RemoteNode(url, secret)
+    def _connect(self, url: str) -> RemoteNode:
+        return RemoteNode(url, self._secret, authority=self._authority)
 
 
 async def make_offered_writes(node: Node) -> None:

@@ -34,6 +34,7 @@ from trunkline.replication.unwritten_messages import SENT_CHANGES, SentChange
 from trunkline.results.nodes import Member
 from trunkline.runtime.destinations import shown_url
 from trunkline.runtime.threads import in_daemon_thread, off_loop
+from trunkline.runtime.trusted_authority import TrustedAuthority
 from trunkline.store.contract import IdempotencyKey, Recheck, Revision, Write
 from trunkline.store.sqlite.store import SqliteStore
 
@@ -89,7 +90,9 @@ class RemoteNode:
     request to itself.
     """
 
-    def __init__(self, url: str, token: str | None, process: str = "") -> None:
+    def __init__(
+        self, url: str, token: str | None, process: str = "", authority: TrustedAuthority | None = None
+    ) -> None:
         from trunkline.client.http import HttpConnection  # imported late, because most nodes run alone
 
         self.url = url
@@ -97,10 +100,11 @@ class RemoteNode:
         self.diff_base: SqliteStore | None = None
         """This node's copy of the other node's documents. If it is set, `write` sends each large object as a diff
         against the version in this copy."""
-        self._http = HttpConnection(url, token, timeout=TIMEOUT)
-        self._long_poll = HttpConnection(url, token, timeout=2 * LONG_POLL_SECONDS)
-        self._large_transfers = HttpConnection(url, token, timeout=LARGE_TIMEOUT)
-        self._role_requests = HttpConnection(url, token, timeout=ROLE_TIMEOUT)
+        connect = partial(HttpConnection, url, token, authority=authority)
+        self._http = connect(timeout=TIMEOUT)
+        self._long_poll = connect(timeout=2 * LONG_POLL_SECONDS)
+        self._large_transfers = connect(timeout=LARGE_TIMEOUT)
+        self._role_requests = connect(timeout=ROLE_TIMEOUT)
         for connection in (self._http, self._long_poll, self._large_transfers, self._role_requests):
             connection.add_header(PROCESS_HEADER, process)
 

@@ -26,6 +26,7 @@ from trunkline.results.problem_types import NAME_TAKEN, UNREPLICATED
 from trunkline.runtime.logs import log
 from trunkline.runtime.supervise import restart_on_error
 from trunkline.runtime.threads import is_set_within
+from trunkline.runtime.trusted_authority import TrustedAuthority
 from trunkline.store.contract import Edit
 
 PROMOTION_INTERVAL = 1.0
@@ -46,6 +47,7 @@ class ReplicaSet:
     state     the node's state folder
     secret    a function that reads the token in that folder
     connect   a function that creates a client for the node at a URL
+    authority verifies the other nodes
     """
 
     def __init__(
@@ -57,7 +59,9 @@ class ReplicaSet:
         state: Path,
         secret: Callable[[], str],
         connect: Callable[[str], RemoteNode],
+        authority: TrustedAuthority | None = None,
     ) -> None:
+        self._authority = authority
         self._secret = secret
         self._node = node
         self._members = members
@@ -153,7 +157,7 @@ class ReplicaSet:
         `serve --follow` is not used, because operators may revoke it once the node has joined."""
         if url not in self._connections:
             secret = await asyncio.to_thread(self._secret)
-            self._connections[url] = RemoteNode(url, secret, self._members.process)
+            self._connections[url] = RemoteNode(url, secret, self._members.process, self._authority)
         return self._connections[url]
 
     async def _announce_primary(self) -> None:

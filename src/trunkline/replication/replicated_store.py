@@ -23,6 +23,7 @@ from trunkline.replication.source import Source, WriteRequest
 from trunkline.runtime.deadline import deadline
 from trunkline.runtime.logs import log
 from trunkline.runtime.threads import MAX_OBJECTS_IN_LOOP
+from trunkline.runtime.trusted_authority import CERTIFICATE_REFUSALS
 from trunkline.store.contract import Edit, IdempotencyKey, Recheck, Revision, Write
 from trunkline.store.edits import require_distinct
 from trunkline.store.json_object import encode
@@ -292,14 +293,15 @@ class ReplicatedStore:
         while True:
             try:
                 return await self.copy_again()
-            except STARTUP_ERRORS as error:
+            except errors.TrunklineError as error:
+                cause = reason_of(error)
+                if not isinstance(error, STARTUP_ERRORS) or cause.code in CERTIFICATE_REFUSALS:
+                    reason = Reason("source_not_copied", name=self._source_name, error=cause)
+                    raise errors.StoreUnreadable(reason) from error
                 if not is_logged:
                     log.warning(f"waiting for {self._source_name}, to copy its configuration: {error}")
                 is_logged = True
                 await asyncio.sleep(RETRY_DELAY)
-            except errors.TrunklineError as error:
-                reason = Reason("source_not_copied", name=self._source_name, error=reason_of(error))
-                raise errors.StoreUnreadable(reason) from error
 
     async def _follow(self) -> None:
         """Copies each new write, until this node makes the writes."""

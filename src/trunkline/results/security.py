@@ -1,4 +1,4 @@
-"""Tokens, DNS cookies and DNSSEC keys, as the API returns them."""
+"""Tokens, the certificate authority, DNS cookies and DNSSEC keys, as the API returns them."""
 
 from __future__ import annotations
 
@@ -14,6 +14,16 @@ class CookieStatus:
 
     on: bool
     since: float | None
+
+
+@dataclass(frozen=True)
+class AuthorityStatus:
+    """The installation's authority: its certificate as PEM, the SHA-256 hash of its public key in hexadecimal, and when
+    it was created, in seconds since the epoch."""
+
+    certificate: str
+    key_hash: str
+    created: float
 
 
 @dataclass(frozen=True)

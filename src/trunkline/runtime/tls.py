@@ -7,12 +7,15 @@ import errno
 import ssl
 import time
 from collections.abc import Callable, Mapping
+from functools import partial
 from pathlib import Path
 from typing import Any
 
+from trunkline.authority import NODE_NAME
 from trunkline.errors import PrivilegeError
 from trunkline.reasons.reason import Reason
 from trunkline.results.problem_types import CERTIFICATE_EXPIRES, CERTIFICATE_UNREADABLE, ProblemType
+from trunkline.runtime.certificate_names import missing_names, names_in, uncovered
 from trunkline.runtime.logs import log
 from trunkline.runtime.tls_files import TlsFiles
 
@@ -24,6 +27,9 @@ EXPIRY_WARNING_DAYS = 7.0
 
 EXPIRY_WARNING_SHARE = 0.1
 """For short-lived certificates, the warning period is at most this share of their lifetime."""
+
+MemberContext = Callable[[bytes], ssl.SSLContext | None]
+"""Takes the authorities of client certificates as PEM, and returns a context if the installation has an authority."""
 
 
 class _ReplaceableContext(ssl.SSLContext):
@@ -43,9 +49,15 @@ class _ReplaceableContext(ssl.SSLContext):
 class Certificate:
     """The TLS context of a server. New connections use the newest files that could be read."""
 
-    def __init__(self, files: TlsFiles) -> None:
-        """Raises PrivilegeError if the files cannot be used."""
+    def __init__(self, files: TlsFiles, host: str = "", for_members: MemberContext | None = None) -> None:
+        """Raises PrivilegeError if the files cannot be used.
+
+        `host` is the name or address at which others reach the server, if it is known. `for_members` supplies the
+        context for clients that ask for the fixed name of nodes.
+        """
         self._files = files
+        self._host = host
+        self._for_members = for_members
         self.context = _ReplaceableContext(ssl.PROTOCOL_TLS_SERVER)
         try:
             self._modified_at = self._modified()
@@ -60,12 +72,21 @@ class Certificate:
         """
         path = self._files.certificate
         valid_from, valid_until = await asyncio.to_thread(validity, path)
+        names = await asyncio.to_thread(names_in, path)
         while True:
             await asyncio.sleep(CHECK_INTERVAL)
             try:
                 modification_times = self._modified()
                 if modification_times != self._modified_at:
-                    self.context.newest = self._load()
+                    new_names = await asyncio.to_thread(names_in, path)
+                    context = self._load()
+                    if missing := missing_names(names, new_names, self._host):
+                        report(CERTIFICATE_UNREADABLE, Reason("certificate_lacks_names", path=str(path), names=missing))
+                        continue
+                    if dropped := uncovered(names, new_names):
+                        log.warning(f"the changed certificate {path} is no longer valid for {', '.join(dropped)}")
+                    names = new_names
+                    self.context.newest = context
                     changed = [
                         str(file) for file, at in modification_times.items() if at != self._modified_at.get(file)
                     ]
@@ -83,12 +104,16 @@ class Certificate:
         context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
         context.set_alpn_protocols(["http/1.1"])
         context.load_cert_chain(self._files.certificate, self._files.key)
+        client_authorities = b""
         if self._files.client_ca:
+            client_authorities = self._files.client_ca.read_bytes()
             try:
                 context.load_verify_locations(self._files.client_ca)
             except ssl.SSLError:
                 raise OSError(errno.EINVAL, "it contains no certificate", self._files.client_ca) from None
             context.verify_mode = ssl.CERT_REQUIRED
+        if self._for_members:
+            context.sni_callback = partial(_choose_by_name, partial(self._for_members, client_authorities))
         return context
 
     def _modified(self) -> Mapping[Path, int]:
@@ -98,6 +123,17 @@ class Certificate:
     def _reason(self, error: OSError) -> str:
         cause = error.reason if isinstance(error, ssl.SSLError) else f"{error.filename}: {error.strerror}"
         return f"the certificate {self._files.certificate} with the key {self._files.key} cannot be used: {cause}"
+
+
+def _choose_by_name(
+    for_members: Callable[[], ssl.SSLContext | None],
+    connection: ssl.SSLObject | ssl.SSLSocket,
+    name: str | None,
+    _context: object,
+) -> None:
+    """Gives the certificate of the installation's authority to a client that asks for the fixed name of nodes."""
+    if name == NODE_NAME and (context := for_members()):
+        connection.context = context
 
 
 def validity(path: Path) -> tuple[float, float]:

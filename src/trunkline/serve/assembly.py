@@ -5,6 +5,7 @@ from __future__ import annotations
 import asyncio
 import socket
 from collections.abc import Awaitable, Callable
+from dataclasses import replace
 from functools import partial
 
 import uvloop
@@ -28,6 +29,7 @@ from trunkline.documents.ip_text import join_host_port
 from trunkline.engine import Engine
 from trunkline.line_tables.tables import LineTables
 from trunkline.node.disk.state_file import is_backup
+from trunkline.node.loops.authority import AuthorityUpkeep
 from trunkline.node.network import Network
 from trunkline.node.node import Node
 from trunkline.node.reference_nodes import ReferenceNodes
@@ -43,6 +45,7 @@ from trunkline.results.problem_types import XDP_UNUSABLE
 from trunkline.runtime.destinations import is_local, plain_http_warning
 from trunkline.runtime.logs import log, set_up_logs
 from trunkline.runtime.memory import tune_gc
+from trunkline.runtime.signed_certificate import SignedCertificate
 from trunkline.runtime.threads import favor_event_loop
 from trunkline.runtime.tls import Certificate
 from trunkline.serve.console_process import console_running
@@ -50,6 +53,7 @@ from trunkline.serve.http import HttpServer, HttpSockets
 from trunkline.serve.listening import InheritedSockets
 from trunkline.serve.open_store import SNAPSHOT, STORE, TOKEN, connect, open_store
 from trunkline.serve.options import AUTO
+from trunkline.serve.own_hosts import host_in, own_hosts
 from trunkline.serve.server import Jobs, Server
 from trunkline.serve.settings import Settings
 from trunkline.serve.systemd import Systemd
@@ -79,12 +83,10 @@ def run(
     if not settings.insecure and (warning := plain_http_warning((settings.follow, settings.advertise))):
         log.warning(warning)
 
-    certificate = Certificate(settings.tls) if settings.tls else None
-    sockets = HttpSockets(plain=http, secure=https, certificate=certificate, metrics=metrics)
-
     async def run_server() -> None:
         network = _network(settings, engine, dns)
         node = _create_node(settings, engine, network, takes_over=inherited is not None, answering=answering)
+        sockets = _with_tls(HttpSockets(plain=http, secure=https, metrics=metrics), settings, node)
         url = local_url(http.getsockname())
         _log_xdp_modes(engine, xdp)
         _log_addresses(network, http, metrics, settings)
@@ -103,6 +105,15 @@ def run(
     if dnstap := engine.dnstap_status():
         write_log = log.warning if dnstap.lost else log.info
         write_log(f"dnstap messages of this process: {dnstap.written} written, {dnstap.lost} lost")
+
+
+def _with_tls(sockets: HttpSockets, settings: Settings, node: Node) -> HttpSockets:
+    """Adds the certificates: that of --tls-cert if there is one, and the one that the node signs itself."""
+    signed = SignedCertificate(lambda: node.stored.authority, own_hosts(settings.https, settings.advertise))
+    if settings.tls is None:
+        return replace(sockets, tls=signed.listening_context())
+    certificate = Certificate(settings.tls, host_in(settings.advertise), signed.current)
+    return replace(sockets, tls=certificate.context, certificate=certificate)
 
 
 def _network(settings: Settings, engine: Engine, dns: tuple[tuple[str, int], ...]) -> Network:
@@ -140,6 +151,8 @@ def _create_node(settings: Settings, engine: Engine, network: Network, *, takes_
         send_alert=sender(settings.destinations),
         resolve=HostResolver(settings.resolvers).resolve,
     )
+    needs_authority = bool(settings.https) and not settings.tls
+    node.loops.add(AuthorityUpkeep(node.documents, settings.authority, is_needed=needs_authority))
     reference_nodes = ReferenceNodes(node.place)
     prober.reach.node_urls = lambda: reference_nodes.urls(node.allowed)
     return node
@@ -203,7 +216,7 @@ def _share(settings: Settings, url: str, members: Members) -> Mesh | ReplicaSet:
     """
     if settings.store:
         secret = local_secret(settings.state / TOKEN)
-        return Mesh(members.node, members, url=settings.advertise or url, secret=secret)
+        return Mesh(members.node, members, url=settings.advertise or url, secret=secret, authority=settings.authority)
     return ReplicaSet(
         members.node,
         members,
@@ -212,6 +225,7 @@ def _share(settings: Settings, url: str, members: Members) -> Mesh | ReplicaSet:
         state=settings.state,
         secret=partial(local_secret, settings.state / TOKEN),
         connect=partial(connect, settings),
+        authority=settings.authority,
     )
 
 
@@ -242,6 +256,8 @@ def _log_addresses(network: Network, http: socket.socket, metrics: socket.socket
     if network.dns_proxy:
         addresses = ", ".join(join_host_port(host, port) for host, port in network.dns_proxy)
         log.info(f"PROXY protocol on {addresses}, from {', '.join(network.trusted_proxies)}")
+    if settings.https and not settings.tls:
+        log.info(f"HTTPS on {join_host_port(*settings.https)}, with a certificate of the installation's authority")
     if metrics:
         log.info(f"metrics and health on {_address_of(metrics)}")
     log.info(f"DNS on {dns}; HTTP on {_address_of(http)}; state in {settings.state}")

@@ -42,13 +42,14 @@ DRAIN_TIMEOUT = 2
 
 @dataclass(frozen=True, slots=True)
 class HttpSockets:
-    """The listening sockets: the API over plain HTTP, the API over HTTPS if there is a certificate, and an optional
-    socket that serves only metrics and health."""
+    """The listening sockets: the API over plain HTTP, the API over HTTPS with the context `tls`, and an optional
+    socket that serves only metrics and health. `certificate` follows the files of --tls-cert, if there are any."""
 
     plain: socket.socket
     secure: socket.socket | None = None
     certificate: Certificate | None = None
     metrics: socket.socket | None = None
+    tls: ssl.SSLContext | None = None
 
     @property
     def all(self) -> list[socket.socket]:
@@ -83,8 +84,8 @@ class HttpServer(uvicorn.Server):
     async def startup(self, sockets: list[socket.socket] | None = None) -> None:
         """Listens on all sockets. uvicorn alone would use the same application and TLS settings for all of them."""
         await super().startup([self._sockets.plain])
-        if self._sockets.secure and self._sockets.certificate:
-            await self._listen(self._sockets.secure, self.config, self._sockets.certificate.context)
+        if self._sockets.secure and self._sockets.tls:
+            await self._listen(self._sockets.secure, self.config, self._sockets.tls)
         if self._sockets.metrics and self._metrics_config:
             self._metrics_config.load()
             await self._listen(self._sockets.metrics, self._metrics_config)

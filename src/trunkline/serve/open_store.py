@@ -8,7 +8,7 @@ from pathlib import Path
 
 from trunkline.control.internal_documents import create_internal_documents
 from trunkline.control.tokens import LOCAL, local_name, local_secret
-from trunkline.documents.node_documents import ClusterNode
+from trunkline.documents.node_documents import Authority, ClusterNode
 from trunkline.errors import StoreNotWritable, StoreUnreadable, TrunklineError, Unauthorized
 from trunkline.node.disk.documents_file import DOCUMENTS
 from trunkline.reasons.reason import Reason
@@ -32,14 +32,22 @@ async def open_store(settings: Settings) -> Store:
     may_create = bool(settings.store or settings.follow) or is_new
     store = ReplicatedStore(await asyncio.to_thread(SqliteStore.open, path, create=may_create))
     try:
+        await _trust_stored_authority(store, settings)
         is_shared = await _start(store, settings)
         if is_new and is_shared:
+            await _trust_stored_authority(store, settings)  # the store has its first copy now
             await _refuse_taken_name(store, settings)
         await _create_internal_documents(store, settings, is_shared=is_shared)
     except BaseException:
         await store.close()  # an open store would lock out the next attempt
         raise
     return store
+
+
+async def _trust_stored_authority(store: Store, settings: Settings) -> None:
+    """Lets the node verify other nodes before it has read all documents. A restored store has no authority.pem yet."""
+    for stored in (await store.read(Authority.kind)).documents:
+        settings.authority.certificate = str(stored.body["certificate"])
 
 
 async def _start(store: ReplicatedStore, settings: Settings) -> bool:
@@ -64,7 +72,7 @@ def connect(settings: Settings, url: str) -> RemoteNode:
     tokens of all other nodes.
     """
     secret = settings.follow_token or local_secret(settings.state / TOKEN)
-    return RemoteNode(url, secret, settings.process)
+    return RemoteNode(url, secret, settings.process, settings.authority)
 
 
 def _is_new(path: Path) -> bool:
@@ -90,7 +98,7 @@ async def _refuse_taken_name(store: Store, settings: Settings) -> None:
         return
     secret = await asyncio.to_thread(local_secret, settings.state / TOKEN)
     try:
-        await RemoteNode(url, secret).revision()
+        await RemoteNode(url, secret, authority=settings.authority).revision()
     except Unauthorized:
         raise StoreUnreadable(Reason("node_name_taken", name=settings.place, url=url)) from None
     except TrunklineError:

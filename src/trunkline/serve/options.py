@@ -251,8 +251,10 @@ def read_tls(certificate: Path | None, key: Path | None, client_ca: Path | None)
         from trunkline.runtime.tls_files import TlsFiles
 
         return TlsFiles(certificate, key, client_ca)
-    if certificate or key or client_ca:
+    if certificate or key:
         raise typer.BadParameter("--tls-cert and --tls-key go together")
+    if client_ca:
+        raise typer.BadParameter("--tls-client-ca needs --tls-cert and --tls-key")
     return None
 
 
@@ -260,10 +262,8 @@ def console_tls(tls: TlsFiles | None, https: str | None, console: tuple[str, int
     """The certificate of the node's console. A console on a loopback address uses none, because the certificate is not
     issued for that address.
 
-    Raises a usage error if --https has no certificate, or if nothing uses the certificate.
+    Raises a usage error if nothing uses the certificate.
     """
-    if https and not tls:
-        raise typer.BadParameter("--https needs --tls-cert and --tls-key")
     if console:
         host, _ = console
         if not ip_address(host).is_loopback:

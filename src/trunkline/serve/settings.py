@@ -10,8 +10,10 @@ from typing import Annotated
 import typer
 
 from trunkline.cli.session import Insecure
+from trunkline.runtime.trusted_authority import TrustedAuthority
 from trunkline.serve import options
 from trunkline.serve.dnstap_option import read_dnstap
+from trunkline.serve.own_hosts import https_url
 from trunkline.serve.proxy_options import read_proxy_options
 
 DEFAULT_DNS = "127.0.0.1:5300"
@@ -26,6 +28,7 @@ class Settings:
     `dns_proxy` has the addresses of --dns-proxy and the networks of --dns-proxy-from.
     `dnstap` is the kind and the target of --dnstap, or None.
     `tls` is the certificate for `https`. `console_tls` is the console's certificate; without one it uses plain HTTP.
+    `authority` is the authority under which the node verifies other nodes; it follows the store.
     `identity` is the user to run as once the ports are open.
     `references` are (address, port or None), see trunkline.checks.reach.Reference.
     `destinations` are the networks to which the node's health checks and alerts may connect.
@@ -83,7 +86,11 @@ class Settings:
             str, typer.Option(help="ADDRESS:PORT of the HTTP API, or unix:PATH for a Unix socket.")
         ] = "127.0.0.1:8300",
         https: Annotated[
-            str | None, typer.Option(help="ADDRESS:PORT of the same API with TLS; needs a certificate.")
+            str | None,
+            typer.Option(
+                help="ADDRESS:PORT of the same API with TLS. Without --tls-cert, the node signs its certificate with "
+                "the installation's own authority."
+            ),
         ] = None,
         tls_cert: options.TlsCertificate = None,
         tls_key: options.TlsKey = None,
@@ -132,7 +139,9 @@ class Settings:
         advertise: Annotated[
             str,
             typer.Option(
-                metavar="URL", help="The URL at which the other nodes reach this API; default: that of --http."
+                metavar="URL",
+                help="The URL at which the other nodes reach this API; default: that of --https if it is one address "
+                "and there is no --tls-cert, or else that of --http.",
             ),
         ] = "",
         hostname: Annotated[
@@ -187,6 +196,9 @@ class Settings:
         self.store = options.read_store(store, follow)
         self.follow = options.read_node_url("--follow", follow)
         self.advertise = options.read_node_url("--advertise", advertise)
+        if not (self.advertise or self.tls):  # a certificate file is rarely valid for a bare address
+            self.advertise = https_url(self.https)
+        self.authority = TrustedAuthority(state)
         self.place = options.read_place(place, alone=not (store or follow))
         self.hostname = options.read_ascii(hostname)
         self.nsid = options.read_ascii(nsid)

@@ -1,4 +1,4 @@
-"""Commands that operate the running node: brake, cookies, alerts test, healthcheck."""
+"""Commands that operate the running node: brake, cookies, authority, alerts test, healthcheck."""
 
 from __future__ import annotations
 
@@ -77,6 +77,29 @@ def _render_cookies(status: CookieStatus) -> Output:
         yield Text("clients get no cookies yet: a node creates the secret when it starts")
     else:
         yield Text(f"clients get cookies, made with a secret created at {format_time(status.since)}")
+
+
+def authority(
+    session: Session,
+    action: Annotated[
+        str | None, typer.Argument(metavar="[replace]", help="Change all nodes and agents to a new authority.")
+    ] = None,
+    reason: Reason = "",
+) -> None:
+    """Print the certificate of the authority with which the nodes sign their own, or replace the authority.
+
+    For example: trunkline authority replace --reason 'ns2 was removed'
+    """
+    if is_requested("authority", ("replace",), action, reason):
+        result = session.client.replace_authority(why=reason)
+        lines = [
+            Text(f"replaced; revision {result.revision}: nodes and agents change to the new authority by themselves"),
+            Text("renew open invitations, and your copies of the certificate: trunkline authority > authority.pem"),
+        ]
+        session.print(result, lines)
+    else:
+        status = session.client.authority()
+        session.print(status, status.certificate.splitlines())
 
 
 def healthcheck(session: Session) -> None:

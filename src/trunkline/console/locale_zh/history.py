@@ -74,6 +74,7 @@ WORDS = {
     "Location": "探测点",
     "Active member": "当前成员",
     "Last available addresses": "最后可用地址",
+    "Certificate authority": "证书颁发机构",
     "DNS secret": "DNS 密钥",
     "Release": "放行切换保护",
     "Contact": "联系人",

@@ -25,6 +25,7 @@ TEXTS = {
     "change_token_created": Text("token created", "创建令牌"),
     "change_token_revoked": Text("token revoked", "吊销令牌"),
     "change_folder_token": Text("token of the state folder", "状态目录的令牌"),
+    "change_authority": Text("certificate authority of the nodes", "节点的证书颁发机构"),
     "change_cookie_secret": Text("secret of cookies", "Cookie 密钥"),
     "change_restored": Text("restored from a backup", "从备份恢复"),
     "change_node_joined": Text("a node joined", "有节点加入"),

@@ -71,6 +71,12 @@ TEXTS = {
         "{error}; HTTPS continues with the previous certificate",
         "{error}；HTTPS 继续使用之前的证书",
     ),
+    "certificate_lacks_names": Text(
+        "the changed certificate {path} is not valid for {names:, }; HTTPS continues with the previous certificate | "
+        "correct the file, or restart the process if the names are meant to change",
+        "更新后的证书 {path} 对 {names:、} 无效；HTTPS 继续使用之前的证书 | "
+        "请更正该文件；如果确实要更换名称，请重启进程",
+    ),
     "certificate_ends": Text(
         "the certificate {path} is valid until {at}: renew it, or agents, other nodes and browsers cannot connect any "
         "more",

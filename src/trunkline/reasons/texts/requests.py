@@ -188,6 +188,11 @@ TEXTS = {
         "the change conflicts with a newer write at another node: {cause}",
         "该变更与另一节点上较新的写入冲突：{cause}",
     ),
+    "no_authority": Text(
+        "this installation has no authority of its own | the first invitation creates it, or a node that starts with "
+        "--https and without --tls-cert",
+        "本部署还没有自己的证书颁发机构 | 首次发出邀请，或节点带 --https 而不带 --tls-cert 启动时，会自动创建",
+    ),
     "no_cookie_secret": Text(
         "there is no cookie secret yet: a node makes one at its start",
         "尚无 Cookie 密钥：节点启动时会生成",

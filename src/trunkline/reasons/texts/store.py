@@ -259,6 +259,30 @@ TEXTS = {
         "{url} does not return JSON: is it a trunkline node?",
         "{url} 返回的不是 JSON：请确认该地址是 trunkline 节点",
     ),
+    "authority_unknown": Text(
+        "the certificate of {url} is from an unknown authority | set {variable} to a file with that authority's "
+        "certificate; for a node without --tls-cert, `trunkline authority` on its machine prints it",
+        "{url} 的证书来自未知的颁发机构 | 请将 {variable} 设为该机构的证书文件；"
+        "如果节点未使用 --tls-cert，可在其机器上运行 `trunkline authority` 输出该证书",
+    ),
+    "authority_of_others": Text(
+        "the certificate of {url} is not from this installation's authority, nor from another trusted one | if that "
+        "node was reinstalled or restored, join it with a new invitation; for a private authority, set {variable}",
+        "{url} 的证书既不是本部署的颁发机构签发的，也不是其他受信任的机构签发的 | "
+        "如果该节点经过重装或恢复，请用新的邀请重新加入；如果使用私有颁发机构，请设置 {variable}",
+    ),
+    "authority_damaged": Text(
+        "{path} contains no certificate | replace it with the output of `trunkline authority` on a node",
+        "{path} 中没有证书 | 请用节点上 `trunkline authority` 的输出替换该文件",
+    ),
+    "authority_not_saved": Text(
+        "the authority's certificate cannot be saved in {path}: {error}",
+        "无法将颁发机构的证书保存到 {path}：{error}",
+    ),
+    "certificate_refused": Text(
+        "the certificate of {url} is refused: {error} | check its names and dates, and the clocks of both machines",
+        "{url} 的证书被拒绝：{error} | 请检查证书的名称和有效期，以及两台机器的时钟",
+    ),
     "authorities_unreadable": Text(
         "cannot read the trusted certificates: {error} | is {variable} correct?",
         "无法读取受信任的证书：{error} | 请检查 {variable} 是否正确",

@@ -1,0 +1,124 @@
+"""How a client verifies a node. There are two ways, and a node is accepted if one of them succeeds:
+
+by the installation's authority   for the fixed name of all nodes
+by the host in the URL            under the public authorities, or those of TRUNKLINE_CA_CERT
+
+The second way reaches proxies, and nodes of earlier releases. Nothing is sent before a handshake has succeeded.
+"""
+
+from __future__ import annotations
+
+import ssl
+import threading
+from collections.abc import Callable, Iterator
+from typing import Any
+
+import httpx
+
+from trunkline.authority import AUTHORITY_NAME, member_context
+from trunkline.client.tls import AUTHORITIES, load_client_certificate, named_authorities, tls_context
+from trunkline.errors import Unreachable
+from trunkline.reasons.reason import Reason
+from trunkline.runtime.trusted_authority import TrustedAuthority
+
+UNKNOWN_AUTHORITY = frozenset({2, 7, 18, 19, 20, 21})
+"""OpenSSL's results of a verification that found no way to a trusted authority."""
+
+
+class _ChosenContext(ssl.SSLContext):
+    """The context that httpx keeps. It hands each new connection to the context that the calling thread has chosen."""
+
+    choice: threading.local
+
+    def wrap_socket(self, *args: Any, **options: Any) -> ssl.SSLSocket:
+        context: ssl.SSLContext = self.choice.context
+        return context.wrap_socket(*args, **options)
+
+    def wrap_bio(self, *args: Any, **options: Any) -> ssl.SSLObject:
+        context: ssl.SSLContext = self.choice.context
+        return context.wrap_bio(*args, **options)
+
+
+class NodeTrust:
+    """Verifies the node at one URL. Give `context` to httpx, and make each request with `send`."""
+
+    def __init__(self, url: str, authority: TrustedAuthority | None) -> None:
+        """Raises Unreachable if a file that the environment names cannot be used."""
+        self.context = _ChosenContext(ssl.PROTOCOL_TLS_CLIENT)
+        self.context.choice = threading.local()
+        self._url = url
+        self._authority = authority
+        self._by_host = tls_context()
+        self._named_certificates = "".join(_own_authorities(self._by_host)) if named_authorities() else ""
+        self._by_authority: tuple[str, ssl.SSLContext] | None = None
+        self._prefers_host = False
+
+    def send(self, request: Callable[[], httpx.Response]) -> httpx.Response:
+        """Makes the request. If its handshake fails, makes it again the other way, and remembers the way that works.
+
+        Raises Unreachable if the certificate is refused, or else the error of httpx.
+        """
+        failures = []
+        for context in self._contexts():
+            self.context.choice.context = context
+            try:
+                response = request()
+            except httpx.ConnectError as error:
+                if not isinstance(_cause_of(error), ssl.SSLError | ConnectionResetError):
+                    raise
+                failures.append(error)
+            else:
+                self._prefers_host = context is self._by_host
+                return response
+        raise self._refusal(failures) or failures[0]
+
+    def _contexts(self) -> list[ssl.SSLContext]:
+        by_authority = self._authority_context()
+        if by_authority is None:
+            return [self._by_host]
+        return [self._by_host, by_authority] if self._prefers_host else [by_authority, self._by_host]
+
+    def _authority_context(self) -> ssl.SSLContext | None:
+        """The context for the authority that is known now; None if there is none."""
+        certificates = self._member_certificate() or self._named_certificates
+        if not certificates:
+            return None
+        if self._by_authority and self._by_authority[0] == certificates:
+            return self._by_authority[1]
+        try:
+            context = member_context(certificates)
+        except ssl.SSLError:
+            assert self._authority, "OpenSSL has read the named certificates already"
+            raise Unreachable(Reason("authority_damaged", path=str(self._authority.path))) from None
+        load_client_certificate(context)
+        self._by_authority = certificates, context
+        return context
+
+    def _member_certificate(self) -> str:
+        return self._authority.certificate if self._authority else ""
+
+    def _refusal(self, failures: list[httpx.ConnectError]) -> Unreachable | None:
+        """The error that explains these failed handshakes best; None if no certificate was refused in them."""
+        refusals = [cause for cause in map(_cause_of, failures) if isinstance(cause, ssl.SSLCertVerificationError)]
+        if not refusals:
+            return None
+        for refusal in refusals:
+            if refusal.verify_code not in UNKNOWN_AUTHORITY:
+                error = refusal.verify_message.rstrip(".")
+                return Unreachable(Reason("certificate_refused", url=self._url, error=error))
+        code = "authority_of_others" if self._member_certificate() else "authority_unknown"
+        return Unreachable(Reason(code, url=self._url, variable=AUTHORITIES))
+
+
+def _own_authorities(context: ssl.SSLContext) -> Iterator[str]:
+    """The certificates of trunkline's authorities among those that a context trusts, as PEM."""
+    for certificate in context.get_ca_certs(binary_form=True):
+        if AUTHORITY_NAME.encode() in certificate:
+            yield ssl.DER_cert_to_PEM_cert(certificate)
+
+
+def _cause_of(error: BaseException) -> BaseException:
+    """The error of the socket or of OpenSSL behind an error of httpx."""
+    while not isinstance(error, OSError) and (cause := error.__cause__ or error.__context__):
+        error = cause
+    return error
