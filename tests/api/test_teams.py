@@ -9,7 +9,7 @@ from typing import Any
 
 import pytest
 
-from tests.api.two_teams import SECRET, TwoTeams, configuration, two_teams, zone
+from tests.api.two_teams import NAMES, SECRET, TwoTeams, configuration, two_teams, zone
 from tests.support import given
 from tests.support.given import records
 from trunkline.alerts.channels import may_read_files
@@ -210,6 +210,46 @@ async def test_an_undo_does_not_bring_back_the_secrets_of_others(teams: TwoTeams
     deletion = await teams.do("admin", "DELETE /monitors/shared-secret")
     assert (await teams.send("a", f"POST /undo?revision={removal['revision']}")).status_code == 422
     assert (await teams.send("a", f"POST /undo?revision={deletion['revision']}")).status_code == 403
+
+
+def update_key(secret: str) -> dict[str, Any]:
+    return {"updates": [{"key": {"name": "certbot", "secret": secret}}]}
+
+
+async def test_the_new_team_of_a_zone_neither_reads_nor_restores_its_former_keys(teams: TwoTeams) -> None:
+    present, own, newest = "cHJlc2VudA==", "b3du", "bmV3ZXN0"
+    await teams.do("b", "PATCH /zones/b.example", update_key(SECRET))
+    replacement = await teams.do("admin", "PATCH /zones/b.example", update_key(present))
+    other_field = await teams.do("admin", "PATCH /zones/b.example", {"ttl": 300})
+    handover = [{"name": "a", "names": [*NAMES["a"], "b.example"]}, {"name": "b", "names": NAMES["b"][:-1]}]
+    await teams.do("admin", "POST /apply", {"teams": handover})
+
+    for query in ("", "?changes=5", "?kind=zone&key=b.example"):
+        assert SECRET not in (await teams.send("a", f"GET /history{query}")).text
+    for method in ("GET", "POST"):
+        refused = await teams.send("a", f"{method} /undo?revision={replacement['revision']}")
+        assert (refused.status_code, "may not restore TSIG keys" in refused.text) == (403, True)
+    await teams.do("a", f"POST /undo?revision={other_field['revision']}")
+
+    await teams.do("a", "PATCH /zones/b.example", update_key(own))
+    own_change = await teams.do("a", "PATCH /zones/b.example", update_key(newest))
+    assert f'"{own}"' in (await teams.send("a", "GET /history?kind=zone")).text
+    await teams.do("a", f"POST /undo?revision={own_change['revision']}")
+
+
+@pytest.mark.parametrize(
+    ("key_names", "is_warned"),
+    [([], True), (["buy"], True), (["x.buy"], True), (["_acme-challenge.*"], True), (["www"], False)],
+)
+async def test_a_plan_names_the_keys_that_reach_the_new_names_of_a_team(
+    teams: TwoTeams, key_names: list[str], is_warned: bool
+) -> None:
+    permission = {"key": {"name": "certbot", "secret": SECRET}, "names": key_names}
+    await teams.do("admin", "PATCH /zones/example.com", {"updates": [permission]})
+    handover = {"teams": [{"name": "b", "names": [*NAMES["b"], "buy.example.com"]}]}
+    for route in ("POST /plan", "POST /apply"):
+        warnings = (await teams.do("admin", route, handover))["warnings"]
+        assert ("buy.example.com now belongs to the team b" in str(warnings)) == is_warned
 
 
 async def test_the_idempotency_key_of_another_token_is_a_conflict(teams: TwoTeams) -> None:

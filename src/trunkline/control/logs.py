@@ -11,7 +11,8 @@ from typing import Any, NamedTuple, TypeVar
 from pydantic import TypeAdapter
 
 from trunkline.control.history_groups import MAX_GROUPED_CHANGES, group_changes
-from trunkline.control.roles import Principal, readers, reads_secrets
+from trunkline.control.roles import Principal, is_zone_of_others, readers, reads_secrets
+from trunkline.control.teams.former_owners import FormerOwners
 from trunkline.documents.config import Config
 from trunkline.documents.kind_names import SECTION_OF
 from trunkline.documents.kinds import KINDS
@@ -19,6 +20,7 @@ from trunkline.documents.role import Role
 from trunkline.documents.secrets import body_without_private_key, body_without_secrets
 from trunkline.documents.sign_in import SIGN_IN_AUTHOR
 from trunkline.documents.team import Team
+from trunkline.documents.zones.zone import Zone
 from trunkline.node.events.moments import moment_entry
 from trunkline.node.store_session import StoreSession
 from trunkline.reasons.reason import read_reason
@@ -44,6 +46,7 @@ from trunkline.store.contract import (
     TABLE,
     Body,
     LogEntry,
+    Revision,
     Store,
     StoredChange,
     Write,
@@ -178,22 +181,28 @@ async def history(
     """
 
     def history_entry(write: Write) -> HistoryEntry:
-        visible_changes = [_visible_change(change, reader, documents.config) for change in write.changes]
+        visible_changes = [visibility.of(change, write.revision) for change in write.changes]
         if changes is not None:
             visible_changes = [_without_equal_fields(change) for change in visible_changes]
         return HistoryEntry(write.revision, write.at, write.by, write.why, tuple(visible_changes), write.left_out)
 
     writes = await documents.store.history(changes=changes, not_by=SIGN_IN_AUTHOR, **filters)
+    config = documents.config
+    owners = await FormerOwners.read(documents.store, config) if reader.is_team_operator else FormerOwners(config)
+    visibility = _Visibility(reader, config, owners)
     selects_objects = any(filters.get(name) for name in ("kind", "key", "contains"))
     if changes is None or selects_objects:
         return tuple(map(history_entry, writes))
-    return tuple([replace(history_entry(write), groups=await _groups_of(documents, write, reader)) for write in writes])
+    return tuple(
+        [replace(history_entry(write), groups=await _groups_of(documents, write, visibility)) for write in writes]
+    )
 
 
-async def _groups_of(documents: StoreSession, write: Write, reader: Principal) -> tuple[ChangeGroup, ...]:
+async def _groups_of(documents: StoreSession, write: Write, visibility: _Visibility) -> tuple[ChangeGroup, ...]:
     if len(write.changes) + write.left_out < MIN_GROUPED_CHANGES:
         return ()
-    config = documents.config
+    reader = visibility.reader
+    config = visibility.config
     team_revisions = [config.revisions[Team.kind, name] for name in config.teams] if reader.teams else []
     cache_key = write.revision, write.at, reader.role, reader.teams, tuple(team_revisions)
     if cache_key in _groups_by_write:
@@ -204,7 +213,7 @@ async def _groups_of(documents: StoreSession, write: Write, reader: Principal) -
         changes = writes[0].changes if writes else ()  # the write may have been pruned meanwhile
 
     def reduce(change: StoredChange) -> RecordedChange:
-        return _without_equal_fields(_visible_change(change, reader, config))
+        return _without_equal_fields(visibility.of(change, write.revision))
 
     groups = await asyncio.to_thread(group_changes, changes, reduce)
     if len(_groups_by_write) >= MAX_CACHED_WRITES:
@@ -230,20 +239,27 @@ def _without_equal_fields(change: RecordedChange) -> RecordedChange:
     return RecordedChange(change.kind, change.key, before, after)
 
 
-def _visible_change(change: StoredChange, reader: Principal, config: Config) -> RecordedChange:
-    before = _visible_body(change, change.before, reader, config)
-    after = _visible_body(change, change.after, reader, config)
-    return RecordedChange(change.kind, change.key, before, after)
+class _Visibility(NamedTuple):
+    """What a reader sees of earlier versions of objects. Each version is judged by the team that it had."""
 
+    reader: Principal
+    config: Config
+    owners: FormerOwners
 
-def _visible_body(change: StoredChange, body: Body | None, reader: Principal, config: Config) -> Body | None:
-    if body is None:
-        return None
-    kind = change.kind
-    if kind not in SECTION_OF:
-        return {}
-    fields = fields_of(body)
-    team = fields.get("team")  # each version is judged by the team that it had
-    if reads_secrets(reader, kind, change.key, team, config):
-        return body_without_private_key(fields)
-    return body_without_secrets(kind, fields) if reader.role in readers(kind) else {}
+    def of(self, change: StoredChange, revision: Revision) -> RecordedChange:
+        """A change of the write with this revision, as the reader sees it."""
+        before = self._body(change, change.before, revision - 1)
+        after = self._body(change, change.after, revision)
+        return RecordedChange(change.kind, change.key, before, after)
+
+    def _body(self, change: StoredChange, body: Body | None, revision: Revision) -> Body | None:
+        if body is None:
+            return None
+        kind = change.kind
+        if kind not in SECTION_OF:
+            return {}
+        fields = fields_of(body)
+        was_of_others = kind == Zone.kind and is_zone_of_others(self.reader, change.key, self.owners.at(revision))
+        if reads_secrets(self.reader, kind, change.key, fields.get("team"), self.config) and not was_of_others:
+            return body_without_private_key(fields)
+        return body_without_secrets(kind, fields) if self.reader.role in readers(kind) else {}

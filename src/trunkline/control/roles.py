@@ -16,7 +16,7 @@ from trunkline.documents.node_documents import BrakeRelease
 from trunkline.documents.pool import Address, Pool
 from trunkline.documents.role import Role
 from trunkline.documents.settings import Settings
-from trunkline.documents.team import Team
+from trunkline.documents.team import NameOwners, Team
 from trunkline.documents.zones.keys import ZoneKeys
 from trunkline.documents.zones.zone import Zone
 from trunkline.errors import Forbidden
@@ -113,6 +113,11 @@ def _owns(teams: Collection[str], kind: str, name: str, team: str | None, config
     """Whether these teams own the whole object with this kind, name and team."""
     owners = config.name_owners.teams_within(name) if kind == Zone.kind else {team}
     return all(owner in teams and owner in config.teams for owner in owners)
+
+
+def is_zone_of_others(principal: Principal, name: str, owners: NameOwners) -> bool:
+    """Whether the principal is limited to teams that do not have the whole zone, according to `owners`."""
+    return principal.is_team_operator and not owners.teams_within(name).issubset(principal.teams)
 
 
 def readable_keys(principal: Principal, kind: str, keys: Sequence[str], config: Config) -> Sequence[str]:

@@ -11,6 +11,7 @@ from dataclasses import dataclass
 
 from trunkline.documents.config import Config, Key
 from trunkline.documents.document import Document
+from trunkline.documents.team import NameOwners
 from trunkline.errors import Conflict, DocumentError, Problem, TrunklineError
 from trunkline.reasons.reason import Reason
 from trunkline.store.contract import Edit, IdempotencyKey, Revision
@@ -33,6 +34,8 @@ class Draft:
     """Makes the error for the problems that validation finds."""
     as_sent: Sequence[Document] = ()
     """The objects of `put` before the stored secrets have replaced their placeholders."""
+    former_owners: NameOwners | None = None
+    """For objects from the history: who owned the DNS names at that time."""
 
     @property
     def written(self) -> Sequence[Document]:

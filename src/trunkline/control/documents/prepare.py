@@ -11,7 +11,8 @@ from trunkline.control.documents.authors import with_author
 from trunkline.control.documents.change import Change, Draft
 from trunkline.control.documents.new_problems import find_new_problems
 from trunkline.control.roles import Principal
-from trunkline.control.teams.rights import authorise_team, refuse_foreign_secrets
+from trunkline.control.teams.handover import warn_of_handovers
+from trunkline.control.teams.rights import authorise_team, refuse_foreign_secrets, refuse_former_keys
 from trunkline.documents.config import Config, Key
 from trunkline.documents.contact_group import ContactGroup
 from trunkline.documents.document import Document
@@ -58,6 +59,8 @@ def prepare(cluster: Cluster, change: Change, principal: Principal, present: Con
     # Rights are checked first: if the caller may not make the change, a list of its problems would only mislead.
     refuse_foreign_secrets(principal, draft.as_sent, present)
     authorise_team(principal, present, after, changed_keys)
+    if draft.former_owners:
+        refuse_former_keys(principal, draft.put, draft.former_owners, present)
 
     keys_to_check = None if change.covers_all else changed_keys  # None checks all objects
     problems = find_new_problems(present, after, keys_to_check, draft.put)
@@ -67,6 +70,7 @@ def prepare(cluster: Cluster, change: Change, principal: Principal, present: Con
     if problems := list(cluster.unreadable_by_others(changed)):
         raise DocumentError(problems)
     change.expected.require_of_object(present)
+    draft = replace(draft, warnings=(*draft.warnings, *warn_of_handovers(present, after, changed_keys)))
     return PreparedChange(present, after, draft, changed_keys)
 
 

@@ -11,6 +11,7 @@ from trunkline.control.documents.authors import without_author
 from trunkline.control.documents.change import Change, Draft
 from trunkline.control.documents.prepare import key_of
 from trunkline.control.documents.submit import wait_for_unknown_revision
+from trunkline.control.teams.former_owners import FormerOwners
 from trunkline.documents.config import Config, Key
 from trunkline.documents.document import Document
 from trunkline.documents.kind_names import SECTION_OF
@@ -21,7 +22,7 @@ from trunkline.documents.reading.read import read_document
 from trunkline.documents.rename import RENAMABLE, RENAMED_ALONG
 from trunkline.documents.settings import DEFAULT_SETTINGS, Settings
 from trunkline.documents.silence import Silence
-from trunkline.documents.team import TeamObject
+from trunkline.documents.team import NameOwners, TeamObject
 from trunkline.documents.zones.secondary_zone import with_stored_records
 from trunkline.errors import DocumentError, NotFound, Problem
 from trunkline.node.node import Node
@@ -54,10 +55,12 @@ async def undo(node: Node, revision: Revision) -> Change:
     writes = await node.store.history(before=revision + 1, limit=1)
     if not writes or writes[0].revision != revision:
         raise NotFound(Reason("not_in_history", revision=revision))
-    return Change(partial(_derive, writes[0]), reason=str(Reason("change_undone", revision=revision)), covers_all=True)
+    owners = await FormerOwners.read(node.store, node.stored)
+    derive = partial(_derive, writes[0], owners.at(revision - 1))
+    return Change(derive, reason=str(Reason("change_undone", revision=revision)), covers_all=True)
 
 
-def _derive(write: Write, present: Config) -> Draft:
+def _derive(write: Write, former_owners: NameOwners, present: Config) -> Draft:
     configured_objects = _restore_configured_objects(write, present)
     internal_objects = _restore_renamed_internal_objects(write, present)
     put = _differing(configured_objects.values(), present)
@@ -66,7 +69,7 @@ def _derive(write: Write, present: Config) -> Draft:
     deleted = [key for key, document in restored.items() if document is None and key in present.documents]
     if not (put or carried_over or deleted):
         raise DocumentError([Problem("", "", Reason("nothing_to_undo", revision=write.revision))])
-    return Draft(put=put, deleted=deleted, carried_over=carried_over, refusal=_refusal)
+    return Draft(put=put, deleted=deleted, carried_over=carried_over, refusal=_refusal, former_owners=former_owners)
 
 
 def _differing(documents: Iterable[Document | None], present: Config) -> list[Document]:

@@ -8,7 +8,7 @@ from itertools import islice
 
 from trunkline.alerts.channels import may_read_files
 from trunkline.control.documents.record_changes import record_differences
-from trunkline.control.roles import MAX_NAMED_OBJECTS, Principal, is_owned
+from trunkline.control.roles import MAX_NAMED_OBJECTS, Principal, is_owned, is_zone_of_others
 from trunkline.control.teams.names import ForeignName, NameRights
 from trunkline.documents.access_domain import AccessDomain
 from trunkline.documents.config import Config, Key
@@ -20,6 +20,7 @@ from trunkline.documents.node_documents import ActiveMember, LastGood, Ranking
 from trunkline.documents.pool import Address
 from trunkline.documents.reading.secret_values import HIDDEN
 from trunkline.documents.secrets import without_secrets
+from trunkline.documents.team import NameOwners
 from trunkline.documents.zones.keys import ZoneKeys
 from trunkline.documents.zones.zone import RECORD_FIELDS, Zone
 from trunkline.errors import Forbidden
@@ -55,6 +56,21 @@ def refuse_foreign_secrets(principal: Principal, sent: Iterable[Document], confi
         if not is_owned(stored, principal.teams, config):
             title = Reason("document", kind=document.kind, name=document.key)
             raise Forbidden(Reason("secret_of_others", name=principal.name, document=title, placeholder=HIDDEN))
+
+
+def refuse_former_keys(principal: Principal, restored: Iterable[Document], owners: NameOwners, config: Config) -> None:
+    """Raises Forbidden if a team member restores TSIG keys from a time when the zone was not all theirs. `owners` are
+    those of that time."""
+    for zone in restored:
+        if not isinstance(zone, Zone) or not is_zone_of_others(principal, zone.name, owners):
+            continue
+        if not _tsig_secrets(zone) <= _tsig_secrets(config.zones.get(zone.name)):
+            raise Forbidden(Reason("keys_of_former_owner", name=principal.name, zone=zone.name))
+
+
+def _tsig_secrets(zone: Zone | None) -> set[str]:
+    keys = (zone.tsig, *(permission.key for permission in zone.updates)) if zone else ()
+    return {key.secret for key in keys if key}
 
 
 def require_owned(principal: Principal, document: Document, config: Config) -> None:

@@ -59,6 +59,12 @@ class UpdatePermission(Part):
         """Whether the holder may change records of this name in the zone `origin`."""
         return not self.names or any(_covers(pattern, name, origin) for pattern in self.names)
 
+    def reaches(self, name: dns.name.Name, origin: dns.name.Name) -> bool:
+        """Whether the holder may change records of this name, or of any name below it."""
+        return self.covers(name, origin) or any(
+            _is_pattern(entry) or dns.name.from_text(entry, origin).is_subdomain(name) for entry in self.names
+        )
+
     def allows(self, type_: RdataType) -> bool:
         """Whether the holder may change records of this type."""
         if self.types:

@@ -46,6 +46,21 @@ TEXTS = {
         "a URL in the contact group {name} that could read files of the node, which only an admin may enter",
         "联系人 {name} 中可能读取节点文件的 URL（只有管理员可以填写）",
     ),
+    "keys_of_former_owner": Text(
+        "the token {name} may not restore TSIG keys that the zone {zone} had before it belonged to its teams | "
+        "set a new key, or ask an admin",
+        "令牌 {name} 不能恢复区域 {zone} 在归属其团队之前使用的 TSIG 密钥 | 请设置新密钥，或联系管理员",
+    ),
+    "keys_reach_team": Text(
+        "{name} now belongs to the team {team}, but the holders of these keys can still change it: {keys:, } | "
+        "replace the keys, or limit their `names`",
+        "{name} 现在属于团队 {team}，但以下密钥的持有者仍可修改该域名：{keys:、} | 请更换密钥，或限制其 `names`",
+    ),
+    "primaries_reach_team": Text(
+        "{name} now belongs to the team {team}, but its records still come from {servers:, } | "
+        "check who can change the zone at these servers",
+        "{name} 现在属于团队 {team}，但其记录仍来自 {servers:、} | 请确认谁能在这些服务器上修改该区域",
+    ),
     "secret_of_others": Text(
         "the token {name} may not send a secret for {document}, which its teams do not own | "
         "write {placeholder} in place of each secret, as `trunkline export` does",
