@@ -42,6 +42,15 @@ REQUESTS = [
     ("b", "POST /sign_out", None, {"event": "sign_out", "outcome": "refused", "user": "b", "role": "operator"}),
     ("b", "POST /sign_in/confirm", {"ticket": "t", "code": "c"}, {"event": "sign_in", "user": "b"}),
     ("b", "POST /logins", None, {"event": "sign_in", "outcome": "accepted", "user": "b"}),
+    (
+        "a",
+        "GET /deletion?kind=access_domain&key=www.shop.example.com/A",
+        None,
+        {"code": "team_refused", "dry_run": True},
+    ),
+    ("admin", "GET /replication/documents", None, {"event": "read_secrets", "outcome": "accepted", "user": "admin"}),
+    ("admin", "GET /replication/history?before=9", None, {"event": "read_secrets", "outcome": "accepted"}),
+    ("operator", "GET /replication/documents", None, {"event": "read_secrets", "outcome": "refused"}),
     ("guessed", "POST /logins", None, {"event": "sign_in", "outcome": "refused"}),
 ]
 

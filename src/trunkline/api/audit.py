@@ -9,7 +9,9 @@ from fastapi import Request
 from fastapi.exceptions import RequestValidationError
 from starlette.exceptions import HTTPException
 
+from trunkline.api.access import Caller
 from trunkline.api.errors import client_address
+from trunkline.documents.role import Role
 from trunkline.reasons.reason import text
 from trunkline.runtime.audit import Entry, Event, audited
 
@@ -50,4 +52,14 @@ async def audit_login(request: Request) -> AsyncIterator[None]:
 async def audit_sign_out(request: Request) -> AsyncIterator[None]:
     """Like `audit_change`, for a sign-out."""
     with audited_request(request, "sign_out"):
+        yield
+
+
+async def audit_secrets(request: Request, caller: Caller) -> AsyncIterator[None]:
+    """Audits a request for the store's contents with all secrets, unless a replica sends it, as it does all day."""
+    if caller.role is Role.REPLICA:
+        yield
+        return
+    with audited_request(request, "read_secrets") as entry:
+        caller.sign(entry)
         yield

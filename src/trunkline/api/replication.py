@@ -12,6 +12,7 @@ from pydantic import TypeAdapter, ValidationError
 
 from trunkline.api.access import ThisNode
 from trunkline.api.activity import MAX_WAIT, until_shutdown
+from trunkline.api.audit import audit_secrets
 from trunkline.api.bodies import read_bytes, respond
 from trunkline.api.nodes import members_of
 from trunkline.api.router import V1Router
@@ -65,14 +66,20 @@ MAX_CLOCK_LEAD = 60.0
 
 
 @router.add(
-    "GET /replication/documents", REPLICAS, "The configuration with secrets, and the last write", response_model=Copy
+    "GET /replication/documents",
+    REPLICAS,
+    "The configuration with secrets, and the last write",
+    response_model=Copy,
+    audit=audit_secrets,
 )
 async def read_copy(node: ThisNode) -> Response:
     """For a new replica, or a replica that was away for longer than the history lasts."""
     return await asyncio.to_thread(respond, await copy_of(node.store))
 
 
-@router.add("GET /replication/writes", REPLICAS, "The next writes after a revision", response_model=Writes)
+@router.add(
+    "GET /replication/writes", REPLICAS, "The next writes after a revision", response_model=Writes, audit=audit_secrets
+)
 async def read_writes(
     request: Request,
     node: ThisNode,
@@ -95,7 +102,11 @@ async def read_writes(
 
 
 @router.add(
-    "GET /replication/history", REPLICAS, "Earlier writes, for a new replica", response_model=tuple[SentWrite, ...]
+    "GET /replication/history",
+    REPLICAS,
+    "Earlier writes, for a new replica",
+    response_model=tuple[SentWrite, ...],
+    audit=audit_secrets,
 )
 async def read_earlier_writes(
     request: Request,
@@ -127,7 +138,7 @@ async def read_revision(node: ThisNode) -> Revision:
     return await node.store.revision()
 
 
-@router.add("GET /replication/written", REPLICAS, "The write with a client token")
+@router.add("GET /replication/written", REPLICAS, "The write with a client token", audit=audit_secrets)
 async def read_written(
     node: ThisNode,
     token: Annotated[str, Query(min_length=1, max_length=64)],

@@ -16,6 +16,7 @@ from trunkline.replication.remote_node import ROLE_TIMEOUT, RemoteNode
 from trunkline.replication.replicated_store import ReplicatedStore
 from trunkline.replication.unreplicated import give_up_own_writes
 from trunkline.results.nodes import NodeRole
+from trunkline.runtime.audit import audited
 from trunkline.runtime.logs import log
 from trunkline.store.contract import Contents, Revision
 from trunkline.store.document_codec import edit_of
@@ -219,6 +220,10 @@ class NodeRoles:
         except StoreUnreadable:
             self._set_role(former_promotion)
             raise
+        with audited() as entry:
+            entry.user = entry.user or promotion.node
+            entry.revision = revision
+            entry.name_objects([(edit.kind, edit.key) for edit in edits])
         self._ahead.clear()  # with the promotion, an operator has decided whose documents count
         return revision
 

@@ -21,7 +21,7 @@ from trunkline.errors import DocumentError, NotReady, StoreUnreadable, Trunkline
 from trunkline.reasons.reason import Reason, reason_of, text
 from trunkline.runtime.logs import AUDIT
 
-Event = Literal["change", "sign_in", "sign_out"]
+Event = Literal["change", "sign_in", "sign_out", "read_secrets"]
 Outcome = Literal["accepted", "refused", "failed"]
 
 MAX_OBJECTS = 50

@@ -19,7 +19,7 @@ from trunkline.control.roles import Principal
 from trunkline.documents.config import Key, affected_domains
 from trunkline.documents.pool import Address
 from trunkline.documents.staged import staged_changes
-from trunkline.errors import Problem
+from trunkline.errors import Forbidden, Problem
 from trunkline.health.assignment import may_change_verdicts
 from trunkline.impact.analyses import dead_ends_of
 from trunkline.impact.dead_ends import causes
@@ -34,6 +34,7 @@ from trunkline.results.answers import AnswerChange
 from trunkline.results.documents import ApplyResult, Plan
 from trunkline.results.harm import Harm
 from trunkline.results.traffic import Loads
+from trunkline.runtime.audit import audited
 from trunkline.snapshot.compile import Compiled
 from trunkline.snapshot.state import EngineState
 
@@ -49,7 +50,13 @@ async def plan(node: Node, change: Change, principal: Principal) -> Plan:
     """
     stored = node.stored
     present = await read_present(node)
-    prepared = await asyncio.to_thread(prepare, node.cluster, change, principal, stored)
+    try:
+        prepared = await asyncio.to_thread(prepare, node.cluster, change, principal, stored)
+    except Forbidden:
+        with audited() as entry:  # commands and the console plan first, so they never send a forbidden change
+            principal.sign(entry)
+            entry.dry_run = True
+            raise
     return await asyncio.to_thread(_plan, present, prepared)
 
 
