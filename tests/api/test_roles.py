@@ -247,7 +247,8 @@ def test_an_export_without_secrets_can_be_applied(gtm: Client, node: NodeProcess
 
 def test_a_plan_hides_the_changes_of_contact_groups(gtm: Client, viewer: Client) -> None:
     gtm.apply([GROUP, address("a")])
-    guessed = ContactGroup.model_validate({"name": "on-call", "channels": [{"url": "json://127.0.0.1:1/guessed"}]})
+    channel = {"title": "new", "url": "json://127.0.0.1:1/guessed"}
+    guessed = ContactGroup.model_validate({"name": "on-call", "channels": [channel]})
     hidden = FieldChange("channels", "(hidden)", "(hidden)")
     moved = FieldChange("endpoint", "192.0.2.1", "192.0.2.9")
     for client in (gtm, viewer):

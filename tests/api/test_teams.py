@@ -189,6 +189,35 @@ async def test_no_response_confirms_a_guess_of_a_secret(teams: TwoTeams, token: 
         assert to_right.text == to_wrong.text, right
 
 
+async def test_the_plan_of_a_viewer_confirms_no_guess_and_says_so(teams: TwoTeams) -> None:
+    def with_new_header(guess: str) -> Any:
+        sections = with_secret(guess)
+        sections["monitors"][-1]["headers"]["X-Api-Key"] = "new"
+        return sections
+
+    to_right = await teams.do("viewer", "POST /plan", with_new_header(SECRET))
+    assert to_right == await teams.do("viewer", "POST /plan", with_new_header("d3JvbmctZ3Vlc3M="))
+    assert [change["key"] for change in to_right["documents"]] == ["shared-secret"]
+    assert "secrets were not compared" in str(to_right["warnings"])
+
+
+@pytest.mark.parametrize(
+    ("fields", "shown"),
+    [
+        ({"protocol": "http", "path": "/health?token=hunter2"}, {"path": "/health?(hidden)"}),
+        ({"protocol": "http", "path": "/auth/health?full=1"}, {"path": "/auth/health?full=1"}),
+        ({"protocol": "tcp", "port": 6379, "send": f"hex: {b'AUTH hunter2'.hex(' ')}"}, {"send": "(hidden)"}),
+    ],
+)
+async def test_credentials_in_a_query_or_in_hexadecimal_are_secret(teams: TwoTeams, fields: Any, shown: Any) -> None:
+    await teams.do("admin", "PUT /monitors/new", {"name": "new", **fields})
+    body = await teams.do("viewer", "GET /monitors/new")
+    (write,) = await teams.do("viewer", "GET /history?kind=monitor&key=new")
+    assert shown.items() <= body.items()
+    assert shown.items() <= write["changes"][0]["after"].items()
+    assert (await teams.do("operator", "PUT /monitors/new", body))["documents"] == []
+
+
 async def test_a_patch_of_a_shared_zone_keeps_its_hidden_keys(teams: TwoTeams) -> None:
     (body,) = with_record("example.com", "mail", "A", "192.0.2.9")["zones"]
     assert (await teams.do("a", "PATCH /zones/example.com", {"records": body["records"]}))["documents"]

@@ -85,6 +85,7 @@ TOKENS = {
     "a": (Role.OPERATOR, ("a",)),
     "b": (Role.OPERATOR, ("b",)),
     "both": (Role.OPERATOR, ("a", "b")),
+    "viewer": (Role.VIEWER, ()),
     "viewer-a": (Role.VIEWER, ("a",)),
     "orphan": (Role.OPERATOR, ("deleted",)),
 }

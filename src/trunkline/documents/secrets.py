@@ -4,7 +4,7 @@ These are secrets:
 
 - the URLs of alert channels
 - the values of headers whose names suggest credentials
-- request bodies and payloads that contain a word that suggests credentials
+- request bodies, queries in paths, and payloads that contain a word that suggests credentials
 - TSIG keys, the keys of client certificates, and the client secret for sign-in
 
 A document that is written with a placeholder keeps the stored secret.
@@ -19,8 +19,9 @@ from trunkline.documents.config import Config
 from trunkline.documents.contact_group import Channel, ContactGroup
 from trunkline.documents.document import Document
 from trunkline.documents.monitors.monitor import Monitor
+from trunkline.documents.monitors.payload import is_secret_payload
 from trunkline.documents.monitors.tls import TlsMonitor
-from trunkline.documents.reading.secret_values import CREDENTIAL_WORDS, HIDDEN, is_secret_payload
+from trunkline.documents.reading.secret_values import CREDENTIAL_WORDS, HIDDEN
 from trunkline.documents.settings import Settings
 from trunkline.documents.zones.primaries import TsigKey
 from trunkline.documents.zones.zone import Zone
@@ -34,6 +35,9 @@ SECRET_FIELDS = ("url", "secret", "client_key", "client_secret")
 
 _MONITOR_TEXTS = ("request_body", "send", "client_key")
 """The fields of monitors that are hidden completely if they contain a secret."""
+
+_HIDDEN_QUERY = f"?{HIDDEN}"
+"""The end of a path whose query is secret. The rest stays, so that the path is still valid."""
 
 _KINDS_TO_REDACT = (Monitor.kind, Zone.kind, Settings.kind)
 """The kinds whose secrets `body_without_secrets` replaces."""
@@ -55,6 +59,9 @@ def redact_field(name: str, value: Any) -> Any:
         return {header: HIDDEN if is_secret_header(header) else text for header, text in value.items()}
     if name == "request_body" and isinstance(value, str):
         return HIDDEN if CREDENTIAL_WORDS.search(value) else value
+    if name == "path" and isinstance(value, str):
+        path, _, query = value.partition("?")
+        return f"{path}{_HIDDEN_QUERY}" if CREDENTIAL_WORDS.search(query) else value
     if name == "send" and isinstance(value, str):
         return HIDDEN if is_secret_payload(value) else value
     if isinstance(value, Mapping):
@@ -68,7 +75,7 @@ def redact_field(name: str, value: Any) -> Any:
 def without_secrets(document: D) -> D:
     """The document with a placeholder for each secret."""
     if isinstance(document, Monitor):
-        names = type(document).model_fields.keys() & {"headers", *_MONITOR_TEXTS}
+        names = type(document).model_fields.keys() & {"headers", "path", *_MONITOR_TEXTS}
         redacted_fields = {name: redact_field(name, getattr(document, name)) for name in names}
         return document.model_copy(update=redacted_fields)
     if isinstance(document, ContactGroup):
@@ -141,6 +148,13 @@ def with_stored_secrets(documents: Iterable[Document], stored: Config) -> list[D
     return restored_documents
 
 
+def ignoring_new_secrets(document: Document, stored: Document) -> Document:
+    """The document with the stored secrets in place of its own, as far as the stored version has secrets there."""
+    with_stored, _ = _restored(without_secrets(document), stored)
+    with_all, _ = _restored(with_stored, document)
+    return with_all
+
+
 def _restored(document: Document, stored: Document | None) -> tuple[Document, list[str]]:
     """The document with its stored secrets, and the fields that have a placeholder but no stored secret."""
     if isinstance(document, Monitor):
@@ -156,12 +170,19 @@ def _restored(document: Document, stored: Document | None) -> tuple[Document, li
 
 
 def _with_stored_credentials(monitor: Monitor, stored: Document | None) -> tuple[Monitor, list[str]]:
-    """Restores secret headers, the request body, the payload and the key of the client certificate."""
+    """Restores secret headers, the query, the request body, the payload and the key of the client certificate."""
     restored: dict[str, Any] = {}
     missing_fields: list[str] = []
     headers = getattr(monitor, "headers", {})
     if HIDDEN in headers.values():
         restored["headers"], missing_fields = _with_stored_headers(headers, getattr(stored, "headers", {}))
+    path = getattr(monitor, "path", "")
+    if path.endswith(_HIDDEN_QUERY):
+        _, _, stored_query = getattr(stored, "path", "").partition("?")
+        if stored_query:
+            restored["path"] = path.removesuffix(HIDDEN) + stored_query
+        else:
+            missing_fields.append("path")
     for name in _MONITOR_TEXTS:
         if getattr(monitor, name, None) != HIDDEN:
             continue

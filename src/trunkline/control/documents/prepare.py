@@ -16,9 +16,12 @@ from trunkline.control.teams.rights import authorise_team, refuse_foreign_secret
 from trunkline.documents.config import Config, Key
 from trunkline.documents.contact_group import ContactGroup
 from trunkline.documents.document import Document
+from trunkline.documents.role import Role
+from trunkline.documents.secrets import ignoring_new_secrets, without_secrets
 from trunkline.documents.zones.serial import kept_serials, noted_deletions
 from trunkline.errors import DocumentError, Problem
 from trunkline.node.cluster import Cluster
+from trunkline.reasons.reason import Reason
 
 
 @dataclass(frozen=True)
@@ -45,6 +48,8 @@ def prepare(cluster: Cluster, change: Change, principal: Principal, present: Con
     """
     change.expected.require_of_store(present)
     draft = _with_authors(change.derive(present), present, principal)
+    if principal.role is Role.VIEWER:
+        draft = _without_guesses(draft, present)
     changed = []
     changed_keys = []
     for document in draft.written:
@@ -96,6 +101,16 @@ def key_of(document: Document) -> Key:
 def _with_authors(draft: Draft, present: Config, principal: Principal) -> Draft:
     now = time.time()
     return replace(draft, put=[with_author(document, present, by=principal.name, at=now) for document in draft.put])
+
+
+def _without_guesses(draft: Draft, present: Config) -> Draft:
+    """Ignores the secrets that the caller has sent for stored objects, and says so. Otherwise a viewer's plan would
+    show whether a guess is right."""
+    with_secrets = (key_of(document) for document in draft.as_sent if without_secrets(document) != document)
+    stored = {key: present.documents[key] for key in with_secrets if key in present.documents}
+    put = [ignoring_new_secrets(sent, stored[key_of(sent)]) if key_of(sent) in stored else sent for sent in draft.put]
+    warnings = (Problem(f"{kind} {name}", "", Reason("secrets_not_compared")) for kind, name in stored)
+    return replace(draft, put=put, warnings=(*draft.warnings, *warnings))
 
 
 def _channel_problems(documents: Iterable[Document]) -> list[Problem]:

@@ -7,7 +7,7 @@ from typing import Annotated
 
 from pydantic import AfterValidator, StringConstraints
 
-from trunkline.documents.reading.secret_values import HIDDEN, is_secret_payload
+from trunkline.documents.reading.secret_values import CREDENTIAL_WORDS, HIDDEN
 from trunkline.reasons.reason import Reason
 
 MAX_QUOTED_LENGTH = 80
@@ -42,6 +42,15 @@ def payload_bytes(payload: str) -> bytes:
     return bytes.fromhex(payload.removeprefix(HEX)) if payload.startswith(HEX) else payload.encode()
 
 
+def is_secret_payload(payload: str) -> bool:
+    """Whether what a monitor sends seems to contain credentials, as after AUTH, PASS or LOGIN."""
+    try:
+        text = payload_bytes(payload).decode("latin-1")
+    except ValueError:  # a body from the history is not validated
+        text = payload
+    return CREDENTIAL_WORDS.search(text) is not None or "login" in text.lower()
+
+
 def quoted(text: str) -> str:
     """The beginning of a setting, in quotes. If it has characters that cannot be printed, they become escapes."""
     shown = text[:MAX_QUOTED_LENGTH]
@@ -56,7 +65,7 @@ def quoted_reply(reply: bytes, sent: str) -> str:
     payload is hidden in the reply.
     """
     if is_secret_payload(sent):
-        reply = _without_words(reply[:_MASKED_BYTES], sent.encode())
+        reply = _without_words(reply[:_MASKED_BYTES], payload_bytes(sent))
     ellipsis = "…" if len(reply) > MAX_QUOTED_LENGTH else ""
     return repr(reply[:MAX_QUOTED_LENGTH]).removeprefix("b") + ellipsis
 

@@ -48,11 +48,6 @@ CREDENTIAL_WORDS = re.compile("auth|cookie|token|secret|pass|key|session|credent
 """Matches words that suggest credentials. It is searched for in header names and in requests."""
 
 
-def is_secret_payload(payload: str) -> bool:
-    """Whether the text that a monitor sends seems to contain credentials, as after AUTH, PASS or LOGIN."""
-    return CREDENTIAL_WORDS.search(payload) is not None or "login" in payload.lower()
-
-
 def is_secret(path: Sequence[str | int]) -> bool:
     """Whether the value at this path is a secret, or may contain one."""
     names = [step for step in path if isinstance(step, str)]

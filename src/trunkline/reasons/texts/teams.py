@@ -61,6 +61,11 @@ TEXTS = {
         "check who can change the zone at these servers",
         "{name} 现在属于团队 {team}，但其记录仍来自 {servers:、} | 请确认谁能在这些服务器上修改该区域",
     ),
+    "secrets_not_compared": Text(
+        "its secrets were not compared with the stored ones, because a viewer may not read them | "
+        "plan with the token that will apply the file",
+        "只读用户无权读取敏感信息，因此未与已保存的值比较 | 请用将要应用该文件的令牌预览",
+    ),
     "secret_of_others": Text(
         "the token {name} may not send a secret for {document}, which its teams do not own | "
         "write {placeholder} in place of each secret, as `trunkline export` does",
