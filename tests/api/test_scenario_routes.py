@@ -105,7 +105,7 @@ def test_an_existing_zone_is_used_unchanged(gtm: Client) -> None:
 
 
 def test_a_missing_zone_has_a_remedy(gtm: Client) -> None:
-    with pytest.raises(DocumentError, match=r"www\.example\.com is not in a hosted zone .*--zone example\.com"):
+    with pytest.raises(DocumentError, match=r"www\.example\.com is not in a hosted zone .*--zone gtm\.example\.com"):
         gtm.set_up("active_standby", {name: value for name, value in WWW.items() if name != "zone"})
 
 

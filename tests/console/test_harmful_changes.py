@@ -122,7 +122,7 @@ def test_a_new_zone_that_hides_records_asks_for_the_name(
         client.put(zone("example.net", records("www.shop", "A", "192.0.2.7")))
     page = open_page("/zones", **BROWSERS[t.language])
     button(page, t("New zone")).click()
-    page.get_by_label(t("Name server address")).fill("192.0.2.53")
+    page.get_by_label(t("Name server addresses")).fill("192.0.2.53")
     page.get_by_label(t("Domain name")).fill("shop.example.net")
     page.keyboard.press("Enter")
     question = page.get_by_role("alertdialog", name=t("Confirm the outage"))

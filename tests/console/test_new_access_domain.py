@@ -22,13 +22,13 @@ from tests.support.waiting import eventually
 from trunkline.console.i18n import CHINESE, Translator
 from trunkline.console.new_domain.existing_servers import EXPLANATIONS
 from trunkline.console.new_domain.going_live import dig_command
-from trunkline.console.new_domain.hosted_zone import likely_zone
+from trunkline.console.new_domain.name_inputs import WAYS, public_address
 from trunkline.console.new_domain.scenario_inputs import MAIN_FIELDS, MORE_FIELDS, TEXTS
 from trunkline.replication.remote_node import MEMBER
-from trunkline.results.nodes import Member, NodeRole
+from trunkline.results.nodes import DnsListener, Member, NodeRole
 from trunkline.scenarios.presets import SCENARIOS
 
-NAME = "gtm.example.com"
+NAME = "www.gtm.example.com"
 MAX_CLICKS = 10
 COUNT_CLICKS = "addEventListener('mousedown', () => sessionStorage.clicks = +(sessionStorage.clicks ?? 0) + 1, true)"
 
@@ -40,24 +40,22 @@ def test_every_scenario_has_its_inputs_and_texts_in_both_languages() -> None:
     labels = [(field.label, field.hint) for field in (*MAIN_FIELDS, *MORE_FIELDS)]
     assert [
         text
-        for texts in (*TEXTS.values(), *labels, EXPLANATIONS.values())
+        for texts in (*TEXTS.values(), *WAYS.values(), *labels, EXPLANATIONS.values())
         for text in texts
         if text and text not in CHINESE
     ] == []
 
 
 @pytest.mark.parametrize(
-    ("name", "zone"),
+    ("listeners", "address"),
     [
-        ("WWW.example.com.", "example.com"),
-        ("*.shop.example.com", "shop.example.com"),
-        ("example.com", "example.com"),
-        ("example.com.cn", "example.com.cn"),
-        ("www.example.com.cn", "example.com.cn"),
+        ([("127.0.0.1", 53), ("192.0.0.9", 53)], "192.0.0.9"),
+        ([("192.0.0.9", 5300), ("10.0.0.1", 53), ("0.0.0.0", 53)], ""),
     ],
 )
-def test_the_suggested_zone_is_the_parent_but_never_a_registry(name: str, zone: str) -> None:
-    assert likely_zone(name) == zone
+def test_only_a_public_address_is_suggested_for_a_name_server(listeners: list[tuple[str, int]], address: str) -> None:
+    dns = tuple(DnsListener(*listener) for listener in listeners)
+    assert public_address(Member("ns1", NodeRole.PRIMARY, "", 1, 1, heard=1.0, reachable=True, dns=dns)) == address
 
 
 @pytest.mark.parametrize(
@@ -119,17 +117,17 @@ def test_the_tutorial_takes_at_most_ten_clicks_on_an_empty_node(page: Page, t: T
             page.wait_for_url("**/domains/new")
             page.wait_for_function(READY)
             choose_scenario(page, t, "Routing by carrier")
-            type_into(page, t("Domain name"), NAME)
-            expect(field(page, t("New zone"))).to_have_value("example.com")
+            type_into(page, t("Domain name"), "www.example.com")
+            expect(page.get_by_role("textbox", name=t("Zone"), exact=True)).to_have_value("gtm.example.com")
             for carrier, address in (("Mobile", MOBILE), ("Telecom", TELECOM), ("Unicom", UNICOM)):
                 type_into(page, t(f"China {carrier} addresses"), address)
             page.get_by_text(t("More"), exact=True).filter(visible=True).click()
             type_into(page, t("Pool names"), "Mobile, Telecom, Unicom, Global")
             type_into(page, t("Port"), str(port))
             button(page, t("Create")).click()
-            expect(page.locator(".q-field--error")).to_contain_text("ns1.example.com")  # as in New zone
-            expect(field(page, t("Name server address"))).to_be_focused()
-            type_into(page, t("Name server address"), "127.0.0.1")
+            expect(page.locator(".q-field--error")).to_contain_text("ns1.gtm.example.com")  # as in New zone
+            expect(field(page, t("Name server addresses"))).to_be_focused()
+            type_into(page, t("Name server addresses"), "127.0.0.1")
             pools = page.locator(".new-objects tbody tr")
             expect(pools.locator("th")).to_have_text(["Mobile", "Telecom", "Unicom", "Global"])
             expect(pools.last).to_contain_text(f"{MOBILE}, {TELECOM}, {UNICOM}")
@@ -149,11 +147,11 @@ def test_the_tutorial_takes_at_most_ten_clicks_on_an_empty_node(page: Page, t: T
             expected = {"mobile": {MOBILE}, "telecom": {TELECOM}, "unicom": {UNICOM}, "default": {MOBILE}}
             assert {line: node.ask(address, NAME) for line, address in CLIENTS.items()} == expected
             expect(page.locator("td.answer")).to_have_text([MOBILE, TELECOM, UNICOM, MOBILE])
-            delegation = "example.com. NS ns1.example.com.\nns1.example.com. A 127.0.0.1"
+            delegation = "gtm.example.com. NS ns1.gtm.example.com.\nns1.gtm.example.com. A 127.0.0.1"
             expect(field(page, t("Delegation"))).to_have_value(delegation)
-            expect(field(page, "CNAME")).to_have_value(f"www CNAME {NAME}.")
+            expect(field(page, "CNAME")).to_have_value(f"www.example.com. CNAME {NAME}.")
 
-            client.patch("monitor", "gtm check", {"interval": 1, "timeout": 1, "evaluation_count": 1})
+            client.patch("monitor", "www check", {"interval": 1, "timeout": 1, "evaluation_count": 1})
             servers["mobile"].kill()
             expect(page.locator("td.answer")).to_have_text([TELECOM, TELECOM, UNICOM, TELECOM])
             assert node.ask(CLIENTS["mobile"], NAME) == {TELECOM}
@@ -202,6 +200,8 @@ def test_names_in_two_zones_may_begin_alike_and_replacing_records_has_a_preview(
     button(page, "Enable ns1.example.com").click()
     agree(page, t)
     expect(page.locator("td.answer")).to_have_text(["127.0.1.1"])
+    expect(page.locator(".whole-domain")).to_contain_text("trunkline compare")
+    expect(field(page, "Delegation")).to_have_count(0)
 
 
 @in_both_languages
@@ -211,7 +211,9 @@ def test_an_empty_access_domain_gets_its_zone_pools_and_a_monitor_in_one_write(
     page = open_page("/domains/new", locale=t.language)
     choose_scenario(page, t, "Empty access domain")
     field(page, t("Domain name")).fill("www.example.org")
-    field(page, t("Name server")).fill("ns.example.net.")
+    page.get_by_text(t("The whole domain moves here"), exact=True).click()
+    field(page, t("Name servers")).fill("ns.example.net.")
+    expect(page.locator(".zone-notes .warned")).to_contain_text("trunkline import")
     enter(page.get_by_role("combobox", name=t("Add pool")), "Mobile")
     button(page, t("New pool …")).click()
     pool = page.get_by_role("dialog")
@@ -325,10 +327,11 @@ def test_a_name_is_created_while_an_older_node_is_in_the_cluster(page: Page, t: 
             Console(url).open_page_as(page, "/domains/new", (node.state / "token").read_text().strip())
             choose_scenario(page, t, "Active-standby failover")
             field(page, t("Domain name")).fill(NAME)
-            field(page, t("Name server address")).fill("127.0.0.1")
+            expect(field(page, t("Name servers"))).to_have_value("ns1, ns2")
+            field(page, t("Name server addresses")).fill("127.0.0.1, 127.0.0.2")
             field(page, t("Primary addresses")).fill("127.0.1.1")
             field(page, t("Standby addresses")).fill("127.0.1.2")
             expect(page.locator(".promise")).to_contain_text("33")
             create(page, t)
         with node.client() as client:
-            assert not client.get("monitor", "gtm check").body.get("retry_interval")
+            assert not client.get("monitor", "www check").body.get("retry_interval")

@@ -155,5 +155,5 @@ def test_invalid_records_of_a_file_remain_for_the_node_to_refuse() -> None:
 def test_a_new_zone_has_its_name_server_and_the_address_that_was_given(
     server: str, address: str, types: list[str]
 ) -> None:
-    zone = first_zone("example.net", server, address)
+    zone = first_zone("example.net", [server], [(server, address)] if address else [])
     assert ([record.type for record in zone.records], zone.contents.problems) == (types, ())

@@ -8,7 +8,7 @@ import pytest
 from pydantic import ValidationError
 
 from trunkline.errors import DocumentError
-from trunkline.scenarios.presets import SCENARIOS, next_steps, read_scenario
+from trunkline.scenarios.presets import SCENARIOS, read_scenario
 from trunkline.scenarios.scenario import Scenario
 
 WWW = {"name": "www.example.com"}
@@ -130,23 +130,6 @@ def test_a_new_zone_has_addresses_for_its_name_servers(
 ) -> None:
     (zone, *_) = (document.model_dump() for document in read_scenario("custom", parameters).documents())
     assert {f"{record['name']} {record['type']}": record["data"] for record in zone["records"][1:]} == records
-
-
-def test_next_steps_mention_name_servers_without_address() -> None:
-    steps = next_steps(read_scenario("custom", WWW | {"zone": "example.com"}), new_zone=True)
-    assert [step for step in steps if step.startswith("add A records for ns1.example.com to the zone example.com")]
-
-
-def test_next_steps_explain_the_cname() -> None:
-    fresh = next_steps(read_scenario("custom", {}), new_zone=True)
-    assert [step.split(":")[0] for step in fresh] == [
-        "gtm.example.com/A has no pools yet, so the records of its zone answer",
-        "gtm.example.com/A is disabled",
-        "the zone example.com is new",
-        "to use it for a name that is hosted elsewhere, add a record to its zone",
-    ]
-    (left,) = next_steps(read_scenario("multi_isp", {"enable": True}), new_zone=False)
-    assert "www.shop.example. CNAME gtm.example.com." in left
 
 
 def zones(scenario: Scenario) -> list[tuple[str, tuple[str, ...]]]:

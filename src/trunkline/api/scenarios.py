@@ -15,7 +15,7 @@ from trunkline.api.change_request import Writing
 from trunkline.api.documents import Documents
 from trunkline.api.router import JSON, V1Router
 from trunkline.control.documents.prepare import key_of, prepare
-from trunkline.control.documents.scenario import advising_on_within, notes, remaining_steps, set_up
+from trunkline.control.documents.scenario import advising_on_within, notes, records_to_add, remaining_steps, set_up
 from trunkline.control.roles import VIEWERS
 from trunkline.documents.config import Config
 from trunkline.documents.document import Document
@@ -32,11 +32,13 @@ DryRun = Annotated[bool, Query(description="only check and return the objects; w
 ScenarioSetUp: type[BaseModel] = create_model(
     "ScenarioSetUp",
     __config__=ConfigDict(frozen=True),
-    __doc__="The objects of a scenario, the result of the write (unless it was a dry run), next steps and notes.",
+    __doc__="The objects of a scenario, the result of the write (unless it was a dry run), next steps, notes, and the "
+    "records to add at the present DNS provider.",
     documents=(Documents, ...),
     applied=(ApplyResult | None, None),
     next_steps=(tuple[str, ...], ()),
     notes=(tuple[str, ...], ()),
+    records=(tuple[str, ...], ()),
 )
 
 
@@ -80,6 +82,7 @@ def _respond(config: Config, scenario: Scenario, documents: Sequence[Document], 
         applied=result,
         next_steps=remaining_steps(config, scenario, documents),
         notes=notes(config, documents),
+        records=records_to_add(config, scenario, documents),
     )
     return respond(body, etag=result.revision if result else None)
 

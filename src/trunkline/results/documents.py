@@ -253,10 +253,12 @@ class Retransferred:
 class ScenarioSetUp:
     """The documents of a scenario by section, and the steps that are left to do. `applied` is null in a dry run.
 
-    `notes` say how soon users move, what that costs, and which servers have other addresses already.
+    `notes` say how soon users move, what that costs, and which servers have other addresses already. `records` are
+    to be added at the present DNS provider, as lines of a zone file.
     """
 
     documents: Mapping[str, Sequence[Any]]
     applied: ApplyResult | None = None
     next_steps: tuple[str, ...] = ()
     notes: tuple[str, ...] = ()
+    records: tuple[str, ...] = ()

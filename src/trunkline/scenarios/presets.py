@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from itertools import chain
 from typing import Any, ClassVar
 
@@ -11,7 +11,6 @@ from pydantic import Field
 from trunkline.documents.document import Weight
 from trunkline.documents.reading.read import read_document
 from trunkline.documents.reference import SEQUENCE_MODE, SequenceMode
-from trunkline.reasons.shell import shell_arguments
 from trunkline.scenarios.scenario import (
     Custom,
     Endpoints,
@@ -194,40 +193,6 @@ def read_scenario(code: str, data: Any) -> Scenario:
     """Parses the parameters of a scenario; raises DocumentError with a problem for each invalid one."""
     model = SCENARIOS[code]
     return read_document(model, data, lambda path: f"scenario {model.command()}")
-
-
-def next_steps(scenario: Scenario, *, new_zone: bool, lines: Collection[str] = ()) -> tuple[str, ...]:
-    """What the user should do next, with one sentence for each step.
-
-    `new_zone` says whether the scenario has created its zone. `lines` are the lines that have locations for health
-    checks. A step may suggest switching on the setting `by_line`, so callers pass `lines` only while it is off.
-    """
-    key = scenario.key
-    steps = []
-    if isinstance(scenario, Custom):
-        steps.append(f"{key} has no pools yet, so the records of its zone answer: declare pools and apply them")
-    if not scenario.enable:
-        steps.append(f"{key} is disabled: `trunkline enable {shell_arguments(key)}` enables it")
-    if new_zone:
-        servers = ", ".join(scenario.zone_nameservers)
-        steps.append(f"the zone {scenario.zone} is new: delegate it to {servers} in the parent zone")
-        if servers_without_address := scenario.nameservers_without_address:
-            names = ", ".join(servers_without_address)
-            steps.append(
-                f"add A records for {names} to the zone {scenario.zone}: resolvers answer SERVFAIL without them"
-            )
-    carriers = [carrier for carrier in CARRIERS if carrier in lines]
-    if len(carriers) > 1 and isinstance(scenario, MultiIsp | ActiveStandbyMultiIsp | ActiveActiveMultiIsp):
-        steps.append(
-            f"there are locations on {' and '.join(carriers)}: with `by_line: true` in the settings, each carrier's "
-            "users get only servers that their carrier reaches (this applies to all names)"
-        )
-    target = scenario.name.replace("*", "any", 1)  # the target of a CNAME cannot be a wildcard
-    steps.append(
-        f"to use it for a name that is hosted elsewhere, add a record to its zone: www.shop.example. CNAME {target}. "
-        "(the apex of a zone cannot have a CNAME: host that zone on trunkline, and use its name for the access domain)"
-    )
-    return tuple(steps)
 
 
 def _pools_by_line(servers: Mapping[str, Sequence[Server]], suffix: str = "", policy: str = "") -> Iterator[PoolPlan]:

@@ -25,6 +25,7 @@ from trunkline.documents.reading.read import read_document
 from trunkline.documents.reference import DEFAULT_POLICY, Judgement
 from trunkline.errors import DocumentError, Problem
 from trunkline.reasons.reason import Reason
+from trunkline.scenarios.way_in import address_type
 from trunkline.scenarios.within import Within, timing_within
 
 EXAMPLE_NAME = "gtm.example.com"
@@ -123,6 +124,13 @@ class Scenario(Part):
         """Name servers for which the user still has to add address records."""
         return () if self.nameserver_addresses else self._own_nameservers
 
+    @property
+    def glue(self) -> list[tuple[str, str]]:
+        """Pairs of a name server inside the new zone and its address. A single name server gets all addresses."""
+        servers = self._own_nameservers
+        owners = servers * len(self.nameserver_addresses) if len(servers) == 1 else servers
+        return list(zip(owners, self.nameserver_addresses, strict=False))
+
     def documents(self, hosted_zones: Container[str] = ()) -> tuple[Document, ...]:
         """All documents of the scenario; raises DocumentError for a parameter that is not valid in its document."""
         is_apex = self.name == self.zone or self.name in hosted_zones
@@ -149,14 +157,11 @@ class Scenario(Part):
         return (build_document("zones", name=self.zone, records=records),)
 
     def _address_records(self) -> list[dict[str, Any]]:
-        """A and AAAA records for the name servers inside the zone. A single name server gets all addresses."""
-        servers = self._own_nameservers
-        owners = servers * len(self.nameserver_addresses) if len(servers) == 1 else servers
+        """A and AAAA records for the name servers inside the zone."""
         addresses: dict[tuple[str, str], list[str]] = {}
-        for owner, address in zip(owners, self.nameserver_addresses, strict=False):
-            type_ = "AAAA" if endpoint_type(address) == "IPv6" else "A"
+        for owner, address in self.glue:
             name = owner.removesuffix(f"{self.zone}").removesuffix(".") or "@"
-            addresses.setdefault((name, type_), []).append(address)
+            addresses.setdefault((name, address_type(address)), []).append(address)
         return [{"name": name, "type": type_, "data": data} for (name, type_), data in addresses.items()]
 
     def _access_domain(self) -> Document:

@@ -69,6 +69,18 @@ def test_the_promise_its_price_and_existing_servers_are_printed(run: Run, option
     assert printed.count("has the same server") == 1
 
 
+def test_the_records_for_the_provider_are_printed(run: Run) -> None:
+    zone = "--zone gtm.example.com --nameserver-addresses 192.0.2.53"
+    first = run(*f"scenario multi-isp www.gtm.example.com {zone} --mobile 127.1.1.1".split())
+    assert first.stdout.splitlines()[-3:] == [
+        "  gtm.example.com. NS ns1.gtm.example.com.",
+        "  ns1.gtm.example.com. A 192.0.2.53",
+        "  www.example.com. CNAME www.gtm.example.com.",
+    ]
+    second = run("scenario", "custom", "shop.gtm.example.com", "--dry-run")
+    assert "provider:\n#   shop.example.com. CNAME shop.gtm.example.com.\n" in second.stdout
+
+
 def test_checks_without_failover_promise_nothing(run: Run) -> None:
     assert "note: no failover" in run("scenario", "health-check-only", "--within", "30s").stdout
 
@@ -102,7 +114,9 @@ def test_as_json_the_documents_come_with_what_was_done(run: Run) -> None:
     ("typed", "code", "output"),
     [
         ("active-standby www.example.com", 3, "primary is missing: with a name, primary and standby are required"),
-        ("custom www.example.com", 3, "create one with --zone example.com"),
+        ("custom www.gtm.example.com", 3, "create one with --zone gtm.example.com"),
+        ("multi-isp a.example.com --mobile 127.1.1.1", 3, "a.gtm.example.com with --zone gtm.example.com --host a.ex"),
+        ("custom example.com", 3, "move the whole domain with `trunkline import`"),
         ("active-active --weights 1,x", 2, "'x' is not a whole number"),
         ("active-active --within 5s", 3, "choose 10s or more"),
         ("active-active --within 30s --ttl 60", 3, "with ttl 60, users move within 74 s, not 30 s"),

@@ -42,7 +42,7 @@ def _command(model: type[Scenario]) -> Command:
         values = {name: _read(value, schemas[name]) for name, value in options.items() if value is not None}
         result = session.client.set_up(model.code, values, why=reason, dry_run=dry_run)
         if dry_run and not session.as_json:
-            comments = (f"# {sentence}" for sentence in (*result.notes, *result.next_steps))
+            comments = (f"# {sentence}" for sentence in (*result.notes, *result.next_steps, *_record_lines(result)))
             print(*comments, sections_to_yaml(result.documents), sep="\n", end="")
         else:
             session.print(result, _render(result))
@@ -148,6 +148,13 @@ def _render(result: ScenarioSetUp) -> Output:
         yield Text.assemble(("note: ", "dim"), note)
     for step in result.next_steps:
         yield Text.assemble(("next: ", "dim"), step)
+    yield from map(Text, _record_lines(result))
+
+
+def _record_lines(result: ScenarioSetUp) -> list[str]:
+    if not result.records:
+        return []
+    return ["records to add at the DNS provider:", *(f"  {record}" for record in result.records)]
 
 
 def print_help(context: typer.Context) -> None:

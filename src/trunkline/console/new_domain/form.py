@@ -3,37 +3,34 @@
 from __future__ import annotations
 
 import asyncio
-from collections.abc import Callable
+from collections.abc import Callable, Sequence
 from functools import partial
 
 from nicegui import ui
 
 from trunkline.client import Json
 from trunkline.console.console_state import ConsoleState
-from trunkline.console.drafts.draft import Change, Draft, members
+from trunkline.console.drafts.draft import Draft, members
 from trunkline.console.drafts.session import apply_draft
 from trunkline.console.forms.dialog import PREVIEW_DELAY
-from trunkline.console.labels.layout import RECORD_TYPES
 from trunkline.console.new_domain.check_inputs import CheckInputs
 from trunkline.console.new_domain.existing_servers import ExistingServers
-from trunkline.console.new_domain.hosted_zone import hosted_zone, likely_zone
+from trunkline.console.new_domain.name_inputs import NameInputs
 from trunkline.console.new_domain.own_pools import OwnPools
 from trunkline.console.new_domain.scenario_inputs import TEXTS, ScenarioInputs
 from trunkline.console.page import PageContext
 from trunkline.console.parts.data_table import Cell, draw_row, draw_table
-from trunkline.console.parts.fields import Fields, field_error
+from trunkline.console.parts.fields import Fields
 from trunkline.console.parts.formatting import document_title
 from trunkline.console.parts.refresh import RefreshTask
 from trunkline.console.parts.widgets import Text, named, panel
 from trunkline.console.previews.confirm import confirm_action, draw_warning
 from trunkline.console.unsaved_input import leave_page
-from trunkline.console.zone.new_zone import NameServerInputs
 from trunkline.documents.access_domain import AccessDomain
 from trunkline.documents.config import Config
-from trunkline.documents.dns_name import normalize_hosted_name, with_parents
 from trunkline.documents.pool import Address
-from trunkline.errors import DocumentError, Problem, TrunklineError
-from trunkline.reasons.reason import Reason, reason_of
+from trunkline.errors import DocumentError, TrunklineError
+from trunkline.reasons.reason import Reason
 from trunkline.scenarios.notes import promise, promised_seconds
 from trunkline.scenarios.presets import SCENARIOS
 from trunkline.scenarios.within import refuses_retry
@@ -46,9 +43,12 @@ ALERTS_ONLY = "health_check_only"
 
 
 class NewDomainForm:
-    """Creates a disabled access domain and all its objects in one write. Then passes the access domain to `created`."""
+    """Creates a disabled access domain and all its objects in one write. Then passes the access domain and the name
+    that users type to `created`. `node_addresses` are suggested for the name servers of a new zone."""
 
-    def __init__(self, ctx: PageContext, created: Callable[[AccessDomain], None]) -> None:
+    def __init__(
+        self, ctx: PageContext, node_addresses: Sequence[str], created: Callable[[AccessDomain, str], None]
+    ) -> None:
         self._ctx = ctx
         self._t = ctx.t
         t = ctx.t
@@ -56,14 +56,14 @@ class NewDomainForm:
         self._scenario = ""
         self._has_input = False
         self._shows_errors = False  # errors appear only after an attempt to create
-        self._suggested_zone = ""
         self._creating = asyncio.Lock()
         self._refresh = RefreshTask(self._update_after_pause)
         with panel(t("Scenario")), named(ui.element("div"), t("Scenario")).classes("presets").props("role=group"):
             self._buttons = {code: self._draw_scenario(code) for code in TEXTS}
         with ui.element("section").classes("panel filled-in new-domain").set_visibility(False) as self._panel:
             self._fields = Fields(t)
-            self._draw_name()
+            self._names = NameInputs(ctx, self._fields, node_addresses, self._changed)
+            self._names.name.on_value_change(lambda: self._check.suggest_host(self._names.users_name))
             Text("h2", t("Servers"))
             self._scenario_inputs = ScenarioInputs(ctx, self._fields, self._changed)
             self._own_pools = OwnPools(ctx, self._changed)
@@ -81,25 +81,6 @@ class NewDomainForm:
             Text("span", self._t(summary), "quiet")
         return button.on("click", partial(self._choose, code), args=[])
 
-    def _draw_name(self) -> None:
-        t = self._t
-        fields = self._fields
-        Text("h2", t("Name"))
-        with ui.element("div").classes("form-fields"):
-            self._name = fields.text("name", t("Domain name"), hint=t("such as www.example.com"))
-            types = {code: t(label) for code, label in RECORD_TYPES.items()}
-            self._type = fields.add("type", ui.select(types, label=t("Record type"), value="A"))
-        self._zone_note = Text("p", classes="quiet").props("role=status")
-        with ui.element("div").classes("form-fields") as self._new_zone:
-            self._zone = fields.text("zone", t("New zone"))
-            self._name_server = NameServerInputs(t, fields)
-        status = self._ctx.state.status
-        self._new_zone.set_visibility(not (status and status.documents.get("zones")))
-        self._name.on_value_change(self._suggest_zone)
-        self._name.on_value_change(lambda: self._check.suggest_host(self._name.value))
-        for control in (self._name, self._type, self._zone, self._name_server.server, self._name_server.address):
-            control.on_value_change(self._changed)
-
     def _choose(self, scenario: str) -> None:
         self._scenario = scenario
         for code, button in self._buttons.items():
@@ -112,20 +93,14 @@ class NewDomainForm:
         self._check.allow_none(is_empty)
         self._panel.set_visibility(True)
         self._show_applicable()
-        self._name.run_method("focus")
-
-    def _suggest_zone(self) -> None:
-        """Fills in the zone for the typed name, unless the user has typed another zone."""
-        if self._zone.value in ("", self._suggested_zone):
-            self._suggested_zone = likely_zone(self._name.value)
-            self._zone.set_value(self._suggested_zone)
+        self._names.name.run_method("focus")
 
     def _changed(self) -> None:
         self._has_input = True
         self._show_applicable()
 
     def _show_applicable(self) -> None:
-        self._own_pools.values["type"] = self._type.value
+        self._own_pools.values["type"] = self._names.type.value
         self._check.box.set_visibility(self._scenario != EMPTY or bool(self._own_pools.unmonitored_addresses()))
         self._check.show_applicable(has_failover=self._scenario != ALERTS_ONLY)
         self._own_pools.suggest(self._check.timing.ttl, self._check.host)
@@ -135,15 +110,6 @@ class NewDomainForm:
         await asyncio.sleep(PREVIEW_DELAY)
         if not self._creating.locked():
             await self._preview()
-
-    def _domain_name(self, field: str, control: ui.input) -> str:
-        """The normalized name in an input. Raises DocumentError."""
-        if not control.value.strip():
-            raise field_error(field, self._t("Enter a domain name."))
-        try:
-            return normalize_hosted_name(control.value.strip())
-        except ValueError as error:
-            raise DocumentError([Problem("", field, reason_of(error))]) from None
 
     async def _accepted_draft(self) -> Draft:
         """All objects to create, in a form that the node accepts. Raises TrunklineError.
@@ -163,24 +129,10 @@ class NewDomainForm:
         return draft
 
     async def _draft(self, check: dict[str, Json]) -> Draft:
-        """All objects to create. `check` holds the fields of the monitor. Also shows whether the name needs a new zone.
-        Raises TrunklineError."""
-        t = self._t
-        name = self._domain_name("name", self._name)
-        zone = await hosted_zone(self._ctx, name)
-        self._new_zone.set_visibility(not zone)
-        self._zone_note.set_text(
-            t("The name is in the hosted zone {zone}.", zone=zone)
-            if zone
-            else t("No hosted zone contains this name, so its zone is created too.")
-        )
-        new_zone = Draft()
-        if not zone:
-            zone = self._domain_name("zone", self._zone)
-            if zone not in with_parents(name):
-                raise field_error("zone", t("{name} is not in the zone {zone}.", name=name, zone=zone))
-            new_zone = new_zone.with_change(Change(None, self._name_server.zone(zone)))
-        domain = {"name": name, "type": self._type.value, "zone": zone}
+        """All objects to create. `check` holds the fields of the monitor. Raises TrunklineError."""
+        placement = await self._names.placement()
+        new_zone = placement.new_zone
+        domain = {"name": placement.name, "type": self._names.type.value, "zone": placement.zone}
         if self._scenario == EMPTY:
             return await self._own_pools.draft(domain, check) | new_zone
         ttl = {"ttl": self._check.timing.ttl} if self._check.has_choice else {}
@@ -262,7 +214,7 @@ class NewDomainForm:
                 except TrunklineError as error:
                     self._show_error(error)
                 else:
-                    self._created(_domain_of(draft))
+                    self._created(_domain_of(draft), self._check.host)
                     return
             ui.run_javascript(SHOW_FIRST_ERROR)
 

@@ -8,7 +8,7 @@ from nicegui import ui
 
 from trunkline.console.console_state import ConsoleState, DocumentId
 from trunkline.console.diagnostics.query_form import page_url
-from trunkline.console.new_domain.hosted_zone import delegation_records, hosted_zone
+from trunkline.console.new_domain.hosted_zone import hosted_zone, name_servers
 from trunkline.console.page import PageContext
 from trunkline.console.parts.data_table import Cell, TableRows, draw_table
 from trunkline.console.parts.formatting import object_path
@@ -17,9 +17,11 @@ from trunkline.console.parts.state import UNKNOWN, chip, state_of
 from trunkline.console.parts.widgets import Text, copy_button, panel
 from trunkline.console.previews.confirm import confirm_action, confirm_write, draw_warning
 from trunkline.documents.access_domain import AccessDomain
+from trunkline.documents.dns_name import with_parents
 from trunkline.reasons.reason import Reason
 from trunkline.results.diagnostics import ProbeRow
 from trunkline.results.status import AddressStatus
+from trunkline.scenarios.way_in import alias_of, cname_record, delegation_records, is_whole_domain, parent_of
 
 
 class GoingLive:
@@ -51,19 +53,41 @@ class GoingLive:
             ui.link(t("Open {name}", name=domain.name), object_path(*self._id))
             ui.link(t("Probe"), page_url("/probe", {"name": self._queried_name, "type": domain.type}))
 
-    async def start(self) -> None:
-        """Draws the records to add, and from then on updates the page when the node's state changes."""
-        t = self._t
+    async def start(self, host: str) -> None:
+        """Draws the records to add, and from then on updates the page when the node's state changes.
+
+        `host` is the name that users type; empty if it is not known.
+        """
         zone = await hosted_zone(self._ctx, self._domain.name)
-        records, without_address = await delegation_records(self._ctx, zone)
-        with self._live, panel(t("Send users to it")):
-            Text("p", t("Unless {zone} is delegated already, add these records at its registrar or parent.", zone=zone))
-            self._draw_copyable(t("Delegation"), *records).props("wrap=off")
-            for server in without_address:
-                draw_warning(t.reason(Reason("nameserver_without_address", name=server)))
-            Text("p", t("Then, to use it for a name that is hosted elsewhere, add a CNAME record in that name's zone."))
-            self._draw_copyable("CNAME", f"www CNAME {self._queried_name}.").props("wrap=off")
+        servers, glue = await name_servers(self._ctx, zone)
+        with self._live, panel(self._t("Send users to it")):
+            self._draw_delegation(zone, servers, glue)
+            self._draw_cname(alias_of(self._domain.name, zone, host))
         await DocumentUpdates(self._ctx, lambda: [self._id], self._show).follow(self._ctx)
+
+    def _draw_delegation(self, zone: str, servers: list[str], glue: list[tuple[str, str]]) -> None:
+        t = self._t
+        if is_whole_domain(zone):
+            Text("p", t.reason(Reason("whole_domain", zone=zone)), "whole-domain")
+        else:
+            step = "Unless {zone} is delegated already, add these records at the DNS provider of {parent}."
+            Text("p", t(step, zone=zone, parent=parent_of(zone)))
+            self._draw_copyable(t("Delegation"), *delegation_records(zone, servers, glue)).props("wrap=off")
+            if outside := tuple(server for server in servers if zone not in with_parents(server)):
+                Text("p", t.reason(Reason("nameservers_outside", names=outside, zone=zone)), "quiet")
+        for server in servers:
+            if zone in with_parents(server) and server not in dict(glue):
+                draw_warning(t.reason(Reason("nameserver_without_address", name=server)))
+
+    def _draw_cname(self, alias: str) -> None:
+        t = self._t
+        if not alias:
+            Text("p", t("To use it for a name that is hosted elsewhere, add a CNAME record in that name's zone."))
+        elif is_whole_domain(alias):
+            draw_warning(t.reason(Reason("apex_without_cname", name=alias)))
+        else:
+            Text("p", t("Last, replace the records of {name} with this one. That moves its users.", name=alias))
+            self._draw_copyable("CNAME", cname_record(alias, self._domain.name)).props("wrap=off")
 
     def _draw_copyable(self, label: str, *lines: str) -> ui.textarea:
         with ui.element("div").classes("copyable"):

@@ -5,6 +5,7 @@ from __future__ import annotations
 from trunkline.console.diagnostics.query_form import page_url
 from trunkline.console.new_domain.form import NewDomainForm
 from trunkline.console.new_domain.going_live import GoingLive
+from trunkline.console.new_domain.name_inputs import node_addresses
 from trunkline.console.page import Page, PageContext
 from trunkline.console.parts.formatting import NEW_DOMAIN_PATH
 from trunkline.console.parts.widgets import Text
@@ -20,11 +21,15 @@ async def build(ctx: PageContext) -> None:
     elif key := ctx.query.get("created"):
         try:
             fetched = await ctx.get(AccessDomain, key)
-            await GoingLive(ctx, fetched.body).start()
+            await GoingLive(ctx, fetched.body).start(ctx.query.get("host", ""))
         except TrunklineError as error:
             Text("p", ctx.t.refusal(error), "refused")
     else:
-        NewDomainForm(ctx, lambda domain: leave_page(page_url(NEW_DOMAIN_PATH, {"created": domain.key})))
+        NewDomainForm(ctx, await node_addresses(ctx), _show_next_steps)
+
+
+def _show_next_steps(domain: AccessDomain, host: str) -> None:
+    leave_page(page_url(NEW_DOMAIN_PATH, {"created": domain.key, "host": host}))
 
 
 PAGE = Page(NEW_DOMAIN_PATH, "New access domain", "add", build)

@@ -2,42 +2,69 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
+
 from trunkline.client import Json
 from trunkline.console.i18n import Translator
-from trunkline.console.parts.fields import Fields
+from trunkline.console.parts.fields import Fields, field_error
 from trunkline.documents.reading.read import read_document
+from trunkline.documents.words import plain_punctuation
 from trunkline.documents.zones.targets import nameserver_problems
 from trunkline.documents.zones.zone import Zone
 from trunkline.errors import DocumentError, Problem
+from trunkline.scenarios.way_in import address_type
 
 SERVER_FIELD = "records.0"
-ADDRESS_FIELD = "records.1"
+ADDRESS_FIELD = "records"
+"""All other records of a new zone are addresses."""
 
 
 class NameServerInputs:
-    """The inputs for the name server of a new zone, and for its address."""
+    """The inputs for the name servers of a new zone, and for their addresses."""
 
     def __init__(self, t: Translator, fields: Fields) -> None:
-        hint = t("A name without a final dot is in this zone.")
-        self.server = fields.text(SERVER_FIELD, t("Name server"), value="ns1", hint=hint)
-        hint = t("The public IP address of this node, such as 192.0.2.53")
-        self.address = fields.text(ADDRESS_FIELD, t("Name server address"), hint=hint)
+        self._t = t
+        hint = t("One for each node, separated by commas. A name without a final dot is in this zone.")
+        self.server = fields.text(SERVER_FIELD, t("Name servers"), value="ns1", hint=hint)
+        hint = t("The public IP address of each node, in the same order")
+        self.address = fields.text(ADDRESS_FIELD, t("Name server addresses"), hint=hint)
+
+    def suggest(self, addresses: Sequence[str]) -> None:
+        """Fills in a name server for each node, and the nodes' addresses unless one of them is empty."""
+        if addresses:
+            self.server.set_value(", ".join(f"ns{number}" for number, _ in enumerate(addresses, start=1)))
+        if all(addresses):
+            self.address.set_value(", ".join(addresses))
 
     def zone(self, name: str) -> Zone:
         """The new zone. Raises DocumentError."""
-        return first_zone(name.strip(), self.server.value.strip(), self.address.value.strip())
+        servers = _words(self.server.value)
+        addresses = _words(self.address.value)
+        if not servers:
+            raise field_error(SERVER_FIELD, self._t("Enter a domain name."))
+        if len(servers) == 1:
+            return first_zone(name.strip(), servers, [(servers[0], address) for address in addresses])
+        if addresses and len(addresses) != len(servers):
+            raise field_error(ADDRESS_FIELD, self._t("Enter one address for each name server."))
+        return first_zone(name.strip(), servers, list(zip(servers, addresses, strict=False)))
 
 
-def first_zone(name: str, server: str, address: str) -> Zone:
-    """A zone with one name server.
+def _words(text: str) -> list[str]:
+    return plain_punctuation(text).replace(",", " ").split()
 
-    Raises DocumentError if the zone is invalid, or if the name server is inside the zone and has no address.
+
+def first_zone(name: str, servers: Sequence[str], glue: Sequence[tuple[str, str]]) -> Zone:
+    """A zone with only its name servers. `glue` has a name server and an address in each pair.
+
+    Raises DocumentError if the zone is invalid, or if a name server is inside the zone and has no address.
     """
-    records: list[Json] = [{"name": "@", "type": "NS", "data": [server]}]
-    if address:
-        records.append({"name": server, "type": "AAAA" if ":" in address else "A", "data": [address]})
+    addresses: dict[tuple[str, str], list[str]] = {}
+    for server, address in glue:
+        addresses.setdefault((server, address_type(address)), []).append(address)
+    records: list[Json] = [{"name": "@", "type": "NS", "data": list(servers)}]
+    records += [{"name": server, "type": type_, "data": data} for (server, type_), data in addresses.items()]
     zone = read_document(Zone, {"name": name, "records": records}, locate=lambda path: "")
-    if address:  # if the address is wrong, the node reports that
+    if glue:  # if an address is wrong, the node reports that
         return zone
     if zone.contents.problems:  # the node will refuse these records and say why
         return zone

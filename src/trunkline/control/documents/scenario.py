@@ -11,14 +11,16 @@ from trunkline.control.documents.prepare import key_of
 from trunkline.control.teams.assignment import with_teams
 from trunkline.documents.config import Config
 from trunkline.documents.document import Document
+from trunkline.documents.monitors.host import host_for
 from trunkline.documents.pool import Pool
 from trunkline.documents.zones.zone import Zone
 from trunkline.errors import DocumentError, Problem
 from trunkline.health.by_line import locations_by_line
 from trunkline.reasons.reason import Reason
+from trunkline.scenarios.next_steps import next_steps, provider_records
 from trunkline.scenarios.notes import notes_on
-from trunkline.scenarios.presets import next_steps
 from trunkline.scenarios.scenario import Scenario, ServerScenario
+from trunkline.scenarios.way_in import is_whole_domain, name_in_zone, small_zone
 from trunkline.scenarios.within import is_about_new_retry
 
 
@@ -60,10 +62,24 @@ def advising_on_within(scenario: Scenario) -> Iterator[None]:
 
 def remaining_steps(config: Config, scenario: Scenario, created: Sequence[Document]) -> tuple[str, ...]:
     """What the operator still has to do after these objects of the scenario were created."""
-    has_new_zone = any(isinstance(document, Zone) for document in created)
+    zone, is_new_zone = _zone(config, scenario, created)
     suggests_by_line = not config.settings.by_line
     lines = locations_by_line({*config.locations, *config.found_lines}, config) if suggests_by_line else ()
-    return next_steps(scenario, new_zone=has_new_zone, lines=dict(lines))
+    return next_steps(scenario, zone, is_new_zone=is_new_zone, lines=dict(lines))
+
+
+def records_to_add(config: Config, scenario: Scenario, created: Sequence[Document]) -> tuple[str, ...]:
+    """The records that the operator has to add at the present DNS provider."""
+    zone, is_new_zone = _zone(config, scenario, created)
+    return provider_records(scenario, zone, is_new_zone=is_new_zone)
+
+
+def _zone(config: Config, scenario: Scenario, created: Sequence[Document]) -> tuple[str, bool]:
+    """The name of the scenario's zone, and whether that is among the created objects."""
+    if new_zones := [document.name for document in created if isinstance(document, Zone)]:
+        return new_zones[0], True
+    hosted = config.zone_of(scenario.name)
+    return hosted.name if hosted else "", False
 
 
 def notes(config: Config, created: Sequence[Document]) -> tuple[str, ...]:
@@ -73,11 +89,23 @@ def notes(config: Config, created: Sequence[Document]) -> tuple[str, ...]:
     return tuple(map(str, notes_on(new, others)))
 
 
+def _zone_remedy(scenario: Scenario) -> Reason:
+    """How to get a zone for the name, without taking its domain from the present provider."""
+    if is_whole_domain(scenario.name):
+        return Reason("move_domain", name=scenario.name)
+    zone = small_zone(scenario.name)
+    name = name_in_zone(scenario.name, zone)
+    if name == scenario.name:
+        return Reason("create_zone", name=zone)
+    is_web = isinstance(scenario, ServerScenario) and scenario.protocol in ("http", "https")
+    host = host_for(scenario.name) if is_web else None
+    return Reason("use_small_zone", name=name, zone=zone, host=host)
+
+
 def _problems(config: Config, scenario: Scenario, documents: Sequence[Document]) -> Iterator[Problem]:
     source = f"scenario {scenario.command()}"
     if not (scenario.zone or config.zone_of(scenario.name)):
-        _, _, parent_name = scenario.name.partition(".")
-        remedy = Reason("create_zone", name=parent_name or scenario.name)
+        remedy = _zone_remedy(scenario)
         yield Problem(source, "zone", Reason("no_zone", name=scenario.name, remedy=remedy))
     own_pool_names = scenario.pool_names if isinstance(scenario, ServerScenario) else ()
     for document in documents:

@@ -33,6 +33,34 @@ TEXTS = {
         "checks ask for {host} | if users type another name, make it the host of the monitor {monitor}",
         "检查请求的域名是 {host} | 如果用户访问的是其他域名，请将其设为监控 {monitor} 的 host",
     ),
+    "use_small_zone": Text(
+        "leave the domain at its provider: give the name {name} with --zone {zone}[ --host {host}], and add the "
+        "records that are then printed; to move the whole domain instead, begin with `trunkline import`",
+        "建议将域名留在现有服务商：请改用名称 {name} 并加上 --zone {zone}[ --host {host}]，然后添加输出的记录；"
+        "如需迁移整个域名，请从 `trunkline import` 开始",
+    ),
+    "move_domain": Text(
+        "move the whole domain with `trunkline import` and `trunkline compare`; or, if it is not in use yet, create "
+        "its zone with --zone {name}",
+        "请用 `trunkline import` 和 `trunkline compare` 迁移整个域名；如果该域名尚未使用，可用 --zone {name} 新建区域",
+    ),
+    "whole_domain": Text(
+        "{zone} is a whole domain: once it is delegated here, mail and all other names that this zone lacks stop "
+        "working | if the domain is in use at another provider, first copy its records with `trunkline import`, and "
+        "check them with `trunkline compare`",
+        "{zone} 是整个域名：委派到这里后，邮件以及本区域中缺少的其他名称都将无法解析 | "
+        "如果该域名正在其他服务商处使用，请先用 `trunkline import` 导入其记录，再用 `trunkline compare` 核对",
+    ),
+    "apex_without_cname": Text(
+        "{name} is the apex of its domain, which cannot have a CNAME record | use a name such as www.{name}, or move "
+        "the whole domain with `trunkline import` and `trunkline compare`",
+        "{name} 是根域名，不能添加 CNAME 记录 | "
+        "请使用 www.{name} 这样的名称，或用 `trunkline import` 和 `trunkline compare` 迁移整个域名",
+    ),
+    "nameservers_outside": Text(
+        "name servers outside {zone} need A or AAAA records in their own zones: {names:, }",
+        "位于 {zone} 之外的 NS 服务器需要在各自的区域中有 A 或 AAAA 记录：{names:、}",
+    ),
     "second_address": Text(
         "{name} has the same server, {endpoint}, as {others:, }[ and {more} more]; each address has its own state | "
         "to take the server out, drain them all",

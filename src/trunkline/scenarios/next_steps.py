@@ -1,0 +1,82 @@
+"""What is left to do after a scenario, and the records to add at the present DNS provider."""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Iterator
+
+from trunkline.documents.dns_name import with_parents
+from trunkline.reasons.reason import Reason
+from trunkline.reasons.shell import shell_arguments
+from trunkline.scenarios.presets import CARRIERS, ActiveActiveMultiIsp, ActiveStandbyMultiIsp, MultiIsp
+from trunkline.scenarios.scenario import Custom, Scenario, ServerScenario
+from trunkline.scenarios.way_in import alias_of, cname_record, delegation_records, is_whole_domain, parent_of
+
+
+def next_steps(scenario: Scenario, zone: str, *, is_new_zone: bool, lines: Collection[str] = ()) -> tuple[str, ...]:
+    """What the user should do next, with one sentence for each step.
+
+    `zone` contains the access domain. `lines` are the lines that have locations for health checks. A step may suggest
+    switching on the setting `by_line`, so callers pass `lines` only while it is off.
+    """
+    key = scenario.key
+    steps = []
+    if isinstance(scenario, Custom):
+        steps.append(f"{key} has no pools yet, so the records of its zone answer: declare pools and apply them")
+    if not scenario.enable:
+        steps.append(f"{key} is disabled: `trunkline enable {shell_arguments(key)}` enables it")
+    carriers = [carrier for carrier in CARRIERS if carrier in lines]
+    if len(carriers) > 1 and isinstance(scenario, MultiIsp | ActiveStandbyMultiIsp | ActiveActiveMultiIsp):
+        steps.append(
+            f"there are locations on {' and '.join(carriers)}: with `by_line: true` in the settings, each carrier's "
+            "users get only servers that their carrier reaches (this applies to all names)"
+        )
+    if is_new_zone:
+        steps += _delegation_steps(scenario, zone)
+    steps.append(_cname_step(scenario, zone))
+    return tuple(steps)
+
+
+def provider_records(scenario: Scenario, zone: str, *, is_new_zone: bool) -> tuple[str, ...]:
+    """The records to add at the present DNS provider. They never delegate a whole domain, or a zone whose name servers
+    resolvers could not find."""
+    records = []
+    if is_new_zone and scenario.nameservers_without_address:
+        return ()
+    if is_new_zone and not is_whole_domain(zone):
+        records += delegation_records(zone, scenario.zone_nameservers, scenario.glue)
+    alias = _alias(scenario, zone)
+    awaits_move = is_new_zone and is_whole_domain(zone)
+    if alias and not is_whole_domain(alias) and not awaits_move:
+        records.append(cname_record(alias, scenario.name))
+    return tuple(records)
+
+
+def _alias(scenario: Scenario, zone: str) -> str:
+    host = scenario.host if isinstance(scenario, ServerScenario) else None
+    return alias_of(scenario.name, zone, host or "")
+
+
+def _delegation_steps(scenario: Scenario, zone: str) -> Iterator[str]:
+    if servers_without_address := scenario.nameservers_without_address:
+        names = ", ".join(servers_without_address)
+        yield f"add A records for {names} to the zone {zone}: resolvers answer SERVFAIL without them"
+    if is_whole_domain(zone):
+        yield str(Reason("whole_domain", zone=zone))
+        return
+    if outside := tuple(server for server in scenario.zone_nameservers if zone not in with_parents(server)):
+        yield str(Reason("nameservers_outside", names=outside, zone=zone))
+    servers = ", ".join(scenario.zone_nameservers)
+    yield (
+        f"at the DNS provider of {parent_of(zone)}, delegate {zone} to {servers}; "
+        f"`trunkline zone check {shell_arguments(zone)}` then tests it"
+    )
+
+
+def _cname_step(scenario: Scenario, zone: str) -> str:
+    alias = _alias(scenario, zone)
+    if not alias:
+        record = cname_record("www.shop.example", scenario.name)
+        return f"to use it for a name that is hosted elsewhere, add a record to its zone: {record}"
+    if is_whole_domain(alias):
+        return str(Reason("apex_without_cname", name=alias))
+    return f"last, replace the records of {alias} with a CNAME record for {scenario.name}: this moves its users"
