@@ -3,10 +3,11 @@
 from __future__ import annotations
 
 import errno
-from collections.abc import Sequence
+from collections.abc import Callable, Sequence
 from contextlib import suppress
 from dataclasses import dataclass
 from functools import cached_property
+from urllib.parse import urlsplit
 
 import dns.asyncquery
 import dns.asyncresolver
@@ -15,6 +16,7 @@ import dns.flags
 import dns.message
 import dns.name
 import dns.nameserver
+import dns.resolver
 from dns.rdataclass import IN
 from dns.rdatatype import RdataType
 
@@ -46,10 +48,14 @@ NO_OVERRIDES = Overrides()
 
 
 class DnsClient:
-    """Gives each operation that queries other name servers the means to do so. A process has one."""
+    """Gives each operation that queries other name servers the means to do so. A process has one.
 
-    def __init__(self, network: Network) -> None:
+    `own_url` returns the URL at which other nodes reach this one.
+    """
+
+    def __init__(self, network: Network, own_url: Callable[[], str] = str) -> None:
         self._network = network
+        self._own_url = own_url
 
     def for_zone(self, zone: Zone, overrides: Overrides = NO_OVERRIDES) -> Lookup:
         """The lookup of a zone's parent and name servers.
@@ -68,7 +74,8 @@ class DnsClient:
             named_resolver = overrides.resolver, port
             has_own_resolvers = named_resolver in (resolvers or system_resolvers())
             resolvers = (named_resolver,)
-        return Lookup(resolvers, has_own_resolvers, parent, port, self._network.destinations)
+        own_host = urlsplit(self._own_url()).hostname or ""
+        return Lookup(resolvers, has_own_resolvers, parent, port, self._network.destinations, own_host)
 
     def new_sources(self) -> Sources:
         """Selects source addresses for one kind of message. Each kind needs its own, because a server may accept NOTIFY
@@ -91,6 +98,8 @@ class Lookup:
     """The port of the parent's servers and of the zone's name servers."""
     destinations: Destinations
     """The networks in which servers may be queried."""
+    own_host: str = ""
+    """The name or IP address at which other nodes reach this one; empty if it has none."""
 
     @cached_property
     def _resolver(self) -> dns.asyncresolver.Resolver:
@@ -111,6 +120,16 @@ class Lookup:
             with suppress(dns.exception.DNSException, OSError):
                 addresses += [rdata.address for rdata in await self._resolver.resolve(name, type_)]
         return addresses
+
+    async def is_unknown(self, name: dns.name.Name) -> bool:
+        """Whether the resolver says that a name has no IPv4 address. A failed lookup says nothing."""
+        try:
+            await self._resolver.resolve(name, RdataType.A)
+        except (dns.resolver.NXDOMAIN, dns.resolver.NoAnswer):
+            return True
+        except (dns.exception.DNSException, OSError):
+            pass
+        return False
 
     async def query(
         self, address: str, name: dns.name.Name, type_: RdataType, *, signed: bool = False

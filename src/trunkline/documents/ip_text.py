@@ -12,6 +12,11 @@ IPAddress = IPv4Address | IPv6Address
 IPNetwork = IPv4Network | IPv6Network
 
 _MAPPED = IPv6Network("::ffff:0:0/96")
+_INTERNAL = tuple(
+    map(
+        ip_network, ("10.0.0.0/8", "100.64.0.0/10", "127.0.0.0/8", "172.16.0.0/12", "192.168.0.0/16", "fc00::/7", "::1")
+    )
+)
 _LEADING_ZERO = re.compile(r"(?<![0-9])0+(?=[0-9])")
 _ADDRESS_IN_URL = re.compile(r"([a-z]+://)?(\[(?P<v6>[0-9a-f:.]+)\]|(?P<v4>[0-9.]+))(:[0-9]*)?(/.*)?")
 
@@ -35,6 +40,12 @@ def is_address(text: str) -> bool:
         return bool(ip_address(text))
     except ValueError:
         return False
+
+
+def is_internal(address: str) -> bool:
+    """Whether the internet reaches this IP address only through NAT or a proxy."""
+    parsed = ip_address(address)
+    return any(parsed in network for network in _INTERNAL)
 
 
 def unmap_ipv4(address: IPAddress) -> IPAddress:

@@ -62,6 +62,8 @@ class Observation:
     """Why the check is incomplete; None if it is complete."""
     has_nameservers: bool = True
     """Whether the parent has answered the query for NS records. If so, only the DS records can be unknown."""
+    addresses: Mapping[str, tuple[str, ...]] = field(default_factory=dict)
+    """The addresses of each name server."""
 
     @property
     def in_order(self) -> bool:

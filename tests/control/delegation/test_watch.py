@@ -33,6 +33,8 @@ NODE = "127.0.0.2"
 NS = "shop 60 NS ns1.shop"
 GLUE = f"ns1.shop 60 A {NODE}"
 DS = "shop 60 DS 60485 13 2 d4b7d520e7bb5f0f67674a0cceb1e3e0614b93c4f9e99b8383f6a1e4469da50a"
+LAME_GLUE = "ns1.shop 60 A 127.0.0.1"
+ELSEWHERE = BROKEN, "parent_leads_elsewhere"
 OTHER_PROVIDER = ("shop 60 NS other", f"other 60 A {NODE}")
 
 
@@ -106,8 +108,9 @@ async def test_each_mistake_at_the_parent_is_found_with_its_severity(tmp_path: P
         (NS, GLUE): [],
         (NS, GLUE, DS): [(BROKEN, "parent_with_ds")],
         (): [(BROKEN, "parent_without_ns")],
-        (NS,): [(FAULTY, "parent_without_glue")],
-        (NS, "ns1.shop 60 A 127.0.0.9"): [(FAULTY, "parent_with_other_glue")],
+        (NS,): [(FAULTY, "parent_without_glue"), ELSEWHERE],
+        (NS, LAME_GLUE): [(FAULTY, "parent_with_other_glue"), ELSEWHERE],
+        (NS, GLUE, LAME_GLUE): [(FAULTY, "parent_with_other_glue")],
         (NS, GLUE, *OTHER_PROVIDER): [(FAULTY, "parent_adds")],
         (*OTHER_PROVIDER, DS): [(FAULTY, "parent_with_ds"), (FAULTY, "parent_omits"), (FAULTY, "parent_adds")],
         ("shop 60 NS lame", "lame 60 A 127.0.0.1"): [
@@ -163,7 +166,7 @@ async def test_a_wrong_ds_record_is_one_critical_alert_across_a_restart(tmp_path
 async def test_one_of_two_nodes_alerts_and_switching_off_claims_no_repair(
     tmp_path_factory: pytest.TempPathFactory, parent: Knot
 ) -> None:
-    parent.load(NS)
+    parent.load(NS, GLUE, LAME_GLUE)
     async with Webhook().serving() as hook:
         sender = await alerting(tmp_path_factory.mktemp("sender"), parent, hook, "zh")
         other = await alerting(tmp_path_factory.mktemp("other"), parent, hook)

@@ -7,8 +7,8 @@ from __future__ import annotations
 
 import asyncio
 import errno
-from collections.abc import Sequence
-from dataclasses import dataclass
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass, field, replace
 from ipaddress import ip_address
 
 import dns.exception
@@ -23,12 +23,14 @@ from trunkline.control.delegation import parent_zone
 from trunkline.control.dns_client import Lookup
 from trunkline.documents.config import Config
 from trunkline.documents.dns_name import to_text
+from trunkline.documents.ip_text import is_internal
 from trunkline.documents.zones.keys import ZoneKeys
 from trunkline.documents.zones.move_rules import listed_nameservers
 from trunkline.documents.zones.zone import Zone
 from trunkline.health.delegation import BROKEN, DS_FAULTS, FAULTY, Fault, Observation
 from trunkline.reasons.reason import Reason, several
 from trunkline.results.diagnostics import Delegation, NameServer
+from trunkline.runtime.addresses import machine_addresses
 
 ADDRESS_TYPES = (RdataType.A, RdataType.AAAA)
 
@@ -46,6 +48,10 @@ class _AtParent:
     nameservers: frozenset[str] = frozenset()
     problems: Sequence[Reason] = ()
     obstacle: Reason | None = None
+    glue: Mapping[str, tuple[str, ...]] = field(default_factory=dict)
+    """The addresses in the parent's referral. A name server inside the zone is listed even if it has none."""
+    leads_to_zone: bool = True
+    """False if it is certain that these records lead to none of the zone's own working servers."""
 
 
 async def check_delegation(config: Config, zone: Zone, lookup: Lookup) -> Delegation:
@@ -81,7 +87,34 @@ async def _query_all(config: Config, zone: Zone, lookup: Lookup) -> tuple[_AtPar
     at_parent = await _query_parent(zone, parent_zone.keys_in_use(config, zone), lookup)
     server_names = sorted({*at_parent.nameservers, *listed_nameservers(zone)})
     servers = await asyncio.gather(*(_check_server(zone, server, lookup) for server in server_names))
+    if at_parent.nameservers and not zone.move:
+        at_parent = replace(at_parent, leads_to_zone=await _leads_to_zone(zone, at_parent, servers, lookup))
     return at_parent, servers
+
+
+async def _leads_to_zone(zone: Zone, at_parent: _AtParent, servers: Sequence[NameServer], lookup: Lookup) -> bool:
+    """Whether a resolver that follows the parent's records may reach a server that the zone lists, and get an answer.
+
+    A name server inside the zone is reached only by its glue (RFC 1034 section 4.2.1). A foreign server that answers,
+    such as a registrar's parking server, does not count. What could not be queried counts as working.
+    """
+    listed = listed_nameservers(zone)
+    own_addresses = {address for server in servers if server.name in listed for address in server.addresses}
+    for server in servers:
+        if server.name not in at_parent.nameservers:
+            continue
+        addresses = at_parent.glue.get(server.name, server.addresses)
+        if not addresses and server.name not in at_parent.glue:
+            if server.name in listed and not await lookup.is_unknown(dns.name.from_text(server.name)):
+                return True
+            continue
+        if server.name not in listed:
+            addresses = tuple(address for address in addresses if address in own_addresses)
+        is_checked = set(addresses) == set(server.addresses)
+        reached = server if is_checked else await _query_server(zone, server.name, addresses, lookup)
+        if addresses and (not _fails_at_all_addresses(reached)):
+            return True
+    return False
 
 
 def _judge(zone: Zone, at_parent: _AtParent, servers: Sequence[NameServer]) -> Observation:
@@ -101,8 +134,11 @@ def _judge(zone: Zone, at_parent: _AtParent, servers: Sequence[NameServer]) -> O
     delegated_servers = [server for server in servers if server.name in at_parent.nameservers]
     if delegated_servers and all(map(_fails_at_all_addresses, delegated_servers)):
         faults.append(Fault(BROKEN, Reason("no_nameserver_answers")))
+    elif not at_parent.leads_to_zone:
+        faults.append(Fault(BROKEN, Reason("parent_leads_elsewhere")))
     has_nameservers = bool(at_parent.nameservers) or at_parent.obstacle is None
-    return Observation(reason, faults, at_parent.obstacle, has_nameservers)
+    addresses = {server.name: server.addresses for server in servers}
+    return Observation(reason, faults, at_parent.obstacle, has_nameservers, addresses)
 
 
 def _fails_at_all_addresses(server: NameServer) -> bool:
@@ -131,11 +167,12 @@ async def _query_parent(zone: Zone, keys: ZoneKeys | None, lookup: Lookup) -> _A
         except (dns.exception.DNSException, OSError):
             continue
         if delegated := nameservers_in(response, origin):
-            glue_problems = _glue_problems(zone, delegated, response)
+            glue = _glue_in(response, zone, delegated)
+            glue_problems = _glue_problems(zone, glue)
             ds_records = await parent_zone.query_ds(zone.name, address, lookup)
             if ds_records is None:
-                return _AtParent(delegated, glue_problems, Reason("parent_ds_unknown", address=address))
-            return _AtParent(delegated, [*_ds_problems(zone, keys, ds_records), *glue_problems])
+                return _AtParent(delegated, glue_problems, Reason("parent_ds_unknown", address=address), glue)
+            return _AtParent(delegated, [*_ds_problems(zone, keys, ds_records), *glue_problems], glue=glue)
         is_authoritative = response.flags & dns.flags.AA  # a lame server refers to other servers
         if is_authoritative and response.rcode() in (dns.rcode.NXDOMAIN, dns.rcode.NOERROR):
             return _AtParent(problems=[Reason("parent_without_ns", name=zone.name)])
@@ -150,28 +187,35 @@ def _ds_problems(zone: Zone, keys: ZoneKeys | None, ds_records: dns.rdataset.Rda
     return [] if accepted else [reason]
 
 
-def _glue_problems(zone: Zone, delegated: frozenset[str], response: dns.message.Message) -> list[Reason]:
+def _glue_in(response: dns.message.Message, zone: Zone, delegated: frozenset[str]) -> dict[str, tuple[str, ...]]:
+    """The addresses of the name servers in a referral; see `_AtParent.glue`."""
+    if response.answer:  # not a referral: this server hosts the zone too
+        return {}
+    glue = {}
+    for server in sorted(delegated):
+        name = dns.name.from_text(server)
+        rrsets = [rrset for rrset in response.additional if rrset.name == name and rrset.rdtype in ADDRESS_TYPES]
+        if rrsets or name.is_subdomain(zone.contents.origin):
+            glue[server] = tuple(sorted({str(ip_address(rdata.address)) for rrset in rrsets for rdata in rrset}))
+    return glue
+
+
+def _glue_problems(zone: Zone, glue_by_server: Mapping[str, tuple[str, ...]]) -> list[Reason]:
     """Checks the glue of each name server that is inside the zone. It is a problem if the glue is missing, or if the
     glue has an address that the zone does not have.
 
     Glue that lacks some of the addresses does no harm, because resolvers get them from the zone.
     """
-    if response.answer:  # not a referral: this server hosts the zone too
-        return []
     problems = []
-    for server in sorted(delegated):
+    for server, glue in glue_by_server.items():
         name = dns.name.from_text(server)
         if not name.is_subdomain(zone.contents.origin):
             continue
-        rrsets = [rrset for rrset in response.additional if rrset.name == name and rrset.rdtype in ADDRESS_TYPES]
-        glue = {str(ip_address(rdata.address)) for rrset in rrsets for rdata in rrset}
-        in_zone = _addresses_in_zone(zone, name)
+        in_zone = addresses_in_zone(zone, name)
         if not glue:
             problems.append(Reason("parent_without_glue", name=server))
-        elif in_zone and not glue.issubset(in_zone):
-            problems.append(
-                Reason("parent_with_other_glue", name=server, addresses=tuple(sorted(glue)), in_zone=in_zone)
-            )
+        elif in_zone and not set(glue).issubset(in_zone):
+            problems.append(Reason("parent_with_other_glue", name=server, addresses=glue, in_zone=in_zone))
     return problems
 
 
@@ -194,9 +238,12 @@ def _differences(delegated: frozenset[str], listed: Sequence[str]) -> list[Reaso
 
 
 async def _check_server(zone: Zone, server: str, lookup: Lookup) -> NameServer:
+    return await _query_server(zone, server, await addresses_of_server(zone, server, lookup), lookup)
+
+
+async def _query_server(zone: Zone, server: str, addresses: tuple[str, ...], lookup: Lookup) -> NameServer:
     """Queries each address of a name server. The first address that does not answer correctly decides the reason.
     The serial is None if no address answers."""
-    addresses = await addresses_of_server(zone, server, lookup)
     failure = None if addresses else Reason("nameserver_unresolved")
     serial = None
     skipped: tuple[str, ...] = ()
@@ -204,7 +251,8 @@ async def _check_server(zone: Zone, server: str, lookup: Lookup) -> NameServer:
         try:
             response = await lookup.query(address, dns.name.from_text(zone.name), RdataType.SOA)
         except (dns.exception.DNSException, OSError) as error:
-            if isinstance(error, OSError) and error.errno in CANNOT_SEND:
+            cannot_send = isinstance(error, OSError) and error.errno in CANNOT_SEND
+            if cannot_send or _is_own_behind_nat(server, address, lookup):
                 skipped += (address,)
                 continue
             failure = failure or Reason("nameserver_silent", address=address, error=parent_zone.error_text(error))
@@ -221,15 +269,24 @@ async def _check_server(zone: Zone, server: str, lookup: Lookup) -> NameServer:
     return NameServer(server, addresses, failure is None, str(reason), reason, serial)
 
 
+def _is_own_behind_nat(server: str, address: str, lookup: Lookup) -> bool:
+    """Whether this is the public address of this node, which many NAT gateways do not let the node itself reach. The
+    other nodes check it."""
+    if lookup.own_host not in (server, address) or is_internal(address):
+        return False
+    return ip_address(address) not in machine_addresses()
+
+
 async def addresses_of_server(zone: Zone, server: str, lookup: Lookup) -> tuple[str, ...]:
     """The addresses of a name server. Addresses in the zone itself are preferred: resolvers get them as glue."""
     name = dns.name.from_text(server)
-    if in_zone := _addresses_in_zone(zone, name):
+    if in_zone := addresses_in_zone(zone, name):
         return in_zone
     return tuple(str(ip_address(text)) for text in await lookup.addresses(name))
 
 
-def _addresses_in_zone(zone: Zone, name: dns.name.Name) -> tuple[str, ...]:
+def addresses_in_zone(zone: Zone, name: dns.name.Name) -> tuple[str, ...]:
+    """The IP addresses that the zone has for a name."""
     record_sets = zone.contents.sets.get(name, {})
     rdatas = [rdata for type_ in ADDRESS_TYPES if type_ in record_sets for rdata in record_sets[type_].rdatas]
     return tuple(str(ip_address(rdata.to_text())) for rdata in rdatas)

@@ -55,6 +55,10 @@ TEXTS = {
         "none of the name servers that the parent lists answers for the zone",
         "父域列出的 NS 服务器都不应答该区域的查询",
     ),
+    "parent_leads_elsewhere": Text(
+        "the parent's records lead to none of the zone's own working name servers",
+        "父域的记录没有指向该区域自己任何一台正常的 NS 服务器",
+    ),
     "delegation_broken": Text(
         "the delegation of {zone} is broken: {cause}[; {ended}]",
         "{zone} 的委派已失效：{cause}[；{ended}]",
