@@ -89,6 +89,8 @@ PERMISSIONS: list[tuple[str, str, Any, set[Role]]] = [
     ("POST", "/v1/rollback?revision=1", None, WRITERS),
     ("POST", "/v1/scenarios/active_standby", {}, WRITERS),
     ("POST", "/v1/brake/release", None, WRITERS),
+    ("PUT", "/v1/doctor/accepted?gap=none&why=test", None, WRITERS),
+    ("DELETE", "/v1/doctor/accepted?gap=none", None, WRITERS),
     ("POST", "/v1/line_table/rollback", None, WRITERS),
     ("DELETE", "/v1/line_table/layers/none", None, WRITERS),
     ("POST", "/v1/contact_groups/none/test", None, WRITERS),

@@ -60,6 +60,7 @@ CHECKS = (
 )
 
 TALKS_TO_OTHERS = (
+    "/v1/doctor",
     "/v1/zones/{name}/delegation",
     "/v1/zones/{name}/dnssec/parent",
     "/v1/zones/{name}/dnssec/move",

@@ -35,6 +35,8 @@ CLOSED = [
     "POST /brake/release",
     "POST /cookies/roll",
     "POST /authority/replace",
+    "PUT /doctor/accepted",
+    "DELETE /doctor/accepted",
     "POST /line_table/layers",
     "DELETE /line_table/layers/{name}",
     "POST /line_table/compose",

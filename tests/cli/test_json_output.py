@@ -44,6 +44,7 @@ TYPED = [
     "references pool Mobile",
     "summary",
     "status",
+    "doctor --quick",
     "healthcheck",
     "nodes list",
     "simulate --line telecom",
@@ -97,6 +98,7 @@ def run_json(run: Run, tutorial: None) -> Any:
     def read(typed: str) -> Any:
         ended = run(*typed.split(), "--json")
         failing = (
+            "doctor",
             "zone check",
             "alerts test",
             "lines update",

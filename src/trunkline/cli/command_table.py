@@ -22,6 +22,7 @@ Groups = Mapping[str, Mapping[str, Entry]]
 COMMANDS: Groups = {
     "Inspect": {
         "status": Entry("Show what is wrong now, and who is affected", "trunkline.cli.commands.status:status"),
+        "doctor": Entry("Show what will go wrong in production, and the fixes", "trunkline.cli.commands.doctor:doctor"),
         "show": Entry("Show the node, all objects of a kind, or one object", "trunkline.cli.commands.show:show"),
         "explain": Entry("Show how the answer for a client is chosen", "trunkline.cli.commands.explain:explain"),
         "probe": Entry("Query the node as a client on each line", "trunkline.cli.commands.explain:probe"),

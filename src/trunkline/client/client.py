@@ -10,6 +10,7 @@ import httpx
 
 from trunkline import results
 from trunkline.client.decode import rows_of
+from trunkline.client.doctor import DoctorClient
 from trunkline.client.documents import DocumentClient, path_of, segment
 from trunkline.client.http import NOT_MODIFIED, Json, body_of, idempotency_key
 from trunkline.client.json_results import ResultList
@@ -39,7 +40,7 @@ class StatusPage(Generic[T]):
     count: int
 
 
-class Client(DocumentClient, SignInClient):
+class Client(DocumentClient, SignInClient, DoctorClient):
     """The API of one node. Raises Unreachable if there is no response, and the node's own errors."""
 
     @also_named(asker="client")

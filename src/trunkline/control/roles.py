@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Collection, Sequence, Set
 from dataclasses import dataclass
 
+from trunkline.documents.accepted_gap import AcceptedGap
 from trunkline.documents.access_domain import AccessDomain
 from trunkline.documents.config import Config, Key
 from trunkline.documents.document import Document
@@ -36,8 +37,8 @@ OPERATOR_KINDS = frozenset(
 """The kinds that operators may write. Two kinds are left to admins: settings, which affect the whole node, and contact
 groups, which contain secrets."""
 
-OPERATOR_INTERNAL_KINDS = frozenset({BrakeRelease.kind, ZoneKeys.kind})
-"""Internal objects that operators write when they release the brake or roll a key."""
+OPERATOR_INTERNAL_KINDS = frozenset({BrakeRelease.kind, ZoneKeys.kind, AcceptedGap.kind})
+"""Internal objects that operators write when they release the brake, roll a key or accept a gap."""
 
 VIEWER_KINDS = OPERATOR_KINDS | {Settings.kind, Team.kind}
 """Kinds that viewers read. Other kinds are for admins."""

@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Mapping
 
 from trunkline.documents import node_documents
+from trunkline.documents.accepted_gap import AcceptedGap
 from trunkline.documents.access_domain import AccessDomain
 from trunkline.documents.contact_group import ContactGroup
 from trunkline.documents.document import Document
@@ -35,6 +36,7 @@ _MODELS: tuple[type[Document], ...] = (
     Team,
     Settings,
     Token,
+    AcceptedGap,
     node_documents.ActiveMember,
     node_documents.Ranking,
     node_documents.FoundLines,

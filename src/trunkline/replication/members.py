@@ -19,6 +19,7 @@ from trunkline.replication.node_schemas import NodeSchemas
 from trunkline.replication.report_queue import ReportQueue, current_reports
 from trunkline.replication.same_name import RunningProcesses
 from trunkline.replication.schema import own_schema
+from trunkline.replication.upkeep import UpkeepReader
 from trunkline.results.nodes import AppliedDrain, DnsListener, Member, NodeRole, RolloutState
 from trunkline.runtime.destinations import shown_url
 from trunkline.snapshot.snapshot import Snapshot
@@ -68,6 +69,7 @@ class Members:
         self.table_checked = 0.0
         self.failure = ""
         """Why this node failed the check of its own answers during a rollout; empty if it did not fail."""
+        self.upkeep = UpkeepReader(node.state_folder)
         self.notified: dict[str, float] = {}
         self.drains: Mapping[str, AppliedDrain] = {}
         self._answers_digest = AnswersDigest()
@@ -184,6 +186,7 @@ class Members:
             asks_to_take_over=True,
             process=self.process,
             notified=self.notified,
+            upkeep=self.upkeep.last,
             schema_digest="" if is_alone else own_schema().digest,
             agents=self._direct_agents(),
             configuration_digest=self._configuration_digest if self._digested_config is compiled.config else "",

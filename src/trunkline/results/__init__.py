@@ -11,6 +11,7 @@ if TYPE_CHECKING:
     from trunkline.results import answers as answers
     from trunkline.results import checks as checks
     from trunkline.results import diagnostics as diagnostics
+    from trunkline.results import doctor as doctor
     from trunkline.results import documents as documents
     from trunkline.results import line_table as line_table
     from trunkline.results import logs as logs

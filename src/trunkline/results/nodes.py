@@ -44,6 +44,15 @@ class DnsListener:
 
 
 @dataclass(frozen=True)
+class Upkeep:
+    """When a node's last backup was made, and when its certificate file is valid. 0 means that there is none."""
+
+    last_backup: float = 0.0
+    certificate_start: float = 0.0
+    certificate_end: float = 0.0
+
+
+@dataclass(frozen=True)
 class Member:
     """The status of a node. All times are in seconds since the epoch.
 
@@ -62,6 +71,7 @@ class Member:
     `url`            the URL of its API for other nodes; empty if unknown
     `promotable`     whether its release of trunkline supports becoming the primary
     `asks_to_take_over`  whether it asks the former primary for confirmation before it becomes the primary
+    `upkeep`         its last backup and its certificate; None if it has not reported them
     `process`        a random text that identifies its process, and changes at a restart
     `notified`       the secondary zones for which it got a NOTIFY, each with the time of the last NOTIFY
     `schema_digest`  a digest of the fields and values that it can read; empty if it does not announce them
@@ -99,6 +109,7 @@ class Member:
     unwritten: str = ""
     drains: Mapping[str, AppliedDrain] = field(default_factory=dict)
     dns: tuple[DnsListener, ...] = ()
+    upkeep: Upkeep | None = None
 
     @property
     def followed(self) -> int:

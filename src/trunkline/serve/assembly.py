@@ -95,6 +95,7 @@ def run(
         console = console_running(settings.console, url, settings.state, settings.log_format, settings.console_tls)
         async with url_file.written(), console:
             parts = create_parts(node, settings.process)
+            parts.members.upkeep.certificate = settings.tls.certificate if settings.tls else None
             jobs = _connect(parts, _share(settings, url, parts.members), xdp)
             http_server = HttpServer(create_app(parts), sockets, parts.stopping)
             server = Server(node, http_server, sockets, jobs, systemd, url_file)
@@ -160,10 +161,11 @@ def _create_node(settings: Settings, engine: Engine, network: Network, *, takes_
 
 def create_parts(node: Node, process: str = "") -> Parts:
     """The parts that the API needs. None of them runs yet. `process` identifies this process; see Members."""
-    dns_client = DnsClient(node.network)
+    members = Members(node, process)
+    dns_client = DnsClient(node.network, lambda: members.url)
     return Parts(
         node=node,
-        members=Members(node, process),
+        members=members,
         dns_client=dns_client,
         announcements=Announcements(lambda: node.published, node.change_feed, dns_client),
         delegations=DelegationWatch(node.documents, node.state_folder, dns_client, node.send_status),
@@ -188,6 +190,7 @@ def _connect(parts: Parts, sharing: Mesh | ReplicaSet, xdp: XdpInterfaces) -> Jo
         "watch over other nodes": ClusterWatch(node, members).run,
         "check of new revisions": rollout.run,
         "watch over drains": drains.run,
+        "watch over backups and the certificate": members.upkeep.run,
         "zone transfers": secondary_zones.run,
         "NOTIFY to other servers": parts.announcements.run,
         "answers to NOTIFY": dns_requests.run,

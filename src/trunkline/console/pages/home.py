@@ -1,4 +1,4 @@
-"""The first page: what is wrong now, drafts, numbers, queries by line, and recent changes."""
+"""The first page: what is wrong now, drafts, numbers, gaps, queries by line, and recent changes."""
 
 from __future__ import annotations
 
@@ -13,6 +13,7 @@ from nicegui import ui
 
 from trunkline.client import Client
 from trunkline.console.console_state import CACHED_STATES
+from trunkline.console.doctor_card import DoctorCard
 from trunkline.console.drafts.storage import draft_paths
 from trunkline.console.event_markup import changed_answers
 from trunkline.console.i18n import Translator
@@ -47,6 +48,7 @@ async def build(ctx: PageContext) -> None:
     if ctx.state.has_domains and ctx.may_change("access_domain"):
         with ui.element("p"):
             _new_domain_button(ctx.t).props("flat dense")
+    DoctorCard(ctx)
     await draw_queries_by_line(ctx)
     show_changes = _draw_changes(ctx)
 

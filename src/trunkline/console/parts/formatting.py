@@ -26,6 +26,7 @@ OTHER_KINDS: Mapping[str, str] = {
     "kept_serial": "Serial of a zone",
     "serial_skip": "Skipped serials",
     "agreement": "Release",
+    "accepted_gap": "Accepted gap",
 }
 """The names of the kinds that nodes write themselves, and of subjects of log entries that are not documents."""
 

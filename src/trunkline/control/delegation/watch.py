@@ -6,12 +6,15 @@ Every node checks by itself, so each has a recent result. Only one node sends th
 from __future__ import annotations
 
 import asyncio
+import time
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import replace
 from pathlib import Path
+from typing import NamedTuple
 
-from trunkline.control.delegation.check import observe_delegation
+from trunkline.control.delegation.check import addresses_in_zone, observe_delegation
 from trunkline.control.dns_client import DnsClient
+from trunkline.documents.dns_name import parse_name
 from trunkline.documents.zones.move_rules import listed_nameservers
 from trunkline.documents.zones.zone import Zone
 from trunkline.health.delegation import DelegationState, Observation, after_check
@@ -31,6 +34,17 @@ CHECK_TIMEOUT = 120
 
 SAVE_DELAY = 1.0
 """Seconds between reporting a result and saving it. The alert goes first, so that a crash cannot lose it."""
+
+MAX_OBSERVATION_AGE = 86_400
+"""Seconds for which `trunkline doctor --quick` and Home use the result of a check."""
+
+
+class _Observed(NamedTuple):
+    """The last check of a zone. `at` is monotonic, and `zone` is the zone as it was then."""
+
+    at: float
+    zone: Zone
+    observation: Observation
 
 
 class DelegationWatch(Loop):
@@ -54,6 +68,36 @@ class DelegationWatch(Loop):
         self._watched: Mapping[str, Zone] = {}
         self._changed: set[str] = set()
         """The zones that have changed since their last check, in a way that can affect the result of the check."""
+        self._observed: dict[str, _Observed] = {}
+        """The last check of each zone, watched or not."""
+
+    def observations(self) -> Mapping[str, Observation]:
+        """The results of the last checks by zone, except old ones and those of zones that have changed since."""
+        zones = self._documents.config.zones
+        oldest = time.monotonic() - MAX_OBSERVATION_AGE
+        self._observed = {
+            name: observed
+            for name, observed in self._observed.items()
+            if name in zones and observed.at > oldest and _checks_alike(observed.zone, zones[name])
+        }
+        return {name: observed.observation for name, observed in self._observed.items()}
+
+    async def observe_all(self, seconds: float) -> None:
+        """Checks all zones for `observations`, those with the oldest result first. No problem or alert follows.
+
+        No check begins after `seconds`, and none takes longer than that.
+        """
+        zones = [zone for zone in self._documents.config.zones.values() if not zone.awaits_transfer]
+        zones.sort(key=lambda zone: self._observed[zone.name].at if zone.name in self._observed else 0.0)
+        waiting = iter(zones)
+        deadline = time.monotonic() + seconds
+
+        async def observe_in_turn() -> None:
+            for zone in waiting:
+                if time.monotonic() < deadline:
+                    await self._observe(zone, seconds)
+
+        await asyncio.gather(*(observe_in_turn() for _ in range(MAX_ZONES_AT_ONCE)))
 
     def status(self, zone: str) -> WatchedDelegation | None:
         """The last result for a zone; None if it is not watched, or has not been checked yet."""
@@ -101,7 +145,7 @@ class DelegationWatch(Loop):
             return
         watched = {name: zone for name, zone in zones.items() if zone.watch_delegation and not zone.awaits_transfer}
         for name in watched.keys() & self._watched.keys():
-            if _checked_fields(watched[name]) != _checked_fields(self._watched[name]):
+            if not _checks_alike(watched[name], self._watched[name]):
                 self._changed.add(name)
         self._all_zones = zones
         self._watched = watched
@@ -114,20 +158,29 @@ class DelegationWatch(Loop):
 
     async def _check(self, name: str, now: float) -> None:
         self._changed.discard(name)
-        zone = self._watched[name]
+        observation = await self._observe(self._watched[name], CHECK_TIMEOUT)
+        self._states[name] = after_check(self._states.get(name), observation, now)
+
+    async def _observe(self, zone: Zone, seconds: float) -> Observation:
         lookup = self._dns_client.for_zone(zone)
         try:
-            async with asyncio.timeout(CHECK_TIMEOUT):
+            async with asyncio.timeout(seconds):
                 observation = await observe_delegation(self._documents.config, zone, lookup)
         except TimeoutError:
-            reason = Reason("no_answer", seconds=CHECK_TIMEOUT)
+            reason = Reason("no_answer", seconds=seconds)
             observation = Observation(reason, obstacle=reason, has_nameservers=False)
-        self._states[name] = after_check(self._states.get(name), observation, now)
+        self._observed[zone.name] = _Observed(time.monotonic(), zone, observation)
+        return observation
+
+
+def _checks_alike(zone: Zone, other: Zone) -> bool:
+    return zone is other or _checked_fields(zone) == _checked_fields(other)
 
 
 def _checked_fields(zone: Zone) -> Sequence[object]:
     """The parts of a zone whose change makes a new check due at once."""
-    return zone.parent_server, zone.dnssec, listed_nameservers(zone)
+    addresses = {server: addresses_in_zone(zone, parse_name(server)) for server in listed_nameservers(zone)}
+    return zone.parent_server, zone.dnssec, addresses
 
 
 def _findings(states: Mapping[str, DelegationState], *, are_resumed: bool = False) -> Iterator[Finding]:

@@ -1,0 +1,95 @@
+"""The command doctor, which lists what will go wrong in production."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from itertools import groupby
+from typing import TYPE_CHECKING, Annotated
+
+import typer
+from rich.text import Text
+
+from trunkline.cli.errors import TEST_FAILED
+from trunkline.cli.output import Output, count, format_time
+from trunkline.cli.session import Session
+from trunkline.reasons.shell import shell_word
+
+if TYPE_CHECKING:
+    from trunkline.results.doctor import Checkup, Gap
+
+MAX_GAPS_OF_RULE = 3
+"""The most gaps of one rule that are printed without `--all`."""
+
+
+def doctor(
+    session: Session,
+    show_all: Annotated[bool, typer.Option("--all", help="Show up to 100 gaps of each rule, not only three.")] = False,
+    quick: Annotated[
+        bool, typer.Option("--quick", help="Send no queries to other name servers, and use their last results.")
+    ] = False,
+    accept: Annotated[
+        str | None,
+        typer.Option("--accept", metavar="GAP", help="Stop counting this gap; with only a code, all gaps of its rule."),
+    ] = None,
+    reopen: Annotated[str | None, typer.Option("--reopen", metavar="GAP", help="Count an accepted gap again.")] = None,
+    reason: Annotated[str, typer.Option("--reason", help="Why the gap can stay; required with --accept.")] = "",
+) -> None:
+    """Show what will go wrong in production: each gap, its consequence, and the command that closes it.
+
+    It queries the parent and the name servers of each zone. The exit code is 11 if there is a gap that is not accepted.
+
+    For example: trunkline doctor --accept one_name_server --reason 'only for tests'
+    """
+    client = session.client
+    if accept is not None and reopen is not None:
+        raise typer.BadParameter("--accept and --reopen are opposites: use one of them")
+    if accept is not None:
+        if not reason.strip():
+            raise typer.BadParameter("--accept needs --reason: say why the gap can stay")
+        undo = f"trunkline doctor --reopen {shell_word(accept)}"
+        session.print(client.accept_gap(accept, why=reason), [f"{accept} is accepted; to count it again: {undo}"])
+    elif reopen is not None:
+        session.print(client.reopen_gap(reopen, why=reason), [f"{reopen} counts again"])
+    elif reason:
+        raise typer.BadParameter("--reason belongs to --accept or --reopen: name the gap")
+    else:
+        checkup = client.doctor(full=not quick)
+        session.print(checkup, _render(checkup, show_all=show_all))
+        if checkup.gaps:
+            raise typer.Exit(TEST_FAILED)
+
+
+def _render(checkup: Checkup, *, show_all: bool) -> Output:
+    """The gaps by rule, what is accepted or could not be checked, and the numbers."""
+    for code, of_rule in groupby(checkup.gaps, key=lambda gap: gap.code):
+        gaps = list(of_rule)
+        shown = gaps if show_all else gaps[:MAX_GAPS_OF_RULE]
+        yield from _render_rule(shown)
+        if len(shown) < len(gaps):
+            at_least = "at least " if code in checkup.shortened else ""
+            yield Text(f"… and {at_least}{len(gaps) - len(shown)} more: trunkline doctor --all", "dim")
+        elif code in checkup.shortened:
+            yield Text("… and more, which are listed when these are closed", "dim")
+        yield ""
+    for acceptance in checkup.accepted:
+        why = " ".join(acceptance.why.split())
+        yield Text(f"accepted: {acceptance.id}, by {acceptance.by} at {format_time(acceptance.at)}: {why}", "dim")
+    for unchecked in checkup.unchecked:
+        yield Text(f"not checked: {unchecked.because}", "yellow")
+    if checkup.gaps:
+        at_least = "at least " if checkup.shortened else ""
+        total = at_least + count(len(checkup.gaps), "gap")
+        yield f"{total}; to leave one open: trunkline doctor --accept GAP --reason TEXT"
+    else:
+        yield Text("no gaps in what could be checked" if checkup.unchecked else "no gaps", "green")
+
+
+def _render_rule(gaps: Sequence[Gap]) -> Output:
+    """The gaps of one rule. They share their consequence, and often their remedy and some commands."""
+    for gap in gaps:
+        yield Text.assemble((f"[{gap.id}]", "bold yellow"), " ", gap.summary)
+    yield f"  risk: {gaps[0].consequence}"
+    for remedy, with_remedy in groupby(gaps, key=lambda gap: gap.remedy):
+        yield f"  fix:  {remedy}"
+        commands = dict.fromkeys(command for gap in with_remedy for command in gap.commands)
+        yield from (f"    {command}" for command in commands)  # as plain strings, they are not broken into lines

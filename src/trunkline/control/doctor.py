@@ -1,0 +1,106 @@
+"""Collects what the rules of `trunkline doctor` read, and accepts gaps."""
+
+from __future__ import annotations
+
+import asyncio
+import time
+from collections.abc import Mapping, Sequence
+from contextlib import suppress
+from dataclasses import replace
+from datetime import UTC, datetime
+
+from trunkline.control.delegation.watch import DelegationWatch
+from trunkline.control.diagnostics.weak_points import find_weak_points
+from trunkline.control.documents.change import Change, Draft
+from trunkline.control.documents.warnings import find_warnings
+from trunkline.control.line_table.status import age_in_days
+from trunkline.documents.accepted_gap import AcceptedGap, name_for
+from trunkline.documents.config import Config
+from trunkline.errors import NotFound, NotReady, Problem
+from trunkline.health.unexpected_status import find_unexpected
+from trunkline.impact.gaps.installation import Installation, TableLayer
+from trunkline.lines.layer import Source
+from trunkline.lines.table import LineTable
+from trunkline.node.node import Node
+from trunkline.reasons.reason import Reason
+from trunkline.results.documents import ChangeKind, DocumentChange
+from trunkline.results.nodes import Member
+from trunkline.results.problem_types import AGENTS_WITH_ONE_NODE
+from trunkline.results.weak_points import MAX_ROWS_OF_SORT
+
+MAX_QUICK_OBJECTS = 1000
+"""A quick examination searches for weak points and warnings only among at most this many objects."""
+
+QUICK_SEARCH_SECONDS = 1.0
+
+FULL_SEARCH_SECONDS = 30.0
+"""Seconds that the search for weak points may take in a full examination. The queries get the same time."""
+
+BUILT_IN_LAYERS = ("asn", "country", "province")
+
+
+async def read_installation(
+    node: Node, nodes: Sequence[Member], delegations: DelegationWatch, *, search: bool = False, query: bool = False
+) -> Installation:
+    """What the rules read. Only `query` sends queries, and only `search` searches a large configuration."""
+    config = node.stored
+    if query:
+        await delegations.observe_all(FULL_SEARCH_SECONDS)
+    now = time.time()
+    health = node.health
+    tasks = tuple(health.reports)
+    installation = Installation(
+        config=config,
+        now=now,
+        location=node.place,
+        state_folder=str(node.state_folder.absolute()),
+        nodes=nodes,
+        reporting={*health.last_contact, *(agent for member in nodes for agent in member.agents or ())},
+        agents_with_one_node=_agents_with_one_node(node),
+        delegations=delegations.observations(),
+        unexpected_statuses=await asyncio.to_thread(find_unexpected, tasks, health, config, now),
+        layers=table_layers(node.table.sources, now),
+    )
+    if not search and len(config.documents) > MAX_QUICK_OBJECTS:
+        return installation
+    installation = replace(installation, warnings=await asyncio.to_thread(_all_warnings, config, node.table))
+    seconds = FULL_SEARCH_SECONDS if search else QUICK_SEARCH_SECONDS
+    with suppress(NotReady, TimeoutError):  # the rule then says that nothing was searched
+        async with asyncio.timeout(2 * seconds):  # another search may have to end first
+            weak_points = await find_weak_points(node, ["server"], rows_of_sort=MAX_ROWS_OF_SORT, seconds=seconds)
+        installation = replace(installation, weak_points=weak_points)
+    return installation
+
+
+def _agents_with_one_node(node: Node) -> Sequence[str]:
+    reasons = [problem.reason for problem in node.problems.present if problem.type is AGENTS_WITH_ONE_NODE]
+    return [agent for reason in reasons for agent in dict(reason.parameters)["places"]]
+
+
+def table_layers(sources: Mapping[str, Source], now: float) -> list[TableLayer]:
+    """The layers that have a date, from their sources by name."""
+    today = datetime.fromtimestamp(now, UTC).date()
+    ages = {name: age_in_days(source, today) for name, source in sources.items()}
+    return [TableLayer(name, age, name not in BUILT_IN_LAYERS) for name, age in ages.items() if age is not None]
+
+
+def _all_warnings(config: Config, table: LineTable) -> Sequence[Problem]:
+    return find_warnings(config, table, [DocumentChange(*key, ChangeKind.CREATED) for key in config.documents])
+
+
+def accept_gap(id: str, why: str, by: str) -> Change:
+    """Stores that a gap is accepted, in place of an earlier acceptance."""
+    acceptance = AcceptedGap(name=name_for(id), gap=id, why=why, by=by, at=time.time())
+    return Change(lambda present: Draft(put=[acceptance]), revision_only=True)
+
+
+def reopen_gap(id: str) -> Change:
+    """Ends the acceptance of a gap. The change is refused with NotFound if there is none."""
+    key = AcceptedGap.kind, name_for(id)
+
+    def derive(present: Config) -> Draft:
+        if key not in present.documents:
+            raise NotFound(Reason("gap_not_accepted", name=id))
+        return Draft(deleted=[key])
+
+    return Change(derive, revision_only=True)

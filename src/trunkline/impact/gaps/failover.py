@@ -1,0 +1,160 @@
+"""Gaps through which the failure of a server goes unnoticed, takes long, or leaves users without a server."""
+
+from __future__ import annotations
+
+from collections import Counter
+from collections.abc import Sequence
+
+from trunkline.documents.access_domain import AccessDomain
+from trunkline.documents.config import Config
+from trunkline.documents.failover_time import monitor_detection_time, slow_failover_hint
+from trunkline.documents.monitors.http import WebMonitor
+from trunkline.documents.monitors.monitor import Monitor
+from trunkline.documents.pool import Address
+from trunkline.documents.zones.zone import Zone
+from trunkline.impact.gaps.installation import (
+    Finding,
+    Findings,
+    Installation,
+    Unknown,
+    apply_command,
+    free_name,
+    set_command,
+)
+from trunkline.impact.gaps.locations import ENOUGH_LOCATIONS
+from trunkline.reasons.reason import Reason
+from trunkline.scenarios.within import TIMINGS, USUAL_CHOICE
+
+USUAL_TIMING = TIMINGS[USUAL_CHOICE]
+
+WARNINGS_WITH_OWN_RULE = ("standbys_never_used", "standby_pools_never_used")
+"""The warnings of `plan` that only repeat `address_without_monitor`."""
+
+
+def address_without_monitor(installation: Installation) -> Findings:
+    """Addresses in answers that nothing checks. An address that is an access domain fails over by itself."""
+    config = installation.config
+    for address in installation.addresses:
+        is_steered = any(f"{address.endpoint}/{type_}" in config.access_domains for type_ in ("A", "AAAA", "CNAME"))
+        if address.monitors or address.mode == "manual" or is_steered:
+            continue
+        commands = []
+        monitor = _monitor_of_neighbours(address, config)
+        if monitor is None:
+            monitor = "web" if "web" not in config.monitors else free_name("web", config.monitors.keys())
+            fields = {"protocol": "http", **_host_field(address, config), **USUAL_TIMING.monitor_fields()}
+            commands.append(apply_command("monitors", name=monitor, **fields))
+        commands.append(set_command(Address.kind, address.name, monitors=[monitor]))
+        summary = Reason("gap_address_without_monitor", name=address.name)
+        yield Finding(address.name, summary, Reason("close_address_without_monitor"), commands)
+
+
+def _first_domain(address: Address, config: Config) -> AccessDomain | None:
+    pools = config.pools_of_address.get(address.name, ())
+    keys = (key for pool in pools for key in config.domains_of_pool.get(pool, ()))
+    return config.access_domains.get(next(keys, ""))
+
+
+def _host_field(address: Address, config: Config) -> dict[str, str]:
+    """The `host` for a monitor of the address: the name of an access domain that uses it."""
+    domain = _first_domain(address, config)
+    return {"host": domain.name.replace("*", "www")} if domain else {}
+
+
+def _monitor_of_neighbours(address: Address, config: Config) -> str | None:
+    """The monitor that most of the other addresses of an access domain have; None if they have none."""
+    domain = _first_domain(address, config)
+    counts = Counter(_monitor_names(domain, config) if domain else ())
+    return max(sorted(counts), key=counts.__getitem__, default=None)
+
+
+def _monitor_names(domain: AccessDomain, config: Config) -> list[str]:
+    """The monitors of all addresses of an access domain, with repetitions."""
+    members = (member for name in domain.settings.pool_names for member in config.pools[name].addresses)
+    return [reference.monitor for member in members for reference in config.addresses[member.address].monitors]
+
+
+def check_passes_4xx(installation: Installation) -> Findings:
+    """Monitors that pass with a 4xx status that they do not ask for."""
+    config = installation.config
+    first_cases: dict[str, tuple[str, int]] = {}
+    for task, statuses in installation.unexpected_statuses.items():
+        case = task.address, statuses[0].status
+        first_cases[task.monitor] = min(case, first_cases.get(task.monitor, case))
+    for name, (address, status) in sorted(first_cases.items()):
+        monitor = config.monitors[name]
+        assert isinstance(monitor, WebMonitor)
+        summary = Reason("passes_with_status", monitor=name, servers=address, status=status)
+        # No remedy makes the status a failure: that would take the servers out of the answers.
+        fields: dict[str, object] = {"path": "PATH"}
+        if not monitor.host:
+            fields = {**_host_field(config.addresses[address], config)} or fields
+        remedy = Reason("close_check_passes_4xx", status=status)
+        yield Finding(name, summary, remedy, [set_command(Monitor.kind, name, **fields)])
+
+
+def slow_failover(installation: Installation) -> Findings:
+    """Access domains whose users may keep a failed server for longer than SLOW_FAILOVER."""
+    config = installation.config
+    for domains in installation.domains.values():
+        hint = slow_failover_hint(domains[0], config)
+        if hint is None:
+            continue
+        seconds = dict(hint.parameters)["seconds"]
+        monitor_commands = _quicker_monitors(domains[0], config)
+        for domain in domains:
+            summary = Reason("gap_slow_failover", name=domain.key, seconds=seconds)
+            remedy = Reason("close_slow_failover", seconds=USUAL_CHOICE)
+            yield Finding(domain.key, summary, remedy, [*monitor_commands, *_shorter_ttl(domain, config)])
+
+
+def _quicker_monitors(domain: AccessDomain, config: Config) -> Sequence[str]:
+    names = sorted(set(_monitor_names(domain, config)))
+    allowed_seconds = USUAL_CHOICE - USUAL_TIMING.ttl
+    slow_names = [name for name in names if monitor_detection_time(config.monitors[name]) > allowed_seconds]
+    return [set_command(Monitor.kind, name, **USUAL_TIMING.monitor_fields()) for name in slow_names]
+
+
+def _shorter_ttl(domain: AccessDomain, config: Config) -> Sequence[str]:
+    ttl = USUAL_TIMING.ttl
+    zone = config.zone_of(domain.name)
+    commands = [set_command(Zone.kind, zone.name, min_ttl=ttl)] if zone and zone.min_ttl > ttl else []
+    return [*commands, set_command(AccessDomain.kind, domain.key, ttl=ttl)] if domain.ttl > ttl else []
+
+
+def weak_point(installation: Installation) -> Findings:
+    """Single servers whose failure leaves users without a server, overloads another, or is ignored."""
+    weak_points = installation.weak_points
+    if weak_points is None:
+        yield Unknown(Reason("unchecked_weak_points"))
+        return
+    effects_by_server: dict[str, Reason] = {}
+    commands = {}
+    for point in weak_points.points:
+        if point.reason.code != "unnoticed_no_monitor":  # `address_without_monitor` reports that
+            effects_by_server.setdefault(point.failures[0].name, point.reason)
+            commands[point.failures[0].name] = point.command
+    for name, effect in effects_by_server.items():
+        summary = Reason("gap_weak_point", name=name, effect=effect)
+        if effect.code == "unnoticed_manual":
+            command = set_command(Address.kind, name, mode="auto")
+            yield Finding(name, summary, Reason("close_manual_mode"), [command])
+        else:
+            yield Finding(name, summary, Reason("close_weak_point"), [commands[name]])
+    if not weak_points.complete:
+        yield Unknown(Reason("search_incomplete", count=weak_points.untried or None))
+
+
+def plan_warning(installation: Installation) -> Findings:
+    """What `plan` warns of only once, when an object changes."""
+    if installation.warnings is None:
+        yield Unknown(Reason("unchecked_warnings"))
+        return
+    has_few_locations = len(installation.locations) < ENOUGH_LOCATIONS
+    for warning in installation.warnings:
+        code = warning.reason.code
+        if code in WARNINGS_WITH_OWN_RULE or (code == "tie_of_two" and has_few_locations):
+            continue
+        where = ": ".join(filter(None, (warning.place, warning.field)))
+        summary = Reason("located", where=where, cause=warning.reason)
+        yield Finding(f"{code}:{warning.place}", summary, Reason("close_plan_warning"))

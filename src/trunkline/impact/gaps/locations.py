@@ -1,0 +1,122 @@
+"""Gaps in where servers are checked from."""
+
+from __future__ import annotations
+
+import re
+
+from trunkline.documents.line_names import code_of_line
+from trunkline.documents.monitors.monitor import Location
+from trunkline.documents.settings import Settings
+from trunkline.health.assignment import runs_at
+from trunkline.health.by_line import category_of, lines_of_location
+from trunkline.impact.gaps.installation import Finding, Findings, Installation, Unknown, free_name, set_command
+from trunkline.lines.catalogue import DEFAULT, Category, ancestors, find_line
+from trunkline.reasons.reason import Reason
+from trunkline.reasons.shell import shell_arguments
+
+ENOUGH_LOCATIONS = 3
+"""The fewest locations among which one with a fault of its own is outvoted."""
+
+
+def agent_with_one_node(installation: Installation) -> Findings:
+    """Agents that report to only one of several nodes."""
+    nodes = installation.nodes
+    for agent in installation.agents_with_one_node:
+        missed = tuple(node.url or node.name for node in nodes if agent not in (node.agents or ()))
+        remedy = Reason("close_agent_with_one_node", nodes=missed)
+        yield Finding(agent, Reason("gap_agent_with_one_node", name=agent), remedy, [_invitation(agent)])
+    silent_nodes = tuple(node.name for node in nodes if not node.reachable or node.agents is None)
+    if installation.agents and silent_nodes:
+        yield Unknown(Reason("unchecked_agents", nodes=silent_nodes))
+
+
+def few_locations(installation: Installation) -> Findings:
+    """Fewer than three locations, although servers are checked."""
+    locations = installation.locations
+    if len(locations) < ENOUGH_LOCATIONS and any(address.monitors for address in installation.addresses):
+        taken = set(locations)
+        commands = []
+        while len(taken) < ENOUGH_LOCATIONS:
+            name = free_name("agent", taken)
+            taken.add(name)
+            commands.append(_invitation(name))
+        yield Finding("", Reason("gap_few_locations", count=len(locations)), Reason("close_few_locations"), commands)
+
+
+def location_without_agent(installation: Installation) -> Findings:
+    """Locations that have checks to run, but whose agent has never been in contact. They would hide other gaps."""
+    names = {reference.monitor for address in installation.addresses for reference in address.monitors}
+    monitors = [installation.config.monitors[name] for name in names]
+    for agent in installation.agents:
+        if agent not in installation.reporting and any(runs_at(monitor, agent) for monitor in monitors):
+            summary = Reason("gap_location_without_agent", name=agent)
+            yield Finding(agent, summary, Reason("close_location_without_agent"), [_invitation(agent)])
+
+
+def carrier_without_location(installation: Installation) -> Findings:
+    """Carriers that get answers of their own, but from which no location checks."""
+    covered = set()
+    for name in installation.locations:
+        covered.update(lines_of_location(name, installation.config))
+        covered.add(_missing_carrier(name, installation))  # `location_without_line` reports that
+    for carrier in sorted(_carriers_in_use(installation) - covered):
+        name = free_name(carrier, installation.locations) if carrier in installation.locations else carrier
+        command = f"trunkline invite agent {name} --line {carrier}"
+        summary = Reason("gap_carrier_without_location", line=carrier)
+        yield Finding(carrier, summary, Reason("close_carrier_without_location"), [command])
+
+
+def by_line_off(installation: Installation) -> Findings:
+    """Agents on carriers, whose results count for all clients alike."""
+    config = installation.config
+    lines = {line for agent in installation.agents for line in lines_of_location(agent, config)}
+    carriers = tuple(sorted(set(filter(None, map(_carrier_of, lines)))))
+    if carriers and not config.settings.by_line:
+        command = set_command(Settings.kind, "global", by_line=True)
+        yield Finding("", Reason("gap_by_line_off", lines=carriers), Reason("close_by_line_off"), [command])
+
+
+def location_without_line(installation: Installation) -> Findings:
+    """Agents on no line while lines matter, and locations that are not on the carrier that they name."""
+    config = installation.config
+    do_lines_matter = config.settings.by_line or bool(_carriers_in_use(installation))
+    for name in sorted(config.location_documents):
+        carrier = _missing_carrier(name, installation)
+        is_on_no_line = name in installation.agents and not lines_of_location(name, config)
+        if is_on_no_line and name not in installation.reporting:  # its address is not known yet
+            continue
+        if carrier or (is_on_no_line and do_lines_matter):
+            command = set_command(Location.kind, name, lines=[carrier or "LINE"])
+            code = "gap_location_without_line" if is_on_no_line else "gap_location_on_other_line"
+            summary = Reason(code, name=name, line=carrier or None)
+            yield Finding(name, summary, Reason("close_location_without_line"), [command])
+
+
+def _missing_carrier(name: str, installation: Installation) -> str:
+    """The carrier that a location without `lines` should be on, but is not; empty if there is none.
+
+    It is named in the location's field `carrier`, or else, for a location on no line, by a word of its name.
+    """
+    location = installation.config.location_documents.get(name)
+    if location is None or location.lines:
+        return ""
+    lines = lines_of_location(name, installation.config)
+    hints = [location.carrier] if lines else [location.carrier, *re.split(r"[\W_]+", name)]
+    carriers = (_carrier_of(code_of_line(hint)) for hint in hints if hint)
+    carrier = next(filter(None, carriers), "")
+    return "" if carrier in lines else carrier
+
+
+def _carriers_in_use(installation: Installation) -> set[str]:
+    return set(filter(None, map(_carrier_of, installation.lines)))
+
+
+def _carrier_of(line: str) -> str:
+    """The carrier of a line: cn_telecom_guangdong → telecom. Empty for any other text."""
+    if not find_line(line) or category_of(line) is not Category.ISP:
+        return ""
+    return [code for code in (line, *ancestors(line)) if code != DEFAULT][-1]
+
+
+def _invitation(agent: str) -> str:
+    return f"trunkline invite agent {shell_arguments(agent)}"

@@ -1,0 +1,222 @@
+"""Gaps on the way from resolvers to the nodes: too few name servers, wrong NS records, and the delegation."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+from ipaddress import ip_address
+from typing import Any, NamedTuple
+from urllib.parse import urlsplit
+
+from dns.rdatatype import RdataType
+
+from trunkline.documents.dns_name import parse_name
+from trunkline.documents.endpoint import endpoint_type
+from trunkline.documents.ip_text import is_internal
+from trunkline.documents.zones.move_rules import listed_nameservers
+from trunkline.documents.zones.zone import RecordSet, Zone
+from trunkline.health.delegation import BROKEN, Observation
+from trunkline.impact.gaps.installation import Finding, Findings, Installation, Unknown, free_name, set_command
+from trunkline.reasons.reason import Reason, several
+from trunkline.reasons.shell import shell_arguments
+from trunkline.results.nodes import Member
+
+MAX_RECORDS_IN_COMMAND = 12
+"""`trunkline set` replaces all records of a zone, so a remedy prints that command only for a zone as small as this."""
+
+WILDCARDS = ("0.0.0.0", "::")
+
+
+class _Machine(NamedTuple):
+    """A machine that the NS records of a zone lead to. `addresses` is empty if they are unknown."""
+
+    name: str
+    addresses: tuple[str, ...]
+
+
+def one_name_server(installation: Installation) -> Findings:
+    """A single node, unless other name servers have each of its zones too."""
+    zones = installation.config.zones.values()
+    has_other_servers = bool(zones) and all(zone.secondaries or zone.primaries for zone in zones)
+    if len(installation.nodes) < 2 and not has_other_servers:
+        command = f"trunkline invite node {free_name('ns', installation.locations)}"
+        yield Finding("", Reason("gap_one_name_server"), Reason("close_one_name_server"), [command])
+
+
+def ns_records_differ(installation: Installation) -> Findings:
+    """Nodes that no NS record leads to, and NS records that lead to no node."""
+    for zone in _zones(installation):
+        machines = list(_machines(zone, installation))
+        nodes = [node for node in installation.nodes if not any(_is_at(node, machine) for machine in machines)]
+        strangers = [machine for machine in machines if not any(_is_at(node, machine) for node in installation.nodes)]
+        assumed = _pair_by_number(nodes, strangers)
+        if zone.secondaries or zone.primaries or zone.move:  # other name servers are expected
+            strangers = []
+        if zone.secondaries and len(nodes) == len(installation.nodes):  # a hidden primary
+            continue
+        if nodes or strangers:
+            yield _difference(zone, nodes, strangers, assumed, machines)
+        elif assumed:
+            yield Unknown(Reason("unchecked_ns_addresses", zone=zone.name, nodes=assumed), zone.name)
+
+
+def _zones(installation: Installation) -> list[Zone]:
+    zones = installation.config.zones
+    return [zones[name] for name in sorted(zones) if not zones[name].awaits_transfer]
+
+
+def _machines(zone: Zone, installation: Installation) -> Iterator[_Machine]:
+    """Each IPv4 address of a name server counts as one machine, whatever the number of its names."""
+    seen: set[tuple[str, ...]] = set()
+    for name in listed_nameservers(zone):
+        addresses = _addresses_of(name, zone, installation)
+        v4_addresses = [address for address in addresses if endpoint_type(address) == "IPv4"]
+        groups = [(address,) for address in v4_addresses] if len(v4_addresses) > 1 else [addresses]
+        for group in groups:
+            if not group or group not in seen:
+                seen.add(group)
+                yield _Machine(name, group)
+
+
+def _addresses_of(server: str, zone: Zone, installation: Installation) -> tuple[str, ...]:
+    """The addresses of a name server in a hosted zone, or else those that the check of the delegation has found."""
+    if hosting_zone := installation.config.zone_of(server):
+        record_sets = hosting_zone.contents.sets.get(parse_name(server), {})
+        types = [type_ for type_ in (RdataType.A, RdataType.AAAA) if type_ in record_sets]
+        if types:
+            return tuple(str(ip_address(rdata.to_text())) for type_ in types for rdata in record_sets[type_].rdatas)
+    observation = installation.delegations.get(zone.name)
+    return observation.addresses.get(server, ()) if observation else ()
+
+
+def _hosts_of(node: Member) -> list[str]:
+    """Where a node is known to be: the addresses at which it answers, then the host in its URL."""
+    hosts = [listener.host for listener in node.dns if listener.host not in WILDCARDS]
+    url_host = urlsplit(node.url).hostname
+    has_wildcard = len(hosts) < len(node.dns)
+    is_useful = url_host and (has_wildcard or not _is_loopback(url_host))
+    return [*hosts, url_host] if url_host and is_useful else hosts
+
+
+def _is_loopback(host: str) -> bool:
+    return host == "localhost" or (endpoint_type(host) != "domain" and ip_address(host).is_loopback)
+
+
+def _is_at(node: Member, machine: _Machine) -> bool:
+    return any(host == machine.name or host in machine.addresses for host in _hosts_of(node))
+
+
+def _may_be_at(node: Member, machine: _Machine) -> bool:
+    """Whether the node may be that machine, although none of its known addresses says so."""
+    listeners = [listener.host for listener in node.dns]
+    if not (listeners and machine.addresses) or any(host in WILDCARDS for host in listeners):
+        return True
+    return all(map(is_internal, listeners)) and not any(map(is_internal, machine.addresses))
+
+
+def _pair_by_number(nodes: list[Member], machines: list[_Machine]) -> tuple[str, ...]:
+    """Removes each node, with a machine that it may be, from the lists. Returns the names of the removed nodes."""
+    names = []
+    for node in tuple(nodes):
+        if machine := next((machine for machine in machines if _may_be_at(node, machine)), None):
+            nodes.remove(node)
+            machines.remove(machine)
+            names.append(node.name)
+    return tuple(names)
+
+
+def _difference(
+    zone: Zone,
+    nodes: Sequence[Member],
+    strangers: Sequence[_Machine],
+    assumed: Sequence[str],
+    machines: Sequence[_Machine],
+) -> Finding:
+    causes = [Reason("node_in_no_ns_record", name=node.name) for node in nodes]
+    for machine in strangers:
+        causes.append(Reason("ns_record_without_node", name=machine.name, addresses=machine.addresses or None))
+    if assumed:  # which of them are meant is only a guess, so no command may delete or add a record
+        node_count = len(machines) - len(strangers) + len(nodes)
+        causes = [Reason("ns_numbers_differ", nodes=node_count, servers=len(machines))]
+    summary = Reason("gap_ns_records_differ", zone=zone.name, cause=several(causes))
+    if assumed or zone.primaries or len(zone.records) > MAX_RECORDS_IN_COMMAND:
+        return Finding(zone.name, summary, Reason("close_ns_records_differ"), ["trunkline show nodes"])
+    records = _corrected_records(zone, nodes, strangers, machines)
+    command = set_command(Zone.kind, zone.name, records=records)
+    return Finding(zone.name, summary, Reason("close_ns_records_differ"), [command])
+
+
+def _corrected_records(
+    zone: Zone, nodes: Sequence[Member], strangers: Sequence[_Machine], machines: Sequence[_Machine]
+) -> list[dict[str, Any]]:
+    """The zone's records without the strangers, and with a new name server for each of the nodes."""
+    kept_names = {machine.name for machine in machines if machine not in strangers}
+    dead_addresses = {address for machine in strangers for address in machine.addresses}
+    servers = listed_nameservers(zone)
+    records = []
+    ns_record: dict[str, Any] = {}
+    for record_set in zone.records:
+        record = record_set.without_defaults()
+        owner = _owner_of(record_set, zone)
+        if owner == zone.name and record_set.type.upper() == "NS":
+            ns_record = record
+            continue
+        if owner in servers and record_set.type.upper() in ("A", "AAAA"):
+            record["data"] = [address for address in record_set.data if address not in dead_addresses]
+        if record["data"]:
+            records.append(record)
+    targets = [f"{name}." for name in sorted(kept_names)]
+    labels = {record.get("name", "@").partition(".")[0] for record in records}
+    for node in nodes:
+        label = free_name("ns", labels) if "ns1" in labels else "ns1"
+        labels.add(label)
+        address = next((host for host in _hosts_of(node) if endpoint_type(host) != "domain"), "ADDRESS")
+        records.append({"name": label, "type": "AAAA" if ":" in address else "A", "data": [address]})
+        targets.append(f"{label}.{zone.name}.")
+    return [ns_record | {"type": "NS", "data": targets}, *records]
+
+
+def _owner_of(record_set: RecordSet, zone: Zone) -> str:
+    name = record_set.name.lower()
+    if name == "@":
+        return zone.name
+    return name.removesuffix(".") if name.endswith(".") else f"{name}.{zone.name}"
+
+
+def no_delegation(installation: Installation) -> Findings:
+    """Zones that resolvers cannot resolve at the nodes."""
+    for zone in _zones(installation):
+        observation = installation.delegations.get(zone.name)
+        if observation is None:
+            yield Unknown(Reason("unchecked_delegation_not_queried", zone=zone.name), zone.name)
+            continue
+        if _is_broken(observation):
+            yield _delegation_finding(zone, observation, installation)
+        elif observation.obstacle:
+            yield Unknown(Reason("unchecked_delegation", zone=zone.name, cause=observation.obstacle), zone.name)
+        elif not observation.faults and "nameserver_skipped" in observation.reason.codes:
+            yield Unknown(Reason("located", where=zone.name, cause=observation.reason), zone.name)
+
+
+def faulty_delegation(installation: Installation) -> Findings:
+    """Zones whose delegation works, but has a fault."""
+    for zone in _zones(installation):
+        observation = installation.delegations.get(zone.name)
+        if observation and observation.has_nameservers and observation.faults and not _is_broken(observation):
+            yield _delegation_finding(zone, observation, installation)
+
+
+def _is_broken(observation: Observation) -> bool:
+    return any(fault.code == BROKEN for fault in observation.faults)
+
+
+def _delegation_finding(zone: Zone, observation: Observation, installation: Installation) -> Finding:
+    """The remedy is at the parent, so it has the records for the parent, and its command only tests them."""
+    records = []
+    for server in listed_nameservers(zone):
+        records.append(f"{zone.name}. NS {server}.")
+        if parse_name(server).is_subdomain(zone.contents.origin):
+            addresses = _addresses_of(server, zone, installation)
+            records += [f"{server}. {'AAAA' if ':' in address else 'A'} {address}" for address in addresses]
+    summary = Reason("located", where=zone.name, cause=several([fault.reason for fault in observation.faults]))
+    remedy = Reason("close_delegation", records=tuple(records))
+    return Finding(zone.name, summary, remedy, [f"trunkline zone check {shell_arguments(zone.name)}"])

@@ -1,0 +1,119 @@
+"""All rules of `trunkline doctor`, and their evaluation.
+
+A new rule needs a row in RULES, a text `because_of_CODE` for its consequence, a planted gap in the tests, and a row in
+docs/production-checklist.md. Its code is part of the API, and stored when a gap is accepted.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Container, Mapping
+
+from trunkline.documents.accepted_gap import AcceptedGap
+from trunkline.documents.config import Config
+from trunkline.impact.gaps import failover, locations, name_servers, upkeep
+from trunkline.impact.gaps.installation import Finding, Findings, Installation, Unknown
+from trunkline.reasons.reason import Reason
+from trunkline.results.doctor import Acceptance, Checkup, Gap, Unchecked
+
+RULES: Mapping[str, Callable[[Installation], Findings]] = {
+    "no_delegation": name_servers.no_delegation,
+    "one_name_server": name_servers.one_name_server,
+    "ns_records_differ": name_servers.ns_records_differ,
+    "faulty_delegation": name_servers.faulty_delegation,
+    "no_alerts": upkeep.no_alerts,
+    "address_without_monitor": failover.address_without_monitor,
+    "check_passes_4xx": failover.check_passes_4xx,
+    "weak_point": failover.weak_point,
+    "slow_failover": failover.slow_failover,
+    "carrier_without_location": locations.carrier_without_location,
+    "few_locations": locations.few_locations,
+    "location_without_agent": locations.location_without_agent,
+    "location_without_line": locations.location_without_line,
+    "by_line_off": locations.by_line_off,
+    "agent_with_one_node": locations.agent_with_one_node,
+    "token_expires": upkeep.token_expires,
+    "certificate_expires": upkeep.certificate_expires,
+    "no_backup": upkeep.no_backup,
+    "old_line_table": upkeep.old_line_table,
+    "plan_warning": failover.plan_warning,
+}
+"""The rules by their codes, the most serious first."""
+
+MAX_GAPS = 100
+"""The most gaps that are listed for one rule."""
+
+MAX_UNCHECKED = 3
+"""The most reasons that are listed for one rule that could not be checked. The others are counted."""
+
+
+def examine(installation: Installation) -> Checkup:
+    """Applies all rules, and leaves out what is accepted."""
+    accepted = acceptances(installation.config)
+    accepted_ids = {acceptance.id for acceptance in accepted}
+    gaps: list[Gap] = []
+    unchecked: list[Unchecked] = []
+    shortened = []
+    for code in RULES:
+        if code in accepted_ids:
+            continue
+        findings, reasons = _apply_rule(code, installation, accepted_ids)
+        gaps += [_gap(code, finding) for finding in findings[:MAX_GAPS]]
+        if len(findings) > MAX_GAPS:
+            shortened.append(code)
+        if len(reasons) > MAX_UNCHECKED:
+            reasons[MAX_UNCHECKED:] = [Reason("unchecked_more", count=len(reasons) - MAX_UNCHECKED)]
+        unchecked += [Unchecked(code, str(reason), reason) for reason in reasons]
+    return Checkup(installation.config.revision, tuple(gaps), accepted, tuple(unchecked), tuple(shortened))
+
+
+def _apply_rule(
+    code: str, installation: Installation, accepted_ids: Container[str]
+) -> tuple[list[Finding], list[Reason]]:
+    """The findings of a rule, at most one more than MAX_GAPS, and the reasons for what it could not check."""
+    findings = []
+    reasons = []
+    for finding in RULES[code](installation):
+        if gap_id(code, finding.subject) in accepted_ids:
+            continue
+        if isinstance(finding, Unknown):
+            reasons.append(finding.reason)
+            continue
+        findings.append(finding)
+        if len(findings) > MAX_GAPS:
+            break
+    return findings, reasons
+
+
+def is_gap(installation: Installation, id: str) -> bool:
+    """Whether `id` is the code of a rule, or names a subject in which that rule finds a gap or cannot look for one."""
+    code, has_subject, _ = id.partition(":")
+    if code not in RULES:
+        return False
+    return not has_subject or any(gap_id(code, finding.subject) == id for finding in RULES[code](installation))
+
+
+def gap_id(code: str, subject: str) -> str:
+    """What identifies a gap from one examination to the next."""
+    return f"{code}:{subject}" if subject else code
+
+
+def acceptances(config: Config) -> tuple[Acceptance, ...]:
+    """The accepted gaps, in order of id."""
+    documents = [gap for gap in config.of_kind(AcceptedGap.kind).values() if isinstance(gap, AcceptedGap)]
+    documents.sort(key=lambda document: document.gap)
+    return tuple(Acceptance(document.gap, document.why, document.by, document.at) for document in documents)
+
+
+def _gap(code: str, finding: Finding) -> Gap:
+    consequence = Reason(f"because_of_{code}")
+    return Gap(
+        id=gap_id(code, finding.subject),
+        code=code,
+        summary=str(finding.summary),
+        summary_reason=finding.summary,
+        consequence=str(consequence),
+        consequence_reason=consequence,
+        remedy=str(finding.remedy),
+        remedy_reason=finding.remedy,
+        commands=tuple(finding.commands),
+    )

@@ -1,0 +1,211 @@
+"""The gaps that `trunkline doctor` finds: each with its consequence and remedy, and what could not be checked."""
+
+from trunkline.reasons.texts import Text
+
+TEXTS = {
+    "because_of_no_delegation": Text(
+        "users get no answer from these nodes, however well they work", "即使节点一切正常，用户也得不到这些节点的应答"
+    ),
+    "because_of_faulty_delegation": Text(
+        "some queries wait or fail, and fewer name servers are left when one fails",
+        "部分查询会变慢或失败；一旦有 NS 服务器故障，可用的服务器会更少",
+    ),
+    "close_delegation": Text(
+        "give the parent zone exactly these records, open port 53 for UDP and TCP, and check again: {records:; }",
+        "请在父域配置以下记录（不多不少），开放 UDP 和 TCP 的 53 端口，然后重新检查：{records:；}",
+    ),
+    "gap_one_name_server": Text("this node is the only name server", "本节点是唯一的 NS 服务器"),
+    "because_of_one_name_server": Text(
+        "if it fails, no name resolves, although your servers work",
+        "该节点一旦故障，即使服务器正常，所有域名也无法解析",
+    ),
+    "close_one_name_server": Text("add a node in another network", "请在另一个网络中添加节点"),
+    "gap_ns_records_differ": Text(
+        "the NS records of {zone} do not match the nodes: {cause}", "{zone} 的 NS 记录与节点不一致：{cause}"
+    ),
+    "node_in_no_ns_record": Text("none leads to the node {name}", "没有 NS 记录指向节点 {name}"),
+    "ns_record_without_node": Text("{name}[ ({addresses:, })] is not a node", "{name}[（{addresses:、}）]不是节点"),
+    "ns_numbers_differ": Text(
+        "they lead to {servers:machine|machines}, but the installation has {nodes:node|nodes}",
+        "记录指向 {servers} 台机器，而节点有 {nodes} 个",
+    ),
+    "because_of_ns_records_differ": Text(
+        "a node that is not listed takes over no queries, and a listed machine that is gone makes resolvers wait",
+        "未列出的节点无法接替查询；已列出但不存在的机器会让递归解析器空等",
+    ),
+    "close_ns_records_differ": Text(
+        "list each node with its public address in the zone, then make the same change in the parent zone",
+        "请在区域中列出每个节点及其公网地址，再在父域做同样的修改",
+    ),
+    "gap_no_alerts": Text("alerts have no recipient", "告警没有接收人"),
+    "because_of_no_alerts": Text(
+        "a failover goes unnoticed until the last server fails too", "故障切换无人知晓，直到最后一台服务器也发生故障"
+    ),
+    "close_no_alerts": Text(
+        "name a contact group in the settings; a channel's URL begins with mailto://, dingtalk://, wecombot:// …",
+        "请在设置中指定联系人组；通知渠道的 URL 以 mailto://、dingtalk://、wecombot:// 等开头",
+    ),
+    "gap_address_without_monitor": Text("the address {name} has no monitor", "地址 {name} 没有监控"),
+    "because_of_address_without_monitor": Text(
+        "it stays in answers when its server fails", "服务器故障后，该地址仍留在应答中"
+    ),
+    "close_address_without_monitor": Text(
+        "give it a monitor that its server passes, or it leaves the answers",
+        "请为其添加监控，并确认服务器能通过检查，否则该地址会退出应答",
+    ),
+    "because_of_check_passes_4xx": Text(
+        "the check does not reach your site, and keeps passing when the site fails",
+        "检查没有访问到网站本身，网站故障时仍会判为正常",
+    ),
+    "close_check_passes_4xx": Text(
+        "check the name that users type and a page that works; if {status} is expected, list it in status_codes",
+        "请检查用户实际访问的域名和一个正常的页面；如果 {status} 符合预期，请将其列入 status_codes",
+    ),
+    "gap_weak_point": Text("if the server {name} fails: {effect}", "一旦服务器 {name} 故障：{effect}"),
+    "because_of_weak_point": Text("the failure of one server reaches users", "一台服务器故障就会影响用户"),
+    "close_weak_point": Text(
+        "add a server or capacity, or end the override; the simulation shows which names need that",
+        "请增加服务器或容量，或取消强制状态；模拟结果会列出受影响的域名",
+    ),
+    "close_manual_mode": Text("let its health checks decide", "请改由健康检查决定是否使用该地址"),
+    "gap_slow_failover": Text("a failover of {name} takes up to {seconds} s", "{name} 的故障切换最多需要 {seconds} 秒"),
+    "because_of_slow_failover": Text("users keep a failed server for that long", "在此期间，用户仍会访问故障的服务器"),
+    "close_slow_failover": Text(
+        "shorten it to {seconds} s, at the price of more checks and queries",
+        "请缩短到 {seconds} 秒，代价是检查和查询会增多",
+    ),
+    "gap_carrier_without_location": Text(
+        "the line {line} has answers of its own, but no location", "线路 {line} 有单独的应答，但没有探测点"
+    ),
+    "because_of_carrier_without_location": Text(
+        "its users keep a server that only they cannot reach", "服务器仅对该线路不可达时，其用户不会被切走"
+    ),
+    "close_carrier_without_location": Text("add an agent on that carrier", "请在该运营商的网络中添加探测程序"),
+    "gap_few_locations": Text(
+        "servers are checked from only {count:location|locations}", "只有 {count} 个探测点检查服务器"
+    ),
+    "because_of_few_locations": Text(
+        "no majority can show whether a server has failed, or only the network of a location",
+        "无法按多数判断是服务器故障，还是探测点自身的网络故障",
+    ),
+    "close_few_locations": Text(
+        "check from three networks; each node and each agent counts", "请从三个网络进行检查；节点和探测程序都计算在内"
+    ),
+    "gap_location_without_agent": Text(
+        "no agent has reported for the location {name}", "探测点 {name} 从未收到探测程序的上报"
+    ),
+    "because_of_location_without_agent": Text("nothing is checked from that network", "没有任何检查从该网络发出"),
+    "close_location_without_agent": Text("start its agent, or delete the location", "请启动其探测程序，或删除该探测点"),
+    "gap_location_without_line": Text(
+        "the location {name} is on no line[, although it is described as {line}]",
+        "探测点 {name} 不属于任何线路[，但其描述为 {line}]",
+    ),
+    "gap_location_on_other_line": Text(
+        "the location {name} is described as {line}, but its address is not on that line",
+        "探测点 {name} 的描述为 {line}，但其地址不属于该线路",
+    ),
+    "because_of_location_without_line": Text(
+        "its checks do not decide for the users of its carrier", "其检查结果不能代表所在运营商的用户"
+    ),
+    "close_location_without_line": Text(
+        "state its line: behind NAT or a tunnel, the address does not show it",
+        "请明确指定线路：经过 NAT 或隧道时，无法从地址判断线路",
+    ),
+    "gap_by_line_off": Text(
+        "agents check from {lines:, }, but by_line is off", "已有探测程序位于 {lines:、}，但未开启 by_line"
+    ),
+    "because_of_by_line_off": Text(
+        "if one carrier cannot reach a server, the others outvote it, and its users keep that server",
+        "某个运营商无法访问服务器时，会被其他探测点的多数结果否决，其用户不会被切走",
+    ),
+    "close_by_line_off": Text(
+        "let each carrier's locations decide for its users", "请让各运营商的探测点为其用户做判断"
+    ),
+    "gap_agent_with_one_node": Text("the agent {name} reports to only one node", "探测程序 {name} 只向一个节点上报"),
+    "because_of_agent_with_one_node": Text(
+        "if that node fails, the checks of the agent are lost too", "该节点一旦故障，此探测程序的检查结果也随之丢失"
+    ),
+    "close_agent_with_one_node": Text(
+        "let it connect to {nodes:, }; if its log shows another cause than the network, let it join again",
+        "请允许其连接 {nodes:、}；如果其日志显示原因不在网络，请让其重新加入",
+    ),
+    "gap_token_expires": Text("the token {name} expires at {at}", "令牌 {name} 将于 {at} 过期"),
+    "gap_token_expired": Text("the token {name} has expired at {at}", "令牌 {name} 已于 {at} 过期"),
+    "because_of_token_expires": Text(
+        "from then on, the node, agent or program that uses it is refused",
+        "此后，使用该令牌的节点、探测程序或程序会被拒绝",
+    ),
+    "close_token_expires": Text(
+        "create a successor, put it in use, and only then run `trunkline token revoke {name}`",
+        "请创建新令牌并投入使用，之后再运行 `trunkline token revoke {name}`",
+    ),
+    "gap_certificate_expires": Text(
+        "the certificate of the node {name} is valid only until {at}", "节点 {name} 的证书有效期仅到 {at}"
+    ),
+    "because_of_certificate_expires": Text(
+        "from then on, clients that verify it cannot connect", "此后，校验该证书的客户端将无法连接"
+    ),
+    "close_certificate_expires": Text(
+        "replace the files of --tls-cert and --tls-key; the node reads them without a restart",
+        "请替换 --tls-cert 和 --tls-key 指定的文件；节点无需重启即可读取",
+    ),
+    "gap_no_backup": Text("no backup has been made", "尚未做过备份"),
+    "gap_old_backup": Text("the last backup was made at {at}", "上次备份的时间是 {at}"),
+    "because_of_no_backup": Text(
+        "with the disks, you would lose the configuration, its history, tokens and DNSSEC keys",
+        "磁盘一旦损坏，配置、历史、令牌和 DNSSEC 密钥都会丢失",
+    ),
+    "close_no_backup": Text(
+        "run this daily on the machine of this node ({location}), and keep the file on another machine",
+        "请每天在本节点（{location}）所在的机器上运行以下命令，并把文件保存到其他机器",
+    ),
+    "gap_old_line_table": Text(
+        "the layer {name} of the line table is {days:,} days old", "线路表的 {name} 层已有 {days:,} 天未更新"
+    ),
+    "because_of_old_line_table": Text(
+        "users in networks that have changed carriers get the answer for the wrong line",
+        "所在网络已更换运营商的用户会得到错误线路的应答",
+    ),
+    "close_old_line_table": Text("replace it with newer data", "请用较新的数据替换"),
+    "because_of_plan_warning": Text(
+        "the configuration probably does not do what was intended", "配置的实际效果很可能与预期不符"
+    ),
+    "close_plan_warning": Text("change the object as the warning says", "请按警告的提示修改该对象"),
+    "unchecked_ns_addresses": Text(
+        "{zone} has as many name servers as there are nodes, but the public addresses of {nodes:, } are unknown",
+        "{zone} 的 NS 服务器数量与节点数量一致，但 {nodes:、} 的公网地址未知",
+    ),
+    "unchecked_delegation_not_queried": Text("the delegation of {zone} has not been queried", "尚未查询 {zone} 的委派"),
+    "unchecked_delegation": Text("the delegation of {zone}: {cause}", "{zone} 的委派：{cause}"),
+    "unchecked_agents": Text(
+        "whether agents report to {nodes:, }: unreachable, or of an older release",
+        "探测程序是否向 {nodes:、} 上报：节点不可达，或版本较旧",
+    ),
+    "unchecked_certificate": Text(
+        "the certificate of {name}: the node has not reported it yet, or is of an older release",
+        "{name} 的证书：该节点尚未上报，或版本较旧",
+    ),
+    "unchecked_backup": Text(
+        "backups at {nodes:, }: not reported yet, or of an older release",
+        "{nodes:、} 上的备份：节点尚未上报，或版本较旧",
+    ),
+    "unchecked_backup_of_etcd": Text("backups of etcd: trunkline does not see them", "etcd 的备份：trunkline 无法得知"),
+    "unchecked_weak_points": Text("weak points have not been searched for", "尚未检查薄弱点"),
+    "unchecked_warnings": Text("the objects have not been searched for warnings", "尚未检查各对象的警告"),
+    "unchecked_more": Text("{count:,} more like these", "另有 {count:,} 项同类情况"),
+    "gap_unknown": Text(
+        "there is no gap {name} | `trunkline doctor` prints the id before each gap",
+        "没有隐患 {name} | `trunkline doctor` 会在每项隐患前列出其标识",
+    ),
+    "gap_not_accepted": Text(
+        "{name} is not accepted | `trunkline doctor` lists the accepted gaps",
+        "{name} 未被接受 | `trunkline doctor` 会列出已接受的隐患",
+    ),
+    "acceptance_needs_reason": Text(
+        "a gap is accepted only with a reason | say why it can stay", "接受隐患必须填写原因 | 请说明为何可以保留"
+    ),
+    "doctor_of_older_node": Text(
+        "this node's release has no doctor | upgrade it, or use another node",
+        "该节点的版本不支持 doctor | 请升级该节点，或改用其他节点",
+    ),
+}

@@ -1,0 +1,48 @@
+"""Reads when this node's last backup was made and when its certificate ends, for its status to other nodes."""
+
+from __future__ import annotations
+
+import asyncio
+from contextlib import suppress
+from math import isfinite
+from pathlib import Path
+
+from trunkline.results.nodes import Upkeep
+from trunkline.runtime.tls import validity
+
+LAST_BACKUP = "last-backup"
+"""The file in the state folder whose time of modification is that of the last backup."""
+
+READ_INTERVAL = 2.0
+"""Seconds between two readings."""
+
+READ_TIMEOUT = 10.0
+"""Seconds after which a request continues with the previous reading, because the disk hangs."""
+
+
+class UpkeepReader:
+    """Keeps the last reading, so that no status waits for the disk."""
+
+    def __init__(self, state_folder: Path) -> None:
+        self._state_folder = state_folder
+        self.certificate: Path | None = None
+        """The certificate file that the operator renews, if the node has one."""
+        self.last: Upkeep | None = None
+
+    async def run(self) -> None:
+        """Runs until cancelled."""
+        while True:
+            self.last = await asyncio.to_thread(self._read)
+            await asyncio.sleep(READ_INTERVAL)
+
+    async def refresh(self) -> None:
+        """Reads now."""
+        with suppress(TimeoutError):
+            self.last = await asyncio.wait_for(asyncio.to_thread(self._read), READ_TIMEOUT)
+
+    def _read(self) -> Upkeep:
+        last_backup = 0.0
+        with suppress(OSError):
+            last_backup = (self._state_folder / LAST_BACKUP).stat().st_mtime
+        start, end = validity(self.certificate) if self.certificate else (0.0, 0.0)
+        return Upkeep(last_backup, start, end if isfinite(end) else 0.0)

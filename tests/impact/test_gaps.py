@@ -1,0 +1,334 @@
+"""The rules of `trunkline doctor`: each gap is found when it is planted alone, and its commands close it."""
+
+from __future__ import annotations
+
+import shlex
+from collections.abc import Callable
+from dataclasses import replace
+from datetime import date
+from pathlib import Path
+from typing import Any
+
+import pytest
+
+from tests.support import given
+from trunkline.api.bodies import merge_patch
+from trunkline.cli.commands.set_fields import read_assignments
+from trunkline.console.i18n import Translator
+from trunkline.control.doctor import table_layers
+from trunkline.documents.accepted_gap import AcceptedGap, name_for
+from trunkline.documents.check import check
+from trunkline.documents.config import Config
+from trunkline.documents.contact_group import ContactGroup
+from trunkline.documents.document import Document
+from trunkline.documents.monitors.monitor import Location
+from trunkline.documents.node_documents import ClusterNode, FoundLines
+from trunkline.documents.reading.read import read_texts
+from trunkline.documents.settings import Settings
+from trunkline.documents.token import Token
+from trunkline.documents.warn import warn
+from trunkline.health.delegation import BROKEN, FAULTY, Fault, Observation
+from trunkline.health.observation import Task
+from trunkline.health.unexpected_status import UnexpectedStatus
+from trunkline.impact.gaps.installation import DAY, Installation, TableLayer, set_command
+from trunkline.impact.gaps.rules import MAX_GAPS, RULES, examine, is_gap
+from trunkline.impact.weak_points.report import report
+from trunkline.impact.weak_points.search import Search
+from trunkline.lines.embedded import embedded_sources
+from trunkline.reasons.reason import Reason
+from trunkline.results.doctor import Checkup
+from trunkline.results.nodes import DnsListener, Member, NodeRole, Upkeep
+from trunkline.scenarios.presets import SCENARIOS
+
+ZONE = "gtm.example.com"
+DOMAIN = f"www.{ZONE}/A"
+CARRIERS = ("mobile", "telecom", "unicom")
+SERVER = "www Mobile 1"
+MONITOR = "www check"
+NEWEST_LAYER = max(date.fromisoformat(source.date) for source in embedded_sources().values())
+NOW = float((NEWEST_LAYER - date(1970, 1, 1)).days + 200) * DAY
+DELEGATED = Observation(Reason("delegation_complete", names=("ns1", "ns2")))
+
+Plant = Callable[[Installation], Installation]
+
+
+def node(name: str, host: str, **fields: Any) -> Member:
+    usual = {"dns": (DnsListener(host, 53),), "agents": CARRIERS, "upkeep": Upkeep(), "role": NodeRole.REPLICA}
+    return Member(name, version="1", revision=1, published=1, heard=NOW, reachable=True, **usual | fields)
+
+
+NS1 = node("ns1", "192.0.2.1")
+NS2 = node("ns2", "192.0.2.2", upkeep=Upkeep(last_backup=NOW - DAY))
+
+
+def well_made() -> Installation:
+    """Two nodes, three agents, a scenario, `by_line`, a contact, a delegation, and a backup at the replica."""
+    parameters = {"name": f"www.{ZONE}", "within": "30s"}
+    parameters |= {carrier: [f"198.51.100.{number}"] for number, carrier in enumerate(CARRIERS, start=1)}
+    scenario = SCENARIOS["multi_isp"].model_validate(parameters)
+    ns_records = given.records("@", "NS", "ns1", "ns2")
+    glue = given.records("ns1", "A", "192.0.2.1"), given.records("ns2", "A", "192.0.2.2")
+    config = given.config(
+        given.zone(ZONE, records=(ns_records, *glue)),
+        scenario.backend_documents(is_apex=False),
+        given.domain(f"www.{ZONE}", ttl=scenario.answer_ttl, **scenario.access_domain_fields()),
+        [ClusterNode(name=name, joined=0) for name in ("ns1", "ns2")],
+        [Location(name=carrier, lines=(carrier,)) for carrier in CARRIERS],
+        ContactGroup.model_validate({"name": "on call", "channels": [{"url": "json://127.0.0.1:9"}]}),
+        Settings(by_line=True, alert_groups=("on call",)),
+    )
+    layers = table_layers(embedded_sources(), NOW)
+    reporting = {*CARRIERS, "ns1", "ns2"}
+    return Installation(config, NOW, "ns1", "/state", (NS1, NS2), reporting, (), {ZONE: DELEGATED}, layers=layers)
+
+
+def examined(installation: Installation) -> Checkup:
+    config = installation.config
+    assert check(config, given.KNOWN_LINES) == []
+    search = Search(given.present(config))
+    for _ in search.steps(config.access_domains, ["server"]):
+        pass
+    weak_points = report(search, 10, is_complete=True)
+    return examine(replace(installation, weak_points=weak_points, warnings=warn(config)))
+
+
+def ids(installation: Installation) -> list[str]:
+    return [gap.id for gap in examined(installation).gaps]
+
+
+def put(*documents: Document, without: tuple[tuple[str, str], ...] = ()) -> Plant:
+    def plant(installation: Installation) -> Installation:
+        remaining = [document for key, document in installation.config.documents.items() if key not in without]
+        return replace(installation, config=Config.of([*remaining, *documents]))
+
+    return plant
+
+
+def patch(kind: str, key: str, **fields: Any) -> Plant:
+    def plant(installation: Installation) -> Installation:
+        document = installation.config.documents[kind, key]
+        return put(type(document).model_validate(merge_patch(document.without_defaults(), fields)))(installation)
+
+    return plant
+
+
+def facts(**fields: Any) -> Plant:
+    return lambda installation: replace(installation, **fields)
+
+
+def planted(*plants: Plant) -> Installation:
+    installation = well_made()
+    for plant in plants:
+        installation = plant(installation)
+    return installation
+
+
+def after(command: str, installation: Installation) -> Installation:
+    """What a command that changes the configuration does."""
+    match shlex.split(command):
+        case ["trunkline", "set", "--", kind, key, *assignments] | ["trunkline", "set", kind, key, *assignments]:
+            return patch(kind, key, **read_assignments(assignments))(installation)
+        case ["echo", text, "|", "trunkline", "apply", "-"]:
+            return put(*(entry.document for entry in read_texts([("-.yaml", text)])))(installation)
+    raise AssertionError(command)
+
+
+def token(role: str, created: float, expires: float, **fields: Any) -> Plant:
+    times = {"created": NOW + created * DAY, "expires": NOW + expires * DAY}
+    return put(Token.model_validate({"name": "t", "hash": "0" * 64, "role": role, **times, **fields}))
+
+
+def fault(code: str, reason: Reason) -> Plant:
+    return facts(delegations={ZONE: Observation(reason, [Fault(code, reason)])})
+
+
+def name_servers(*addresses: str, **fields: Any) -> Plant:
+    names = [f"ns{number}" for number in range(1, len(addresses) + 1)]
+    glue = [given.records(name, "A", address) for name, address in zip(names, addresses, strict=True)]
+    return put(given.zone(ZONE, records=(given.records("@", "NS", *names), *glue), **fields))
+
+
+ALONE = facts(nodes=(replace(NS2, name="ns1", dns=NS1.dns),)), put(without=(("node", "ns2"),))
+NO_AGENTS = put(without=tuple(("place", carrier) for carrier in CARRIERS))
+ONE_POOL = patch("access_domain", DOMAIN, policy="sequence", pools=["all"])
+ALL_SERVERS = put(given.pool("all", [SERVER, "www Telecom 1"]))
+PASSES_404 = facts(unexpected_statuses={Task(SERVER, MONITOR, 80): [UnexpectedStatus(MONITOR, 404)]})
+
+CLOSED_BY_COMMANDS: list[tuple[str, tuple[Plant, ...]]] = [
+    (f"ns_records_differ:{ZONE}", (name_servers("192.0.2.1"),)),
+    (f"ns_records_differ:{ZONE}", (name_servers("192.0.2.1", "192.0.2.1"),)),
+    (f"ns_records_differ:{ZONE}", (name_servers("192.0.2.1", "192.0.2.2", "192.0.2.3"),)),
+    (f"ns_records_differ:{ZONE}", (name_servers("192.0.2.9", "192.0.2.2"),)),
+    ("no_alerts", (patch("settings", "global", alert_groups=None),)),
+    ("no_alerts", (patch("settings", "global", alert_events=[]),)),
+    ("no_alerts", (put(Settings(by_line=True), without=(("contact_group", "on call"),)),)),
+    (f"address_without_monitor:{SERVER}", (patch("address", SERVER, monitors=None),)),
+    (f"weak_point:{SERVER}", (patch("address", SERVER, mode="manual"),)),
+    (f"slow_failover:{DOMAIN}", (patch("monitor", MONITOR, interval=600, timeout=30),)),
+    (f"slow_failover:{DOMAIN}", (patch("access_domain", DOMAIN, ttl=300), patch("zone", ZONE, min_ttl=300))),
+    ("by_line_off", (patch("settings", "global", by_line=False),)),
+    ("location_without_line:mobile", (put(Location(name="mobile")),)),
+    (
+        "location_without_line:-it's",
+        (put(Location(name="-it's", carrier="中国电信"), FoundLines(name="-it's", lines=("internal",))),),
+    ),
+]
+"""Gaps that the configuration alone closes."""
+
+CLOSED_ELSEWHERE: list[tuple[str, tuple[Plant, ...], str]] = [
+    (
+        f"no_delegation:{ZONE}",
+        (fault(BROKEN, Reason("parent_without_ns", name=ZONE)),),
+        f"{ZONE}. NS ns2.{ZONE}.; ns2.{ZONE}. A 192.0.2.2",
+    ),
+    (f"faulty_delegation:{ZONE}", (fault(FAULTY, Reason("parent_omits", names=("ns2",))),), f"zone check {ZONE}"),
+    ("one_name_server", (*ALONE, name_servers("192.0.2.1")), "trunkline invite node ns2"),
+    (
+        f"check_passes_4xx:{MONITOR}",
+        (PASSES_404, patch("monitor", MONITOR, host=None)),
+        f"trunkline set monitor 'www check' host=www.{ZONE}",
+    ),
+    (f"check_passes_4xx:{MONITOR}", (PASSES_404,), "path=PATH"),
+    (f"weak_point:{SERVER}", (put(given.pool("all", [SERVER])), ONE_POOL), f"simulate --address '{SERVER}'"),
+    ("carrier_without_location:unicom", (put(without=(("place", "unicom"),)),), "invite agent unicom --line unicom"),
+    ("few_locations", (NO_AGENTS, ALL_SERVERS, ONE_POOL), "trunkline invite agent agent2"),
+    ("location_without_agent:unicom", (facts(reporting={"mobile", "telecom"}),), "trunkline invite agent unicom"),
+    (
+        "location_without_line:office",
+        (put(Location(name="office")), facts(reporting={"office", *CARRIERS})),
+        "'lines=[LINE]'",
+    ),
+    (
+        "agent_with_one_node:mobile",
+        (facts(agents_with_one_node=["mobile"], nodes=(NS1, replace(NS2, agents=(), url="https://192.0.2.2:8443"))),),
+        "connect to https://192.0.2.2:8443",
+    ),
+    ("token_expires:t", (token("replica", -0.1, 0.1),), "trunkline token create --role replica t-2"),
+    ("token_expires:t", (token("agent", -9, -1, place="mobile"),), "--role agent --place mobile t-2"),
+    ("token_expires:t", (token("operator", -80, 10),), "--role operator --expires 90d t-2"),
+    (
+        "certificate_expires:ns1",
+        (facts(nodes=(replace(NS1, upkeep=Upkeep(0, NOW - 70 * DAY, NOW + 20 * DAY)), NS2)),),
+        "--tls-cert",
+    ),
+    ("no_backup", (facts(nodes=(NS1, replace(NS2, upkeep=Upkeep()))),), ".backup --state /state"),
+    ("no_backup", (facts(nodes=(NS1, replace(NS2, upkeep=Upkeep(NOW - 8 * DAY)))),), "trunkline backup"),
+    ("old_line_table:asn", (facts(layers=[TableLayer("asn", 366)]),), "trunkline lines update --what asn"),
+    ("old_line_table:my", (facts(layers=[TableLayer("my", 366, True)]),), "lines import FILE --name=my"),
+    ("plan_warning:window_ignored:settings global", (patch("settings", "global", brake={"window": 5}),), "change"),
+]
+"""The other gaps, each with a part of its remedy."""
+
+BEHIND_NAT = facts(nodes=(node("ns1", "10.0.0.1"), replace(NS2, dns=(DnsListener("0.0.0.0", 53),))))
+
+HARMLESS: dict[str, tuple[Plant, ...]] = {
+    "nothing": (),
+    "one node with a secondary": (*ALONE, name_servers("192.0.2.1", "192.0.2.7", secondaries=["192.0.2.7"])),
+    "a hidden primary": (name_servers("192.0.2.7", secondaries=["192.0.2.7"]),),
+    "a wildcard with its address in the URL": (
+        facts(nodes=(NS1, replace(NS2, dns=(DnsListener("0.0.0.0", 53),), url="https://192.0.2.2:8443"))),
+    ),
+    "an unused address": (put(given.address("spare")),),
+    "a province's location": (put(Location(name="mobile", lines=("cn_mobile_beijing",))),),
+    "a token for a day": (token("operator", -0.9, 0.1),),
+    "a token with a year left": (token("replica", -1, 365),),
+    "a certificate that ACME is about to renew": (
+        facts(nodes=(replace(NS1, upkeep=Upkeep(0, NOW - 61 * DAY, NOW + 29 * DAY)), NS2)),
+    ),
+    "an old table that decides nothing": (
+        ALL_SERVERS,
+        ONE_POOL,
+        NO_AGENTS,
+        put(Location(name="office"), Settings(alert_groups=("on call",))),
+        facts(layers=[TableLayer("asn", 999)], reporting={"office"}),
+    ),
+}
+
+
+@pytest.mark.parametrize("plants", HARMLESS.values(), ids=HARMLESS)
+def test_a_well_made_installation_has_no_gap_and_nothing_unchecked(plants: tuple[Plant, ...]) -> None:
+    checkup = examined(planted(*plants))
+    assert (checkup.gaps, checkup.unchecked) == ((), ())
+
+
+@pytest.mark.parametrize(("id", "plants"), CLOSED_BY_COMMANDS, ids=[id for id, _ in CLOSED_BY_COMMANDS])
+def test_the_printed_commands_close_a_gap(id: str, plants: tuple[Plant, ...]) -> None:
+    installation = planted(*plants, facts(reporting={*CARRIERS, "-it's"}))
+    (gap,) = examined(installation).gaps
+    assert gap.id == id
+    for command in gap.commands:
+        installation = after(command, installation)
+    assert ids(installation) == []
+
+
+@pytest.mark.parametrize(("id", "plants", "remedy"), CLOSED_ELSEWHERE, ids=[id for id, *_ in CLOSED_ELSEWHERE])
+def test_a_gap_is_found_alone_and_has_its_remedy(id: str, plants: tuple[Plant, ...], remedy: str) -> None:
+    (gap,) = examined(planted(*plants)).gaps
+    assert gap.id == id
+    assert remedy in "\n".join([gap.remedy, *gap.commands])
+    assert not Translator("zh").reason(gap.consequence_reason).isascii()
+
+
+def test_every_rule_is_planted_and_documented() -> None:
+    assert {id.partition(":")[0] for id, *_ in (*CLOSED_BY_COMMANDS, *CLOSED_ELSEWHERE)} == RULES.keys()
+    docs = Path(__file__).parents[2] / "docs"
+    for page in (docs / "production-checklist.md", docs / "zh-CN" / "production-checklist.md"):
+        assert [code for code in RULES if f"| `{code}` |" not in page.read_text()] == []
+
+
+def test_addresses_without_any_monitor_get_a_new_one() -> None:
+    unmonitored = [patch("address", name, monitors=None) for name in well_made().config.addresses]
+    installation = planted(*unmonitored, put(without=(("monitor", MONITOR),)))
+    for gap in examined(installation).gaps:
+        for command in gap.commands:
+            installation = after(command, installation)
+    assert (ids(installation), installation.config.monitors["web"].host) == ([], f"www.{ZONE}")
+
+
+@pytest.mark.parametrize(
+    ("plants", "codes"),
+    [
+        ((facts(delegations={}),), ["no_delegation"]),
+        (
+            (facts(delegations={ZONE: Observation(Reason("parent_silent"), (), Reason("parent_silent"))}),),
+            ["no_delegation"],
+        ),
+        ((BEHIND_NAT,), ["ns_records_differ"]),
+        ((facts(nodes=(replace(NS1, upkeep=None, agents=None), NS2)),), ["agent_with_one_node", "certificate_expires"]),
+        ((facts(nodes=(NS1, replace(NS2, upkeep=Upkeep(), role=NodeRole.EQUAL))),), ["no_backup"]),
+    ],
+)
+def test_what_cannot_be_checked_is_said_and_is_no_gap(plants: tuple[Plant, ...], codes: list[str]) -> None:
+    checkup = examined(planted(*plants))
+    assert (checkup.gaps, [unchecked.code for unchecked in checkup.unchecked]) == ((), codes)
+
+
+def test_behind_nat_the_numbers_are_compared_and_no_record_is_guessed() -> None:
+    (gap,) = examined(planted(BEHIND_NAT, name_servers("192.0.2.1"))).gaps
+    assert gap.summary.endswith("they lead to 1 machine, but the installation has 2 nodes")
+    assert gap.commands == ("trunkline show nodes",)
+
+
+def accepted(id: str) -> Plant:
+    return put(AcceptedGap(name=name_for(id), gap=id, why="known", by="ann", at=NOW))
+
+
+def test_an_acceptance_covers_one_gap_or_a_whole_rule() -> None:
+    names = [f"{'x' * 60}.{'y' * 60}.{number}.{ZONE}" for number in range(MAX_GAPS + 2)]
+    slow = put(*(given.domain(name, ["all"], ttl=600) for name in names))
+    first = f"slow_failover:{names[0]}/A"
+    checkup = examine(planted(ALL_SERVERS, slow, accepted(first)))
+    assert (len(checkup.gaps), checkup.shortened) == (MAX_GAPS, ("slow_failover",))
+    assert checkup.gaps[0].id == f"slow_failover:{names[1]}/A"
+    assert [acceptance.id for acceptance in checkup.accepted] == [first]
+    assert examine(planted(ALL_SERVERS, slow, accepted("slow_failover"))).gaps == ()
+    assert len({name_for(f"slow_failover:{name}/A") for name in names}) == len(names)
+    installation = planted(ALL_SERVERS, slow)
+    candidates = first, "no_backup", "no_backup:x", f"slow_failover:{DOMAIN}", "slow"
+    assert [is_gap(installation, id) for id in candidates] == [True, True, False, False, False]
+
+
+@pytest.mark.parametrize("name", ["web", "yes", "Null", "010", "1e3", "a, b", "it's #1: [x]", "$(ls)", "网站", "-x"])
+def test_a_name_survives_the_shell_and_yaml(name: str) -> None:
+    *_, key, assignment = shlex.split(set_command("address", name, monitors=[name]))
+    assert (key, read_assignments([assignment])) == (name, {"monitors": [name]})
