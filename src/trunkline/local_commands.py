@@ -13,7 +13,7 @@ from typing import Annotated, Any
 import typer
 
 from trunkline.cli.errors import exit_code_of, exit_codes
-from trunkline.cli.node_address import find_node, given_token, read_other_nodes, wait_for_node
+from trunkline.cli.node_address import find_node, given_token, read_other_nodes, read_token_file, wait_for_node
 from trunkline.cli.options import Origin, Paths
 from trunkline.cli.session import AsJson, Insecure, State, Token, TokenFile, Url
 from trunkline.errors import TrunklineError
@@ -36,6 +36,7 @@ from trunkline.serve.options import (
     read_store,
     read_tls,
 )
+from trunkline.serve.saved_options import with_saved_options
 from trunkline.serve.settings import Settings
 
 DEFAULT_CONSOLE = "127.0.0.1:8301"
@@ -68,12 +69,13 @@ def _log(log_format: str) -> Any:
     return log
 
 
-def serve(**options: Any) -> None:
-    """Run a node until it is stopped.
+def serve(context: typer.Context, **options: Any) -> None:
+    """Run a node until it is stopped. After `trunkline join`, the state folder has its options; given ones win.
 
     For example: trunkline serve --state /var/lib/trunkline --dns 192.0.2.53:53 --http 127.0.0.1:8300
     """
-    settings = Settings(**options)
+    with exit_codes():
+        settings = Settings(**with_saved_options(options, _given_options(context)))
     from trunkline.serve.process import serve_forever  # slow to import
 
     with _logged_errors(settings.log_format):
@@ -82,14 +84,29 @@ def serve(**options: Any) -> None:
         serve_forever(settings)
 
 
-serve.__signature__ = inspect.signature(Settings, eval_str=True)  # type: ignore[attr-defined]  # Typer reads it
+def _signature_of_serve() -> inspect.Signature:
+    """The parameters from which Typer makes the options: the context, and those of Settings."""
+    context = inspect.Parameter("context", inspect.Parameter.POSITIONAL_OR_KEYWORD, annotation=typer.Context)
+    return inspect.Signature([context, *inspect.signature(Settings, eval_str=True).parameters.values()])
+
+
+serve.__signature__ = _signature_of_serve()  # type: ignore[attr-defined]
+
+
+def _given_options(context: typer.Context) -> set[str]:
+    """The names of the parameters whose values are from the command line or the environment."""
+    sources = {name: context.get_parameter_source(name) for name in context.params}
+    return {name for name, source in sources.items() if source and source.name in ("COMMANDLINE", "ENVIRONMENT")}
 
 
 def agent(
     context: typer.Context,
     location: Annotated[
-        str, typer.Option("--place", help="The name of its location, one of `places` in the configuration.")
-    ],
+        str | None,
+        typer.Option(
+            "--place", help="The name of its location, one of `places` in the configuration; default: from the join."
+        ),
+    ] = None,
     checks_at_once: ChecksAtOnce = 512,
     reference: References = None,
     resolver: Resolvers = None,
@@ -113,18 +130,33 @@ def agent(
 ) -> None:
     """Check servers from another location and report to the nodes, until stopped.
 
+    After `trunkline join`, the state folder has its location, its token and the URLs of the nodes.
+
     For example: trunkline agent --place beijing-telecom --url https://gtm.example.com
     """
+    from trunkline.agents.joined_agent import find_joined_agent  # slow to import
+
     prober_options = read_references(reference), read_destinations(allow_destination, deny_destination)
     resolvers = read_resolvers(resolver)
     token = given_token(context, token, token_file)
+    with _logged_errors(log_format):
+        joined = None if token else find_joined_agent(state)
+    if joined:
+        location = location or joined.location
+        token = read_token_file(joined.token_file)
+    if not location:
+        raise typer.BadParameter(f"give --place, or first run `trunkline join`: no agent has joined with {state}")
     other_urls = read_other_nodes(other_node or [], token)
     from trunkline.agents.agent import run_agent  # slow to import
     from trunkline.runtime.trusted_authority import TrustedAuthority
 
     with _logged_errors(log_format):
-        node, secret = wait_for_node(context, url, token, state, lambda text: _log(log_format).warning(text))
-        urls = (node.url, *other_urls)
+        if joined and "url" not in _given_options(context):
+            secret = token
+            urls = tuple(dict.fromkeys((*joined.urls, *other_urls)))
+        else:
+            node, secret = wait_for_node(context, url, token, state, lambda text: _log(log_format).warning(text))
+            urls = (node.url, *other_urls)
         run_agent(
             location,
             urls,
@@ -136,6 +168,7 @@ def agent(
             insecure=insecure,
             is_token_local=not token,
             authority=TrustedAuthority(state),
+            joined=joined,
         )
 
 

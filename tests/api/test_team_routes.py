@@ -27,6 +27,8 @@ HARMLESS = {
     "POST /sign_in/terminal": "only signs a ticket",
     "POST /sign_in/terminal/status": "only reads a ticket",
     "POST /sign_in/confirm": "only stores a token with the caller's role and teams",
+    "POST /join/check": "only reads an invitation",
+    "POST /join": "only stores what an admin's invitation names",
     "POST /sign_out": "only revokes the caller's token",
 }
 """The routes that change no configuration and no answer, so that viewers may use them too."""
@@ -41,6 +43,7 @@ CLOSED = [
     "DELETE /line_table/layers/{name}",
     "POST /line_table/compose",
     "POST /line_table/rollback",
+    "POST /invitations",
     "POST /tokens",
     "DELETE /tokens/{name}",
     "POST /reports",

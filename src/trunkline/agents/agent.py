@@ -21,6 +21,7 @@ from typing import Any
 
 import uvloop
 
+from trunkline.agents.joined_agent import JoinedAgent
 from trunkline.agents.learned_authority import learn_authority
 from trunkline.agents.learned_urls import UrlRules
 from trunkline.checks.agent_protocol import (
@@ -39,7 +40,7 @@ from trunkline.checks.prober import NetworkProber, Prober
 from trunkline.checks.scheduler import MAX_CONCURRENT_CHECKS, CheckScheduler
 from trunkline.client import Client, Json, plain_http_warning
 from trunkline.documents.host import Host
-from trunkline.errors import NotFound, NotReady, StoreUnreadable, TrunklineError, Unreachable
+from trunkline.errors import NotFound, NotReady, StoreUnreadable, TrunklineError, Unauthorized, Unreachable
 from trunkline.health.assignment import Assignment
 from trunkline.health.lookup import Lookup
 from trunkline.health.observation import Report, Task
@@ -81,6 +82,7 @@ def run_agent(
     insecure: bool,
     is_token_local: bool = False,
     authority: TrustedAuthority | None = None,
+    joined: JoinedAgent | None = None,
 ) -> None:
     """Runs an agent until SIGTERM or SIGINT. Raises the node's error if the node does not know the location or
     rejects the token.
@@ -96,7 +98,8 @@ def run_agent(
     resolve = HostResolver(resolvers).resolve
     _, destinations = prober_options
     rules = UrlRules(destinations, is_token_local, warns_of_plain_http)
-    uvloop.run(_run(location, urls, token, NetworkProber(*prober_options), checks_at_once, resolve, rules, authority))
+    prober = NetworkProber(*prober_options)
+    uvloop.run(_run(location, urls, token, prober, checks_at_once, resolve, rules, authority, joined))
 
 
 async def _run(
@@ -108,6 +111,7 @@ async def _run(
     resolve: Resolve,
     rules: UrlRules,
     authority: TrustedAuthority | None,
+    joined: JoinedAgent | None,
 ) -> None:
     with ExitStack() as stack:
 
@@ -118,7 +122,7 @@ async def _run(
             return NodeLink(location, reading, sending, url.rstrip("/"))
 
         nodes = [connect(url) for url in urls]
-        agent = Agent(location, nodes, prober, checks_at_once, resolve, connect, rules, authority)
+        agent = Agent(location, nodes, prober, checks_at_once, resolve, connect, rules, authority, joined)
         prober.reach.node_urls = agent.node_urls
         running = asyncio.create_task(agent.run())
         for number in (signal.SIGTERM, signal.SIGINT):
@@ -141,13 +145,15 @@ class Agent:
         connect: Callable[[str], NodeLink] | None = None,
         rules: UrlRules | None = None,
         authority: TrustedAuthority | None = None,
+        joined: JoinedAgent | None = None,
     ) -> None:
         """`connect` creates the link to a node that another node names, if the `rules` allow its URL. `authority` is
-        the one with which the links verify nodes."""
+        the one with which the links verify nodes. An agent that has `joined` saves the URLs that it learns."""
+        self._joined = joined
         self._authority = authority
         self._connect = connect
         self._rules = rules or UrlRules()
-        self._given_urls = {node.url for node in nodes}
+        self._given_urls = {node.url for node in nodes}.difference(joined.urls if joined else ())
         self._unused_urls: set[str] = set()
         self._sending: dict[NodeLink, asyncio.Task[None]] = {}
         self._numbering = Numbering()
@@ -210,9 +216,11 @@ class Agent:
                 node.note_unreachable(error, "retrying")
                 failure.set()
                 await asyncio.sleep(RETRY_DELAY)
-            except TrunklineError:
+            except TrunklineError as error:
                 for earlier_failure in earlier_failures:
                     await earlier_failure.wait()
+                if self._joined and isinstance(error, Unauthorized):
+                    raise self._joined.removal() from None
                 raise
             else:
                 assert response is not None, "the first request has no ETag"
@@ -231,7 +239,11 @@ class Agent:
                 self._pause(error)
                 await self._try_next()
             except TrunklineError as error:
-                node.note_unreachable(error)
+                if self._joined and isinstance(error, Unauthorized):
+                    node.note_refusal(self._joined.removal())
+                    self._assign_nothing()
+                else:
+                    node.note_unreachable(error)
                 await self._try_next()
             else:
                 node.note_reachable()
@@ -278,6 +290,8 @@ class Agent:
             learn_authority(self._authority, body.get("authority", ""))
         if self._connect and "nodes" in body:  # older nodes name none
             self._learn_nodes(body["nodes"], source)
+        if self._joined:
+            self._joined.remember(self.node_urls())
         for node in self._nodes:
             if node not in self._sending:
                 self._sending[node] = group.create_task(node.send_reports())
@@ -306,6 +320,9 @@ class Agent:
         """Stops all checks, because the location was removed from the documents."""
         if self._etag:
             log.warning(f"{error}; nothing is checked until it is back")
+        self._assign_nothing()
+
+    def _assign_nothing(self) -> None:
         self._etag = ""
         self._assign({}, frozenset())
 
@@ -409,6 +426,7 @@ class NodeLink:
     url: str = ""
     outbox: Outbox = field(default_factory=Outbox)
     _last_error: str = ""
+    _last_refusal: Unauthorized | None = None
 
     async def send_reports(self) -> None:
         """Sends the reports that are due, many in one message, until cancelled."""
@@ -432,8 +450,15 @@ class NodeLink:
             log.warning(f"the node cannot be reached: {error}; {meanwhile}")
         self._last_error = str(error)
 
+    def note_refusal(self, error: Unauthorized) -> None:
+        """Logs that the node does not accept the token, once."""
+        if self._last_refusal is None:
+            log.error(f"{shown_url(self.url)}: {error}")
+        self._last_refusal = error
+
     def note_reachable(self) -> None:
         """Called after a successful request. If it follows an error, all reports are sent again."""
+        self._last_refusal = None
         if self._last_error:
             self._last_error = ""
             log.info("the node can be reached again")

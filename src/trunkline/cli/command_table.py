@@ -60,6 +60,7 @@ COMMANDS: Groups = {
         "drill": Entry("Test a failover: take a server out for a while", "trunkline.cli.commands.drill:drill"),
         "override": Entry("Force an address up or down", "trunkline.cli.commands.edit:override"),
         "brake": Entry("Show or release changes of answers that are held", "trunkline.cli.commands.operations:brake"),
+        "invite": Entry("Print the command that adds a node or an agent", "trunkline.cli.commands.invite:commands"),
         "nodes": Entry("Show and remove nodes that share the configuration", "trunkline.cli.commands.nodes:commands"),
         "promote": Entry("Make a replica the primary", "trunkline.cli.commands.nodes:promote"),
         "token": Entry("Create, list and revoke tokens", "trunkline.cli.commands.token:commands"),

@@ -165,6 +165,13 @@ class Client(DocumentClient, SignInClient, DoctorClient):
         """The numbers of documents and checks."""
         return self.read(results.status.Summary, "GET", "/v1/summary")
 
+    def invite(
+        self, role: str, name: str, *, lines: Sequence[str] = (), lifetime: float = 3600.0
+    ) -> results.joining.MadeInvitation:
+        """Invites a machine as a `node` or an `agent`, for `lifetime` seconds. `lines` are for an agent's location."""
+        body = {"role": role, "name": name, "lines": [*lines], "lifetime": lifetime}
+        return self.write(results.joining.MadeInvitation, "POST", "/v1/invitations", json=body)
+
     def remove_node(self, name: str) -> results.nodes.RemovedNode:
         """Removes a node that no longer exists."""
         return self.read(results.nodes.RemovedNode, "DELETE", f"/v1/nodes/{segment(name)}")

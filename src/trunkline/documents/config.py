@@ -23,6 +23,7 @@ from trunkline.documents.document import Document
 from trunkline.documents.host import TYPE_OF_POOL, Alias, Host
 from trunkline.documents.index import REFERRER, Index, Names, Referrers, names_by_kind
 from trunkline.documents.index import Key as Key
+from trunkline.documents.invitation import Invitation
 from trunkline.documents.kind_names import OPERATIONS
 from trunkline.documents.line import CustomLine
 from trunkline.documents.maintenance import Maintenance
@@ -200,6 +201,7 @@ class Config:
     silences = _of_kind(Silence)
     teams = _of_kind(Team)
     tokens = _of_kind(Token)
+    invitations = _of_kind(Invitation)
     contact_groups = _of_kind(ContactGroup)
     location_documents = _of_kind(Location)
     nodes = _of_kind(node_documents.ClusterNode)

@@ -9,6 +9,7 @@ from trunkline.documents.accepted_gap import AcceptedGap
 from trunkline.documents.access_domain import AccessDomain
 from trunkline.documents.contact_group import ContactGroup
 from trunkline.documents.document import Document
+from trunkline.documents.invitation import Invitation
 from trunkline.documents.kind_names import SECTION_OF
 from trunkline.documents.line import CustomLine
 from trunkline.documents.maintenance import Maintenance
@@ -37,6 +38,7 @@ _MODELS: tuple[type[Document], ...] = (
     Settings,
     Token,
     AcceptedGap,
+    Invitation,
     node_documents.ActiveMember,
     node_documents.Ranking,
     node_documents.FoundLines,

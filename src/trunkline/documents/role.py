@@ -17,3 +17,10 @@ class Role(StrEnum):
 
 ROLES_WITH_TEAMS = (Role.VIEWER, Role.OPERATOR)
 """The roles that a member of a team can have. An admin could lift any limit, so admins have no team."""
+
+
+class MemberRole(StrEnum):
+    """What a machine becomes by an invitation."""
+
+    NODE = "node"
+    AGENT = "agent"

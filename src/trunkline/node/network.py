@@ -27,6 +27,8 @@ class Network:
     """The addresses and ports of the resolvers that the operator has chosen; empty for those of the system."""
     console_url: str = ""
     """The URL at which users open the node's console; empty if it has none."""
+    https_url: str = ""
+    """The URL at which other machines reach the node's own HTTPS port; empty if they cannot."""
 
     @property
     def asked_at(self) -> tuple[str, int]:

@@ -233,7 +233,7 @@ class ClusterWatch:
         for member in self._members.present():
             if self._lasts(UNREACHABLE, member.name, days * 86_400.0, exists=not member.reachable):
                 log.warning(f"node {member.name} could not be reached for {days} days: it is removed")
-                await remove(self._members, member.name, Principal(SYSTEM_USER, Role.ADMIN))
+                await remove(self._members, member.name, Principal(SYSTEM_USER, Role.ADMIN), may_return=True)
 
     def _lasts(self, problem_type: ProblemType, name: str, seconds: float, *, exists: bool) -> bool:
         """Whether a problem of a node has lasted for at least `seconds`. `exists` says whether it exists now."""

@@ -8,11 +8,11 @@ from collections.abc import Iterable
 
 from trunkline.control.documents.change import Change, Draft
 from trunkline.control.documents.submit import submit
+from trunkline.control.invitations import keys_of_member, keys_of_node
 from trunkline.control.roles import Principal
-from trunkline.control.tokens import local_name
 from trunkline.documents.config import Config
-from trunkline.documents.node_documents import ClusterNode, NodeSchema
-from trunkline.documents.token import Token
+from trunkline.documents.node_documents import ClusterNode
+from trunkline.documents.role import MemberRole
 from trunkline.errors import Conflict, NotFound
 from trunkline.reasons.reason import Reason
 from trunkline.replication.members import Members
@@ -78,25 +78,36 @@ async def withdraw_schemas(members: Members) -> None:
             await node.write(edits, str(Reason("change_node_downgraded")), node.place)
 
 
-async def remove(members: Members, name: str, principal: Principal) -> Revision:
+async def remove(members: Members, name: str, principal: Principal, *, may_return: bool = False) -> Revision:
     """Removes a node that has stopped, so that the other nodes no longer wait for its reports. Returns the revision.
 
-    The removed node's own token is revoked. Raises Conflict if the node still runs, because it would add itself again.
+    The token of its state folder is revoked. So are its invitation and the token that it got for it, unless it
+    `may_return`. Raises Conflict if the node still runs, because it would add itself again.
     """
     node = members.node
-    if name not in node.stored.nodes:
+    if name in node.stored.nodes:
+        await _wait_until_stopped(members, name)
+    elif not keys_of_member(node.stored, name, MemberRole.NODE):
         raise NotFound(Reason("node_not_found", name=name))
-    await _wait_until_stopped(members, name)
 
     def derive(config: Config) -> Draft:
-        keys = [(ClusterNode.kind, name), (NodeSchema.kind, name), (Token.kind, local_name(name))]
-        return Draft(deleted=[key for key in keys if key in config.documents])
+        revoked = [] if may_return else keys_of_member(config, name, MemberRole.NODE)
+        return Draft(deleted=[*keys_of_node(config, name), *revoked])
 
     result = await submit(
         node, Change(derive, reason=str(Reason("change_node_removed")), revision_only=True), principal
     )
     members.forget(name)
     return result.revision
+
+
+async def require_replaceable(members: Members, name: str) -> None:
+    """Raises Conflict if another node with this name runs. Waits if it has only just stopped."""
+    if name in members.node.stored.nodes and name != members.node.place:
+        try:
+            await _wait_until_stopped(members, name)
+        except Conflict:
+            raise Conflict(Reason("name_of_running_node", name=name)) from None
 
 
 async def _wait_until_stopped(members: Members, name: str) -> None:

@@ -126,6 +126,7 @@ def _network(settings: Settings, engine: Engine, dns: tuple[tuple[str, int], ...
         source_addresses=tuple(known_addresses(settings.transfer_source, dns)),
         resolvers=tuple(settings.resolvers),
         console_url=_console_url(settings),
+        https_url=settings.https_url,
     )
 
 

@@ -6,6 +6,7 @@ from ipaddress import ip_address
 from urllib.parse import urlsplit
 
 from trunkline.documents.ip_text import join_host_port
+from trunkline.runtime.addresses import main_address
 
 
 def https_url(https: tuple[str, int] | None) -> str:
@@ -16,6 +17,20 @@ def https_url(https: tuple[str, int] | None) -> str:
     if ip_address(host).is_unspecified or not port:
         return ""
     return f"https://{join_host_port(host, port)}"
+
+
+def url_for_members(https: tuple[str, int] | None, advertise: str) -> str:
+    """The URL at which other machines reach the port of --https; empty if they cannot. `advertise` is the given value
+    of --advertise, which may also name loopback."""
+    if https is None:
+        return ""
+    if advertise.lower().startswith("https://"):
+        return advertise
+    host, port = https
+    address = main_address() if ip_address(host).is_unspecified else ip_address(host)
+    if address is None or address.is_loopback:
+        return ""
+    return https_url((str(address), port))
 
 
 def own_hosts(https: tuple[str, int] | None, advertise: str) -> tuple[str, ...]:

@@ -13,7 +13,7 @@ from trunkline.cli.session import Insecure
 from trunkline.runtime.trusted_authority import TrustedAuthority
 from trunkline.serve import options
 from trunkline.serve.dnstap_option import read_dnstap
-from trunkline.serve.own_hosts import https_url
+from trunkline.serve.own_hosts import https_url, url_for_members
 from trunkline.serve.proxy_options import read_proxy_options
 
 DEFAULT_DNS = "127.0.0.1:5300"
@@ -29,6 +29,7 @@ class Settings:
     `dnstap` is the kind and the target of --dnstap, or None.
     `tls` is the certificate for `https`. `console_tls` is the console's certificate; without one it uses plain HTTP.
     `authority` is the authority under which the node verifies other nodes; it follows the store.
+    `https_url` is where other machines reach `https`; empty if they cannot.
     `identity` is the user to run as once the ports are open.
     `references` are (address, port or None), see trunkline.checks.reach.Reference.
     `destinations` are the networks to which the node's health checks and alerts may connect.
@@ -140,8 +141,8 @@ class Settings:
             str,
             typer.Option(
                 metavar="URL",
-                help="The URL at which the other nodes reach this API; default: that of --https if it is one address "
-                "and there is no --tls-cert, or else that of --http.",
+                help="The URL at which the other nodes reach this API; default: without --tls-cert that of --https, "
+                "with the machine's main address for a wildcard; or else that of --http.",
             ),
         ] = "",
         hostname: Annotated[
@@ -196,8 +197,9 @@ class Settings:
         self.store = options.read_store(store, follow)
         self.follow = options.read_node_url("--follow", follow)
         self.advertise = options.read_node_url("--advertise", advertise)
+        self.https_url = url_for_members(self.https, self.advertise)
         if not (self.advertise or self.tls):  # a certificate file is rarely valid for a bare address
-            self.advertise = https_url(self.https)
+            self.advertise = self.https_url or https_url(self.https)
         self.authority = TrustedAuthority(state)
         self.place = options.read_place(place, alone=not (store or follow))
         self.hostname = options.read_ascii(hostname)

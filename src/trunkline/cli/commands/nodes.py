@@ -9,12 +9,18 @@ import typer
 from rich.text import Text
 
 from trunkline.cli.change_output import reasons_of
+from trunkline.cli.errors import print_error
 from trunkline.cli.output import Output, table, time_cell, time_column
 from trunkline.cli.session import Session, create_group
 from trunkline.results.nodes import Member, Promoted, RolloutState
 
 NAMES = ("node", "nodes")
 """The arguments that make `trunkline show` list nodes, as in `trunkline show nodes`."""
+
+SECRETS_REMAIN = (
+    "Its disk still has the secrets of the store, among them the key of the authority. If you cannot erase that disk, "
+    "replace the authority: see docs/tls.md."
+)
 
 
 def show_nodes(session: Session) -> None:
@@ -27,7 +33,7 @@ def show_nodes(session: Session) -> None:
 
 
 def remove_node(session: Session, name: Annotated[str, typer.Argument(help="Name of the node.")]) -> None:
-    """Remove a node that you have stopped, so that its location no longer counts for health checks.
+    """Remove a node that you have stopped, so that its location no longer counts, and revoke its tokens.
 
     For example: trunkline nodes remove ns3
     """
@@ -36,6 +42,8 @@ def remove_node(session: Session, name: Annotated[str, typer.Argument(help="Name
     with progress_bar(f"checking that {name} has stopped"):
         result = session.client.remove_node(name)
     session.print(result, [Text(f"node {result.name} is removed")])
+    if not session.as_json:
+        print_error(SECRETS_REMAIN)
 
 
 def promote(

@@ -72,6 +72,7 @@ WORDS = {
     "Silence": "静默",
     "Silenced": "已静默",
     "Location": "探测点",
+    "Invitation": "邀请",
     "Active member": "当前成员",
     "Last available addresses": "最后可用地址",
     "Certificate authority": "证书颁发机构",

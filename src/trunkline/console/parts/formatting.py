@@ -15,6 +15,7 @@ MAX_LISTED = 4
 OTHER_KINDS: Mapping[str, str] = {
     "node": "Node",
     "node_schema": "Schema of a node",
+    "invitation": "Invitation",
     "incumbent": "Active member",
     "ranking": "Fastest members",
     "found_lines": "Lines of a location",

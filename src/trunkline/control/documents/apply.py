@@ -10,6 +10,7 @@ import dns.name
 
 from trunkline.control.documents.change import Change, Draft
 from trunkline.control.documents.prepare import key_of
+from trunkline.control.invitations import keys_of_member
 from trunkline.control.lookup import references
 from trunkline.control.roles import is_owned, name_documents
 from trunkline.control.teams.assignment import as_stored, with_teams
@@ -17,7 +18,9 @@ from trunkline.documents.config import Config, Key
 from trunkline.documents.dns_name import normalize_name, parse_name
 from trunkline.documents.document import Document
 from trunkline.documents.kind_names import OPERATIONS, SECTION_OF
+from trunkline.documents.monitors.monitor import Location
 from trunkline.documents.pool import Address, Override
+from trunkline.documents.role import MemberRole
 from trunkline.documents.secrets import with_stored_secrets
 from trunkline.documents.silence import Silence
 from trunkline.documents.zones.secondary_zone import unused_records, with_records, with_stored_records
@@ -52,6 +55,8 @@ def delete(kind: str, name: str) -> Change:
         deleted = [(kind, name)]
         if kind == Address.kind:  # its override or silence would otherwise apply to a future address of that name
             deleted += [key for key in ((Override.kind, name), (Silence.kind, name)) if key in present.documents]
+        if kind == Location.kind:
+            deleted += keys_of_member(present, name, MemberRole.AGENT)
 
         def refusal(problems: Sequence[Problem]) -> StillReferenced:
             return still_referenced(present, (kind, name), _keys_with_problems(problems))

@@ -148,10 +148,12 @@ TEXTS = {
     "source_not_copied": Text("{name} cannot be copied: {error}", "无法复制 {name}：{error}"),
     "source_not_followed": Text("{name} cannot be followed: {error}", "无法跟随 {name}：{error}"),
     "follow_token_refused": Text(
-        "it does not accept the token of this replica | create a new token on that node with `trunkline token create "
-        "NAME --role replica`, and restart this node with it",
-        "对方节点不接受本从节点的令牌 | 请在该节点用 `trunkline token create NAME --role replica` 创建新令牌，"
-        "再用新令牌重新启动本节点",
+        "it does not accept the token of this replica, which was removed or whose token was revoked | stop this node, "
+        "run `trunkline invite node NAME` on that node, and join again; or, with --follow, restart this node with a "
+        "token from `trunkline token create NAME --role replica`",
+        "对方节点不接受本从节点的令牌：本节点已被移除，或其令牌已被吊销 | 请停止本节点，在该节点运行 "
+        "`trunkline invite node NAME` 后重新加入；若使用 --follow，请用 `trunkline token create NAME --role replica` "
+        "创建的令牌重新启动本节点",
     ),
     "source_is_older": Text(
         f"it is at revision {{found}}, the replica at {{revision}}: it lost its configuration, or was restored from "

@@ -1,0 +1,54 @@
+"""The commands `trunkline invite …`."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from typing import Annotated
+
+import typer
+
+from trunkline.cli.errors import print_error
+from trunkline.cli.options import read_duration
+from trunkline.cli.session import Session, create_group
+from trunkline.documents.role import MemberRole
+
+Expires = Annotated[str, typer.Option("--expires", help="How long it can be used: 30m, 12h …; at most 7d.")]
+
+
+def invite_node(
+    session: Session,
+    name: Annotated[str, typer.Argument(help="Name of the new node, or of a stopped node that it replaces.")],
+    expires: Expires = "1h",
+) -> None:
+    """Print the command that makes another machine a node. The command works once.
+
+    For example: trunkline invite node ns2
+    """
+    _invite(session, MemberRole.NODE, name, (), expires)
+
+
+def invite_agent(
+    session: Session,
+    name: Annotated[str, typer.Argument(help="Name of its location, which is created if it is new.")],
+    lines: Annotated[
+        list[str] | None,
+        typer.Option("--line", help="A line whose clients it stands for; can be repeated. Default: by its address."),
+    ] = None,
+    expires: Expires = "1h",
+) -> None:
+    """Print the command that makes another machine an agent. The command works once.
+
+    For example: trunkline invite agent beijing --line mobile
+    """
+    _invite(session, MemberRole.AGENT, name, lines or (), expires)
+
+
+def _invite(session: Session, role: MemberRole, name: str, lines: Sequence[str], expires: str) -> None:
+    """Only the command goes to standard output, so that it can be piped into `trunkline join -`."""
+    invitation = session.client.invite(role, name, lines=lines, lifetime=read_duration(expires))
+    if not session.as_json:
+        print_error(f"Run this on the other machine within {expires}. It connects to {' or '.join(invitation.urls)}.")
+    session.print(invitation, [invitation.command])
+
+
+commands = create_group("Invite another machine as a node or an agent.", {"node": invite_node, "agent": invite_agent})

@@ -1,0 +1,1 @@
+"""`trunkline join`: makes this machine a node or an agent of the installation that has invited it."""

@@ -1,0 +1,157 @@
+"""The command `trunkline join`."""
+
+from __future__ import annotations
+
+import os
+import sys
+from collections.abc import Mapping, Sequence
+from pathlib import Path
+from typing import Annotated, Any
+
+import typer
+
+from trunkline.cli.errors import escape, exit_codes, print_error
+from trunkline.cli.node_address import DEFAULT_STATE
+from trunkline.cli.session import AsJson, print_json
+from trunkline.documents.invitation_text import has_invitation, read_invitation
+from trunkline.documents.role import MemberRole
+from trunkline.errors import PrivilegeError, Unauthorized
+from trunkline.joining.folder import MemberFolder
+from trunkline.joining.join import Joined, join
+from trunkline.joining.nodes import port_of
+from trunkline.joining.service import Service, find_service
+from trunkline.reasons.reason import Reason
+from trunkline.reasons.shell import shell_word
+from trunkline.serve import options
+
+MAX_TEXT = 65_536
+"""The most bytes that are read from a file or from standard input."""
+
+COMMANDS = {MemberRole.NODE: "serve", MemberRole.AGENT: "agent"}
+
+SET_BY_SERVICE = ("dns", "http")
+"""The options that the service of a node passes to it. They would win over saved ones."""
+
+
+def join_command(
+    words: Annotated[
+        list[str],
+        typer.Argument(
+            metavar="INVITATION", help="What `trunkline invite` has printed, a file with it, or - for standard input."
+        ),
+    ],
+    state: Annotated[
+        Path | None,
+        typer.Option(
+            envvar="TRUNKLINE_STATE",
+            readable=False,
+            help="The state folder; default: that of the installed service, or else .trunkline.",
+        ),
+    ] = None,
+    dns: Annotated[
+        list[str] | None,
+        typer.Option(help="ADDRESS:PORT for a node's DNS; repeatable; default: all addresses, at the primary's port."),
+    ] = None,
+    http: Annotated[
+        str | None, typer.Option(help="ADDRESS:PORT of a node's API for this machine; default: 127.0.0.1:8300.")
+    ] = None,
+    https: Annotated[
+        str | None,
+        typer.Option(help="ADDRESS:PORT of a node's API for members; default: all addresses, at the primary's port."),
+    ] = None,
+    advertise: Annotated[
+        str | None,
+        typer.Option(
+            metavar="URL", help="The URL at which members reach a node; default: the address that the primary sees."
+        ),
+    ] = None,
+    as_json: AsJson = False,
+) -> None:
+    """Make this machine a node or an agent, and start its service if one is installed.
+
+    The options and the token are saved in the state folder. An interrupted join can be repeated.
+
+    For example: trunkline join invitation.txt
+    """
+    given = _node_options({"dns": dns, "http": http, "https": https, "advertise": advertise})
+    with exit_codes():
+        invitation = read_invitation(_text_of(words))
+        if given and invitation.role is MemberRole.AGENT:
+            raise Unauthorized(Reason("invitation_of_agent"))
+        service = _service_for(invitation.role, state, given)
+        path = service.state if service else (state or DEFAULT_STATE).absolute()
+        owner = options.read_identity(service.user, None) if service and service.user not in ("", "root") else None
+        folder = MemberFolder(path, owner)
+        joined = join(invitation, folder, service, given)
+        _print(joined, folder, service, as_json=as_json)
+
+
+def _node_options(values: Mapping[str, Any]) -> dict[str, Any]:
+    """The options that the user gave. Raises a usage error for a value with which a node would not start."""
+    given = {name: value for name, value in values.items() if value}
+    options.read_dns(given.get("dns", []))
+    if "http" in given:
+        options.read_http(given["http"])
+    if "https" in given and options.read_listen(given["https"])[1] == 0:
+        raise typer.BadParameter("--https needs a port from 1 to 65535, which the other nodes can rely on")
+    if "advertise" in given and not _is_https_url(options.read_node_url("--advertise", given["advertise"])):
+        raise typer.BadParameter("--advertise needs a URL with TLS, such as https://ns2.example.com:8443")
+    return given
+
+
+def _is_https_url(url: str) -> bool:
+    try:
+        return url.lower().startswith("https://") and port_of(url) > 0
+    except ValueError:
+        return False
+
+
+def _text_of(words: Sequence[str]) -> str:
+    """The text that has the invitation. A pasted invitation may have been broken into several words."""
+    text = " ".join(words)
+    if text == "-":
+        return sys.stdin.buffer.read(MAX_TEXT).decode(errors="replace")
+    try:
+        with Path(text).open("rb") as file:
+            return file.read(MAX_TEXT).decode(errors="replace")
+    except OSError as error:
+        if has_invitation(text):
+            return text
+        # The name is not repeated: it may be an invitation that has lost its beginning.
+        raise Unauthorized(Reason("invitation_file_unreadable", error=str(error.strerror))) from None
+
+
+def _service_for(role: MemberRole, state: Path | None, given: Mapping[str, Any]) -> Service | None:
+    """The service that will run the member; None if there is none, or the user has chosen another state folder."""
+    service = find_service(role)
+    if service is None or (state and os.path.realpath(state) != os.path.realpath(service.state)):
+        return None
+    if os.geteuid() != 0:
+        raise PrivilegeError(f"only root can start {service.unit}: run the command with sudo, or give another --state")
+    for name in SET_BY_SERVICE:
+        if name in given:
+            raise typer.BadParameter(f"{service.unit} sets --{name} itself: put it in /etc/trunkline/options instead")
+    return service
+
+
+def _print(joined: Joined, folder: MemberFolder, service: Service | None, *, as_json: bool) -> None:
+    member = joined.member
+    command = f"trunkline {COMMANDS[member.role]} --state {shell_word(str(folder.path))}"
+    for warning in joined.warnings:
+        print_error(f"warning: {warning}")
+    if as_json:
+        result = {"name": member.name, "role": member.role, "url": member.options.get("advertise")}
+        start = {"service": service.unit if service else None, "command": None if service else command}
+        print_json({**result, **start, "warnings": [str(warning) for warning in joined.warnings]})
+        return
+    parts = [f"joined as {member.name}"]
+    if not joined.warnings:
+        url = member.options.get("advertise")
+        parts.append(f"all nodes reach it at {url}" if url else "it reaches all nodes")
+    if service:
+        parts.append(f"{service.unit} is started")
+    else:
+        parts.append("restart it with:" if folder.has_running_node else "start it with:")
+    print(escape("; ".join(parts)))
+    if not service:
+        print(escape(f"  {command}"))

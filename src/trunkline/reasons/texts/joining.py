@@ -1,0 +1,169 @@
+"""Invitations, and joining as a node or an agent."""
+
+from trunkline.reasons.texts import Text
+
+TEXTS = {
+    # Inviting
+    "invitation_needs_https": Text(
+        "this node does not listen with HTTPS beyond loopback | restart it with --https 0.0.0.0:8443"
+        "[ --place {name}] (with a package: OPTIONS in /etc/trunkline/options)"
+        "[, and run `trunkline rename place here {renamed}`]",
+        "本节点未在回环地址之外监听 HTTPS | 请加上 --https 0.0.0.0:8443[ --place {name}] 重启本节点"
+        "（使用软件包时：/etc/trunkline/options 中的 OPTIONS）[，并运行 `trunkline rename place here {renamed}`]",
+    ),
+    "invitation_needs_name": Text(
+        "this node has no name by which other nodes could call it | restart it with --place {name} "
+        "(with a package: OPTIONS in /etc/trunkline/options)[, and run `trunkline rename place here {renamed}`]",
+        "本节点还没有可供其他节点使用的名称 | 请加上 --place {name} 重启本节点"
+        "（使用软件包时：/etc/trunkline/options 中的 OPTIONS）[，并运行 `trunkline rename place here {renamed}`]",
+    ),
+    "no_invitation_with_etcd": Text(
+        "these nodes share their configuration through etcd | start the new node with the same --store",
+        "这些节点通过 etcd 共享配置 | 请用相同的 --store 启动新节点",
+    ),
+    "name_of_node": Text("{name} is the name of a node | choose another name", "{name} 是节点的名称 | 请使用其他名称"),
+    "name_of_agent": Text(
+        "{name} is the location of an agent | choose another name",
+        "{name} 是探测程序所在的探测点 | 请使用其他名称",
+    ),
+    "name_of_running_node": Text(
+        "the node {name} still runs | choose another name, or stop that node to replace it",
+        "节点 {name} 仍在运行 | 请使用其他名称；如需替换该节点，请先将其停止",
+    ),
+    "lines_without_agent": Text("only an agent's invitation has lines", "只有探测程序的邀请可以指定线路"),
+    # The invitation
+    "invitation_missing": Text(
+        "the text has no invitation, which begins with tl1. | copy all that `trunkline invite` has printed",
+        "文本中没有以 tl1. 开头的邀请 | 请完整复制 `trunkline invite` 的输出",
+    ),
+    "invitation_file_unreadable": Text(
+        "the argument is neither an invitation, which begins with tl1., nor a readable file: {error} | copy all that "
+        "`trunkline invite` has printed",
+        "参数既不是以 tl1. 开头的邀请，也不是可读的文件：{error} | 请完整复制 `trunkline invite` 的输出",
+    ),
+    "invitation_version": Text(
+        "the invitation has version {version}, which this release cannot read | install the release of the nodes",
+        "邀请的格式版本为 {version}，当前程序无法读取 | 请安装与节点相同的发行版本",
+    ),
+    "invitation_damaged": Text(
+        "the invitation is damaged: characters are missing, added or changed | copy it again, or pass it in a file",
+        "邀请已损坏：字符有缺失、多余或改动 | 请重新复制，或通过文件传入",
+    ),
+    "invitation_unknown": Text(
+        "the nodes do not know this invitation: a newer one has replaced it, or its member was removed | create "
+        "another on a node: `trunkline invite {role} NAME`",
+        "节点无法识别此邀请：已被新的邀请取代，或其成员已被移除 | 请在节点上重新邀请：`trunkline invite {role} NAME`",
+    ),
+    "invitation_expired": Text(
+        "the invitation expired on {at} | create another on a node: `trunkline invite {role} {name}`",
+        "邀请已于 {at} 过期 | 请在节点上重新邀请：`trunkline invite {role} {name}`",
+    ),
+    "invitation_used": Text(
+        "the invitation was already used on {at} | to replace that member, run `trunkline invite {role} {name}` on a "
+        "node; a further member needs another name",
+        "邀请已于 {at} 被使用 | "
+        "如需替换该成员，请在节点上运行 `trunkline invite {role} {name}`；新增成员须使用其他名称",
+    ),
+    "invitation_of_agent": Text(
+        "the invitation is for an agent, and cannot make a node | leave out the options of a node, or create another "
+        "on a node: `trunkline invite node NAME`",
+        "此邀请用于探测程序，不能用来添加节点 | 请去掉节点专用的选项，或在节点上重新邀请：`trunkline invite node NAME`",
+    ),
+    "invitation_of_node": Text(
+        "the invitation is for a node, and cannot make an agent | create another on a node: "
+        "`trunkline invite agent NAME`",
+        "此邀请用于节点，不能用来添加探测程序 | 请在节点上重新邀请：`trunkline invite agent NAME`",
+    ),
+    # Connections
+    "other_authority": Text(
+        "the server at {url} does not have the authority that the invitation names, so it received no secret",
+        "{url} 上的服务器不属于邀请所指定的证书颁发机构，因此未向其发送任何机密",
+    ),
+    "no_node_reached": Text(
+        "no node can be reached: {causes:; } | open TCP port {port} on the node for this machine; if the address is "
+        "wrong, restart the node with --advertise, and invite again",
+        "无法连接任何节点：{causes:；} | 请在节点上向本机开放 TCP 端口 {port}；"
+        "如果地址有误，请加上 --advertise 重启节点并重新邀请",
+    ),
+    "no_node_usable": Text(
+        "no node can accept the invitation: {causes:; } | check the nodes with `trunkline status`, and invite again",
+        "没有节点能接受此邀请：{causes:；} | 请用 `trunkline status` 检查节点，然后重新邀请",
+    ),
+    "primary_not_reached": Text(
+        "the primary cannot be reached: {cause} | open TCP port {port} on it for this machine, and repeat the command",
+        "无法连接主节点：{cause} | 请在主节点上向本机开放 TCP 端口 {port}，然后重新运行命令",
+    ),
+    "primary_without_https": Text(
+        "the primary is known at {url}, without TLS | run `trunkline invite node NAME` on the primary",
+        "主节点的地址 {url} 未使用 TLS | 请在主节点上运行 `trunkline invite node NAME`",
+    ),
+    "joining_node_unreachable": Text(
+        "{node} cannot connect to this machine at {urls: or } | open TCP port {port} on this machine for all nodes and "
+        "agents, or give its URL with --advertise; then repeat the command, whose invitation is still valid",
+        "{node} 无法通过 {urls: 或 } 连接本机 | 请在本机向所有节点和探测程序开放 TCP 端口 {port}，"
+        "或用 --advertise 指定本机的 URL；然后重新运行命令，邀请仍然有效",
+    ),
+    "other_node_unreachable": Text(
+        "this machine does not reach {name}: {cause} | start that node, or open its TCP port {port}",
+        "本机无法连接 {name}：{cause} | 请启动该节点，或开放其 TCP 端口 {port}",
+    ),
+    "other_node_untested": Text(
+        "the connection with {name} is not tested: {cause}", "未能测试与 {name} 的连接：{cause}"
+    ),
+    "not_reached_by_node": Text(
+        "{name} cannot connect to this machine at {url} | open TCP port {port} for that node",
+        "{name} 无法通过 {url} 连接本机 | 请向该节点开放 TCP 端口 {port}",
+    ),
+    # The machine that joins
+    "folder_has_configuration": Text(
+        "{folder} has the configuration of a node, which a join never overwrites | give another --state; or, to give "
+        "that configuration up, stop its node and move the folder away",
+        "{folder} 中已有节点的配置，加入操作不会覆盖 | "
+        "请用 --state 指定其他目录；如需放弃该配置，请停止其节点并移走该目录",
+    ),
+    "folder_has_running_node": Text(
+        "a node runs with the state folder {folder} | stop it, and repeat the command",
+        "有节点正在使用状态目录 {folder} | 请停止该节点，然后重新运行命令",
+    ),
+    "folder_of_agent": Text(
+        "{folder} belongs to the agent {name}, and an agent's invitation cannot make a node | start it with "
+        "`trunkline agent --state {folder}`, or give another --state",
+        "{folder} 属于探测程序 {name}，探测程序的邀请不能用来添加节点 | "
+        "请用 `trunkline agent --state {folder}` 启动，或用 --state 指定其他目录",
+    ),
+    "join_runs": Text(
+        "another join is using {folder} | wait until it has ended", "另一个加入操作正在使用 {folder} | 请等待其结束"
+    ),
+    "join_needs_root": Text(
+        "the state folder {folder} cannot be used: {error} | run the command with sudo",
+        "状态目录 {folder} 无法使用：{error} | 请用 sudo 运行命令",
+    ),
+    "join_folder_unusable": Text(
+        "the state folder {folder} cannot be used: {error} | correct that, and repeat the command",
+        "状态目录 {folder} 无法使用：{error} | 请排除问题后重新运行命令",
+    ),
+    "member_file_unusable": Text(
+        "the saved options in {path} cannot be used: {error} | correct the file, or join again with a new invitation",
+        "{path} 中保存的选项无法使用：{error} | 请修正该文件，或用新的邀请重新加入",
+    ),
+    "systemctl_failed": Text(
+        "{command} has failed: {error} | correct that, and repeat the command",
+        "{command} 执行失败：{error} | 请排除问题后重新运行命令",
+    ),
+    "service_not_started": Text(
+        "this machine has joined, but {unit} does not respond at {url} after {seconds} s | see "
+        "`journalctl -u {unit}`; options in /etc/trunkline/options win over the saved ones",
+        "本机已加入，但 {unit} 在 {seconds} 秒后仍未在 {url} 响应 | 请查看 `journalctl -u {unit}`；"
+        "/etc/trunkline/options 中的选项优先于已保存的选项",
+    ),
+    # Removed members
+    "agent_removed": Text(
+        "the node does not accept the token of this agent: the agent was removed or replaced | to bring it back, run "
+        "`trunkline invite agent {name}` on a node, and join again",
+        "节点不接受本探测程序的令牌：本探测程序已被移除或替换 | "
+        "如需恢复，请在节点上运行 `trunkline invite agent {name}` 并重新加入",
+    ),
+    # Reasons of changes in the history
+    "change_member_invited": Text("a member was invited", "已邀请成员"),
+    "change_invitation_used": Text("an invitation was used", "邀请已被使用"),
+}

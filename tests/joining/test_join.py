@@ -1,0 +1,176 @@
+"""`trunkline join` against a real node: what it refuses, what it leaves when it is killed, and what it starts."""
+
+from __future__ import annotations
+
+import json
+import os
+import pwd
+import signal
+import stat
+import sys
+from collections.abc import Iterator
+from dataclasses import replace
+from functools import partial
+from itertools import count
+from pathlib import Path
+from tempfile import TemporaryDirectory
+
+import pytest
+
+from tests.support.forked import ForkedProcess
+from tests.support.given import monitor
+from tests.support.joining import inviting_options, own_port, run_join
+from tests.support.ports import free_port
+from tests.support.processes import Node, environment, running_node
+from tests.support.waiting import TIMEOUT, eventually
+from trunkline.__main__ import main
+from trunkline.client import Client
+from trunkline.documents.invitation_text import read_invitation
+from trunkline.documents.role import MemberRole
+from trunkline.errors import Unauthorized
+
+pytestmark = pytest.mark.slow
+
+
+@pytest.fixture(scope="module")
+def ns1(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Node]:
+    with running_node(tmp_path_factory.mktemp("ns1"), *inviting_options("ns1")) as node:
+        eventually(node.is_ready)
+        yield node
+
+
+@pytest.fixture
+def gtm(ns1: Node) -> Iterator[Client]:
+    with ns1.client() as client:
+        yield client
+
+
+def token_in(state: Path) -> str:
+    return (state / "member-token").read_text().strip()
+
+
+def holder_of(state: Path, node: Node) -> str:
+    """The name under which the node knows the token in this folder."""
+    with Client(f"http://127.0.0.1:{node.http}", token_in(state)) as client:
+        return client.me().name
+
+
+def test_an_agent_joins_from_a_file_and_no_secret_is_shown(ns1: Node, gtm: Client, tmp_path: Path) -> None:
+    printed = ns1.run("invite", "agent", "beijing", "--line", "mobile").stdout
+    (tmp_path / "invitation").write_text(printed)
+    state = tmp_path / "state"
+    joined = run_join(str(tmp_path / "invitation"), state)
+    assert (
+        joined.stdout == f"joined as beijing; it reaches all nodes; start it with:\n  trunkline agent --state {state}\n"
+    )
+    assert stat.S_IMODE((state / "member-token").stat().st_mode) == 0o600
+    assert gtm.json("GET", "/v1/places/beijing")["lines"] == ["mobile"]
+
+    second = run_join(printed, tmp_path / "second")
+    assert (second.returncode, "was already used" in second.stderr) == (6, True)
+    as_node = ns1.run("history", "--json").stdout + ns1.run("export").stdout + json.dumps([ns1.log, ns1.audit])
+    stored = b"".join(path.read_bytes() for path in ns1.state.glob("store.sqlite*"))
+    for secret in (read_invitation(printed).secret, printed.split()[-1], token_in(state)):
+        assert secret not in as_node + second.stderr
+        assert secret.encode() not in stored
+
+
+def test_an_invitation_of_an_agent_makes_no_node(gtm: Client, tmp_path: Path) -> None:
+    word = gtm.invite("agent", "shanghai").invitation
+    with_other_role = replace(read_invitation(word), role=MemberRole.NODE).encode()
+    for text in (word, with_other_role):
+        assert "cannot make a node" in run_join(text, tmp_path, *own_port()).stderr
+    assert run_join(word, tmp_path).returncode == 0
+    with running_node(tmp_path, wait=False) as node:
+        assert node.process.wait(TIMEOUT) == 5
+
+
+def test_a_server_with_another_authority_receives_no_secret(gtm: Client, tmp_path: Path) -> None:
+    """The node would accept the secret, so the join would succeed if it were sent."""
+    invitation = read_invitation(gtm.invite("agent", "wuhan").invitation)
+    result = run_join(replace(invitation, key_hash="00" * 32).encode(), tmp_path)
+    assert (result.returncode, "received no secret" in result.stderr) == (7, True)
+
+
+def test_a_closed_port_is_named_and_the_invitation_stays_valid(gtm: Client, tmp_path: Path) -> None:
+    word = gtm.invite("node", "behind-a-firewall").invitation
+    port = free_port()
+    https = "--https", f"127.0.0.1:{port}"
+    result = run_join(word, tmp_path, *https, "--advertise", f"https://127.0.0.1:{free_port()}")
+    assert (result.returncode, f"open TCP port {port} on this machine" in result.stderr) == (7, True)
+    assert json.loads(run_join(word, tmp_path, *https, "--json").stdout)["url"] == f"https://127.0.0.1:{port}"
+
+    gtm.remove_node("behind-a-firewall")  # which has never started
+    assert "joined-behind-a-firewall" not in [token.name for token in gtm.tokens()]
+
+
+def test_only_a_stopped_node_without_a_configuration_is_replaced(ns1: Node, gtm: Client, tmp_path: Path) -> None:
+    word = gtm.invite("node", "ns2").invitation
+    with running_node(tmp_path) as node:
+        eventually(node.is_ready)
+        refusal = node.run("invite", "node", "ns3")
+        assert "restart it with --https 0.0.0.0:8443 --place " in refusal.stderr
+        assert "stop it" in run_join(word, tmp_path, *own_port()).stderr
+        with node.client() as client:
+            client.apply([monitor("web")])
+            assert "never overwrites" in run_join(word, tmp_path, *own_port()).stderr
+            client.delete("monitor", "web")
+    assert run_join(word, tmp_path, *own_port()).returncode == 0
+    (before,) = tmp_path.glob("before-join-*")
+    assert {"store.sqlite", "lines"} <= {path.name for path in before.iterdir()}
+    assert not {"store.sqlite", "lines"} & {path.name for path in tmp_path.iterdir()}
+
+
+def die_at_step(step: int) -> None:
+    """Runs the command, and kills its process before it renames or deletes a file for the `step`th time."""
+    steps = count(1)
+
+    def note(event: str, arguments: tuple[object, ...]) -> None:
+        if event in ("os.rename", "os.remove") and next(steps) == step:
+            os.kill(os.getpid(), signal.SIGKILL)
+
+    sys.addaudithook(note)
+    main()
+
+
+def test_a_join_that_is_killed_at_any_step_can_be_repeated(ns1: Node, gtm: Client, tmp_path: Path) -> None:
+    """Each attempt gets one step further than the last."""
+    arguments = ["join", gtm.invite("node", "killed").invitation, "--state", str(tmp_path), *own_port()]
+    with Path(os.devnull).open("w") as sink:
+        for step in count(1):
+            process = ForkedProcess(arguments, environment(), sink.fileno(), 2, entry=partial(die_at_step, step))
+            if process.wait(TIMEOUT) != -signal.SIGKILL:
+                break
+    assert (process.poll(), step > 5) == (0, True)
+    assert holder_of(tmp_path, ns1) == "joined-killed"
+
+    first_token = token_in(tmp_path)
+    assert run_join(gtm.invite("node", "killed").invitation, tmp_path).returncode == 0
+    assert holder_of(tmp_path, ns1) == "joined-killed"
+    with Client(gtm.url, first_token) as former, pytest.raises(Unauthorized):
+        former.me()
+
+
+SYSTEMCTL = """#!/bin/sh
+[ "$1" = show ] && printf 'LoadState=loaded\\nUser=nobody\\nStateDirectory=%s\\n' "$STATE" && exit
+echo "$@" >> "$0.calls"
+"""
+
+
+@pytest.mark.skipif(os.geteuid() != 0, reason="only root can start services")
+def test_the_service_is_started_and_its_user_owns_the_files(gtm: Client, tmp_path: Path) -> None:
+    systemctl = tmp_path / "systemctl"
+    systemctl.write_text(SYSTEMCTL)
+    systemctl.chmod(0o755)
+    with TemporaryDirectory() as parent:  # other users cannot enter `tmp_path`
+        Path(parent).chmod(0o755)
+        state = Path(parent, "trunkline")
+        result = run_join(gtm.invite("agent", "chengdu").invitation, state, PATH=str(tmp_path), STATE=str(state))
+        assert result.stdout == "joined as chengdu; it reaches all nodes; trunkline-agent.service is started\n"
+        assert {path.stat().st_uid for path in (state, *state.iterdir())} == {pwd.getpwnam("nobody").pw_uid}
+    assert (tmp_path / "systemctl.calls").read_text().splitlines() == [
+        "stop trunkline-agent.service",
+        "disable --now trunkline.service",
+        "enable trunkline-agent.service",
+        "restart --no-block trunkline-agent.service",
+    ]

@@ -1,0 +1,112 @@
+"""An installation grows by invitations, and loses its primary. Its agent is never touched, and failover continues."""
+
+from __future__ import annotations
+
+import json
+import signal
+from collections.abc import Iterator
+from contextlib import ExitStack, contextmanager
+from pathlib import Path
+
+import pytest
+
+from tests.stories.agent_process import RefusingServer
+from tests.support.forked import ForkedProcess
+from tests.support.joining import inviting_options, own_port, run_join
+from tests.support.processes import GTM, Node, environment, running_node
+from tests.support.waiting import TIMEOUT, eventually
+from trunkline.documents.reading.read import read_texts
+
+pytestmark = pytest.mark.slow
+
+FIRST, SECOND = "127.0.0.1", "127.0.0.2"
+
+CONFIGURATION = f"""
+zones:
+  - {{name: example.com, records: [{{name: "@", type: NS, data: ns1.example.net.}}]}}
+monitors:
+  - {{name: web, protocol: http, port: PORT, places: [beijing], interval: 1, timeout: 1, evaluation_count: 1}}
+addresses:
+  - {{name: first, endpoint: {FIRST}, monitors: [web]}}
+  - {{name: second, endpoint: {SECOND}}}
+pools:
+  - {{name: servers, judgement: any_ok, policy: sequence, addresses: [first, second]}}
+access_domains:
+  - {{name: {GTM}, type: A, enabled: true, pools: [servers]}}
+"""
+"""Only the agent checks the first server, so each change of the answer shows that its reports arrive."""
+
+
+@contextmanager
+def running_agent(state: Path, log: Path) -> Iterator[ForkedProcess]:
+    with log.open("a") as file:
+        process = ForkedProcess(["agent", "--state", str(state)], environment(), file.fileno(), file.fileno())
+    try:
+        yield process
+    finally:
+        process.kill()
+        process.wait(TIMEOUT)
+
+
+@contextmanager
+def joined_node(inviting: Node, name: str, state: Path) -> Iterator[Node]:
+    invitation = json.loads(inviting.run("invite", "node", name, "--json").stdout)
+    joined = run_join(invitation["command"], state, *own_port())
+    assert joined.returncode == 0, joined.stderr
+    with running_node(state) as node:
+        eventually(node.is_ready)
+        eventually(lambda: name in inviting.run("nodes", "list").stdout)
+        yield node
+
+
+def fail_over_and_back(server: RefusingServer, *nodes: Node) -> None:
+    for refused, answer in (({"127.0.0.1"}, SECOND), (set(), FIRST)):
+        server.refused = refused
+        eventually(lambda: [node.ask("192.0.2.1") for node in nodes], ([{answer}] * len(nodes)).__eq__)
+
+
+def urls_of_agent(state: Path) -> set[str]:
+    return set(json.loads((state / "member.json").read_text())["urls"])
+
+
+def test_nodes_are_added_and_replaced_without_touching_the_agent(tmp_path: Path) -> None:
+    agent_state = tmp_path / "beijing"
+    agent_log = tmp_path / "agent.log"
+    with ExitStack() as stack:
+        server = stack.enter_context(RefusingServer(FIRST, 0).running())
+        ns1 = stack.enter_context(running_node(tmp_path / "ns1", *inviting_options("ns1")))
+        eventually(ns1.is_ready)
+        with ns1.client() as client:
+            assert run_join(client.invite("agent", "beijing").invitation, agent_state).returncode == 0
+            text = CONFIGURATION.replace("PORT", str(server.port))
+            client.apply([entry.document for entry in read_texts([("gtm.yaml", text)])])
+        first_urls = urls_of_agent(agent_state)
+
+        with running_agent(agent_state, agent_log):
+            ns2 = stack.enter_context(joined_node(ns1, "ns2", tmp_path / "ns2"))
+            eventually(lambda: urls_of_agent(agent_state) > first_urls)
+            assert "still runs" in ns1.run("invite", "node", "ns2").stderr
+            earlier_invitation = ns1.run("invite", "agent", "wuhan").stdout
+            with ns2.client() as client:
+                client.invite("agent", "shanghai")  # a write at ns2, after which it has the earlier one
+
+            ns1.end(signal.SIGKILL)
+            fail_over_and_back(server, ns2)
+            assert ns2.run("promote").returncode == 0
+            assert run_join(earlier_invitation, tmp_path / "wuhan").returncode == 0
+            new_ns1 = stack.enter_context(joined_node(ns2, "ns1", tmp_path / "new-ns1"))
+            eventually(lambda: urls_of_agent(agent_state), lambda urls: len(urls - first_urls) == len(urls) == 2)
+
+        with running_agent(agent_state, agent_log):
+            fail_over_and_back(server, ns2, new_ns1)
+            with ns2.client() as client:
+                client.patch("monitor", "web", {"places": []})
+                client.delete("place", "beijing")
+            eventually(lambda: "the agent was removed" in agent_log.read_text())
+        with running_agent(agent_state, agent_log) as agent:
+            assert agent.wait(TIMEOUT) == 6
+
+        new_ns1.end()
+        assert "replace the authority" in ns2.run("nodes", "remove", "ns1").stderr
+        with running_node(new_ns1.state) as removed:
+            eventually(lambda: removed.log_lines("which was removed"))

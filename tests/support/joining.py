@@ -1,0 +1,27 @@
+"""Nodes that invite, and machines that join, all on loopback."""
+
+from __future__ import annotations
+
+import subprocess
+from pathlib import Path
+
+from tests.support.forked import run
+from tests.support.ports import free_port
+from tests.support.processes import environment
+from tests.support.waiting import TIMEOUT
+
+
+def inviting_options(name: str) -> list[str]:
+    """The options of `serve` with which a node on loopback can invite."""
+    address = f"127.0.0.1:{free_port()}"
+    return ["--place", name, "--https", address, "--advertise", f"https://{address}"]
+
+
+def run_join(invitation: str, state: Path, *options: str, **variables: str) -> subprocess.CompletedProcess[str]:
+    """Runs `trunkline join` with further options, and further environment variables."""
+    return run(["join", invitation, "--state", str(state), *options], environment() | variables, TIMEOUT)
+
+
+def own_port() -> list[str]:
+    """The option that gives a joining node another HTTPS port than the primary, which runs on the same machine."""
+    return ["--https", f"127.0.0.1:{free_port()}"]
