@@ -39,6 +39,9 @@ signed, and is renewed this long before it ends."""
 ALWAYS = datetime(2000, 1, 1, tzinfo=UTC), datetime(9999, 12, 31, 23, 59, 59, tzinfo=UTC)
 """The validity of an authority (RFC 5280 section 4.1.2.5). It depends on no clock, and ends only by replacement."""
 
+NO_CERTIFICATE_YET = ssl.ALERT_DESCRIPTION_CERTIFICATE_UNOBTAINABLE
+"""The TLS alert of a node that knows no authority, as while it starts. It lets members tell this from a wrong one."""
+
 
 @dataclass(frozen=True, slots=True)
 class KeyPair:

@@ -20,6 +20,8 @@ from trunkline.documents.node_documents import Authority
 from trunkline.errors import Unreachable
 from trunkline.node.loops.authority import new_authority
 from trunkline.runtime.signed_certificate import SignedCertificate
+from trunkline.runtime.tls import Certificate
+from trunkline.runtime.tls_files import TlsFiles
 from trunkline.runtime.trusted_authority import AUTHORITY_FILE, TrustedAuthority
 
 DAY = 86_400
@@ -132,6 +134,22 @@ def test_a_refused_server_gets_no_token_and_the_error_names_the_cause(
     ):
         report(client)
     assert server.tokens == []
+
+
+@pytest.mark.parametrize("has_file", [False, True])
+def test_a_starting_node_is_not_taken_for_one_of_another_installation(
+    has_file: bool, member: TrustedAuthority, tmp_path: Path
+) -> None:
+    signed = SignedCertificate(lambda: None)
+    path = tmp_path / "cert.pem"
+    trustme.CA().issue_cert("127.0.0.1").private_key_and_cert_chain_pem.write_to_path(path)
+    with_file = Certificate(TlsFiles(path, path), for_members=signed.current).context.newest
+    with (
+        serving(lambda: with_file if has_file else signed.listening_context()) as server,
+        Client(server.url, authority=member) as client,
+        pytest.raises(Unreachable, match="just starting"),
+    ):
+        report(client)
 
 
 def test_the_variable_can_name_the_authority_for_a_node_behind_nat(trusted_file: Path) -> None:

@@ -98,8 +98,11 @@ class NodeTrust:
         return self._authority.certificate if self._authority else ""
 
     def _refusal(self, failures: list[httpx.ConnectError]) -> Unreachable | None:
-        """The error that explains these failed handshakes best; None if no certificate was refused in them."""
-        refusals = [cause for cause in map(_cause_of, failures) if isinstance(cause, ssl.SSLCertVerificationError)]
+        """The error that explains these failed handshakes best; None if no certificate is to blame."""
+        causes = [cause for cause in map(_cause_of, failures) if isinstance(cause, ssl.SSLError)]
+        if any("CERTIFICATE_UNOBTAINABLE" in str(cause) for cause in causes):  # see NO_CERTIFICATE_YET
+            return Unreachable(Reason("node_without_authority", url=self._url))
+        refusals = [cause for cause in causes if isinstance(cause, ssl.SSLCertVerificationError)]
         if not refusals:
             return None
         for refusal in refusals:

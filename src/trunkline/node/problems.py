@@ -10,7 +10,7 @@ from trunkline.reasons.reason import Reason
 from trunkline.results.problem_types import ProblemType
 from trunkline.runtime.logs import log
 
-PRIMARY_GONE = frozenset({"node_silent", "node_unreachable"})
+PRIMARY_GONE = frozenset({"node_silent", "node_unreachable", "node_without_authority"})
 """The reason codes with which a replica reports that it cannot reach the primary. Such problems cause no alert of their
 own, because one node already sends an alert that the primary is gone."""
 

@@ -9,7 +9,7 @@ from collections.abc import Callable, Iterator, Sequence
 from contextlib import contextmanager
 from typing import Any
 
-from trunkline.authority import CLOCK_SKEW, NODE_LIFETIME, KeyPair, sign_node
+from trunkline.authority import CLOCK_SKEW, NO_CERTIFICATE_YET, NODE_LIFETIME, KeyPair, sign_node
 from trunkline.documents.node_documents import Authority
 
 RENEWAL_AGE = NODE_LIFETIME - CLOCK_SKEW
@@ -54,6 +54,7 @@ class SignedCertificate:
         """The context for a server that has no other certificate. Handshakes fail while there is no authority."""
         context = _ListeningContext(ssl.PROTOCOL_TLS_SERVER)
         context.certificate = self
+        context.sni_callback = lambda *_: NO_CERTIFICATE_YET
         return context
 
     def _sign(self, authority: Authority, client_authorities: bytes, now: float) -> ssl.SSLContext:

@@ -11,7 +11,7 @@ from functools import partial
 from pathlib import Path
 from typing import Any
 
-from trunkline.authority import NODE_NAME
+from trunkline.authority import NO_CERTIFICATE_YET, NODE_NAME
 from trunkline.errors import PrivilegeError
 from trunkline.reasons.reason import Reason
 from trunkline.results.problem_types import CERTIFICATE_EXPIRES, CERTIFICATE_UNREADABLE, ProblemType
@@ -130,10 +130,16 @@ def _choose_by_name(
     connection: ssl.SSLObject | ssl.SSLSocket,
     name: str | None,
     _context: object,
-) -> None:
-    """Gives the certificate of the installation's authority to a client that asks for the fixed name of nodes."""
-    if name == NODE_NAME and (context := for_members()):
-        connection.context = context
+) -> int | None:
+    """Gives the certificate of the installation's authority to a client that asks for the fixed name of nodes. Returns
+    the TLS alert that ends the handshake, if any."""
+    if name != NODE_NAME:
+        return None
+    context = for_members()
+    if context is None:
+        return NO_CERTIFICATE_YET
+    connection.context = context
+    return None
 
 
 def validity(path: Path) -> tuple[float, float]:

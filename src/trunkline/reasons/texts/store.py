@@ -273,6 +273,11 @@ TEXTS = {
         "{url} 的证书既不是本部署的颁发机构签发的，也不是其他受信任的机构签发的 | "
         "如果该节点经过重装或恢复，请用新的邀请重新加入；如果使用私有颁发机构，请设置 {variable}",
     ),
+    "node_without_authority": Text(
+        "the node at {url} has no certificate of an installation's authority yet | if it is not just starting, see its "
+        "log",
+        "{url} 的节点还没有本部署的颁发机构签发的证书 | 如果该节点并非正在启动，请查看其日志",
+    ),
     "authority_damaged": Text(
         "{path} contains no certificate | replace it with the output of `trunkline authority` on a node",
         "{path} 中没有证书 | 请用节点上 `trunkline authority` 的输出替换该文件",
