@@ -73,7 +73,7 @@ def sign_node(authority: KeyPair, now: float, hosts: Iterable[str] = ()) -> KeyP
     names = [_alternative_name(host) for host in dict.fromkeys((NODE_NAME, *hosts))]
     draft = _draft(_name(NODE_NAME), key, validity, is_authority=False)
     draft = draft.add_extension(x509.SubjectAlternativeName(names), critical=False)
-    draft = draft.add_extension(x509.ExtendedKeyUsage([x509.ExtendedKeyUsageOID.SERVER_AUTH]), critical=False)
+    draft = draft.add_extension(x509.ExtendedKeyUsage([x509.oid.ExtendedKeyUsageOID.SERVER_AUTH]), critical=False)
     issuer = _read_certificate(authority.certificate).subject
     return KeyPair(_sign(draft, issuer, _read_key(authority.key)), _key_text(key))
 
@@ -98,10 +98,12 @@ class _MemberContext(ssl.SSLContext):
     """Sends and verifies NODE_NAME, whichever host the caller names."""
 
     def wrap_socket(self, *args: Any, **options: Any) -> ssl.SSLSocket:
-        return super().wrap_socket(*args, **options | {"server_hostname": NODE_NAME})
+        options["server_hostname"] = NODE_NAME
+        return super().wrap_socket(*args, **options)
 
     def wrap_bio(self, *args: Any, **options: Any) -> ssl.SSLObject:
-        return super().wrap_bio(*args, **options | {"server_hostname": NODE_NAME})
+        options["server_hostname"] = NODE_NAME
+        return super().wrap_bio(*args, **options)
 
 
 def member_context(certificate_pem: str) -> ssl.SSLContext:

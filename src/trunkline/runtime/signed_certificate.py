@@ -75,8 +75,9 @@ class _ListeningContext(ssl.SSLContext):
 
     def wrap_bio(self, *args: Any, **options: Any) -> ssl.SSLObject:
         """asyncio and uvloop make this call for each connection."""
-        context = self.certificate.current() or super()
-        return context.wrap_bio(*args, **options)
+        if context := self.certificate.current():
+            return context.wrap_bio(*args, **options)
+        return super().wrap_bio(*args, **options)
 
 
 @contextmanager
