@@ -11,23 +11,22 @@ NAME = "<b>a,b"
 
 
 @pytest.mark.parametrize(
-    ("locale", "pool_row", "path_row", "unmonitored", "warning"),
+    ("locale", "path_row", "unmonitored", "warning"),
     [
         (
             "en-US",
-            "If pool Global fails",
             "path from China Mobile to server-mobile",
             "has no monitor",
             "new weak point",
         ),
-        ("zh-CN", "地址池 Global 故障时", "中国移动到 server-mobile 的链路", "没有监控", "将出现新的薄弱点"),
+        ("zh-CN", "中国移动到 server-mobile 的链路", "没有监控", "将出现新的薄弱点"),
     ],
 )
-def test_each_row_leads_to_its_simulation(console, open_page, locale, pool_row, path_row, unmonitored, warning):
+def test_each_row_leads_to_its_simulation(console, open_page, locale, path_row, unmonitored, warning):
     t = Translator(locale[:2])
     page = open_page("/weak-points", locale=locale)
     rows = page.locator(".weak-points li")
-    expect(rows).to_have_count(4)
+    expect(rows).to_have_count(3)
     with console.tutorial.node.client() as client:
         client.apply([given.address(NAME), given.pool("Odd", [NAME]), given.domain("odd.example.com", ["Odd"])])
     expect(page.get_by_text(t("The configuration has changed since this search."))).to_be_visible()
@@ -36,7 +35,6 @@ def test_each_row_leads_to_its_simulation(console, open_page, locale, pool_row, 
     assert findings_in_both_themes(page) == []
 
     effects = {
-        pool_row: t("All down, with a fallback answer"),
         path_row: t("Unnoticed, because no location on the line checks it"),
         NAME: t("Not monitored, so the failure would go unnoticed") + t(": ") + NAME,
     }
@@ -47,7 +45,7 @@ def test_each_row_leads_to_its_simulation(console, open_page, locale, pool_row, 
 
     page.get_by_role("switch", name=t("Also two at once")).click()
     expect(page).to_have_url(f"{console.url}/weak-points?pairs=true")
-    summary = t("Weak points: {count}. Failures tried: {tried}.", count=5, tried=105)
+    summary = t("Weak points: {count}. Failures tried: {tried}.", count=4, tried=105)
     expect(page.get_by_text(summary)).to_be_visible()
 
     page.goto("/addresses/server-mobile")

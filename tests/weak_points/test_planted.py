@@ -62,8 +62,10 @@ class Garden:
         self.rows.add(("weak_no_server", "server", self.pair(label), None, label))
 
     def only_pool(self, label: str) -> None:
+        """The standby is drained."""
         names = [f"{label}-{number}" for number in range(self.chance.randint(2, 4))]
-        self.documents += [*map(server, names), *name_with(label, names)]
+        self.documents += [*map(server, names), *name_with(label, names, [label])]
+        self.documents += [server(label), given.override(label, "drain")]
         self.rows.add(("weak_no_server", "pool", f"{label}-1", None, label))
 
     def no_monitor(self, label: str) -> None:

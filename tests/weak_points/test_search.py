@@ -67,7 +67,13 @@ async def test_too_many_pairs_are_refused(tmp_path: Path) -> None:
     async with running(tmp_path, [*map(server, names), *name_with("www", names)]) as harness:
         with pytest.raises(DocumentError, match=r"145 single failures make 10,440 pairs.*--only server"):
             await find_weak_points(harness.node, pairs=True)
-        assert (await find_weak_points(harness.node, ["pool"], pairs=True)).count == 1
+        assert (await find_weak_points(harness.node, ["pool"], pairs=True)).tried == 1
+
+
+async def test_the_failure_of_all_servers_of_a_name_is_no_weak_point(tmp_path: Path) -> None:
+    async with running(tmp_path, [*map(server, "ab"), *name_with("www", "ab")]) as harness:
+        result = await find_weak_points(harness.node, ["server", "pool"])
+    assert (result.tried, result.points) == (3, ())
 
 
 async def test_names_share_a_row_and_rows_that_are_left_out_are_counted(tmp_path: Path) -> None:

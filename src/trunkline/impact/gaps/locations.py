@@ -55,7 +55,7 @@ def location_without_agent(installation: Installation) -> Findings:
 
 def carrier_without_location(installation: Installation) -> Findings:
     """Carriers that get answers of their own, but from which no location checks."""
-    covered = set()
+    covered: set[str] = set()
     for name in installation.locations:
         covered.update(lines_of_location(name, installation.config))
         covered.add(_missing_carrier(name, installation))  # `location_without_line` reports that

@@ -78,10 +78,11 @@ def _find_created(before: Present, after: Present, keys: Collection[str], create
     # warning.
     has_paths = before.state.compiled.config.settings.by_line
     kinds: list[FailureKind] = ["server", "path", "pool"] if has_paths else ["server", "pool"]
-    new = Search(replace(after, counted=NO_QUERIES))
+    # That a name has only one pool is evident, but a change that removes its last standby pool is worth a warning.
+    new = Search(replace(after, counted=NO_QUERIES), lists_evident=True)
     yield from new.steps(keys, kinds)
     new_tallies = _tallies(new)
-    old = Search(replace(before, counted=NO_QUERIES))
+    old = Search(replace(before, counted=NO_QUERIES), lists_evident=True)
     yield from old.steps((key for group in new_tallies for key in group.keys), kinds)
     created += _created_for_domains(old, new)
 

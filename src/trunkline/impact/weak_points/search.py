@@ -64,10 +64,14 @@ class _Loss(NamedTuple):
 class Search:
     """One search in the answers of `present`. `findings`, `tried` and `planned` are valid after each step.
 
-    If `addresses` is given, only failures of these servers are tried, and only their loads are checked.
+    If `addresses` is given, only failures of these servers are tried, and only their loads are checked. With
+    `lists_evident`, the failure of a pool is a weak point also for the names that have no other server.
     """
 
-    def __init__(self, present: Present, addresses: Container[str] | None = None) -> None:
+    def __init__(
+        self, present: Present, addresses: Container[str] | None = None, *, lists_evident: bool = False
+    ) -> None:
+        self._lists_evident = lists_evident
         state = present.state
         counted = present.counted
         self.config = state.compiled.config
@@ -283,14 +287,24 @@ class Search:
             loss = _Loss(addresses, trial.lost_lines)
             for group in groups:
                 if group in judged_groups and not self._is_known(group, loss):
-                    losses[group] = loss
                     self._losses[group].append(loss)
+                    if not self._lists_evident and self._is_every_server(failures, group):
+                        continue
+                    losses[group] = loss
                     queries += _queries_from(group, trial, trial.lost_views)
         if losses:
             line_sets = {loss.lines for loss in losses.values()}
             affects_all_lines = frozenset() in line_sets
             lines = frozenset[str]() if affects_all_lines else frozenset[str]().union(*line_sets)
             self.findings.append(Finding("no_server", failures, [*losses], self.counted.rate(queries), lines))
+
+    def _is_every_server(self, failures: Sequence[Failure], group: Group) -> bool:
+        """Whether a pool fails that has all of the group's several servers. No configuration survives that."""
+        failure, *others = failures
+        if others or failure.kind != "pool" or len(self._pool_members[failure.name]) < 2:
+            return False
+        members = {reference.address for reference in self.config.pools[failure.name].addresses}
+        return members.issuperset(group.addresses)
 
     def _is_known(self, group: Group, loss: _Loss) -> bool:
         return any(earlier.includes(loss) for earlier in self._losses.get(group, ()))
