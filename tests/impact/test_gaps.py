@@ -282,7 +282,7 @@ def test_addresses_without_any_monitor_get_a_new_one() -> None:
     for gap in examined(installation).gaps:
         for command in gap.commands:
             installation = after(command, installation)
-    assert (ids(installation), installation.config.monitors["web"].host) == ([], f"www.{ZONE}")
+    assert (ids(installation), installation.config.monitors[f"www.{ZONE} check"].host) == ([], f"www.{ZONE}")
 
 
 @pytest.mark.parametrize(
@@ -307,6 +307,12 @@ def test_behind_nat_the_numbers_are_compared_and_no_record_is_guessed() -> None:
     (gap,) = examined(planted(BEHIND_NAT, name_servers("192.0.2.1"))).gaps
     assert gap.summary.endswith("they lead to 1 machine, but the installation has 2 nodes")
     assert gap.commands == ("trunkline show nodes",)
+
+
+def test_no_remedy_publishes_the_private_address_of_a_node() -> None:
+    nodes = facts(nodes=(NS1, replace(NS2, dns=(DnsListener("10.0.0.2", 53),))))
+    (gap,) = examined(planted(nodes, name_servers("192.0.2.1"))).gaps
+    assert "{name: ns2, type: A, data: [ADDRESS]}" in gap.commands[0]
 
 
 def accepted(id: str) -> Plant:

@@ -18,7 +18,6 @@ from trunkline.impact.gaps.installation import (
     Installation,
     Unknown,
     apply_command,
-    free_name,
     set_command,
 )
 from trunkline.impact.gaps.locations import ENOUGH_LOCATIONS
@@ -26,6 +25,9 @@ from trunkline.reasons.reason import Reason
 from trunkline.scenarios.within import TIMINGS, USUAL_CHOICE
 
 USUAL_TIMING = TIMINGS[USUAL_CHOICE]
+
+MAX_HOST_IN_NAME = 120
+"""The most characters of a host name in the name of a new monitor."""
 
 WARNINGS_WITH_OWN_RULE = ("standbys_never_used", "standby_pools_never_used")
 """The warnings of `plan` that only repeat `address_without_monitor`."""
@@ -38,12 +40,12 @@ def address_without_monitor(installation: Installation) -> Findings:
         is_steered = any(f"{address.endpoint}/{type_}" in config.access_domains for type_ in ("A", "AAAA", "CNAME"))
         if address.monitors or address.mode == "manual" or is_steered:
             continue
+        host = _host_of(address, config)
+        monitor = _monitor_of_neighbours(address, config) or f"{host[:MAX_HOST_IN_NAME]} check"
         commands = []
-        monitor = _monitor_of_neighbours(address, config)
-        if monitor is None:
-            monitor = "web" if "web" not in config.monitors else free_name("web", config.monitors.keys())
-            fields = {"protocol": "http", **_host_field(address, config), **USUAL_TIMING.monitor_fields()}
-            commands.append(apply_command("monitors", name=monitor, **fields))
+        if monitor not in config.monitors:
+            timing = USUAL_TIMING.monitor_fields()
+            commands.append(apply_command("monitors", name=monitor, protocol="http", host=host, **timing))
         commands.append(set_command(Address.kind, address.name, monitors=[monitor]))
         summary = Reason("gap_address_without_monitor", name=address.name)
         yield Finding(address.name, summary, Reason("close_address_without_monitor"), commands)
@@ -55,10 +57,10 @@ def _first_domain(address: Address, config: Config) -> AccessDomain | None:
     return config.access_domains.get(next(keys, ""))
 
 
-def _host_field(address: Address, config: Config) -> dict[str, str]:
+def _host_of(address: Address, config: Config) -> str:
     """The `host` for a monitor of the address: the name of an access domain that uses it."""
     domain = _first_domain(address, config)
-    return {"host": domain.name.replace("*", "www")} if domain else {}
+    return domain.name.replace("*", "www") if domain else address.endpoint
 
 
 def _monitor_of_neighbours(address: Address, config: Config) -> str | None:
@@ -86,9 +88,7 @@ def check_passes_4xx(installation: Installation) -> Findings:
         assert isinstance(monitor, WebMonitor)
         summary = Reason("passes_with_status", monitor=name, servers=address, status=status)
         # No remedy makes the status a failure: that would take the servers out of the answers.
-        fields: dict[str, object] = {"path": "PATH"}
-        if not monitor.host:
-            fields = {**_host_field(config.addresses[address], config)} or fields
+        fields = {"path": "PATH"} if monitor.host else {"host": _host_of(config.addresses[address], config)}
         remedy = Reason("close_check_passes_4xx", status=status)
         yield Finding(name, summary, remedy, [set_command(Monitor.kind, name, **fields)])
 

@@ -169,10 +169,17 @@ def _corrected_records(
     for node in nodes:
         label = free_name("ns", labels) if "ns1" in labels else "ns1"
         labels.add(label)
-        address = next((host for host in _hosts_of(node) if endpoint_type(host) != "domain"), "ADDRESS")
+        address = _address_to_publish(node, machines)
         records.append({"name": label, "type": "AAAA" if ":" in address else "A", "data": [address]})
         targets.append(f"{label}.{zone.name}.")
     return [ns_record | {"type": "NS", "data": targets}, *records]
+
+
+def _address_to_publish(node: Member, machines: Sequence[_Machine]) -> str:
+    """An IP address of the node, or a placeholder. An internal one suits only a zone whose name servers have such."""
+    is_internal_zone = any(is_internal(address) for machine in machines for address in machine.addresses)
+    addresses = (host for host in _hosts_of(node) if endpoint_type(host) != "domain")
+    return next((address for address in addresses if is_internal_zone or not is_internal(address)), "ADDRESS")
 
 
 def _owner_of(record_set: RecordSet, zone: Zone) -> str:
