@@ -90,6 +90,9 @@ ELSEWHERE = {"nodes remove", "promote", "drill", "zone delete-dynamic", "zone re
 """Commands that need several nodes, a primary server or an identity provider, or are in test_drill.py and
 test_operations.py."""
 
+NEED_HTTPS = {"authority"}
+"""These are in tests/stories/test_own_authority.py."""
+
 
 @pytest.fixture
 def run_json(run: Run, tutorial: None) -> Any:
@@ -153,7 +156,7 @@ def test_every_command_is_covered(cli: typer.Typer) -> None:
     tried = {" ".join(typed.split()[:2]) if listed[typed.split()[0]] else typed.split()[0] for typed in TYPED}
     without_group = {name for name, group in listed.items() if not group}
     untried = {one for one in (subcommands | without_group) - tried if not one.startswith("scenario ")}
-    assert untried == ELSEWHERE
+    assert untried - NEED_HTTPS == ELSEWHERE
 
 
 def test_an_explanation_in_json_has_every_step(run_json: Any) -> None:

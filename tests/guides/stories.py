@@ -374,12 +374,16 @@ def several_nodes(reader: Reader) -> None:
 def tls(reader: Reader) -> None:
     write_certificate(reader)
     reader.paste("trunkline serve --https")
+    reader.wait_for("trunkline authority")
+    reader.paste("trunkline authority replace")
+    reader.stop_servers()
+    reader.paste("trunkline serve --https")
     wait_for_console(reader, "https://192.0.2.1:8301/")
     reader.stop_servers()
     reader.paste("trunkline status --url unix:")
     reader.stop_servers()
-    start_node(reader, options="--https 192.0.2.1:8443 --tls-cert cert.pem --tls-key key.pem")
-    reader.run(f"export TRUNKLINE_TOKEN=$(cat {STATE}/token)")
+    start_node(reader, options="--https 192.0.2.1:8443")
+    reader.run(f"cp {STATE}/token token")
 
 
 @story

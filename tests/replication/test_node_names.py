@@ -57,13 +57,13 @@ async def test_node_gets_its_url_back_when_another_one_with_its_name_has_gone(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     """While both run, they do not replace each other's URL."""
-    monkeypatch.setattr(mesh, "RemoteNode", lambda url, secret: Namesake())
+    monkeypatch.setattr(mesh, "RemoteNode", lambda url, secret, authority: Namesake())
     async with registered(tmp_path) as (cluster, member):
         node = member.node
         await cluster.write(ClusterNode(name="ns1", url=SECOND, joined=1.0))
         await wait_until(lambda: any(SECOND in problem.message for problem in node.problems.present))
         assert node.stored.nodes["ns1"].url == SECOND
-        monkeypatch.setattr(mesh, "RemoteNode", lambda url, secret: Renamed())
+        monkeypatch.setattr(mesh, "RemoteNode", lambda url, secret, authority: Renamed())
         await wait_until(lambda: node.stored.nodes["ns1"].url == FIRST and not node.problems.present)
 
 

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import json
 import shutil
 from collections.abc import Iterator
 from contextlib import ExitStack, contextmanager
@@ -59,10 +60,11 @@ def test_members_with_and_without_certificate_files_work_together_and_follow_a_r
 
         former = TrustedAuthority(tmp_path / "away")
         former.certificate = client.authority().certificate
-        for _ in range(2):
-            assert replica.run("authority", "replace").returncode == 0
+        assert replica.run("authority", "replace").stdout.startswith("replaced; revision")
+        assert json.loads(replica.run("authority", "replace", "--json").stdout)["revision"]
         present = replica.run("authority").stdout
         assert present != former.certificate
+        assert json.loads(replica.run("authority", "--json").stdout)["certificate"] == present
         for member in ("ns1", "ns2", "b"):
             eventually((tmp_path / member / AUTHORITY_FILE).read_text, lambda saved: saved == present)
         for node in (first, second):
