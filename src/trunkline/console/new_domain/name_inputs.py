@@ -60,7 +60,7 @@ class NameInputs:
             types = {code: t(label) for code, label in RECORD_TYPES.items()}
             self.type = fields.add("type", ui.select(types, label=t("Record type"), value="A"))
         with ui.element("div") as self._zone_box:
-            with named(ui.element("div"), t("Zone")).classes("presets").props("role=group"):
+            with named(ui.element("div"), t("Zone")).classes("presets ways").props("role=group"):
                 self._buttons = {stays: self._draw_way(stays) for stays in WAYS}
             with ui.element("div").classes("form-fields"):
                 self._zone = fields.text("zone", t("Zone"))
@@ -110,29 +110,33 @@ class NameInputs:
 
     async def placement(self) -> Placement:
         """Where the access domain goes. Also shows that, and the inputs that it needs. Raises TrunklineError."""
-        t = self._ctx.t
-        self._notes.clear()
-        typed = self._domain_name("name", self.name)
-        zone = await hosted_zone(self._ctx, typed)
-        self._zone_box.set_visibility(not zone)
-        if zone:
-            self._note(t("The name is in the hosted zone {zone}.", zone=zone))
-            return Placement(typed, zone, Draft())
-        zone = self._domain_name("zone", self._zone)
-        name = self._name_in(zone, typed)
-        is_hosted = await hosted_zone(self._ctx, zone) == zone
+        try:
+            typed = self._domain_name("name", self.name)
+            hosted = await hosted_zone(self._ctx, typed)
+            self._zone_box.set_visibility(not hosted)
+            zone = hosted or self._domain_name("zone", self._zone)
+            name = self._name_in(zone, typed)
+        except DocumentError:
+            self._notes.clear()
+            raise
+        is_new = not hosted and await hosted_zone(self._ctx, zone) != zone
         for control in (self._name_server.server, self._name_server.address):
-            control.set_visibility(not is_hosted)
+            control.set_visibility(is_new)
+        with self._notes.clear():
+            self._draw_notes(typed, name, zone, is_new=is_new)
+        new_zone = Draft().with_change(Change(None, self._name_server.zone(zone))) if is_new else Draft()
+        return Placement(name, zone, new_zone)
+
+    def _draw_notes(self, typed: str, name: str, zone: str, *, is_new: bool) -> None:
+        t = self._ctx.t
         if name != typed:
-            self._note(t("The access domain will be {name}, and {typed} gets a CNAME record.", name=name, typed=typed))
-        if is_hosted:
-            self._note(t("The name is in the hosted zone {zone}.", zone=zone))
-            return Placement(name, zone, Draft())
-        self._note(t("The zone {zone} is created too.", zone=zone))
-        if is_whole_domain(zone):
-            with self._notes:
-                draw_warning(t.reason(Reason("whole_domain", zone=zone)))
-        return Placement(name, zone, Draft().with_change(Change(None, self._name_server.zone(zone))))
+            Text("p", t("The access domain will be {name}, and {typed} gets a CNAME record.", name=name, typed=typed))
+        if not is_new:
+            Text("p", t("The name is in the hosted zone {zone}.", zone=zone), "quiet")
+        elif is_whole_domain(zone):
+            draw_warning(t.reason(Reason("whole_domain", zone=zone)))
+        else:
+            Text("p", t("The zone {zone} is created too.", zone=zone), "quiet")
 
     def _name_in(self, zone: str, typed: str) -> str:
         """The name of the access domain in that zone. Raises DocumentError."""
@@ -143,10 +147,6 @@ class NameInputs:
         if is_whole_domain(typed):
             raise DocumentError([Problem("", "name", Reason("apex_without_cname", name=typed))])
         return name_in_zone(typed, zone)
-
-    def _note(self, sentence: str) -> None:
-        with self._notes:
-            Text("p", sentence, "quiet")
 
     def _domain_name(self, field: str, control: ui.input) -> str:
         """The normalized name in an input. Raises DocumentError."""
