@@ -27,6 +27,7 @@ LOCAL_COMMANDS: Mapping[str, Mapping[str, Entry]] = {
     },
     "Operate": {
         "backup": Entry("Save everything in a file, also while the node runs", "trunkline.local_commands:backup"),
+        "restore": Entry("Restore a backup for a stopped node", "trunkline.local_commands:restore"),
     },
     "Run": {
         "demo": Entry("Try it: a node and three test servers on this machine", "trunkline.local_commands:demo"),

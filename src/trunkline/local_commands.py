@@ -1,8 +1,9 @@
-"""The commands that need no node: serve, agent, console, demo, check, backup and move-store."""
+"""The commands that need no node: serve, agent, console, demo, check, backup, restore and move-store."""
 
 from __future__ import annotations
 
 import inspect
+import os
 from collections import Counter
 from collections.abc import Iterator
 from contextlib import contextmanager
@@ -12,11 +13,19 @@ from typing import Annotated, Any
 
 import typer
 
-from trunkline.cli.errors import exit_code_of, exit_codes
-from trunkline.cli.node_address import find_node, given_token, read_other_nodes, read_token_file, wait_for_node
+from trunkline.cli.errors import exit_code_of, exit_codes, print_error
+from trunkline.cli.node_address import (
+    find_node,
+    given_token,
+    read_other_nodes,
+    read_token_file,
+    running_node_url,
+    wait_for_node,
+)
 from trunkline.cli.options import Origin, Paths
 from trunkline.cli.session import AsJson, Insecure, State, Token, TokenFile, Url
-from trunkline.errors import TrunklineError
+from trunkline.errors import StoreInUse, TrunklineError
+from trunkline.reasons.reason import Reason
 from trunkline.runtime.optional_parts import require_console
 from trunkline.serve.options import (
     Allowed,
@@ -250,18 +259,51 @@ def backup(
     state: State = Path(".trunkline"),
     force: Annotated[bool, typer.Option("--force", help="Replace an existing file.")] = False,
 ) -> None:
-    """Save the configuration, its history, tokens and logs in a file, also while the node runs.
+    """Save the configuration, its history, tokens, logs and the line table in a file, also while the node runs.
 
-    To restore it, stop the node, remove everything in its state folder but `token` and `lines`, and put the file in it
-    as store.sqlite.
+    `trunkline restore` restores it.
 
     For example: trunkline backup /var/backups/trunkline.sqlite --state /var/lib/trunkline
     """
-    from trunkline.store.sqlite.backup import back_up
+    from trunkline.node.disk.backup import save_backup
 
     with exit_codes():
-        revision = back_up(state / "store.sqlite", file, replace=force)
-        print(f"revision {revision} is saved in {file}")
+        saved = save_backup(state, file, replace=force)
+    print(f"revision {saved.revision} is saved in {file}")
+    if saved.warning:
+        print_error(f"warning: {saved.warning}")
+
+
+def restore(
+    file: Annotated[Path, typer.Argument(metavar="FILE", help="A file that `trunkline backup` has written.")],
+    state: State = Path(".trunkline"),
+    lines: Annotated[
+        Path | None,
+        typer.Option(metavar="FOLDER", help="Take the line table from this copy of a state folder's `lines`."),
+    ] = None,
+) -> None:
+    """Restore a backup in the state folder of a stopped node, or in a new folder.
+
+    The files that it replaces are kept in the folder. Tokens and the options of a joined node stay in place.
+
+    For example: trunkline restore /var/backups/trunkline.sqlite --state /var/lib/trunkline
+    """
+    from trunkline.node.disk.restore import restore as restore_folder
+    from trunkline.store.sqlite.errors import translate_errors
+
+    os.umask(0o077)
+    with exit_codes(), translate_errors(state):
+        if running_node_url(state):  # a node with a damaged store runs without the store's lock
+            raise StoreInUse(Reason("restore_while_running", folder=str(state)))
+        restored = restore_folder(file, state, lines)
+    print(f"revision {restored.revision} is restored in {state}")
+    if restored.layers:
+        print(f"layers added to the built-in line table: {', '.join(restored.layers)}")
+    if restored.former:
+        print(f"the replaced files are kept in {restored.former}")
+    print("next: start the node, and revoke again any tokens that were revoked after the backup")
+    if restored.warning:
+        print_error(f"warning: {restored.warning}")
 
 
 def move_store(

@@ -338,6 +338,13 @@ def logs_and_metrics(reader: Reader) -> None:
 
 
 @story
+def backup_and_upgrades(reader: Reader) -> None:
+    example_node(reader)
+    reader.paste("trunkline backup")
+    reader.stop_servers()
+
+
+@story
 def scenarios(reader: Reader) -> None:
     start_node(reader)
 

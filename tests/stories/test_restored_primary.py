@@ -32,10 +32,8 @@ def test_operator_decides_which_documents_count(tmp_path: Path, option: tuple[st
                 client.put(given.zone("new.example"))
             eventually(lambda: zones(replica), lambda zones: zones == ["new.example", "old.example"])
             primary.end()
-            for path in primary.state.iterdir():
-                if path.name != "token" and path.is_file():
-                    path.unlink()
-            backup.rename(primary.state / "store.sqlite")
+            done = run(["restore", str(backup), "--state", str(primary.state)], environment(), 60)
+            assert done.returncode == 0, done.stderr
 
             with running_node(tmp_path / "ns1", "--place", "ns1", http=http) as restored:
                 because = eventually(lambda: restored.readiness()[1], lambda reason: "old backup" in reason)

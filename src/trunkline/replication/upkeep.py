@@ -7,11 +7,9 @@ from contextlib import suppress
 from math import isfinite
 from pathlib import Path
 
+from trunkline.node.disk.backup import LAST_BACKUP
 from trunkline.results.nodes import Upkeep
 from trunkline.runtime.tls import validity
-
-LAST_BACKUP = "last-backup"
-"""The file in the state folder whose time of modification is that of the last backup."""
 
 READ_INTERVAL = 2.0
 """Seconds between two readings."""

@@ -28,6 +28,7 @@ from trunkline.control.transfers.sources import known_addresses
 from trunkline.documents.ip_text import join_host_port
 from trunkline.engine import Engine
 from trunkline.line_tables.tables import LineTables
+from trunkline.node.disk.backup import take_lines_of_backup
 from trunkline.node.disk.state_file import is_backup
 from trunkline.node.loops.authority import AuthorityUpkeep
 from trunkline.node.network import Network
@@ -132,6 +133,9 @@ def _network(settings: Settings, engine: Engine, dns: tuple[tuple[str, int], ...
 
 def _create_node(settings: Settings, engine: Engine, network: Network, *, takes_over: bool, answering: bool) -> Node:
     host = socket.gethostname()
+    has_backup = is_backup(settings.state / STORE)
+    if has_backup:
+        take_lines_of_backup(settings.state)
     tables = LineTables(settings.state / "lines")
     is_alone = not (settings.follow or settings.store)  # a node that joins other nodes gets their line table
     if is_alone and not (settings.state / STORE).exists() and not (settings.state / "lines").exists():
@@ -149,7 +153,7 @@ def _create_node(settings: Settings, engine: Engine, network: Network, *, takes_
         ServerIdentity(settings.hostname or host, settings.nsid or host),
         takes_over=takes_over,
         is_answering=answering,
-        is_restored=is_alone and is_backup(settings.state / STORE),
+        is_restored=is_alone and has_backup,
         send_alert=sender(settings.destinations),
         resolve=HostResolver(settings.resolvers).resolve,
     )

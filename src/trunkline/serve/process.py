@@ -62,6 +62,7 @@ def serve_forever(settings: Settings) -> None:
             answering = False
             if inherited is None:
                 _handle_early_signals(engine)
+                _finish_restore(settings.state)
                 answering = serve_saved_snapshot(engine, settings.state)
             run = load_node()
             run(settings, engine, dns, xdp, http, https, metrics, systemd, inherited, answering=answering)
@@ -128,6 +129,14 @@ def _change_user(settings: Settings) -> None:
         require_writable(settings.state, settings.identity)
     if settings.dns_xdp:
         drop_xdp_capabilities()
+
+
+def _finish_restore(state: Path) -> None:
+    """Completes an interrupted restore, because the folder may have parts of two states, or no store."""
+    if (state / "restoring").exists():
+        from trunkline.node.disk.restore import finish_restore  # slow to import
+
+        finish_restore(state)
 
 
 def serve_saved_snapshot(engine: Engine, state: Path) -> bool:

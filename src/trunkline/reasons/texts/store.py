@@ -5,9 +5,10 @@ from trunkline.reasons.texts import Text
 _WHICH_DOCUMENTS = Text(
     "to keep the replica's configuration, make it the primary with `trunkline promote --force`, or restore a "
     "backup of it at the other node. To take over the other node's configuration, stop the replica, remove "
-    "everything in its state folder but `token`, and start it again",
+    "everything in its state folder but `token`, `member.json`, `member-token` and `authority.pem`, and start it again",
     "若要保留从节点的配置，请用 `trunkline promote --force` 将从节点提升为主节点，或在另一节点恢复从节点的备份；"
-    "若要采用另一节点的配置，请停止从节点，删除其状态目录中除 `token` 以外的所有内容，再重新启动",
+    "若要采用另一节点的配置，请停止从节点，"
+    "删除其状态目录中除 `token`、`member.json`、`member-token` 和 `authority.pem` 以外的所有内容，再重新启动",
 )
 
 TEXTS = {
@@ -29,6 +30,45 @@ TEXTS = {
     "backup_exists": Text(
         "{path} already exists | choose another name, or replace it with --force",
         "{path} 已存在 | 请换一个名称，或用 --force 替换",
+    ),
+    "backup_missing": Text(
+        "there is no file {path} | name a file that `trunkline backup` has written",
+        "文件 {path} 不存在 | 请指定由 `trunkline backup` 生成的文件",
+    ),
+    "backup_unusable": Text(
+        "{path} is damaged or is not a backup: {error}; nothing was replaced | use another backup",
+        "{path} 已损坏或不是备份：{error}；未替换任何文件 | 请使用其他备份",
+    ),
+    "backup_checksum_differs": Text("its content does not match its checksum", "文件内容与校验和不符"),
+    "backup_lacks_lines": Text(
+        "the backup lacks the line table, which cannot be read: {cause} | repair the table with `trunkline lines "
+        "rollback` or by importing your files again, then make another backup",
+        "线路表无法读取，因此备份中没有线路表：{cause} | "
+        "请用 `trunkline lines rollback` 或重新导入文件修复线路表，然后重新备份",
+    ),
+    "restore_while_running": Text(
+        "a node runs with the state folder {folder} | stop it first, such as with `systemctl stop trunkline`",
+        "有节点正在使用状态目录 {folder} | 请先停止该节点，例如执行 `systemctl stop trunkline`",
+    ),
+    "not_a_lines_folder": Text(
+        "{path} has no line tables | name a copy of the folder `lines` from a state folder",
+        "{path} 中没有线路表 | 请指定状态目录中 `lines` 目录的副本",
+    ),
+    "last_table_change": Text(
+        "its log has a last change of the table on {day}: {action}, to {version}",
+        "其日志中线路表的最后一次变更是 {day} 的 {action}，结果为 {version}",
+    ),
+    "restored_with_own_lines": Text(
+        "this backup has no line table, so the folder keeps its own[; {change}] | check it with `trunkline lines`",
+        "此备份不含线路表，因此保留状态目录中原有的线路表[；{change}] | 请用 `trunkline lines` 核对",
+    ),
+    "restored_without_lines": Text(
+        "this backup has no line table: provinces and imported lines are missing, so their clients may get other "
+        "servers[; {change}] | restore again with --lines and a copy of the old folder `lines`; or start the node, "
+        "add provinces with `trunkline lines rebuild`, and import your files again",
+        "此备份不含线路表：缺少省份数据和导入的线路，相应的客户端可能得到其他服务器[；{change}] | "
+        "请加上 --lines 指定原 `lines` 目录的副本再次恢复；"
+        "或启动节点，用 `trunkline lines rebuild` 添加省份数据，并重新导入文件",
     ),
     "store_damaged": Text(
         "{path} is damaged: {error} | restore it from a backup",

@@ -37,7 +37,7 @@ def open_file(path: Path, *, create: bool = True, read_only: bool = False) -> tu
     """
     with translate_errors(path):
         _check_path(path)
-        lock = _lock(path)
+        lock = lock_store(path)
         try:
             if not path.exists():
                 if not create:
@@ -76,8 +76,8 @@ def _check_path(path: Path) -> None:
         raise StoreUnreadable(Reason("store_without_directory", path=str(path), folder=str(path.parent)))
 
 
-def _lock(path: Path) -> TextIOWrapper:
-    """Locks the lock file, and writes the id of this process into it."""
+def lock_store(path: Path) -> TextIOWrapper:
+    """Locks the lock file, and writes the id of this process into it. Raises StoreInUse or OSError."""
     lock = _with_suffix(path, ".lock").open("a+", encoding="ascii")
     try:
         fcntl.flock(lock, fcntl.LOCK_EX | fcntl.LOCK_NB)

@@ -1,0 +1,99 @@
+"""Saves all that decides a node's answers in one file: its store and its line table."""
+
+from __future__ import annotations
+
+import os
+import shutil
+from contextlib import suppress
+from dataclasses import dataclass
+from pathlib import Path
+
+from trunkline.errors import LineTableUnreadable, StoreUnreadable
+from trunkline.line_tables.folder import EMBEDDED, Folder, InUse
+from trunkline.line_tables.generation import pack_table, read_table, unpack_table
+from trunkline.reasons.reason import Reason, reason_of
+from trunkline.runtime.disk import give_to_owner_of, sync_tree
+from trunkline.runtime.logs import log
+from trunkline.store.contract import Revision
+from trunkline.store.sqlite.backup import back_up, draft_of
+from trunkline.store.sqlite.backup_extras import PackedLineTable, read_extras
+
+STORE = "store.sqlite"
+LINES = "lines"
+
+LAST_BACKUP = "last-backup"
+"""An empty file in the state folder. Its modification time is that of the last complete backup."""
+
+
+@dataclass(frozen=True, slots=True)
+class SavedBackup:
+    """The revision in a backup, and a warning if the backup lacks the line table."""
+
+    revision: Revision
+    warning: Reason | None = None
+
+
+def save_backup(state: Path, target: Path, *, replace: bool = False) -> SavedBackup:
+    """Writes the backup of a state folder, whose node may be running. Raises StoreUnreadable or Conflict.
+
+    An unreadable line table does not prevent the backup, because the store cannot be imported again.
+    """
+    store = state / STORE
+    try:
+        line_table = pack_lines(state / LINES)
+    except LineTableUnreadable as error:
+        revision = back_up(store, target, replace=replace)
+        return SavedBackup(revision, Reason("backup_lacks_lines", cause=reason_of(error)))
+    revision = back_up(store, target, replace=replace, line_table=line_table)
+    with suppress(OSError):  # a user who can only read the folder can still make backups
+        _touch(state / LAST_BACKUP)
+    return SavedBackup(revision)
+
+
+def _touch(path: Path) -> None:
+    os.close(os.open(path, os.O_WRONLY | os.O_CREAT | os.O_NOFOLLOW | os.O_NONBLOCK, 0o644))
+    os.utime(path, follow_symlinks=False)
+    give_to_owner_of(path.parent, path)
+
+
+def pack_lines(path: Path) -> PackedLineTable:
+    """The table in use in a folder of line tables, with its imported layers. Raises LineTableUnreadable."""
+    folder = Folder(path)
+    chosen_at = folder.in_use_since
+    number = folder.in_use().current
+    if number == EMBEDDED:
+        return PackedLineTable(b"", chosen_at)
+    try:
+        archive = pack_table(folder.of(number))
+    except OSError as error:
+        raise LineTableUnreadable(reason_of(error)) from error
+    read_table(folder.of(number))  # fails if a file is damaged, or if the node has deleted one meanwhile
+    return PackedLineTable(archive, chosen_at)
+
+
+def unpack_lines(table: PackedLineTable, path: Path) -> None:
+    """Creates a folder of line tables with this one, completely or not at all. Raises LineTableUnreadable or OSError.
+
+    The table keeps the time of its choice, so that it does not replace a later table at other nodes.
+    """
+    folder = Folder(draft_of(path))
+    shutil.rmtree(folder.path, ignore_errors=True)
+    number = folder.next_number() if table.archive else EMBEDDED
+    if table.archive:
+        unpack_table(table.archive, folder.of(number))
+        read_table(folder.of(number))
+    folder.save(InUse(current=number))
+    folder.in_use_since = table.chosen_at
+    sync_tree(folder.path)
+    folder.path.rename(path)
+
+
+def take_lines_of_backup(state: Path) -> None:
+    """Unpacks the line table of a backup that was put into a folder without line tables as its store."""
+    if (state / LINES).exists():
+        return
+    try:
+        if table := read_extras(state / STORE):
+            unpack_lines(table, state / LINES)
+    except (StoreUnreadable, LineTableUnreadable, OSError) as error:
+        log.error(f"the line table in {state / STORE} cannot be used, so the built-in one answers: {error}")
