@@ -63,11 +63,11 @@ class NewDomainForm:
         with ui.element("section").classes("panel filled-in new-domain").set_visibility(False) as self._panel:
             self._fields = Fields(t)
             self._names = NameInputs(ctx, self._fields, node_addresses, self._changed)
-            self._names.name.on_value_change(lambda: self._check.suggest_host(self._names.users_name))
             Text("h2", t("Servers"))
             self._scenario_inputs = ScenarioInputs(ctx, self._fields, self._changed)
             self._own_pools = OwnPools(ctx, self._changed)
             self._check = CheckInputs(t, self._fields, self._changed)
+            self._names.name.on_value_change(lambda: self._check.suggest_host(self._names.users_name))
             self._existing = ExistingServers(ctx, self._changed)
             self._summary = ui.element("div").classes("new-objects").props("aria-live=polite")
             with ui.element("div").classes("actions"):
