@@ -2,17 +2,21 @@
 
 from __future__ import annotations
 
+from pathlib import Path
 from typing import Any
 
 import pytest
-from playwright.sync_api import Page, expect
+from playwright.sync_api import Browser, Page, expect
 
 from tests.console.conftest import Open
-from tests.console.console_server import TutorialConsole
+from tests.console.console_server import Console, TutorialConsole, running_console
+from tests.support.joining import inviting_options, run_join
+from tests.support.processes import running_node
+from tests.support.waiting import eventually
 from trunkline.client import Client
 from trunkline.console.i18n import CHINESE, Translator
 from trunkline.console.labels.setting_labels import EVENTS, GROUPS, LABELS, OPTIONS
-from trunkline.console.pages.settings import ROLE_DESCRIPTIONS, commands, expiry_text
+from trunkline.console.pages.settings import ROLE_DESCRIPTIONS, expiry_text
 from trunkline.console.parts.fields import Schema
 from trunkline.console.server_options import body_of, parse_value, setting_fields, value_at
 from trunkline.documents.contact_group import Event
@@ -69,13 +73,6 @@ def test_an_unchanged_form_gives_the_same_document() -> None:
     for body in (written, whole):
         values = {path: value_at(body, path, field.default) for path, field in setting_fields().items()}
         assert body_of(values, "ours") == written
-
-
-def test_the_commands_to_start_an_agent_are_quoted_for_the_shell() -> None:
-    assert commands("bei jing", "https://gtm.example.com") == (
-        "trunkline token create --role agent --place 'bei jing' 'bei jing'",
-        "TRUNKLINE_TOKEN=… trunkline agent --place 'bei jing' --url https://gtm.example.com",
-    )
 
 
 @pytest.mark.parametrize(
@@ -162,9 +159,7 @@ def test_a_setting_is_refused_at_its_field_and_concurrent_changes_conflict(
         admin.delete("settings", "global")
 
 
-def test_an_operator_adds_a_location_and_gets_the_command_for_its_agent(
-    open_page: Open, console: TutorialConsole
-) -> None:
+def test_an_operator_adds_a_location_but_invites_no_machine(open_page: Open, console: TutorialConsole) -> None:
     page = open_page("/settings?part=places", role="operator")
     page.get_by_role("button", name="New location").click()
     page.get_by_label("Name").fill("beijing-telecom")
@@ -172,7 +167,27 @@ def test_an_operator_adds_a_location_and_gets_the_command_for_its_agent(
     page.get_by_role("button", name="Preview").click()
     page.get_by_role("button", name="Apply").click()
     expect(page.get_by_role("row", name="beijing-telecom")).to_contain_text("北京")
-    page.get_by_role("button", name="Start an agent for beijing-telecom").click()
-    expect(page.get_by_text("trunkline agent --place beijing-telecom")).to_be_visible()
+    expect(page.get_by_role("button", name="Edit beijing-telecom")).to_be_visible()
+    expect(page.get_by_role("button", name="agent")).to_have_count(0)
     with api(console) as admin:
         admin.delete("place", "beijing-telecom")
+
+
+def test_an_admin_adds_an_agent_with_the_command_of_the_dialog(browser: Browser, tmp_path: Path) -> None:
+    state = tmp_path / "state"
+    with running_node(state, *inviting_options("ns1")) as node:
+        eventually(node.is_ready)
+        with running_console(f"http://127.0.0.1:{node.http}", state) as url, browser.new_context() as context:
+            page = context.new_page()
+            Console(url).open_page_as(page, "/settings?part=places", (state / "token").read_text().strip())
+            page.get_by_role("button", name="Add agent").click()
+            page.get_by_label("Name").fill("beijing")
+            page.get_by_label("Lines").fill("moblie")
+            page.get_by_role("button", name="Invite").click()
+            expect(page.get_by_role("dialog")).to_contain_text("moblie")
+            page.get_by_label("Lines").fill("mobile")
+            page.get_by_role("button", name="Invite").click()
+            command = page.get_by_label("Command").input_value()
+            assert run_join(command, tmp_path / "agent").returncode == 0
+            page.get_by_role("button", name="Close").click()
+            expect(page.get_by_role("row", name="beijing")).to_contain_text("Mobile")

@@ -10,6 +10,7 @@ from nicegui import ui
 
 from trunkline.console.console_state import ConsoleState
 from trunkline.console.i18n import Translator
+from trunkline.console.invitations import invite_button
 from trunkline.console.page import Group, Page, PageContext
 from trunkline.console.parts.data_table import Cell, DataTable
 from trunkline.console.parts.markup import with_note
@@ -18,6 +19,7 @@ from trunkline.console.parts.relative_time import ago
 from trunkline.console.parts.state import UP, State, chip, urgency
 from trunkline.console.parts.widgets import Text, row_button
 from trunkline.console.previews.confirm import confirm_by_name
+from trunkline.documents.role import MemberRole
 from trunkline.results.nodes import Member
 
 UPDATE_INTERVAL = 2.0
@@ -32,7 +34,7 @@ ROLES = {"primary": "Primary", "replica": "Replica", "equal": "Equal"}
 
 
 async def build(ctx: PageContext) -> None:
-    """Builds the page, on which admins can promote a replica and remove a node that is gone."""
+    """Builds the page, on which admins can add a node, promote a replica and remove a node that is gone."""
     refresh = RefreshTask(_Nodes(ctx).read)
     ctx.on_update(lambda state: refresh.request())
     ctx.run_every(UPDATE_INTERVAL, refresh.run_once)
@@ -46,6 +48,7 @@ class _Nodes:
         self._states: dict[str, State] = {}
         with ui.element("section").classes("panel nodes"):
             Text("p", t("All nodes have the same configuration and give the same answers."), "quiet")
+            invite_button(ctx, MemberRole.NODE)
             titles = t("Name"), t("State"), t("Role"), t("Revision in use"), t("DNS answers"), t("Software version")
             self._table = DataTable(
                 (*titles, t("Last contact"), ""), self._cells, t("No nodes yet."), self._draw_actions

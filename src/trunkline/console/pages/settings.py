@@ -10,10 +10,11 @@ from functools import partial
 from nicegui import ui
 
 from trunkline import __version__
-from trunkline.client import Json, is_local
+from trunkline.client import Json
 from trunkline.console.console_state import ConsoleState
 from trunkline.console.forms.document import delete_document, edit_document
 from trunkline.console.i18n import LANGUAGES, Translator
+from trunkline.console.invitations import invite, invite_button, may_invite
 from trunkline.console.page import Group, Page, PageContext, browser_storage, save_choice
 from trunkline.console.parts import widgets
 from trunkline.console.parts.data_table import Cell, DataTable
@@ -27,11 +28,10 @@ from trunkline.console.server_options import draw_server_options
 from trunkline.console.team_list import draw_teams
 from trunkline.console.teams import with_team
 from trunkline.documents.monitors.monitor import Location
-from trunkline.documents.role import ROLES_WITH_TEAMS
+from trunkline.documents.role import ROLES_WITH_TEAMS, MemberRole
 from trunkline.documents.team import Team
 from trunkline.errors import Conflict, DocumentError, Problem
 from trunkline.reasons.reason import reason_of
-from trunkline.reasons.shell import shell_arguments, shell_word
 from trunkline.results.checks import LocationStatus
 from trunkline.results.security import MadeToken, TokenInfo
 
@@ -42,9 +42,6 @@ NOT_REPORTING = State("down", "cancel", "Not reporting")
 NO_AGENT = State("unknown", "pending", "No agent")
 
 NO_CHECKS = State("unknown", "pending", "No checks")
-
-EXAMPLE_URL = "https://ns1.example.com:8443"
-"""Shown instead of the node's URL if that URL works only on the node's own machine."""
 
 LOCAL_TOKEN = "local"
 """The name of the token in the state folder. The page offers no way to revoke it, because the node would create it
@@ -120,9 +117,8 @@ def _draw_locations(ctx: PageContext) -> None:
     def draw_actions(name: str) -> Callable[[LocationStatus], None]:
         delete = partial(delete_document, ctx, "place", name, t("The results of its agent are no longer used."))
         with ui.element("td").classes("number"):
-            start_button = widgets.row_button(
-                t("Start an agent for {name}", name=name), partial(show_agent_commands, ctx, name), t("Start an agent")
-            )
+            start = partial(invite, ctx, MemberRole.AGENT, name)
+            start_button = widgets.row_button(t("Start an agent for {name}", name=name), start, t("Start an agent"))
             edit_and_delete_buttons = (
                 widgets.row_button(t("Edit {name}", name=name), partial(edit_location, ctx, name), t("Edit")),
                 widgets.row_button(t("Delete {name}", name=name), delete, t("Delete")),
@@ -130,14 +126,16 @@ def _draw_locations(ctx: PageContext) -> None:
 
         def show(location: LocationStatus) -> None:
             needs_agent = not (location.here or location.node)  # otherwise a node runs the checks of this location
-            start_button.set_visibility(needs_agent)
+            start_button.set_visibility(needs_agent and may_invite(ctx))
             for button in edit_and_delete_buttons:  # a node's own location may have no document to edit or delete
                 button.set_visibility(ctx.may_change(Location.kind) and name in ctx.state.of_kind(Location))
 
         return show
 
     with ui.element("section").classes("panel"):
-        with widgets.title_row(t("Locations")):
+        with widgets.title_row(t("Locations")), ui.row():
+            invite_button(ctx, MemberRole.NODE)
+            invite_button(ctx, MemberRole.AGENT)
             if ctx.may_change(Location.kind):
                 ui.button(t("New location"), icon="add", on_click=lambda: edit_location(ctx)).props("unelevated")
         widgets.Text("p", note, "quiet")
@@ -183,36 +181,6 @@ async def edit_location(ctx: PageContext, name: str = "") -> None:
         return read
 
     await edit_document(ctx, Location, name, t("New location"), draw)
-
-
-async def show_agent_commands(ctx: PageContext, name: str) -> None:
-    """Shows the two commands that start an agent."""
-    t = ctx.t
-    title = t("Start an agent for {name}", name=name)
-    node_urls = [member.url for member in await ctx.call(ctx.client.nodes)]
-    urls = [url for url in dict.fromkeys((ctx.client.url, *node_urls)) if url and not is_local(url)]
-    create_token, start_agent = commands(name, *urls or [EXAMPLE_URL])
-    with widgets.titled_dialog(title, "plan") as dialog:
-        widgets.Text("p", t("1. On the node, create a token for the agent. It is shown only once."))
-        widgets.Text("pre", create_token, "command mono").props("tabindex=0")
-        second_step = t(
-            "2. On the agent's machine, start the agent. Use a URL that reaches the node from that machine over TLS."
-        )
-        widgets.Text("p", second_step)
-        widgets.Text("pre", start_agent, "command mono").props("tabindex=0")
-        with ui.row().classes("actions"):
-            ui.button(t("Close"), on_click=dialog.close).props("autofocus")
-    await widgets.dialog_result(dialog)
-
-
-def commands(name: str, url: str, *other_urls: str) -> tuple[str, str]:
-    """The shell commands that create the agent's token and start the agent."""
-    location = shell_word(name)
-    other_nodes = "".join(f" --other-node {shell_word(other_url)}" for other_url in other_urls)
-    return (
-        f"trunkline token create --role agent --place {location} {shell_arguments(name)}",
-        f"TRUNKLINE_TOKEN=… trunkline agent --place {location} --url {shell_word(url)}{other_nodes}",
-    )
 
 
 def agent_state(t: Translator, location: LocationStatus) -> tuple[State, str]:
