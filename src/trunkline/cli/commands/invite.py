@@ -24,12 +24,14 @@ def invite_node(
 
     For example: trunkline invite node ns2
     """
-    _invite(session, MemberRole.NODE, name, (), expires)
+    _invite(session, MemberRole.NODE, [name], (), expires)
 
 
 def invite_agent(
     session: Session,
-    name: Annotated[str, typer.Argument(help="Name of its location, which is created if it is new.")],
+    names: Annotated[
+        list[str], typer.Argument(metavar="NAME…", help="Name of each agent's location, which is created if it is new.")
+    ],
     lines: Annotated[
         list[str] | None,
         typer.Option("--line", help="A line whose clients it stands for; can be repeated. Default: by its address."),
@@ -38,17 +40,24 @@ def invite_agent(
 ) -> None:
     """Print the command that makes another machine an agent. The command works once.
 
+    Several names give one command each, and a list with --json.
+
     For example: trunkline invite agent beijing --line mobile
     """
-    _invite(session, MemberRole.AGENT, name, lines or (), expires)
+    _invite(session, MemberRole.AGENT, names, lines or (), expires)
 
 
-def _invite(session: Session, role: MemberRole, name: str, lines: Sequence[str], expires: str) -> None:
-    """Only the command goes to standard output, so that it can be piped into `trunkline join -`."""
-    invitation = session.client.invite(role, name, lines=lines, lifetime=read_duration(expires))
-    if not session.as_json:
-        print_error(f"Run this on the other machine within {expires}. It connects to {' or '.join(invitation.urls)}.")
-    session.print(invitation, [invitation.command])
+def _invite(session: Session, role: MemberRole, names: Sequence[str], lines: Sequence[str], expires: str) -> None:
+    """Only the commands go to standard output, so that one can be piped into `trunkline join -`."""
+    lifetime = read_duration(expires)
+    invitations = []
+    for name in dict.fromkeys(names):
+        invitation = session.client.invite(role, name, lines=lines, lifetime=lifetime)
+        invitations.append(invitation)
+        if not session.as_json:
+            print_error(f"Run this on {name} within {expires}. It connects to {' or '.join(invitation.urls)}.")
+            print(invitation.command, flush=True)
+    session.print(invitations if len(names) > 1 else invitations[0], [])
 
 
 commands = create_group("Invite another machine as a node or an agent.", {"node": invite_node, "agent": invite_agent})
