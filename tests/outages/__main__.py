@@ -9,13 +9,12 @@ import sys
 from collections import defaultdict
 from math import ceil
 from multiprocessing.connection import wait
-from pathlib import Path
 
 from compare.servers.debian import NotInstalled, install
 from namespaces import IP
 
 from tests.outages.batch import LOGS, STOP_SIGNALS, Run, interrupt, run_batch
-from tests.outages.installation import Programs
+from tests.outages.installation import THIS_PROGRAM, Programs
 from tests.outages.judge import Outcome
 from tests.outages.peers import PEERS
 from tests.outages.report import print_table, progress_line, save_figures
@@ -23,7 +22,6 @@ from tests.outages.rows import PEER_ROWS, ROWS
 from tests.outages.world import PROGRAM_PATH
 from trunkline.scenarios.within import TIMINGS
 
-THIS_PROGRAM = str(Path(sys.executable).with_name("trunkline"))
 PARTS = ("primary", "replica", "agents")
 PROMISES = {f"{seconds}s": seconds for seconds in TIMINGS}
 SETUPS_AT_ONCE = 2

@@ -1,11 +1,14 @@
-"""Nodes and agents, set up with the commands of the manual: several-nodes.md, agents.md, scenarios.md and alerts.md."""
+"""Nodes and agents, set up as in docs/going-live.md. Releases that cannot join get tokens and certificates by hand."""
 
 import os
+import re
 import subprocess
+import sys
 from contextlib import suppress
 from dataclasses import dataclass
 from ipaddress import ip_network
 from itertools import islice
+from pathlib import Path
 
 import httpx
 import trustme
@@ -13,10 +16,22 @@ import yaml
 from namespaces import BACKBONE
 from network import NAME, SERVERS
 
-from tests.outages.world import AGENTS, NODES, PATIENCE, SILENT_NETWORK, WEBHOOK_PORT, ZONE, NotReadyError, wait_until
+from tests.outages.world import (
+    AGENTS,
+    NODES,
+    PATIENCE,
+    SILENT_NETWORK,
+    STEERED_NAME,
+    WEBHOOK_PORT,
+    ZONE,
+    NotReadyError,
+    wait_until,
+)
 from trunkline.scenarios.within import timing_within
 
+THIS_PROGRAM = str(Path(sys.executable).with_name("trunkline"))
 HANGING_SERVERS = 600
+INVITATION = re.compile(r"trunkline join (\S+)")
 
 
 @dataclass(frozen=True)
@@ -51,28 +66,29 @@ class Installation:
         self._layout = layout
         self._programs = programs
         self._carriers = list(AGENTS) if layout.has_agents else []
-        self._issue_certificates()
-        self._serve("ns1", programs.primary)
+        can_join = all(map(_can_join, (programs.primary, programs.replica, programs.agents)))
+        if can_join:
+            self._start("ns1", "serve", "--place", "ns1", "--dns", "auto:53", "--https", f"{NODES['ns1']}:8443")
+        else:
+            self._issue_certificates()
+            self._serve_with_certificate("ns1")
         wait_until(lambda: self._get("ns1", "/readyz"), "the primary")
         self._apply(self._surroundings())
+        if can_join:
+            self._invite_members()
         self._create_name(within)
         if layout.has_hanging_servers:
             self._apply(_hanging_servers())
-        for node in world.nodes[1:]:
-            token = self._create_token(node, "--role", "replica")
-            following = ["--follow", url_of("ns1"), "--follow-token-file", token]
-            self._serve(node, programs.replica, *following)
-        for carrier in self._carriers:
-            token = self._create_token(carrier, "--role", "agent", "--place", carrier)
-            options = ["--place", carrier, "--url", url_of("ns1"), "--token-file", token]
-            world.start(f"agent-{carrier}", programs.agents, "agent", *options)
+        if not can_join:
+            self._add_members_by_hand()
 
-    def command(self, node, *arguments, accepted=(0,)):
-        """The output of a command on the machine of a node."""
-        program = self._programs.primary if node == "ns1" else self._programs.replica
-        environment = {**os.environ, "TRUNKLINE_STATE": str(self._world.folder / node)}
+    def command(self, machine, *arguments, accepted=(0,)):
+        """The output of a command on the machine of a node or an agent."""
+        program = self._program_of(machine)
+        environment = {**os.environ, "TRUNKLINE_STATE": str(self._world.folder / machine)}
         pipes = {"stdin": subprocess.DEVNULL, "stdout": subprocess.PIPE, "stderr": subprocess.STDOUT, "text": True}
-        process = self._world.hosts[node].run(lambda: subprocess.Popen([program, *arguments], env=environment, **pipes))
+        host = self._world.hosts[machine]
+        process = host.run(lambda: subprocess.Popen([program, *arguments], env=environment, **pipes))
         try:
             output = process.communicate(timeout=PATIENCE)[0]
         finally:
@@ -100,6 +116,37 @@ class Installation:
             return response.raise_for_status().json()
         return {}
 
+    def _program_of(self, machine):
+        if machine in NODES:
+            return self._programs.primary if machine == "ns1" else self._programs.replica
+        return self._programs.agents
+
+    def _start(self, machine, subcommand, *options):
+        state = ["--state", self._world.folder / machine]
+        self._world.start(machine, self._program_of(machine), subcommand, *state, *options)
+
+    def _invite_members(self):
+        """The machines have no systemd, so each member is started with the command that `join` prints."""
+        for node in self._world.nodes[1:]:
+            (invitation,) = INVITATION.findall(self.command("ns1", "invite", "node", node))
+            self.command(node, "join", invitation)
+            self._start(node, "serve")
+            wait_until(lambda node=node: self._get(node, "/readyz"), node)
+        if self._carriers:
+            invitations = INVITATION.findall(self.command("ns1", "invite", "agent", *self._carriers))
+            for carrier, invitation in zip(self._carriers, invitations, strict=True):
+                self.command(f"agent-{carrier}", "join", invitation)
+                self._start(f"agent-{carrier}", "agent")
+
+    def _add_members_by_hand(self):
+        for node in self._world.nodes[1:]:
+            token = self._create_token(node, "--role", "replica")
+            self._serve_with_certificate(node, "--follow", url_of("ns1"), "--follow-token-file", token)
+        for carrier in self._carriers:
+            token = self._create_token(carrier, "--role", "agent", "--place", carrier)
+            options = ["--place", carrier, "--url", url_of("ns1"), "--token-file", token]
+            self._world.start(f"agent-{carrier}", self._programs.agents, "agent", *options)
+
     def _issue_certificates(self):
         authority = trustme.CA()
         authority.cert_pem.write_to_path(self._world.folder / "ca.pem")
@@ -109,13 +156,11 @@ class Installation:
             certificate.cert_chain_pems[0].write_to_path(self._world.folder / f"{node}-cert.pem")
             certificate.private_key_pem.write_to_path(self._world.folder / f"{node}-key.pem")
 
-    def _serve(self, node, program, *options):
+    def _serve_with_certificate(self, node, *options):
         folder = self._world.folder
         listening = ["--dns", f"{NODES[node]}:53", "--https", f"{NODES[node]}:8443", "--advertise", url_of(node)]
         certificate = ["--tls-cert", folder / f"{node}-cert.pem", "--tls-key", folder / f"{node}-key.pem"]
-        self._world.start(
-            node, program, "serve", "--state", folder / node, "--place", node, *listening, *certificate, *options
-        )
+        self._start(node, "serve", "--place", node, *listening, *certificate, *options)
 
     def _create_token(self, name, *options):
         """The file with the new token."""
@@ -135,7 +180,7 @@ class Installation:
         webhook = {"title": "webhook", "url": f"json://{BACKBONE}:{WEBHOOK_PORT}/"}
         return {
             "settings": [settings],
-            "places": [{"name": carrier} for carrier in self._carriers],
+            "places": [{"name": carrier, "lines": [carrier]} for carrier in self._carriers],
             "contact_groups": [{"name": "on call", "channels": [webhook]}],
         }
 
@@ -144,16 +189,30 @@ class Installation:
         zone = ["--zone", ZONE, "--nameservers", ",".join(f"{node}.{ZONE}" for node in nodes)]
         zone += ["--nameserver-addresses", ",".join(NODES[node] for node in nodes)]
         servers = [f"--{carrier}={address}" for carrier, address in SERVERS.items()]
-        self.command("ns1", "scenario", "multi-isp", NAME, *zone, *servers, *self._timing_options(within), "--enable")
+        options = [*zone, *servers, *self._monitor_options(within), "--enable"]
+        self.command("ns1", "scenario", "multi-isp", STEERED_NAME, *options)
 
-    def _timing_options(self, within):
-        if all("--within" in self.command(node, "scenario", "multi-isp", "--help") for node in self._world.nodes):
-            return ["--within", f"{within}s"]
+    def _monitor_options(self, within):
+        if all(_has_within(self._program_of(node)) for node in self._world.nodes):
+            return ["--host", NAME, "--within", f"{within}s"]
         if not self._programs.has_same_timing:
             return []
         timing = timing_within(within)
         checks = [f"--interval={timing.interval}", f"--timeout={timing.timeout}"]
         return [*checks, f"--evaluation-count={timing.evaluation_count}", f"--ttl={timing.ttl}"]
+
+
+def _can_join(program):
+    return _is_current(program) or subprocess.run([program, "join", "--help"], capture_output=True).returncode == 0
+
+
+def _has_within(program):
+    question = [program, "scenario", "multi-isp", "--help"]
+    return _is_current(program) or b"--within" in subprocess.run(question, capture_output=True).stdout
+
+
+def _is_current(program):
+    return program == THIS_PROGRAM
 
 
 def _hanging_servers():

@@ -2,7 +2,7 @@
 
 from network import NAME, SERVERS, USERS
 
-from tests.outages.world import NODES, ZONE
+from tests.outages.world import NODES, STEERED_NAME, ZONE
 from trunkline.scenarios.within import timing_within
 
 START_OF_AUTHORITY = f"{ZONE}. 86400 SOA ns1.{ZONE}. hostmaster.{ZONE}. 1 3600 600 86400 60\n"
@@ -72,7 +72,7 @@ class Gdnsd(Peer):
         )
         (folder / "config").write_text(configuration)
         (folder / "zones").mkdir()
-        (folder / "zones" / ZONE).write_text(f"{self._zone_head}{NAME}. {timing.ttl} DYNA geoip!www\n")
+        (folder / "zones" / ZONE).write_text(f"{self._zone_head}{STEERED_NAME}. {timing.ttl} DYNA geoip!www\n")
         return ["gdnsd", "-c", folder, "start"]
 
 
@@ -86,7 +86,7 @@ class PowerDns(Peer):
             f"if netmask({{'{users}/32'}}) then return {self._first_working(carrier)} end "
             for carrier, users in USERS.items()
         )
-        (folder / "zone").write_text(f'{self._zone_head}{NAME}. {self._timing.ttl} IN LUA A ";{branches}"\n')
+        (folder / "zone").write_text(f'{self._zone_head}{STEERED_NAME}. {self._timing.ttl} IN LUA A ";{branches}"\n')
         (folder / "named.conf").write_text(f'zone "{ZONE}" {{ type master; file "{folder}/zone"; }};\n')
         configuration = POWERDNS.format(folder=folder, address=address, interval=int(self._timing.interval))
         (folder / "pdns.conf").write_text(configuration)

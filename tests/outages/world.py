@@ -20,7 +20,10 @@ import dns.query
 from namespaces import BACKBONE, Host, ip, leave_network, unshare
 from network import NAME, SERVERS, USERS
 
-ZONE = "example.com"
+ZONE = "gtm.example.com"
+STEERED_NAME = f"www.{ZONE}"
+"""The users' name stays in the parent zone, with a CNAME record that leads here."""
+
 NODES = {"ns1": "192.0.2.53", "ns2": "192.0.2.54", "ns3": "192.0.2.55"}
 AGENTS = {carrier: address.rpartition(".")[0] + ".10" for carrier, address in USERS.items()}
 SILENT_NETWORK = "198.18.0.0/15"
@@ -218,7 +221,7 @@ class World:
         return []
 
     def _ask(self, carrier, node, timeout):
-        query = dns.message.make_query(NAME, "A")
+        query = dns.message.make_query(STEERED_NAME, "A")
         return self.hosts[f"users-{carrier}"].run(lambda: dns.query.udp(query, NODES[node], timeout))
 
     def _drop(self, selectors):
@@ -232,7 +235,7 @@ class World:
         return program
 
     def _replace_name_lookups(self):
-        """Nodes and agents find the nodes by name, as in the manual, and have no resolver for other names."""
+        """Members with certificate files find the nodes by name. No machine has a resolver for other names."""
         hosts = "127.0.0.1 localhost\n" + "".join(f"{address} {node}.{ZONE}\n" for node, address in NODES.items())
         unshare(NEW_MOUNTS)
         subprocess.run(["mount", "--make-rprivate", "/"], check=True)
@@ -249,8 +252,9 @@ class World:
     def _start_parent(self):
         """The root zone delegates the zone to the nodes."""
         start_of_authority = ". 86400 SOA root. hostmaster. 1 3600 600 86400 60\n"
+        way_in = f"{NAME}. 600 CNAME {STEERED_NAME}.\n"
         (self.folder / "root.hints").write_text(ROOT_HINTS)
-        (self.folder / "root.zone").write_text(start_of_authority + ROOT_HINTS + self.name_server_records())
+        (self.folder / "root.zone").write_text(start_of_authority + ROOT_HINTS + self.name_server_records() + way_in)
         configuration = self.folder / "parent.conf"
         configuration.write_text(UNBOUND.format(address=BACKBONE, port=53, folder=self.folder) + PARENT)
         self._program(None, ["unbound", "-d", "-c", configuration], "parent").start()
