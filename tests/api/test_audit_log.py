@@ -12,6 +12,7 @@ from structlog.testing import capture_logs
 
 from tests.api.two_teams import SECRET, two_teams
 from tests.support.audit_lines import audit_lines
+from tests.support.given import override
 from tests.support.waiting import wait_until
 from trunkline.api.app import ROUTERS
 from trunkline.api.router import PREFIX
@@ -97,14 +98,13 @@ async def test_a_line_has_no_secret_and_a_limited_size(tmp_path: Path) -> None:
 
 
 async def test_a_change_by_the_node_itself_is_logged(tmp_path: Path) -> None:
-    override = {"state": "down", "reason": "a test", "expires": time.time() + 0.5}
-
     def authors(lines):
         return [line["user"] for line in lines if line.get("objects") == ["override a1"]]
 
     async with two_teams(tmp_path) as teams:
         with capture_logs() as captured:
-            await teams.do("a", "PUT /overrides/a1", override)
+            await teams.do("a", "PUT /overrides/a1", {"state": "down", "reason": "a test"})
+            await teams.harness.put(override("a1", "down", expires=time.time()))
             await wait_until(lambda: len(authors(captured)) == 2)
     assert authors(captured) == ["a", "trunkline"]
 

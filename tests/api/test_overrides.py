@@ -8,6 +8,7 @@ from typing import Any
 import httpx
 import pytest
 
+from tests.support.expiry import until_expired
 from tests.support.given import address, domain, override, pool, zone
 from tests.support.node_process import NodeProcess
 from tests.support.waiting import eventually
@@ -134,7 +135,7 @@ def test_another_reason_has_another_author_but_the_same_start(node: NodeProcess,
 
 @pytest.mark.usefixtures("served")
 def test_an_override_with_an_old_start_ends_at_its_end(gtm: Client) -> None:
-    gtm.put(override("a", "down", since=5, expires=time.time() + 2))
+    until_expired(lambda end: gtm.put(override("a", "down", since=5, expires=end)))
     eventually(lambda: not gtm.list("override").body)
 
 
@@ -150,10 +151,11 @@ def test_an_address_is_deleted_and_restored_with_its_override(gtm: Client) -> No
 
 
 def test_an_address_is_restored_without_an_override_that_would_have_ended(gtm: Client) -> None:
-    end = time.time() + 2
-    gtm.apply([address("a"), override("a", "drain", expires=end)])
-    deletion = gtm.delete("address", "a")
-    eventually(lambda: time.time() > end)
+    def drain_and_delete(end):
+        gtm.apply([address("a"), override("a", "drain", expires=end)])
+        return gtm.delete("address", "a")
+
+    deletion = until_expired(drain_and_delete)
     assert [change.kind for change in gtm.undo(deletion.revision).documents] == ["address"]
 
 

@@ -8,6 +8,7 @@ import time
 import httpx
 import pytest
 
+from tests.support.expiry import until_expired
 from tests.support.node_process import NodeProcess
 from trunkline.client import Client
 from trunkline.documents.monitors.monitor import Location
@@ -44,10 +45,7 @@ def test_a_token_is_valid_until_it_is_revoked(node: NodeProcess, gtm: Client) ->
 
 
 def test_an_expired_token_is_refused(node: NodeProcess, gtm: Client) -> None:
-    expires = time.time() + 0.3
-    token = gtm.create_token("brief", expires=expires)
-    while time.time() < expires:
-        gtm.status()
+    token = until_expired(lambda end: gtm.create_token("brief", expires=end))
     with node.client(token.secret) as brief, pytest.raises(Unauthorized, match="the token brief expired on"):
         brief.status()
     assert [token.expired for token in gtm.tokens() if token.name == "brief"] == [True]

@@ -3,12 +3,12 @@
 from __future__ import annotations
 
 import re
-import time
 from pathlib import Path
 
 import pytest
 
 from tests.cli.conftest import Run
+from tests.support.expiry import until_expired
 from tests.support.given import address
 from trunkline.cli.errors import DRAIN_UNCERTAIN, EXIT_CODE_OF, EXIT_CODES, NOT_CONFIRMED, TEST_FAILED, exit_code_of
 from trunkline.client import Client
@@ -141,10 +141,7 @@ def test_the_exit_code_of_a_plan_can_show_that_there_are_changes(run: Run, text:
 
 
 def test_an_expired_token_is_reported(run: Run, gtm: Client) -> None:
-    expires = time.time() + 1  # a busy machine needs some of it to create the token
-    secret = gtm.create_token("brief", expires=expires).secret
-    while time.time() < expires:
-        gtm.status()
+    secret = until_expired(lambda end: gtm.create_token("brief", expires=end)).secret
     ended = run("show", TRUNKLINE_TOKEN=secret)
     gtm.revoke_token("brief")
     assert (ended.exit_code, ended.stderr.partition(" on ")[0]) == (6, "the token brief expired")

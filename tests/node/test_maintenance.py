@@ -81,7 +81,7 @@ async def test_a_silence_changes_no_answer_and_ends_with_an_alert(tmp_path: Path
         harness.prober.set_result("192.0.2.1", DOWN)
         await wait_until(lambda: harness.query("one.example.com") == {"192.0.2.2"})
         assert "by ann: bad disk" in node.published.availability.addresses["left"].because
-        await put(node, Silence(name="left", reason="bad disk", expires=time.time() + 1.5), by=ANN, why="")
+        await harness.put(Silence(name="left", reason="bad disk", expires=time.time() + 1.5))
         await wait_until(hook.got.qsize)
         assert not node.stored.silences
     posted = hook.got.get_nowait()

@@ -14,8 +14,9 @@ pytestmark = pytest.mark.anyio
 
 async def test_expired_override_is_deleted_and_the_address_answers_again(tmp_path: Path) -> None:
     async with healthy(NodeHarness(tmp_path)) as harness:
-        await harness.put(given.override("left", "down", expires=time.time() + 0.3))
+        await harness.put(given.override("left", "down", expires=time.time() + 3600))
         assert harness.query("one.example.com") == {"192.0.2.2"}
+        await harness.put(given.override("left", "down", expires=time.time() + 0.3))
         await wait_until(lambda: harness.query("one.example.com") == {"192.0.2.1"})
         (last, *_) = await harness.store.history(limit=1)
         assert (last.by, last.why) == ("trunkline", "the override expired")
