@@ -17,6 +17,12 @@ class NotRun:
 
 NOT_RUN = (
     NotRun(
+        ("trunkline listen --place ns1", "sudo trunkline join tl1.…"),
+        needs="systemd, and the text of an invitation",
+        checked_by="tests/guides/test_pasted_commands.py",
+        instead="the story of Going live starts the node with the same options, and joins with the printed invitations",
+    ),
+    NotRun(
         ("trunkline login --url https://gtm.example.com:8443", "trunkline logout --url https://gtm.example.com:8443"),
         needs="an identity provider and a browser",
         checked_by="tests/console/test_sign_in.py",

@@ -30,7 +30,7 @@ SERVERS = {
 }
 """Commands that keep running, and what they print when they have started, both as patterns."""
 
-OBSERVING = re.compile(r"dig |trunkline (status|simulate|probe|explain|show|healthcheck)")
+OBSERVING = re.compile(r"dig |trunkline (status|simulate|probe|explain|show|doctor$|healthcheck)")
 """Commands whose output follows health checks. They change nothing, and are repeated until it is as shown."""
 
 

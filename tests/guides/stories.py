@@ -206,6 +206,25 @@ def dynamic_updates(reader: Reader) -> None:
 
 
 @story
+def going_live(reader: Reader) -> None:
+    """All members run on this machine. One other node is the provider, the resolver and the parent of the domain."""
+    reader.run("python -m http.server 80")
+    reader.run("trunkline serve --place ns1 --dns 192.0.2.1:53 --https 192.0.2.1:8443")
+    reader.write("site.yaml", reader.page.files()[0])
+    ports = "--dns 198.51.100.1:53 --http 127.0.0.1:8311 --https 198.51.100.1:8443 --advertise https://198.51.100.1:8443"
+    for command, options in (("trunkline invite node", ports), ("trunkline invite agent", "")):
+        for name, join in re.findall(r"Run this on (\w+) .*\nsudo (.*)", reader.paste(command).output):
+            joined = reader.run(f"{join} --state {name} {options}")
+            reader.run(re.findall(r"trunkline (?:serve|agent) --state \S+", joined.output)[0])
+    records = re.findall(r"^  (\S+\. [A-Z]+ \S+\n)", reader.paste("trunkline scenario").output, re.MULTILINE)
+    reader.write("example.com.zone", ZONE_FILE.replace("192.0.2.53", "198.51.100.53") + "".join(records))
+    reader.run(f"trunkline serve {ELSEWHERE} --http 127.0.0.1:8310 --dns 198.51.100.53:53")
+    reader.run(f"trunkline apply {ELSEWHERE} example.com.zone")
+    reader.paste("trunkline drill").interrupt()
+    reader.wait_for("trunkline show places | grep -c reporting", "5")
+
+
+@story
 def installing(reader: Reader) -> None:
     reader.run("! getent passwd trunkline || userdel --force trunkline")
     reader.paste_before("trunkline --install-completion")
