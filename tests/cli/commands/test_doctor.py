@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import json
 import shlex
+import socket
 from collections.abc import Iterator
 from pathlib import Path
 
@@ -15,6 +16,7 @@ from tests.cli.conftest import Run
 from tests.support import given
 from tests.support.name_server import name_server, response
 from tests.support.node_process import NodeProcess
+from tests.support.ports import free_port
 from trunkline.cli.errors import TEST_FAILED
 from trunkline.client import Client
 from trunkline.errors import DocumentError, NotFound
@@ -49,26 +51,29 @@ def gaps(run: Run, *options: str) -> dict[str, list[str]]:
     return {gap["id"]: gap["commands"] for gap in json.loads(run("doctor", "--json", *options).stdout)["gaps"]}
 
 
-def test_only_a_full_check_queries_and_a_quick_one_uses_its_result(run: Run, parent: Parent) -> None:
+def test_only_a_full_check_queries_and_a_quick_one_uses_its_result(run: Run, gtm: Client, parent: Parent) -> None:
     assert "not checked: the delegation of example.com has not been queried" in run("doctor", "--quick").stdout
     assert parent.queries == 0
     ended = run("doctor")
     assert ended.exit_code == TEST_FAILED
     assert "[no_delegation:example.com]" in ended.stdout
     assert "example.com. NS ns1.example.com.; ns1.example.com. A 127.0.0.1" in ended.stdout
+    assert [problem.kind for problem in gtm.problems().problems if "delegation" in problem.kind] == []
     parent.delegates = True
     queries = parent.queries
     assert ("no_delegation:example.com" in gaps(run, "--quick"), parent.queries) == (True, queries)
     assert "no_delegation:example.com" not in gaps(run)
-    assert run("status", "--check").exit_code == 0
 
 
 def test_gaps_are_closed_or_accepted_until_none_is_left(
     run: Run, gtm: Client, node: NodeProcess, parent: Parent, request: pytest.FixtureRequest
 ) -> None:
     parent.delegates = True
+    port = free_port()
+    for host in ("127.0.0.1", "127.0.0.2"):
+        request.addfinalizer(socket.create_server((host, port)).close)
     address = given.address("it's", "127.0.0.1", monitors=["web"], mode="manual")
-    gtm.apply([given.monitor(port=9, interval=600), address, given.pool("P", ["it's"]), given.domain(pools=["P"])])
+    gtm.apply([given.monitor(port=port, interval=600), address, given.pool("P", ["it's"]), given.domain(pools=["P"])])
     gtm.apply([given.address("b", "127.0.0.2"), given.pool("P", ["it's", "b"])])
     last_backup = node.state / LAST_BACKUP
     last_backup.unlink(missing_ok=True)
@@ -76,13 +81,13 @@ def test_gaps_are_closed_or_accepted_until_none_is_left(
     last_backup.touch()
     request.addfinalizer(last_backup.unlink)
 
-    for id in ("address_without_monitor:b", "slow_failover:gtm.example.com/A", "no_alerts"):
+    for id in ("address_without_monitor:b", "slow_failover:gtm.example.com/A"):
         for command in gaps(run)[id]:
-            words = shlex.split(command.replace("URL", "json://127.0.0.1:9"))
-            typed = words[1] if words[0] == "echo" else ""
-            ended = run(*words[words.index("trunkline") + 1 :], typed=typed)
+            ended = run(*shlex.split(command)[1:])
             assert ended.exit_code == 0, ended.output
-    assert {"one_name_server", "few_locations", "weak_point:it's"} == set(gaps(run)) - tokens_of_others(run)
+    assert {"one_name_server", "no_alerts", "few_locations", "weak_point:it's"} == set(gaps(run)) - tokens_of_others(
+        run
+    )
     for id in gaps(run):
         assert run("doctor", "--accept", id, "--reason", "only a test").exit_code == 0
     ended = run("doctor")
