@@ -13,6 +13,7 @@ from typing import Self
 from trunkline.documents.node_documents import KeptSerial, SerialSkip
 from trunkline.documents.zones.zone import Zone
 from trunkline.errors import Conflict
+from trunkline.node.disk.backup import take_lines_of_backup
 from trunkline.node.disk.state_file import is_backup
 from trunkline.node.store_session import SYSTEM_USER
 from trunkline.reasons.reason import Reason
@@ -90,6 +91,7 @@ async def _move(path: Path, url: EtcdUrl, *, dry_run: bool) -> Copy:
         if revision := await etcd_log.revision():
             raise Conflict(Reason("etcd_prefix_in_use", name=etcd_log.name, prefix=url.prefix, revision=revision))
         if is_restored and not dry_run:
+            await asyncio.to_thread(take_lines_of_backup, path.parent)  # after a write, they would count as outdated
             await _skip_serials(store)
         copy = await copy_of(store)
         if not dry_run:
