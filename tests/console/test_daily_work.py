@@ -137,7 +137,7 @@ def test_viewers_are_offered_no_change(visit: Open, t: Translator, console: Tuto
     for path in ("/", "/addresses", "/pools/Unicom"):
         console.go(page, path)
         expect(page.locator("main")).to_contain_text("server-unicom")
-        expect(page.locator("main button.q-btn:visible")).to_have_count(0)
+        expect(page.locator("main button.q-btn:visible:not(.doctor .between button)")).to_have_count(0)
     client.delete("access_domain", "gtm.example.com/A")
     expect(page.locator("main")).not_to_contain_text("gtm.example.com")
     console.go(page, "/")

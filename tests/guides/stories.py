@@ -211,7 +211,9 @@ def going_live(reader: Reader) -> None:
     reader.run("python -m http.server 80")
     reader.run("trunkline serve --place ns1 --dns 192.0.2.1:53 --https 192.0.2.1:8443")
     reader.write("site.yaml", reader.page.files()[0])
-    ports = "--dns 198.51.100.1:53 --http 127.0.0.1:8311 --https 198.51.100.1:8443 --advertise https://198.51.100.1:8443"
+    ports = (
+        "--dns 198.51.100.1:53 --http 127.0.0.1:8311 --https 198.51.100.1:8443 --advertise https://198.51.100.1:8443"
+    )
     for command, options in (("trunkline invite node", ports), ("trunkline invite agent", "")):
         for name, join in re.findall(r"Run this on (\w+) .*\nsudo (.*)", reader.paste(command).output):
             joined = reader.run(f"{join} --state {name} {options}")
