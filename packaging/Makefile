@@ -21,7 +21,7 @@ export PATH := $(CURDIR)/$(TOOLS)/bin:$(PATH)
 export MATURIN_NO_MISSING_BUILD_BACKEND_WARNING := 1
 export SOURCE_DATE_EPOCH := $(shell git log -1 --format=%ct)
 
-.PHONY: dist wheels native sbom chart dist-image image source test test-wheel test-native test-image test-upgrade
+.PHONY: dist wheels native sbom chart dist-image image source test test-wheel test-files test-deb test-image-file test-native test-image test-upgrade
 
 dist: wheels native sbom chart dist-image
 	cd dist && sha256sum -- $$(ls | grep -v SHA256SUMS) > SHA256SUMS
@@ -74,16 +74,24 @@ test-wheel: $(INSTALLED)
 	env --unset SOURCE_DATE_EPOCH maturin build --release --compatibility linux --interpreter .venv/bin/python --out $(TEST)
 	$(VERSIONS) stamp $(TEST)/*.whl
 
-test: test-wheel
+test-files: test-wheel
+	@$(MAKE) --no-print-directory --file packaging/Makefile --jobs 2 --output-sync test-deb test-image-file
+
+test-deb:
+	MAKEFLAGS= COMPRESSION=gzip packaging/native/build.sh $(MACHINE) $(TEST)/*.whl $(TEST) deb
+
+test-image-file:
+	@if packaging/container/tools.sh >/dev/null; then packaging/container/build.sh $(TEST)/*.whl $(TEST)/image.tar; fi
+
+# BUILT=1 uses the files that `test-files` has just made.
+test: $(if $(BUILT),,test-files)
 	@$(MAKE) --no-print-directory --file packaging/Makefile --jobs 2 --output-sync test-native test-image
 
 test-native:
-	MAKEFLAGS= COMPRESSION=gzip packaging/native/build.sh $(MACHINE) $(TEST)/*.whl $(TEST) deb
 	packaging/test/run.sh $(TEST)/*.whl $(TEST)/*.deb
 
 test-image:
-	@if reason=$$(packaging/container/tools.sh); then \
-		packaging/container/build.sh $(TEST)/*.whl $(TEST)/image.tar && packaging/container/test.sh $(TEST)/image.tar; \
+	@if reason=$$(packaging/container/tools.sh); then packaging/container/test.sh $(TEST)/image.tar; \
 		else echo "NOT TESTED: the container image: $$reason"; fi
 
 # The packages of an older commit are built once, by its own scripts.
