@@ -259,7 +259,7 @@ def _log_addresses(network: Network, http: socket.socket, metrics: socket.socket
         if host == AUTO and ("0.0.0.0", port) not in network.dns:
             log.warning(
                 f"another program, such as systemd-resolved, has port {port} on one address: DNS listens on the other "
-                "addresses of this machine; restart the node when they change"
+                "addresses of this machine; reload the node when it gets a new one"
             )
     if network.dns_proxy:
         addresses = ", ".join(join_host_port(host, port) for host, port in network.dns_proxy)

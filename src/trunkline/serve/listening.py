@@ -56,14 +56,29 @@ def _bind_free(engine: Engine, port: int, threads: int) -> list[tuple[str, int]]
         return engine.bind(read_dns([f"*:{port}"]), threads=threads)
     except AddressInUse:
         local_addresses = machine_addresses()
-        bound = []
-        for address in local_addresses:
-            with suppress(AddressInUse, OSError):  # a new IPv6 address cannot be used at once
-                bound += engine.bind([(str(address), port)], threads=threads)
+        bound = _bind_each(engine, [(str(address), port) for address in local_addresses], threads)
         useful_addresses = [address for address in local_addresses if not address.is_loopback] or local_addresses
         if not any((str(address), port) in bound for address in useful_addresses):
             raise
         return bound
+
+
+def bind_new_addresses(
+    engine: Engine, addresses: Sequence[tuple[str, int]], threads: int, inherited: Sequence[tuple[str, int]]
+) -> tuple[tuple[str, int], ...]:
+    """For AUTO among the addresses, binds those of this machine that the inherited sockets lack, and returns them."""
+    ports = [port for host, port in addresses if host == AUTO and ("0.0.0.0", port) not in inherited]
+    wanted = [(str(address), port) for port in ports for address in machine_addresses()]
+    return tuple(_bind_each(engine, [address for address in wanted if address not in inherited], threads))
+
+
+def _bind_each(engine: Engine, addresses: Sequence[tuple[str, int]], threads: int) -> list[tuple[str, int]]:
+    """Binds the addresses that can be used, and returns them."""
+    bound = []
+    for address in addresses:
+        with suppress(AddressInUse, OSError):  # a new IPv6 address cannot be used at once
+            bound += engine.bind([address], threads=threads)
+    return bound
 
 
 def open_proxy_addresses(engine: Engine, proxy: ProxyOptions, threads: int, inherited: Sequence[Sockets]) -> None:

@@ -23,6 +23,7 @@ from trunkline.serve.listening import (
     InheritedSockets,
     bind_dns,
     bind_http,
+    bind_new_addresses,
     bind_unix_socket,
     open_proxy_addresses,
     remove_unused_socket,
@@ -97,7 +98,8 @@ def _open_ports(
     """The DNS addresses that the engine listens on, and the HTTP socket."""
     if inherited:
         with socket.socket(fileno=inherited.http) as http:
-            yield take_over_dns(engine, inherited.dns), http
+            dns = take_over_dns(engine, inherited.dns)
+            yield dns + bind_new_addresses(engine, settings.dns, settings.threads, dns), http
         return
     dns = bind_dns(engine, settings.dns, settings.threads)
     if isinstance(settings.http, Path):
