@@ -2,8 +2,8 @@
 # Builds native packages from a wheel: build.sh ARCHITECTURE WHEEL OUTPUT-FOLDER FORMAT ... (deb, rpm)
 # COMPRESSION=gzip is faster, for tests.
 #
-# The packages contain a virtual environment for the distribution's Python. It has the compiled modules of every
-# supported version of Python, so one package fits all distributions, and goes on working when they upgrade Python.
+# The packages contain a virtual environment without a Python: python.sh finds an installed one. It has the compiled
+# modules of every supported version of Python, so one package fits all distributions.
 set -euo pipefail
 architecture=$1 wheel=$2 output=$3
 shift 3
@@ -24,13 +24,15 @@ install_for() { # PYTHON FOLDER
 }
 
 rm -rf "$build"
-mkdir -p "$packages" "$environment/bin"
+mkdir -p "$packages" "$environment"/{bin,system,local}
 for python in 3.11 3.12 3.13 3.14; do
     install_for "$python" "$build/$python"
     rm -rf "$build/$python/bin" "$build/$python/.lock"
     cp --recursive --no-clobber "$build/$python/." "$packages/"
     rm -rf "${build:?}/$python"
     ln -s python3 "$environment/lib/python$python"
+    ln -s "/usr/bin/python$python" "$environment/system/"
+    ln -s "/usr/local/bin/python$python" "$environment/local/"
 done
 
 # What is not needed at run time: debugging symbols, sources of compiled modules, tests, and lists of files, now wrong.
@@ -39,13 +41,15 @@ find "$packages" -type f \( -name '*.c' -o -name '*.h' -o -name '*.pyx' -o -name
     -o -name RECORD -o -name direct_url.json -o -name 'uv_*.json' -o -name '_testcapi*' \) -delete
 find "$packages" -type d \( -name tests -o -name __pycache__ \) -prune -exec rm -rf {} +
 
-ln -s /usr/bin/python3 "$environment/bin/python3"
-printf 'home = /usr/bin\ninclude-system-site-packages = false\n' > "$environment/pyvenv.cfg"
+install --mode=755 "$here/python.sh" "$environment/bin/python3"
+echo 'include-system-site-packages = false' > "$environment/pyvenv.cfg"
 cp "$here/main.py" "$environment/bin/trunkline"
 chmod -R u=rwX,go=rX "$build/root"
 find "$packages" -type f -exec chmod a-x {} +
 
-sed 's|/opt/trunkline/bin/|/usr/bin/|' packaging/trunkline.service > "$build/trunkline.service"
+for unit in trunkline.service trunkline-agent.service; do
+    sed 's|/opt/trunkline/bin/|/usr/bin/|' "packaging/$unit" > "$build/$unit"
+done
 { cat NOTICE; printf '\nThe licences of the Python packages are in %s.\n' "/${packages#"$build"/root/}/*.dist-info"; } > "$build/copyright"
 gzip -9nc > "$build/changelog.Debian.gz" <<END
 trunkline ($VERSION-1) unstable; urgency=medium

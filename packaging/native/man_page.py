@@ -38,11 +38,12 @@ DESCRIPTION
 ===========
 
 An authoritative DNS server that answers each user with an address on the user's own carrier network, checks the health
-of these addresses, and fails over by itself. The service **trunkline** runs the node; the other commands are clients
-of a node.
+of these addresses, and fails over by itself. The service **trunkline** runs a node, and **trunkline-agent** an
+agent; the other commands are clients of a node.
 """
 FILES = {
     "/etc/trunkline/options": "Options of the service: addresses, ports and others.",
+    "/etc/trunkline/agent-options": "Options of the agent's service, if it needs any.",
     "/var/lib/trunkline": "The state of the service. Only root and the user trunkline can read it.",
 }
 

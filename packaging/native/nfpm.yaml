@@ -21,6 +21,7 @@ contents:
   - {src: packaging/native/trunkline.sh, dst: /usr/bin/trunkline, file_info: {mode: 0755}}
   - {src: packaging/native/options, dst: /etc/trunkline/options, type: config|noreplace, file_info: {mode: 0644}}
   - {src: "${BUILD}/trunkline.service", dst: /usr/lib/systemd/system/trunkline.service, file_info: {mode: 0644}, expand: true}
+  - {src: "${BUILD}/trunkline-agent.service", dst: /usr/lib/systemd/system/trunkline-agent.service, file_info: {mode: 0644}, expand: true}
   - {src: packaging/trunkline-xdp.conf, dst: /usr/share/trunkline/trunkline-xdp.conf, file_info: {mode: 0644}}
   - {src: "${BUILD}/trunkline.1.gz", dst: /usr/share/man/man1/trunkline.1.gz, file_info: {mode: 0644}, expand: true}
   - {src: "${BUILD}/bash", dst: /usr/share/bash-completion/completions/trunkline, file_info: {mode: 0644}, expand: true}
@@ -36,13 +37,27 @@ scripts:
   preremove: packaging/native/before-remove.sh
   postremove: packaging/native/after-remove.sh
 
+# A Python from 3.11 is only recommended, which apt and dnf install too: they would not know one from another source.
 overrides:
   deb:
-    depends: [python3 (>= 3.11), python3 (<< 3.15), libc6 (>= 2.28), libstdc++6, passwd, procps]
-    recommends: [ca-certificates]
+    depends:
+      - python3 (<< 3.15) | python3.14 | python3.13 | python3.12 | python3.11
+      - libc6 (>= 2.28)
+      - libstdc++6
+      - passwd
+      - procps
+    recommends:
+      - python3.14 | python3.13 | python3.12 | python3.11
+      - ca-certificates
   rpm:
-    depends: [python3 >= 3.11, python3 < 3.15, glibc >= 2.28, libstdc++, shadow-utils]
-    recommends: [ca-certificates]
+    depends:
+      - (python3 < 3.15 or python3.14 or python3.13 or python3.12 or python3.11)
+      - glibc >= 2.28
+      - libstdc++
+      - shadow-utils
+    recommends:
+      - ((python3 >= 3.11 with python3 < 3.15) or python3.14 or python3.13 or python3.12 or python3.11)
+      - ca-certificates
 
 deb:
   compression: xz

@@ -1,7 +1,7 @@
 """Tests the installed native package as the service uses it, in a root folder and a network namespace of its own.
 
 `service.py PACKAGE VERSION`: the tutorial on port 53 as the user trunkline, an upgrade to that package during queries,
-a clean stop, a removal.
+a clean stop, the choice of a Python, a removal.
 """
 
 from __future__ import annotations
@@ -29,10 +29,11 @@ from trunkline.demo.processes import ExampleSetup, running  # noqa: E402
 
 STATE = Path("/var/lib/trunkline")
 UNIT = Path("/usr/lib/systemd/system/trunkline.service")
+AGENT_UNIT = UNIT.with_name("trunkline-agent.service")
 CAPABILITY = "-all,+net_bind_service"
 AS_SERVICE = ["setpriv", "--reuid=trunkline", "--regid=trunkline", "--clear-groups"]
 AS_SERVICE += [f"--inh-caps={CAPABILITY}", f"--ambient-caps={CAPABILITY}"]
-PROGRAMS = ("/usr/lib/trunkline", "/usr/bin/trunkline", str(UNIT))
+PROGRAMS = ("/usr/lib/trunkline", "/usr/bin/trunkline", str(UNIT), str(AGENT_UNIT))
 
 
 @dataclass(frozen=True)
@@ -120,6 +121,19 @@ def upgrade(setup: ExampleSetup, command: tuple[str, ...]) -> int:
     return results.count(False) + (new in ([], old))
 
 
+def wrong_choices_of_python() -> int:
+    """Runs the command without any Python, and with one in /usr/local/bin; returns how many results were wrong."""
+    python = Path("/usr/bin/python3").resolve()
+    command = ["/usr/bin/trunkline", "--version"]
+    moved = python.rename("/opt/python")
+    without = subprocess.run(command, capture_output=True, text=True)
+    Path("/usr/local/bin", python.name).symlink_to(moved)
+    linked = subprocess.run(command, capture_output=True, text=True)
+    moved.rename(python)
+    print(f"Without Python: {without.stderr}With a link: {linked.stdout}{linked.stderr}")
+    return (not without.stderr.startswith("trunkline needs Python")) + (linked.returncode != 0)
+
+
 def main(package: str, version: str) -> int:
     """Returns 0 if everything was correct."""
     packages = RPM if package.endswith(".rpm") else DEB
@@ -144,6 +158,7 @@ def main(package: str, version: str) -> int:
         while node_processes() and time.monotonic() < deadline:
             time.sleep(0.05)
         wrong += len(node_processes())
+    wrong += wrong_choices_of_python()
     subprocess.run(packages.remove, check=True, stdout=subprocess.DEVNULL)
     left = [path for path in packages.deleted if os.path.lexists(path)]
     print(f"Removed; left behind: {left or 'nothing'}")

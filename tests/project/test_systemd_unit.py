@@ -1,4 +1,4 @@
-"""The systemd unit in the package."""
+"""The systemd units in the package."""
 
 from __future__ import annotations
 
@@ -17,13 +17,14 @@ from trunkline.__main__ import command_line
 from trunkline.serve.options import AUTO, read_dns
 
 UNIT = Path(__file__).parents[2] / "packaging" / "trunkline.service"
+AGENT_UNIT = UNIT.with_name("trunkline-agent.service")
 
 
-def service() -> dict[str, str]:
+def service(unit: Path = UNIT) -> dict[str, str]:
     """The settings of the service. A repeated setting has its first value."""
     parser = configparser.RawConfigParser(strict=False)
     parser.optionxform = str  # type: ignore[assignment, method-assign]  # the letters' case counts
-    parser.read(UNIT)
+    parser.read(unit)
     return dict(parser["Service"])
 
 
@@ -50,12 +51,21 @@ def test_it_has_only_the_privilege_for_low_ports() -> None:
     assert (unit["NoNewPrivileges"], unit["User"]) == ("yes", "trunkline")
 
 
+def test_the_agent_is_confined_like_the_node_and_has_no_privilege() -> None:
+    def confinement(unit: Path) -> list[str]:
+        pattern = r"^(?:Protect|Private|Restrict|SystemCall|NoNew|Lock|Memory|Remove|User|Group|UMask|State).*"
+        return re.findall(pattern, unit.read_text(), re.MULTILINE)
+
+    assert confinement(AGENT_UNIT) == confinement(UNIT) != []
+    assert service(AGENT_UNIT)["CapabilityBoundingSet"] == ""
+
+
 @pytest.mark.slow
 @pytest.mark.skipif(not shutil.which("systemd-analyze"), reason="there is no systemd here")
-@pytest.mark.parametrize("drop_in", ["", "trunkline-xdp.conf"])
-def test_systemd_accepts_it(tmp_path: Path, drop_in: str) -> None:
-    copy = tmp_path / UNIT.name
-    copy.write_text(re.sub(r"/opt/trunkline/bin/trunkline", sys.executable, UNIT.read_text()))
+@pytest.mark.parametrize(("unit", "drop_in"), [(UNIT, ""), (UNIT, "trunkline-xdp.conf"), (AGENT_UNIT, "")])
+def test_systemd_accepts_it(tmp_path: Path, unit: Path, drop_in: str) -> None:
+    copy = tmp_path / unit.name
+    copy.write_text(re.sub(r"/opt/trunkline/bin/trunkline", sys.executable, unit.read_text()))
     if drop_in:
         (folder := tmp_path / f"{UNIT.name}.d").mkdir()
         shutil.copy(UNIT.with_name(drop_in), folder)
