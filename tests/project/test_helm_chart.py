@@ -2,17 +2,17 @@
 
 from __future__ import annotations
 
+import asyncio
 import json
 import os
 import re
 import shutil
-import signal
 import ssl
 import subprocess
 import sys
 import threading
 from collections.abc import Callable, Iterator, Mapping
-from contextlib import contextmanager, suppress
+from contextlib import contextmanager
 from datetime import datetime
 from http.server import BaseHTTPRequestHandler, HTTPServer
 from pathlib import Path
@@ -28,12 +28,18 @@ from cryptography.hazmat.primitives.asymmetric import ec
 from cryptography.hazmat.primitives.serialization import Encoding, NoEncryption, PrivateFormat
 
 from tests.faults.testbed.machine import UNSHARE, has, missing_namespaces
-from tests.support.waiting import eventually
+from tests.support.waiting import TIMEOUT, eventually
+from trunkline.store.sqlite.store import SqliteStore
 
 PACKAGING = Path(__file__).parents[2] / "packaging"
 CHART = PACKAGING / "helm" / "trunkline"
 NODE = ("fd00::10", 9153)
 """The address of the pod, and the port of its probes."""
+
+WITHOUT_OTHER_NODES = {"FIRST_NODE": "gtm-trunkline-0"}
+"""For a pod without a network of its own: a name without a domain, so that it looks for no other node."""
+
+DOMAIN = "gtm-trunkline-nodes.default.svc"
 
 ALL_VALUES = {
     "default": {},
@@ -42,6 +48,8 @@ ALL_VALUES = {
         "envFrom": [{"secretRef": {"name": "alerts"}}],
     },
     "a token of one's own": {"tokenSecret": "gtm-token", "stopDelay": 0},
+    "plain HTTP": {"tls": {"ownAuthority": False}},
+    "without console": {"console": {"enabled": False}},
     "etcd": {"store": "etcd://etcd:2379/trunkline", "replicas": 3},
     "released values": {
         "tls": {"secret": "certificate"},
@@ -155,12 +163,12 @@ ssl.create_default_context = strict_context
 
 
 @pytest.mark.parametrize(
-    ("make_authority", "failures"),
-    [(trustme.CA, []), (authority_without_key_usage, []), (trustme.CA, [503])],
+    ("values", "make_authority", "failures"),
+    [("default", trustme.CA, []), ("plain HTTP", authority_without_key_usage, []), ("plain HTTP", trustme.CA, [503])],
     ids=["at once", "an authority without key usage", "an API server that fails briefly"],
 )
 def test_the_first_node_writes_its_token_into_the_secret(
-    tmp_path: Path, make_authority: Callable[[], trustme.CA], failures: list[int]
+    tmp_path: Path, values: str, make_authority: Callable[[], trustme.CA], failures: list[int]
 ) -> None:
     Cluster.changes = []
     Cluster.failures = [*failures]
@@ -171,66 +179,125 @@ def test_the_first_node_writes_its_token_into_the_secret(
     authority.issue_cert("127.0.0.1").configure_cert(context)
     authority.cert_pem.write_to_path(str(account / "ca.crt"))
     (tmp_path / "sitecustomize.py").write_text(STRICT_AS_IN_THE_IMAGE)
-    (first,) = pod("default")["initContainers"]
+    (first,) = pod(values)["initContainers"]
     variables = environment(first, tmp_path) | {"API_ACCOUNT": str(account), "KUBERNETES_SERVICE_HOST": "127.0.0.1"}
-    variables["PYTHONPATH"] = str(tmp_path)
+    variables |= {"PYTHONPATH": str(tmp_path), **WITHOUT_OTHER_NODES}
     with HTTPServer(("127.0.0.1", 0), Cluster) as server:
         server.socket = context.wrap_socket(server.socket, server_side=True)
         threading.Thread(target=server.serve_forever, daemon=True).start()
         variables["KUBERNETES_SERVICE_PORT"] = str(server.server_port)
         (account / "token").write_text("of-the-account")
-        subprocess.run(command(first, variables), env=variables, cwd=tmp_path, check=True, timeout=60)
+        subprocess.run(command(first, variables), env=variables, cwd=tmp_path, check=True, timeout=TIMEOUT)
         server.shutdown()
     path = "/api/v1/namespaces/default/secrets/gtm-trunkline"
     token = (tmp_path / "token").read_text().strip()
     assert len(token) == 32
-    assert Cluster.changes == [(path, "Bearer of-the-account", {"stringData": {"token": token}})]
+    secret = {"token": token}
+    if values == "default":
+        secret["authority"] = (tmp_path / "authority.pem").read_text().strip()
+    assert Cluster.changes == [(path, "Bearer of-the-account", {"stringData": secret})]
+
+
+@pytest.mark.parametrize(
+    ("name", "has_store", "secret", "scheme"),
+    [
+        ("gtm-trunkline-0", True, {}, "http"),
+        ("gtm-trunkline-0", False, {"TRUNKLINE_TOKEN": "x"}, "http"),
+        ("gtm-trunkline-2", False, {"TRUNKLINE_TOKEN": "x"}, "http"),
+        ("gtm-trunkline-2", False, {"TRUNKLINE_TOKEN": "x", "SHARED_AUTHORITY": "y"}, "https"),
+    ],
+    ids=["an upgraded node", "a lost volume", "a further replica", "a further replica with TLS"],
+)
+def test_an_installation_keeps_its_scheme(
+    tmp_path: Path, name: str, has_store: bool, secret: dict[str, str], scheme: str
+) -> None:
+    if has_store:
+        asyncio.run(SqliteStore.open(tmp_path / "store.sqlite").close())
+    (first,) = pod("default")["initContainers"]
+    variables = environment(first, tmp_path) | secret | WITHOUT_OTHER_NODES | {"POD_NAME": name}
+    subprocess.run([sys.executable, "-c", variables["CHOOSE_SCHEME"]], env=variables, cwd=tmp_path, check=True)
+    assert (tmp_path / "scheme").read_text().strip() == scheme
+
+
+class Pod:
+    """A pod with a network of its own, which has no IPv4 address beyond loopback. `process` holds that network."""
+
+    def __init__(self, number: int, state: Path, process: int) -> None:
+        self.number = number
+        self.state = state
+        self.process = process
+        self._enter = ["nsenter", f"--target={process}", "--net", "--mount", "--pid", f"--wd={state}"]
+
+    def run(self, *words: str) -> str:
+        """What a program writes in the pod."""
+        return subprocess.run([*self._enter, *words], capture_output=True, text=True).stdout
+
+    def start(self, spec: Mapping[str, Any], secret: Mapping[str, str]) -> subprocess.Popen[bytes]:
+        """Runs the init containers with these variables from the Secret, and starts the node."""
+        for container in spec.get("initContainers", ()):
+            assert self._start(container, secret).wait(TIMEOUT) == 0
+        return self._start(spec["containers"][0], {})
+
+    def _start(self, container: Mapping[str, Any], secret: Mapping[str, str]) -> subprocess.Popen[bytes]:
+        variables = environment(container, self.state) | {"POD_NAME": f"gtm-trunkline-{self.number}", **secret}
+        return subprocess.Popen([*self._enter, *command(container, variables)], env=variables)
 
 
 @contextmanager
-def running_pod(state: Path) -> Iterator[tuple[dict[str, Any], int]]:
-    """The first node of the chart, and its process. Its network has no IPv4 address beyond loopback."""
-    spec = pod("default")
-    (first,) = spec["initContainers"]
-    (node,) = spec["containers"]
-    variables = environment(first, state)
-    subprocess.run(command(first, variables), env=variables, cwd=state, check=True)
-    network = f'ip link set lo up; ip address add {NODE[0]}/128 dev lo nodad; exec "$@"'
-    variables = environment(node, state)
-    run = [*UNSHARE, "bash", "-ec", network, "pod", *command(node, variables)]
-    process = subprocess.Popen(run, env=variables, cwd=state)
-    try:
-        (child,) = eventually(lambda: Path(f"/proc/{process.pid}/task/{process.pid}/children").read_text().split())
-        yield node, int(child)
-    finally:
-        with suppress(ProcessLookupError):
-            process.send_signal(signal.SIGKILL)
-        process.wait()
+def empty_pod(number: int, folder: Path) -> Iterator[Pod]:
+    """Its hosts file has the names that the cluster's DNS has."""
+    state = folder / str(number)
+    state.mkdir()
+    hosts = folder / f"hosts-{number}"
+    hosts.write_text("".join(f"fd00::1{other} gtm-trunkline-{other}.{DOMAIN} {DOMAIN}\n" for other in range(2)))
+    setup = 'ip link set lo up; mount --bind "$0" /etc/hosts; echo ready; exec sleep infinity'
+    with subprocess.Popen([*UNSHARE, "bash", "-ec", setup, hosts], stdout=subprocess.PIPE) as process:
+        try:
+            assert process.stdout
+            assert process.stdout.readline()
+            child = Path(f"/proc/{process.pid}/task/{process.pid}/children").read_text()
+            yield Pod(number, state, int(child))
+        finally:
+            process.kill()
 
 
-def inside(child: int, *words: str) -> str:
-    """What a program writes in the pod's network."""
-    result = subprocess.run(["nsenter", f"--net=/proc/{child}/ns/net", *words], capture_output=True, text=True)
-    return result.stdout
+@contextmanager
+def connected_pods(folder: Path) -> Iterator[tuple[Pod, Pod]]:
+    with empty_pod(0, folder) as first, empty_pod(1, folder) as second:
+        peer = ["peer", "eth0", "netns", str(second.process)]
+        subprocess.run(["ip", "link", "add", "eth0", "netns", str(first.process), "type", "veth", *peer], check=True)
+        for each in (first, second):
+            each.run("ip", "address", "add", f"fd00::1{each.number}/64", "dev", "eth0", "nodad")
+            each.run("ip", "link", "set", "eth0", "up")
+        yield first, second
 
 
 @pytest.mark.needs_root
 @pytest.mark.skipif(missing_namespaces() != "", reason="needs network namespaces")
 @pytest.mark.skipif(has("ip", "nsenter", "curl", "dig")() != "", reason="needs ip, nsenter, curl and dig")
-def test_a_node_is_ready_with_ipv6_alone_and_answers_until_it_is_stopped(tmp_path: Path) -> None:
-    with running_pod(tmp_path) as (node, child):
-        assert (tmp_path / "token").read_text().strip()
+def test_new_nodes_use_tls_are_ready_with_ipv6_alone_and_answer_until_they_are_stopped(tmp_path: Path) -> None:
+    spec = pod("default")
+    (node,) = spec["containers"]
+    with connected_pods(tmp_path) as (first, second):
+        first.start(spec, {})
+        token = (first.state / "token").read_text().strip()
+        authority = (first.state / "authority.pem").read_text().strip()
 
         def status(probe: str) -> str:
             path = node[probe]["httpGet"]["path"]
             url = f"http://[{NODE[0]}]:{NODE[1]}{path}"
-            return inside(child, "curl", "--silent", "--output", "/dev/null", "--write-out", "%{http_code}", url)
+            return first.run("curl", "--silent", "--output", "/dev/null", "--write-out", "%{http_code}", url)
 
         for probe in ("startupProbe", "livenessProbe", "readinessProbe"):
             eventually(lambda probe=probe: status(probe), lambda code: code == "200")
 
+        second.start(pod("without console"), {"TRUNKLINE_TOKEN": token, "SHARED_AUTHORITY": authority})
+        urls = [f"https://gtm-trunkline-{number}.{DOMAIN}:8300" for number in range(2)]
+        curl = ["curl", "--silent", "--noproxy", "*", "--cacert", "authority.pem", "--oauth2-bearer", token]
+        eventually(lambda: first.run(*curl, f"{urls[1]}/v1/nodes"), lambda nodes: all(url in nodes for url in urls))
+
         def answer() -> str:
-            return inside(child, "dig", "-6", f"@{NODE[0]}", "-p", "5300", "id.server", "CH", "TXT", "+time=5")
+            return first.run("dig", "-6", f"@{NODE[0]}", "-p", "5300", "id.server", "CH", "TXT", "+time=5")
 
         assert "status: " in answer()
         before_stop = node["lifecycle"]["preStop"]["exec"]["command"]

@@ -10,10 +10,13 @@ imagePullSecrets: []
 # An etcd cluster that the nodes share their documents in, as equal nodes: etcd://HOST:PORT,HOST:PORT/PREFIX
 store: ""
 
-# Encrypts the connections between nodes. A Secret with tls.crt, tls.key and ca.crt, such as cert-manager writes, for
-# *.NAME-nodes.NAMESPACE.svc; Helm shows the name after an installation. Without it the nodes send documents and tokens over
-# plain HTTP: do that only if the cluster's network is encrypted, or nobody else can read it.
 tls:
+  # A new installation encrypts the connections between its nodes, with certificates of its own authority. One that began
+  # with plain HTTP stays so. With false, the nodes send documents and tokens over plain HTTP: choose that only if the
+  # cluster's network is encrypted, or nobody else can read it.
+  ownAuthority: true
+  # Your own certificate instead, for any installation. A Secret with tls.crt, tls.key and ca.crt, such as cert-manager
+  # writes, for *.NAME-nodes.NAMESPACE.svc; Helm shows the name after an installation.
   secret: ""
 
 # An existing Secret whose key `token` has the admin token of the first node. Without it the first node creates a token, and

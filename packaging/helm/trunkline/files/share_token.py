@@ -1,5 +1,6 @@
-"""Stores the token of the first node in the chart's Secret, where the other nodes find it. Templates cannot do so: they
-would have another random token each time that they are rendered."""
+"""Stores the token of the first node in the chart's Secret, where the other nodes find it, and with TLS also the
+certificate of its authority. Templates cannot do so: they would have other random values each time that they are
+rendered."""
 
 import json
 import os
@@ -19,6 +20,8 @@ if not host:
     sys.exit("this is not a cluster: the token is not shared")
 account = Path(os.environ["API_ACCOUNT"])
 change = {"stringData": {"token": Path("token").read_text().strip()}}
+if authority := os.environ.get("OWN_AUTHORITY"):
+    change["stringData"]["authority"] = authority
 headers = {
     "Authorization": f"Bearer {(account / 'token').read_text()}",
     "Content-Type": "application/merge-patch+json",

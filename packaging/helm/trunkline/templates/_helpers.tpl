@@ -19,8 +19,19 @@ helm.sh/chart: {{ printf "%s-%s" .Chart.Name .Chart.Version }}
 {{ printf "%s:%s" .Values.image.repository (.Values.image.tag | default .Chart.AppVersion | toString) | quote }}
 {{- end }}
 
+{{/* Not empty if new nodes use the installation's own authority. */}}
+{{- define "trunkline.ownAuthority" -}}
+{{ if and .Values.tls.ownAuthority (not .Values.tls.secret) }}true{{ end }}
+{{- end }}
+
+{{/* Commands that set $scheme, the scheme of the nodes' URLs. */}}
 {{- define "trunkline.scheme" -}}
-{{ ternary "https" "http" (not (empty .Values.tls.secret)) }}
+{{- if include "trunkline.ownAuthority" . -}}
+python3 -c "$CHOOSE_SCHEME"
+read -r scheme <scheme
+{{- else -}}
+scheme={{ ternary "https" "http" (not (empty .Values.tls.secret)) }}
+{{- end }}
 {{- end }}
 
 {{/* The domain with the name of each node. */}}
@@ -28,18 +39,22 @@ helm.sh/chart: {{ printf "%s-%s" .Chart.Name .Chart.Version }}
 {{ include "trunkline.name" . }}-nodes.{{ .Release.Namespace }}.svc
 {{- end }}
 
-{{/* The URL of the first node. */}}
-{{- define "trunkline.first" -}}
-{{ include "trunkline.scheme" . }}://{{ include "trunkline.name" . }}-0.{{ include "trunkline.domain" . }}:8300
-{{- end }}
-
 {{- define "trunkline.env" -}}
 - name: POD_NAME
   valueFrom: {fieldRef: {fieldPath: metadata.name}}
+- name: FIRST_NODE
+  value: {{ include "trunkline.name" . }}-0.{{ include "trunkline.domain" . }}
+{{- if include "trunkline.ownAuthority" . }}
+- name: CHOOSE_SCHEME
+  value: {{ .Files.Get "files/choose_scheme.py" | quote }}
+{{- if .Values.store }}
+- {name: HAS_ETCD, value: "1"}
+{{- end }}
+{{- end }}
 {{- if .Values.tls.secret }}
 - {name: TRUNKLINE_CA_CERT, value: /run/tls/ca.crt}
 {{- else }}
-- {name: TRUNKLINE_INSECURE, value: "1"}  # plain HTTP between the nodes
+- {name: TRUNKLINE_INSECURE, value: "1"}  # for nodes that use plain HTTP
 {{- end }}
 {{- end }}
 

@@ -53,9 +53,17 @@ spec:
               umask 077
               if [[ $POD_NAME = *-0 ]]; then
                 [ -s token ] || echo "${TRUNKLINE_TOKEN:-$(python3 -c 'import secrets; print(secrets.token_hex(16))')}" >token
-                [ "$(<token)" = "${TRUNKLINE_TOKEN:-}" ] || python3 -c "$SHARE_TOKEN" || true
               else
                 [ -s replica-token ] || [ "${TRUNKLINE_TOKEN:-}" ] || { echo "the first node has not shared its token yet: see the log of its container token"; exit 1; }
+              fi
+              {{- include "trunkline.scheme" . | nindent 14 }}
+              export TRUNKLINE_URL=$scheme://$FIRST_NODE:8300
+              if [[ $scheme = https && -z ${TRUNKLINE_CA_CERT:-} ]]; then
+                export TRUNKLINE_CA_CERT=authority.pem OWN_AUTHORITY="$(<authority.pem)"
+              fi
+              if [[ $POD_NAME = *-0 ]]; then
+                [[ $(<token) = "${TRUNKLINE_TOKEN:-}" && ${OWN_AUTHORITY:-} = "${SHARED_AUTHORITY:-}" ]] || python3 -c "$SHARE_TOKEN" || true
+              else
                 until [ -s replica-token ]; do
                   trunkline token revoke "$POD_NAME" 2>/dev/null || true
                   trunkline token create "$POD_NAME" --role replica >new-token && mv new-token replica-token || sleep 1
@@ -63,10 +71,12 @@ spec:
               fi
           env:
             {{- include "trunkline.env" . | nindent 12 }}
-            - name: TRUNKLINE_URL
-              value: {{ include "trunkline.first" . }}
             - name: TRUNKLINE_TOKEN
               valueFrom: {secretKeyRef: {name: {{ .Values.tokenSecret | default $name | quote }}, key: token, optional: true}}
+            {{- if include "trunkline.ownAuthority" . }}
+            - name: SHARED_AUTHORITY
+              valueFrom: {secretKeyRef: {name: {{ .Values.tokenSecret | default $name | quote }}, key: authority, optional: true}}
+            {{- end }}
             {{- if not .Values.tokenSecret }}
             - {name: TOKEN_SECRET, value: /api/v1/namespaces/{{ .Release.Namespace }}/secrets/{{ $name }}}
             - {name: API_ACCOUNT, value: /run/api}
@@ -85,28 +95,23 @@ spec:
           image: {{ include "trunkline.image" . }}
           imagePullPolicy: {{ .Values.image.pullPolicy }}
           command:
-            {{- if .Values.store }}
-            - trunkline
-            - serve
-            {{- else }}
             - bash
             - -ec
             - |
-              [[ $POD_NAME = *-0 ]] || set -- "$@" --follow={{ include "trunkline.first" . }} --follow-token-file=replica-token
-              exec trunkline serve "$@"
+              {{- include "trunkline.scheme" . | nindent 14 }}
+              listen=('--http=*:8300')
+              [ $scheme = http ] || listen=('--https=*:8300' --http=127.0.0.1:8302)
+              {{- if not .Values.store }}
+              [[ $POD_NAME = *-0 ]] || set -- "$@" --follow=$scheme://$FIRST_NODE:8300 --follow-token-file=replica-token
+              {{- end }}
+              exec trunkline serve "${listen[@]}" --advertise=$scheme://$POD_NAME.{{ include "trunkline.domain" . }}:8300 "$@"
             - trunkline
-            {{- end }}
           args:
             - --metrics=*:9153
             - --place=$(POD_NAME)
-            - --advertise={{ include "trunkline.scheme" . }}://$(POD_NAME).{{ include "trunkline.domain" . }}:8300
             {{- if .Values.tls.secret }}
-            - --https=*:8300
-            - --http=127.0.0.1:8302
             - --tls-cert=/run/tls/tls.crt
             - --tls-key=/run/tls/tls.key
-            {{- else }}
-            - --http=*:8300
             {{- end }}
             {{- if .Values.console.enabled }}
             - --console=127.0.0.1:8301
