@@ -32,6 +32,7 @@ LOCAL_COMMANDS: Mapping[str, Mapping[str, Entry]] = {
     "Run": {
         "demo": Entry("Try it: a node and three test servers on this machine", "trunkline.local_commands:demo"),
         "serve": Entry("Run a node: DNS, health checks and the HTTP API", "trunkline.local_commands:serve"),
+        "listen": Entry("Let the service's node invite other machines", "trunkline.joining.listen:listen_command"),
         "join": Entry("Make this machine a node or an agent", "trunkline.joining.command:join_command"),
         "console": Entry("Run the web console", "trunkline.local_commands:console"),
         "agent": Entry("Run health checks at another location", "trunkline.local_commands:agent"),

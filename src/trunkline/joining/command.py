@@ -73,7 +73,7 @@ def join_command(
 
     For example: trunkline join invitation.txt
     """
-    given = _node_options({"dns": dns, "http": http, "https": https, "advertise": advertise})
+    given = node_options({"dns": dns, "http": http, "https": https, "advertise": advertise})
     with exit_codes():
         invitation = read_invitation(_text_of(words))
         if given and invitation.role is MemberRole.AGENT:
@@ -86,7 +86,7 @@ def join_command(
         _print(joined, folder, service, as_json=as_json)
 
 
-def _node_options(values: Mapping[str, Any]) -> dict[str, Any]:
+def node_options(values: Mapping[str, Any]) -> dict[str, Any]:
     """The options that the user gave. Raises a usage error for a value with which a node would not start."""
     given = {name: value for name, value in values.items() if value}
     options.read_dns(given.get("dns", []))

@@ -138,6 +138,11 @@ class MemberFolder:
             (self.path / PENDING_TOKEN).unlink(missing_ok=True)
             sync_folder(self.path)
 
+    def save_options(self, member: SavedMember) -> None:
+        """Saves the name and the options of a node that needs no token from another."""
+        with self._as_owner():
+            save_member(self.path, member)
+
     @contextmanager
     def _as_owner(self) -> Iterator[None]:
         """Lets root act as the folder's owner. So new files belong to that user, and a link in the folder cannot lead

@@ -37,6 +37,10 @@ class Service:
         self._run("enable")
         self._run("restart", "--no-block")
 
+    def reload(self) -> None:
+        """Lets a new process take over from the running one. Does not wait for that."""
+        self._run("reload", "--no-block")
+
     def _run(self, *arguments: str) -> None:
         result = _systemctl(*arguments, self.unit)
         if result.returncode:

@@ -24,7 +24,7 @@ MEMBER_TOKEN = "member-token"
 class SavedMember:
     """A node or an agent that has joined.
 
-    `invitation`  the hash of the invitation's secret
+    `invitation`  the hash of the invitation's secret; empty for a node whose options `trunkline listen` has saved
     `urls`        the nodes that an agent knows
     `options`     the start options of a node, by the names of the parameters of `serve.settings.Settings`
     """

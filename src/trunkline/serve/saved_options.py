@@ -1,4 +1,4 @@
-"""The start options that `trunkline join` has saved for a node."""
+"""The start options that `trunkline join` or `trunkline listen` has saved for a node."""
 
 from __future__ import annotations
 
@@ -24,7 +24,7 @@ def with_saved_options(options: Mapping[str, Any], given_names: Collection[str])
         return dict(options)
     if member.role is MemberRole.AGENT:
         raise Conflict(Reason("folder_of_agent", folder=str(state), name=member.name))
-    saved = {**member.options, "place": member.name}
+    saved = {**member.options, "place": member.name or None}
     if FOLLOW_TOKEN not in os.environ:
         saved["follow_token_file"] = state / MEMBER_TOKEN
     if options["store"]:  # the node has moved to etcd
