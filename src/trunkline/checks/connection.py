@@ -7,7 +7,6 @@ between versions, and refuse servers that browsers and curl accept.
 from __future__ import annotations
 
 import asyncio
-import os
 import ssl
 import time
 from functools import lru_cache
@@ -18,6 +17,7 @@ from trunkline.checks.local_cause import require_unreserved
 from trunkline.documents.monitors.requests import TlsOptions
 from trunkline.errors import CannotProbe
 from trunkline.reasons.reason import Reason
+from trunkline.runtime.memory_file import in_memory
 
 MAX_BUFFERED_BYTES = 65_536
 """Maximum number of received bytes that are buffered. Reading from the server is paused above this."""
@@ -211,7 +211,5 @@ def tls_context(
 def _load_client_certificate(context: ssl.SSLContext, certificates_and_key: str) -> None:
     """Loads the certificates and the key. Python reads keys only from files, so this creates a file in memory, and the
     key never reaches the disk."""
-    with os.fdopen(os.memfd_create("client-certificate"), "w", encoding="utf-8") as file:
-        file.write(certificates_and_key)
-        file.flush()
-        context.load_cert_chain(f"/proc/self/fd/{file.fileno()}", password="")
+    with in_memory(certificates_and_key.encode()) as path:
+        context.load_cert_chain(path, password="")

@@ -2,15 +2,14 @@
 
 from __future__ import annotations
 
-import os
 import ssl
 import time
-from collections.abc import Callable, Iterator, Sequence
-from contextlib import contextmanager
+from collections.abc import Callable, Sequence
 from typing import Any
 
 from trunkline.authority import CLOCK_SKEW, NO_CERTIFICATE_YET, NODE_LIFETIME, KeyPair, sign_node
 from trunkline.documents.node_documents import Authority
+from trunkline.runtime.memory_file import in_memory
 
 RENEWAL_AGE = NODE_LIFETIME - CLOCK_SKEW
 """Seconds after which a certificate is replaced."""
@@ -61,10 +60,10 @@ class SignedCertificate:
         node = sign_node(KeyPair(authority.certificate, authority.secret), now, self._hosts)
         context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
         context.set_alpn_protocols(["http/1.1"])
-        with _in_memory("\n".join([node.key, node.certificate, *authority.endorsements]).encode()) as path:
+        with in_memory("\n".join([node.key, node.certificate, *authority.endorsements]).encode()) as path:
             context.load_cert_chain(path)
         if client_authorities:
-            with _in_memory(client_authorities) as path:
+            with in_memory(client_authorities) as path:
                 context.load_verify_locations(path)
             context.verify_mode = ssl.CERT_REQUIRED
         return context
@@ -78,12 +77,3 @@ class _ListeningContext(ssl.SSLContext):
         if context := self.certificate.current():
             return context.wrap_bio(*args, **options)
         return super().wrap_bio(*args, **options)
-
-
-@contextmanager
-def _in_memory(content: bytes) -> Iterator[str]:
-    """The path of a file in memory, because Python reads keys only from files."""
-    with os.fdopen(os.memfd_create("certificate"), "wb") as file:
-        file.write(content)
-        file.flush()
-        yield f"/proc/self/fd/{file.fileno()}"
