@@ -79,7 +79,7 @@ def listen(service: Service, folder: MemberFolder, place: str | None, given: Map
         _require_free(address)
 
     folder.save_options(member)
-    processes = {node.process for node in nodes}
+    processes = {"", *(node.process for node in nodes)}  # empty for a node that has not been heard yet
     try:
         if former.options.get("https", member.options["https"]) == member.options["https"]:
             service.reload()
