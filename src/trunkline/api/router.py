@@ -36,7 +36,7 @@ MAX_SHOWN_NAME = 80
 
 JSON = "application/json"
 
-Audit = Callable[[Request], AsyncIterator[None]]
+Audit = Callable[..., AsyncIterator[None]]
 
 Schemas = Mapping[str, Any]
 """The JSON schema of a request body, by media type."""
