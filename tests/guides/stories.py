@@ -162,12 +162,23 @@ def capacity(reader: Reader) -> None:
 
 @story
 def configuration(reader: Reader) -> None:
-    example_node(reader, EXAMPLE.replace("server-unicom", "dc1") + "settings: [{name: global}]\n")
+    example_node(reader, EXAMPLE.replace("server-unicom", "dc1"))
     write_revisions(reader, 40)
     reader.write("zones/example.net.zone", ZONE_FILE)
     reader.paste("trunkline delete pool Mobile", exit_code=5)
-    reader.paste("curl")
+    reader.paste("trunkline set settings global dns.nsid=null")
     reader.wait_for("trunkline export", "query_log: 1000")
+
+
+@story
+def alerts(reader: Reader) -> None:
+    start_node(reader, reader.page.files()[0])
+
+
+@story
+def sign_in(reader: Reader) -> None:
+    reader.write("client-secret", "a secret\n")
+    start_node(reader, reader.page.files()[0])
 
 
 @story
