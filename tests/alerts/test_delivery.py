@@ -108,7 +108,10 @@ async def test_intervals_start_again_after_an_alert_was_given_up() -> None:
     results = Results()
     post = Post(2)
     clock = Clock()
-    delivery = Delivery(results, send=post, sleep=clock.sleep, gaps=[5])
+    errors: list[str | None] = []
+    delivery = Delivery(
+        results, send=post, sleep=clock.sleep, gaps=[5], attempted=lambda _, error: errors.append(error)
+    )
     async with running(delivery):
         delivery.take(alert(1), [OPS])
         await clock.sleeping()
@@ -117,6 +120,7 @@ async def test_intervals_start_again_after_an_alert_was_given_up() -> None:
         delivery.take(alert(2), [OPS])
         (sent,) = await results.next()
     assert (lost.ok, sent.ok, sent.tries) == (False, True, 1)
+    assert errors == [lost.detail, lost.detail, None]
 
 
 async def test_alerts_that_waited_for_a_channel_are_sent_as_one_message() -> None:

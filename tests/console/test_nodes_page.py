@@ -13,13 +13,13 @@ from tests.console.console_server import Console, running_console
 from tests.support.processes import running_node
 from tests.support.waiting import eventually
 from trunkline.cli.commands.nodes import _render as render_nodes
-from trunkline.console.pages.nodes import BEHIND, DIFFERS, HELD_BACK, UNREACHABLE, node_states
+from trunkline.console.pages.nodes import BEHIND, DIFFERS, HELD_BACK, UNREACHABLE, WITH_PROBLEMS, node_states
 from trunkline.console.parts.state import UP, State
-from trunkline.results.nodes import Member, NodeRole, RolloutState
+from trunkline.results.nodes import Member, MemberProblem, NodeRole, RolloutState
 
 
 def node(name: str, **fields: Any) -> Member:
-    return replace(Member(name, NodeRole.REPLICA, "1", 7, 7, 0.0, reachable=True, digest="a"), **fields)
+    return replace(Member(name, NodeRole.REPLICA, "1", 7, 7, 0.0, reachable=True, digest="a", problems=()), **fields)
 
 
 @pytest.mark.parametrize(
@@ -31,6 +31,7 @@ def node(name: str, **fields: Any) -> Member:
         ({"published": 3, "digest": "b"}, BEHIND),
         ({"published": 3, "rollout": RolloutState.HELD}, HELD_BACK),
         ({"digest": "b"}, DIFFERS),
+        ({"problems": (MemberProblem("node:store", "node", "critical", "disk full", {}),)}, WITH_PROBLEMS),
     ],
 )
 def test_state_of_a_replica(second: dict[str, Any], expected: State) -> None:

@@ -74,7 +74,7 @@ async def shown_by(node: Node) -> Shown:
     metrics = Metrics(node, Members(node), AccessLog()).text().decode()
     inbox = Inbox()
     event_log = EventLog(inbox, lambda: WITH_CONTACT, node.problems, node="ns1")
-    event_log.node_problem(replace(problem, type=replace(problem.type, alert_delay=0.0)), True)
+    event_log.node_problem(replace(problem, type=replace(problem.type, alert_delay=0.0, has_alert=True)), True)
     return Shown(row, row_of_client, metrics, await inbox.get())
 
 

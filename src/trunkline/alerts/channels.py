@@ -44,6 +44,11 @@ def url_of(channel: Channel) -> str | None:
     return channel.url or os.environ.get(channel.url_env) or None
 
 
+def destination_of(channel: Channel) -> str:
+    """What channels with the same recipient have in common: the URL, or a text that names the variable without one."""
+    return url_of(channel) or f"the variable {channel.url_env}"
+
+
 def missing_url(channel: Channel) -> str:
     """The error message for a channel for which `url_of` returns None."""
     return f"the environment variable {channel.url_env} is not set"

@@ -15,7 +15,7 @@ from functools import partial
 from typing import NamedTuple
 
 from trunkline.alerts.attempt import TIMEOUT, MessageType, Send, begin, error_within, send
-from trunkline.alerts.channels import missing_url, title_of, url_of
+from trunkline.alerts.channels import destination_of, missing_url, title_of, url_of
 from trunkline.alerts.pace import Pace
 from trunkline.alerts.text import Alert, message_of_all
 from trunkline.documents.contact_group import BAD, Channel, ContactGroup, LanguageCode
@@ -39,7 +39,7 @@ class Delivery:
 
     `gaps` are the seconds between attempts; there must be at least one. `limit` is the timeout of one attempt. Each
     attempt has its own thread, so that no channel can block the event loop. If `report` raises an error, it is only
-    logged.
+    logged. `attempted` is called after each attempt, with its error or None.
     """
 
     def __init__(
@@ -51,7 +51,9 @@ class Delivery:
         sleep: Callable[[float], Awaitable[None]] = asyncio.sleep,
         monotonic: Callable[[], float] = time.monotonic,
         send: Send = send,
+        attempted: Callable[[Channel, str | None], None] = lambda channel, error: None,
     ) -> None:
+        self._attempted = attempted
         self._report = report
         self._retry_delays = tuple(gaps)
         self._timeout = limit
@@ -71,7 +73,7 @@ class Delivery:
             for channel in group.channels:
                 if not channel.wants(alert.event, alert.severity):
                     continue
-                destination = url_of(channel) or f"the variable {channel.url_env}"
+                destination = destination_of(channel)
                 outbox = self._outboxes.setdefault(destination, Outbox(channel))
                 outbox.put(alert, group.name, channel)
         self._due.set()
@@ -94,6 +96,7 @@ class Delivery:
             if outbox.url and not outbox.attempt:
                 await self._keep_pace(outbox.url, outbox)
             error, finished_alerts = await self._attempt(outbox)
+            self._attempted(outbox.channel, error)
             failure_count = failure_count + 1 if error else 0
             await self._report_all(finished_alerts, error)
             await self._report_all(outbox.take_dropped(), f"more than {MAX_WAITING} alerts waited for this channel")

@@ -75,7 +75,8 @@ async def read_problems(
     limit: Annotated[int, Query(ge=1, le=1000, description="the number of problems")] = 100,
 ) -> ProblemList:
     """The list that Home and `trunkline status` show: outages, failing servers, overload, node problems, flapping,
-    failovers, drains and upcoming maintenance. Effects with the same cause are listed as one problem."""
+    failovers, drains and upcoming maintenance. Effects with the same cause are listed as one problem. It includes the
+    problems of the other nodes."""
     reader: ProblemReader = request.app.state.problems
     return await reader.problems(node, limit)
 

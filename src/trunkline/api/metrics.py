@@ -211,7 +211,9 @@ class _CurrentMetrics(Collector):
         yield gauge("problem_info", help_text, properties, "code", "kind", "severity", "shared")
         listed = node.problem_lister.list(node.problem_sources)
         counts = {(kind.name, kind.severity): listed.kinds.get(kind.name, 0) for kind in KINDS}
-        yield gauge("problems", "The number of problems of each kind, as Home lists them.", counts, "kind", "severity")
+        yield gauge(
+            "problems", "The number of problems of each kind, without those of other nodes.", counts, "kind", "severity"
+        )
         help_text = "Names without a working server for all or some lines, and disabled names that get empty answers."
         yield gauge("names_down", help_text, listed.names_down)
         yield gauge("revision", "The revision that the node answers from.", compiled.config.revision)

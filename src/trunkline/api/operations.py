@@ -3,10 +3,12 @@
 from __future__ import annotations
 
 import asyncio
+from dataclasses import asdict
 
 from fastapi import Request
 
 from trunkline.alerts.attempt import send_test
+from trunkline.alerts.subscriptions import why_no_alerts
 from trunkline.api.access import Caller, ThisNode
 from trunkline.api.bodies import read_json
 from trunkline.api.change_request import Writing
@@ -22,7 +24,7 @@ from trunkline.documents.reading.read import read_document
 from trunkline.errors import NotFound
 from trunkline.reasons.reason import Reason
 from trunkline.results.documents import Released, Rolled
-from trunkline.results.logs import DeliveryResult
+from trunkline.results.logs import DeliveryResult, TestedChannel
 from trunkline.results.security import CookieStatus
 from trunkline.results.status import BrakeStatus
 
@@ -78,12 +80,16 @@ async def try_unsaved_contact_group(request: Request, node: ThisNode, caller: Ca
 
 
 @router.add("POST /contact_groups/{name}/test", OPERATORS, "Send a test message to a contact group", teams=True)
-async def try_contact_group(node: ThisNode, caller: Caller, name: str) -> tuple[DeliveryResult, ...]:
+async def try_contact_group(node: ThisNode, caller: Caller, name: str) -> tuple[TestedChannel, ...]:
     """Makes one attempt for each channel of the contact group, and returns the results. A team may test its own and
-    shared groups."""
+    shared groups. A channel that fails is a problem of this node until a message reaches it."""
     group = node.stored.contact_groups.get(name)
     if group is None:
         raise NotFound(Reason("not_found", kind="contact_group", name=name))
     if group.team:
         require_owned(caller, group, node.stored)
-    return await send_test(group, send=node.send_alert)
+    results = await send_test(group, send=node.send_alert)
+    for channel, result in zip(group.channels, results, strict=True):
+        node.alert_watch.note(channel, None if result.ok else result.detail)
+    no_alerts = await asyncio.to_thread(why_no_alerts, name, node.stored)
+    return tuple(TestedChannel(**asdict(result), no_alerts=no_alerts) for result in results)

@@ -297,9 +297,9 @@ class Client(DocumentClient, SignInClient, DoctorClient):
         """Gives the installation a new authority, to which all nodes and agents change."""
         return self.write(results.documents.Rolled, "POST", "/v1/authority/replace", {"why": why})
 
-    def test_contact_group(self, name: str) -> Sequence[results.logs.DeliveryResult]:
+    def test_contact_group(self, name: str) -> Sequence[results.logs.TestedChannel]:
         """Sends a message to each channel of the group, and returns the results."""
-        return self.read(tuple[results.logs.DeliveryResult, ...], "POST", f"{path_of('contact_group', name)}/test")
+        return self.read(tuple[results.logs.TestedChannel, ...], "POST", f"{path_of('contact_group', name)}/test")
 
     def test_unsaved_contact_group(self, group: Mapping[str, Json]) -> Sequence[results.logs.DeliveryResult]:
         """Sends a message to each channel of a group that need not be saved, and returns the results."""

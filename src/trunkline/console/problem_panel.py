@@ -41,6 +41,7 @@ LABELS = {
     "failing_server": State("down", "error", "Failing server"),
     "unchecked": State("down", "visibility_off", "Not checked"),
     "overload": State("down", "speed", "Overloaded"),
+    "alerts": State("partly", "error", "Alerts missed"),
     "dnstap": State("partly", "error", "Log incomplete"),
     "delegation": State("partly", "error", "Delegation"),
     "unexpected_status": State("partly", "error", "Doubtful check"),
@@ -74,6 +75,7 @@ class ProblemPanel(RefreshTask):
             self._no_problems_note = Text("p", ctx.t("No problems: everything in use is available."), "all-up")
             self._list = ui.element("ul").classes("problem-list")
             self._more = ui.button(on_click=self._show_all).props("flat dense")
+            self._unknown_note = Text("p", "", "quiet")
         self._rows = Rows[str, ListedProblem](self._list, lambda id: _draw_row(ctx))
 
     async def _read(self) -> None:
@@ -82,10 +84,12 @@ class ProblemPanel(RefreshTask):
         listed = await ctx.call(ctx.feed.reader.result, ctx.state.read_at, read)
         limit = MAX_ROWS if self._shows_all else max(MAX_COLLAPSED_ROWS, listed.critical_count)
         problems = listed.problems[:limit]
-        self._section.set_visibility(ctx.state.has_domains or bool(problems))
+        self._section.set_visibility(ctx.state.has_domains or bool(problems or listed.unknown))
         for element in (self._title, self._list):
             element.set_visibility(bool(problems))
-        self._no_problems_note.set_visibility(not problems)
+        self._no_problems_note.set_visibility(not (problems or listed.unknown))
+        self._unknown_note.set_text(ctx.t.reason(listed.unknown_reason) if listed.unknown_reason else "")
+        self._unknown_note.set_visibility(bool(listed.unknown))
         self._show_title(listed)
         hidden_count = listed.count - len(problems)
         self._more.set_text(ctx.t("Show {count} more", count=hidden_count))

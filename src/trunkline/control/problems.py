@@ -8,6 +8,7 @@ from dataclasses import replace
 
 from trunkline.health.address_status import tasks_of
 from trunkline.impact.analyses import incidents_of
+from trunkline.node.cluster_problems import with_other_nodes
 from trunkline.node.node import Node
 from trunkline.results.answers import Incident, Incidents
 from trunkline.results.checks import TaskState
@@ -21,9 +22,12 @@ class ProblemReader:
         self._lock = asyncio.Lock()
 
     async def problems(self, node: Node, limit: int) -> ProblemList:
-        """The worst problems, at most `limit`."""
+        """The worst problems of all nodes, at most `limit`."""
         async with self._lock:
+            reports = node.cluster.problem_reports()
             listed = await asyncio.to_thread(node.problem_lister.list, node.problem_sources)
+        if reports:
+            listed = with_other_nodes(listed, reports[0], reports[1:])
         return replace(listed, problems=tuple(_with_start(node, problem) for problem in listed.problems[:limit]))
 
     async def incidents(self, node: Node, limit: int) -> Incidents:

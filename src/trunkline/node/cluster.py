@@ -9,6 +9,7 @@ from typing import NamedTuple, Protocol
 from trunkline.documents.document import Document
 from trunkline.errors import Problem
 from trunkline.node.staged_documents import FirstNodes
+from trunkline.results.nodes import MemberProblem
 from trunkline.results.status import DrainGap
 
 
@@ -17,6 +18,16 @@ class DrainProgress(NamedTuple):
 
     expires: float
     gaps: tuple[DrainGap, ...]
+
+
+class NodeReport(NamedTuple):
+    """The problems of one node; None if they are unknown. `is_heard` is False until its first status arrives."""
+
+    name: str
+    problems: tuple[MemberProblem, ...] | None
+    reachable: bool = True
+    is_heard: bool = True
+    is_primary: bool = False
 
 
 class Cluster(Protocol):
@@ -49,6 +60,10 @@ class Cluster(Protocol):
         answers."""
         ...
 
+    def problem_reports(self) -> Sequence[NodeReport]:
+        """The problems of this node, and then those of the others by name. Times are by the clock of this node."""
+        ...
+
 
 class Alone:
     """The cluster of a node that has joined none."""
@@ -69,3 +84,6 @@ class Alone:
 
     def drain_progress(self, name: str, since: float) -> DrainProgress | None:
         return None
+
+    def problem_reports(self) -> Sequence[NodeReport]:
+        return ()

@@ -48,6 +48,7 @@ from trunkline.node.events.log import EventLog
 from trunkline.node.health_checks import HealthChecks
 from trunkline.node.host_lookups import HostLookups
 from trunkline.node.loops.active_members import ActiveMembers
+from trunkline.node.loops.alert_watch import AlertWatch
 from trunkline.node.loops.blind_spots import BlindSpotWatch
 from trunkline.node.loops.check_problems import CheckProblems
 from trunkline.node.loops.cookie_secret import CookieRotation
@@ -233,12 +234,14 @@ class Node:
         writer = DerivedWriter(self.documents, self.staged, self.writing, self.write)
         self.loops = LoopRunner(writer.write, self.problems, lambda: self.cluster, self.checks.now)
         """Runs the loops that derive state."""
+        self.alert_watch = AlertWatch(lambda: self.stored, self.state_folder)
+        """Knows the channels that fail."""
         self.loops.add(*self._all_loops())
 
         # Alerts and logs
         self.send_alert = send_alert
         """Sends one alert to one contact."""
-        self._delivery = Delivery(self._note_delivered, send=send_alert)
+        self._delivery = Delivery(self._note_delivered, send=send_alert, attempted=self.alert_watch.note)
         """Sends alerts, and repeats failed attempts."""
         name = platform.node() if place == "here" else place
         situation = live_situation(self.publisher, self.health, self.hosts, self.queries, self.overload)
@@ -302,6 +305,7 @@ class Node:
             self._disabled_names,
             LostQueryWatch(partial(lost_queries, self.engine)),
             ProxyDropWatch(self.engine.proxy_drops),
+            self.alert_watch,
             DnstapWatch(self.engine.dnstap_status),
         )
 

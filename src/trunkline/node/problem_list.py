@@ -1,4 +1,4 @@
-"""The ranked list of everything that is wrong now. Home, `status`, the API and the metrics all show this list."""
+"""The ranked list of everything that is wrong now. `cluster_problems` adds the problems of other nodes."""
 
 from __future__ import annotations
 
@@ -112,13 +112,30 @@ def _with_disabled_names(names_down: int, disabled: Reason) -> tuple[int, Reason
     return count, Reason("names_are_down", count=count)
 
 
-def _node_problems(sources: ProblemSources) -> Iterator[ListedProblem]:
-    """The problems that parts of the node have reported."""
+def own_problems(sources: ProblemSources) -> Iterator[tuple[ListedProblem, bool]]:
+    """The problems that other nodes cannot find themselves, and whether all nodes with each one mean the same."""
+    yield from ((row, False) for row in _not_ready(sources))
+    for problem in sources.node_problems:
+        if problem.type is not OVERLOAD:
+            yield _row_of(problem), problem.type.shared
+    yield from ((row, True) for row in _overloads(sources))
+
+
+def _not_ready(sources: ProblemSources) -> Iterator[ListedProblem]:
     if sources.not_ready:
         yield kinds.ANSWERING.problem("not_ready", Reason("not_answering", cause=sources.not_ready))
+
+
+def _row_of(problem: NodeProblem) -> ListedProblem:
+    return problem.type.kind.problem(problem.code, problem.reason, problem.type.advice, since=problem.since)
+
+
+def _node_problems(sources: ProblemSources) -> Iterator[ListedProblem]:
+    """The problems that parts of the node have reported."""
+    yield from _not_ready(sources)
     for problem in sources.node_problems:
         if problem.type not in (BRAKE, OVERLOAD, SPILLING):  # `_brake`, `_overloads` and `_spills` make their rows
-            yield problem.type.kind.problem(problem.code, problem.reason, problem.type.advice, since=problem.since)
+            yield _row_of(problem)
 
 
 def _brake(sources: ProblemSources, listed: Iterable[ListedProblem]) -> Iterator[ListedProblem]:

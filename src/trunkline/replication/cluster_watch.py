@@ -110,6 +110,7 @@ class ClusterWatch:
         self._digests = RecentDigests(MAX_STATUS_AGE)
         self._differing: dict[str, _Difference] = {}
         """The nodes that give different answers from the same revision, by name."""
+        self._problems_of_others: object = None
 
     async def run(self) -> None:
         """Runs until cancelled."""
@@ -134,12 +135,20 @@ class ClusterWatch:
                 self._report(SECOND_PRIMARY, self._members.primaries(), "two_primaries")
                 self._report(SERIALS_DIFFER, self._members.with_other_serials(), "serials_differ")
                 self._report_clocks()
+                self._note_problems_of_others()
                 self._report_weak_links()
                 await self._remove_unreachable()
             else:
                 for problem_type in PROBLEM_TYPES:
                     self._node.problems.clear(problem_type)
             await asyncio.sleep(CHECK_INTERVAL)
+
+    def _note_problems_of_others(self) -> None:
+        """Wakes the clients that wait for changes, such as Home, when the problems of another node have changed."""
+        problems = {member.name: (member.reachable, member.problems) for member in self._members.others()}
+        if problems != self._problems_of_others:
+            self._problems_of_others = problems
+            self._node.change_feed.notify_soon(frozenset())
 
     async def _compare(self) -> None:
         own_status = self._members.this()

@@ -15,6 +15,7 @@ from trunkline.documents.config import Config
 from trunkline.documents.zones.serial import has_raised_serials
 from trunkline.node.node import Node
 from trunkline.replication.digest import AnswersDigest, configuration_digest
+from trunkline.replication.member_problems import MemberProblems
 from trunkline.replication.node_schemas import NodeSchemas
 from trunkline.replication.report_queue import ReportQueue, current_reports
 from trunkline.replication.same_name import RunningProcesses
@@ -60,6 +61,7 @@ class Members:
         """Functions that are called after each status message from another node."""
         self.processes = RunningProcesses()
         self.schemas = NodeSchemas(node.place, node.documents)
+        self._problems = MemberProblems()
 
         # What this node reports about itself; see Member.
         self.role = NodeRole.PRIMARY
@@ -112,6 +114,7 @@ class Members:
         # The release that added raised serials also added `asks_to_take_over`, so that field identifies that release.
         self._ignores_raised_serials[sender.name] = not sender.asks_to_take_over
         for member, contact_time in self.note_running(sender, others):
+            self._problems.note(member, contact_time)
             is_newer = contact_time >= self._last_contact.get(member.name, contact_time)
             if is_newer and member.name != self.node.place:
                 self._statuses[member.name] = member
@@ -193,6 +196,7 @@ class Members:
             unwritten=node.documents.unwritten.digest,
             drains=self.drains,
             dns=tuple(DnsListener(host, port) for host, port in node.network.dns),
+            problems=self._problems.describe(node.problem_sources),
         )
 
     def _rollout_state(self) -> tuple[RolloutState, str]:
@@ -217,7 +221,8 @@ class Members:
         else:
             silence = now - contact_time
             status = replace(self._statuses[name], heard=time.time() - silence, reachable=silence < SILENT_AFTER)
-        return replace(status, role=self._role_of(status))
+        problems = self._problems.of(name, not_before=now - SILENT_AFTER)
+        return replace(status, role=self._role_of(status), problems=problems)
 
     def _role_of(self, other: Member) -> NodeRole:
         """The role of another node. Its status may be outdated: a former primary may not know that it was replaced."""

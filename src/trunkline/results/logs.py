@@ -125,6 +125,13 @@ class DeliveryResult:
     detail: str
 
 
+@dataclass(frozen=True)
+class TestedChannel(DeliveryResult):
+    """The result of a test message. `no_alerts` says why the contact group gets no real alerts; null if it does."""
+
+    no_alerts: Reason | None = None
+
+
 LOGS: Mapping[type, str] = {
     LoggedAlert: "alerts",
     LoggedDelivery: "deliveries",

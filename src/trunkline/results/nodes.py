@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Mapping
 from dataclasses import dataclass, field
 from enum import StrEnum
+from typing import Any
 
 
 class NodeRole(StrEnum):
@@ -53,6 +54,22 @@ class Upkeep:
 
 
 @dataclass(frozen=True)
+class MemberProblem:
+    """A problem of one node, with the fields of a listed problem. The reasons stay JSON, because a node also relays
+    those of newer releases. `shared` says that all nodes with this `id` mean the same problem."""
+
+    id: str
+    kind: str
+    severity: str
+    summary: str
+    summary_reason: Mapping[str, Any]
+    because: str = ""
+    reason: Mapping[str, Any] | None = None
+    since: float | None = None
+    shared: bool = False
+
+
+@dataclass(frozen=True)
 class Member:
     """The status of a node. All times are in seconds since the epoch.
 
@@ -80,6 +97,7 @@ class Member:
     `unwritten`      a digest of its overrides that the store lacks; empty if its release does not pass them on
     `drains`         the drains that it has applied, by the name of the address
     `dns`            where it answers DNS queries
+    `problems`       its own worst problems; None if it cannot be reached, or runs an earlier release
     """
 
     name: str
@@ -110,6 +128,12 @@ class Member:
     drains: Mapping[str, AppliedDrain] = field(default_factory=dict)
     dns: tuple[DnsListener, ...] = ()
     upkeep: Upkeep | None = None
+    problems: tuple[MemberProblem, ...] | None = None
+
+    @property
+    def own_problems(self) -> tuple[MemberProblem, ...]:
+        """Its problems, without those that concern all nodes."""
+        return tuple(problem for problem in self.problems or () if not problem.shared)
 
     @property
     def followed(self) -> int:

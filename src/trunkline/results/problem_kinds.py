@@ -60,6 +60,7 @@ FAILING_SERVER = Kind("failing_server", "critical")
 UNCHECKED = Kind("unchecked", "critical")
 OVERLOAD = Kind("overload", "critical")
 NODE = Kind("node", "critical")
+ALERTS = Kind("alerts", "warning")
 DNSTAP = Kind("dnstap", "warning")
 DELEGATION = Kind("delegation", "warning")
 UNEXPECTED_STATUS = Kind("unexpected_status", "warning")
@@ -83,6 +84,7 @@ KINDS = (
     UNCHECKED,
     OVERLOAD,
     NODE,
+    ALERTS,
     DNSTAP,
     DELEGATION,
     UNEXPECTED_STATUS,

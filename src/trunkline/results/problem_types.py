@@ -24,6 +24,8 @@ class ProblemType:
     """Seconds for which the problem must last before an alert is sent; None for the usual delay."""
     advice: Reason | None = None
     """What to do, for the details in the list of problems."""
+    has_alert: bool = True
+    """False if no alert is sent about the problem."""
 
 
 # Answers
@@ -178,6 +180,14 @@ COPIES_OUTDATED = ProblemType("zone_copies", kinds.NODE)
 
 MOVE_OVERDUE = ProblemType("move_overdue", kinds.NODE, shared=True)
 """The move of a signed zone from or to another provider was never finished."""
+
+# Alerts
+
+CHANNEL_FAILS = ProblemType("channel_fails", kinds.ALERTS, alert_delay=60.0)
+"""The last message to a channel was not delivered. The other channels are told after three failed attempts."""
+
+NO_RECIPIENT = ProblemType("no_recipient", kinds.ALERTS, shared=True, has_alert=False)
+"""There are contact groups, but the settings send alerts to none."""
 
 # Other parts
 

@@ -22,6 +22,7 @@ class ListedProblem:
     `overridden`      whether each of these addresses has an override
     `access_domains`  the number of affected access domains
     `examples`        the keys of the first few affected access domains
+    `nodes`           with several nodes: those that have the problem, unless it is the same for all
     """
 
     id: str
@@ -36,6 +37,7 @@ class ListedProblem:
     overridden: bool = False
     access_domains: int = 0
     examples: tuple[str, ...] = ()
+    nodes: tuple[str, ...] = ()
 
 
 @dataclass(frozen=True)
@@ -46,6 +48,8 @@ class ProblemList:
 
     `names_down` counts the names that have no working server for all or some lines. It also counts disabled names that
     have no records and are still queried. `headline` states `names_down` in words, and is empty if that number is 0.
+
+    The list covers all nodes except the `unknown_nodes`. `unknown` says why their problems are missing.
     """
 
     count: int
@@ -54,6 +58,9 @@ class ProblemList:
     names_down: int = 0
     headline: str = ""
     headline_reason: Reason | None = None
+    unknown_nodes: tuple[str, ...] = ()
+    unknown: str = ""
+    unknown_reason: Reason | None = None
 
     @property
     def critical_count(self) -> int:

@@ -230,6 +230,9 @@ def test_a_channel_that_fails_has_its_own_exit_code(run: Run) -> None:
     ended = run("alerts", "test", "ops")
     assert ended.exit_code == TEST_FAILED, ended.output
     assert re.search(r"json +no +connection refused", ended.stdout)
+    assert "warning: ops gets only tests" in ended.stderr
+    expected = ("alerts do not reach the contact ops: connection refused", "the settings send alerts to nobody")
+    eventually(lambda: run("status", "--all").stdout, lambda output: all(text in output for text in expected))
 
 
 def test_the_log_of_a_deleted_access_domain_is_found_by_its_name(run: Run) -> None:

@@ -10,7 +10,7 @@ from rich.text import Text
 
 from trunkline.cli.change_output import reasons_of
 from trunkline.cli.errors import print_error
-from trunkline.cli.output import Output, table, time_cell, time_column
+from trunkline.cli.output import Output, count, table, time_cell, time_column
 from trunkline.cli.session import Session, create_group
 from trunkline.results.nodes import Member, Promoted, RolloutState
 
@@ -87,6 +87,8 @@ def _render(nodes: Sequence[Member]) -> Output:
         rows.add_row(node.name, node.role, state, str(node.published), node.digest, node.version, last_contact)
     yield rows
     yield from map(Text, reasons_of(nodes))
+    if any(node.own_problems for node in nodes):
+        yield Text("`trunkline status` shows the problems", "dim")
 
 
 def _state(node: Member, newest_revision: int, *, same_answers: bool) -> Text:
@@ -98,7 +100,14 @@ def _state(node: Member, newest_revision: int, *, same_answers: bool) -> Text:
         return Text("held back", "red")
     if node.published < newest_revision:
         return Text(f"{newest_revision - node.published} revisions behind", "yellow")
-    return Text("up", "green") if same_answers else Text("answers differ", "red")
+    if not same_answers:
+        return Text("answers differ", "red")
+    if node.problems is None:
+        return Text("up, problems unknown", "yellow")
+    if problems := node.own_problems:
+        color = "red" if any(problem.severity == "critical" for problem in problems) else "yellow"
+        return Text(f"up, {count(len(problems), 'problem')}", color)
+    return Text("up", "green")
 
 
 commands = create_group(

@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING, Annotated
 import typer
 from rich.text import Text
 
-from trunkline.cli.errors import TEST_FAILED
+from trunkline.cli.errors import TEST_FAILED, print_error
 from trunkline.cli.kinds import names_of
 from trunkline.cli.options import Reason
 from trunkline.cli.output import Output, format_seconds, format_time, grid, table
@@ -125,6 +125,8 @@ def send_test(
     results = session.client.test_contact_group(group)
     rows = ((result.channel, sent_text(result.ok), result.detail) for result in results)
     session.print(results, [table("channel", "sent", "detail", rows=rows)])
+    if no_alerts := results[0].no_alerts:
+        print_error(f"warning: {no_alerts}")
     if not all(result.ok for result in results):
         raise typer.Exit(TEST_FAILED)
 

@@ -45,7 +45,7 @@ Check = Annotated[
 
 
 def status(session: Session, show_all: All = False, check: Check = False, watched: Watch = False) -> None:
-    """Show what is wrong now, the worst first, what clients get because of it, and the state of the node.
+    """Show what is wrong now at any node, the worst first, what clients get because of it, and the state of the node.
 
     For example: trunkline status --watch
     """
@@ -82,12 +82,14 @@ def render(node: NodeStatus, listed: ProblemList, terminal: Console, now: float,
     lines at the width of `terminal`.
     """
     headline = [Text(listed.headline, "bold red")] if listed.headline else []
+    unknown = [Text(listed.unknown, "yellow")] if listed.unknown else []
     state = _node_state(node)
     texts = [_problem_text(problem, now, with_details=show_all) for problem in listed.problems]
     if not show_all:
         critical = texts[: listed.critical_count]
         others = texts[listed.critical_count :][:MAX_LINES]
-        room = MAX_LINES - 1 - _line_count([*headline, *critical, state], terminal)  # 1 for "… and 5 more problems"
+        always_shown = [*headline, *critical, *unknown, state]
+        room = MAX_LINES - 1 - _line_count(always_shown, terminal)  # 1 for "… and 5 more problems"
         texts = [*critical, *_fitting(others, room, terminal)] or texts[:1]
     yield from headline
     yield from texts
@@ -95,7 +97,8 @@ def render(node: NodeStatus, listed: ProblemList, terminal: Console, now: float,
         hint = "" if show_all else ": trunkline status --all"
         yield Text(f"… and {count(left_out, 'more problem')}{hint}", "dim")
     if not listed.count:
-        yield Text("no problems", "green")
+        yield Text("no problems known" if unknown else "no problems", "green")
+    yield from unknown
     yield state
 
 

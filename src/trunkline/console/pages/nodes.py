@@ -20,6 +20,7 @@ from trunkline.console.parts.state import UP, State, chip, urgency
 from trunkline.console.parts.widgets import Text, row_button
 from trunkline.console.previews.confirm import confirm_by_name
 from trunkline.documents.role import MemberRole
+from trunkline.reasons.reason import read_reason, several
 from trunkline.results.nodes import Member
 
 UPDATE_INTERVAL = 2.0
@@ -29,6 +30,7 @@ UNREACHABLE = State("down", "cancel", "Unreachable")
 HELD_BACK = State("down", "cancel", "Held back")
 DIFFERS = State("down", "cancel", "Answers differ")
 BEHIND = State("partly", "error", "Behind")
+WITH_PROBLEMS = State("partly", "error", "Has problems")
 
 ROLES = {"primary": "Primary", "replica": "Replica", "equal": "Equal"}
 
@@ -127,7 +129,9 @@ def node_states(rows: Sequence[Member]) -> dict[str, State]:
             return HELD_BACK
         if row.published < newest_revision:
             return BEHIND
-        return DIFFERS if row.digest and row.digest != usual_digest else UP
+        if row.digest and row.digest != usual_digest:
+            return DIFFERS
+        return WITH_PROBLEMS if row.own_problems else UP
 
     return {node.name: state(node) for node in rows}
 
@@ -135,7 +139,7 @@ def node_states(rows: Sequence[Member]) -> dict[str, State]:
 def _answers_text(t: Translator, node: Member, state: State) -> str:
     if state is DIFFERS:
         return t("Different")
-    return t("Same") if state is UP and node.digest else "–"
+    return t("Same") if state in (UP, WITH_PROBLEMS) and node.digest else "–"
 
 
 def explain(t: Translator, node: Member, state: State, newest_revision: int) -> str:
@@ -144,6 +148,12 @@ def explain(t: Translator, node: Member, state: State, newest_revision: int) -> 
         return t("This node answers differently from the others at the same revision. See its log.")
     if state is BEHIND and not node.because:
         return t("{count} revisions behind", count=newest_revision - node.published)
+    if state is WITH_PROBLEMS:
+        return t.reason(
+            several([read_reason(problem.summary_reason, problem.summary) for problem in node.own_problems])
+        )
+    if state is UP and node.problems is None and not node.because:
+        return t("Its problems are unknown.")
     return node.because
 
 

@@ -110,7 +110,8 @@ class EventLog:
 
     def node_problem(self, problem: NodeProblem, exists: bool) -> None:
         """Called when a problem of this node begins or ends. Sends an alert if the problem lasts."""
-        self._node_alerts.take(problem, exists)
+        if problem.type.has_alert:
+            self._node_alerts.take(problem, exists)
 
     async def keep(self, store: Store) -> None:
         """Writes the logs until cancelled. If the store refuses a write, tries again later.

@@ -55,6 +55,37 @@ TEXTS = {
     ),
     "disabled_names_title": Text("disabled names are still queried", "已停用的域名仍有查询"),
     "overload_title": Text("servers are above their capacity", "服务器负载超过容量"),
+    "at_nodes": Text("at {nodes:, }: {cause}", "节点 {nodes:、}：{cause}"),
+    "more_node_problems": Text(
+        "{count:more problem|more problems} | run `trunkline status` there",
+        "另有 {count} 个问题 | 请在该节点上运行 `trunkline status`",
+    ),
+    "problems_of_older_nodes": Text(
+        "the problems of {nodes:, } are unknown, because an earlier release does not pass them on | "
+        "run `trunkline status` there",
+        "{nodes:、} 的问题未知，因为较早的版本不会传递这些信息 | 请在该节点上运行 `trunkline status`",
+    ),
+    "problems_of_silent_nodes": Text(
+        "the problems of {nodes:, } are unknown, because no status arrives from there",
+        "{nodes:、} 的问题未知，因为没有收到其状态",
+    ),
+    "channel_fails": Text(
+        "alerts do not reach [channel {number} of ]the contact {name}: {error}"
+        "[; {more:more channel fails|more channels fail} too] | "
+        "repair it, then run `trunkline alerts test {name}` on the same node",
+        "告警无法送达联系人 {name}[ 的第 {number} 个渠道]：{error}[；另有 {more} 个渠道也发送失败] | "
+        "修复后，请在同一节点上运行 `trunkline alerts test {name}`",
+    ),
+    "no_recipient": Text(
+        "the settings send alerts to nobody, although the contact {name} exists | "
+        "run `trunkline set settings global {change}`",
+        "虽然存在联系人 {name}，但全局设置不向任何人发送告警 | 请运行 `trunkline set settings global {change}`",
+    ),
+    "contact_without_alerts": Text(
+        "{name} gets only tests: neither the settings nor an access domain send alerts to it | "
+        "run `trunkline set settings global {change}`",
+        "{name} 只会收到测试消息：全局设置和接入域名都不向其发送告警 | 请运行 `trunkline set settings global {change}`",
+    ),
     "on_node": Text("{title} (node {node})", "{title}（节点 {node}）"),
     "load_moved": Text("{rate} queries/s moved[ to {servers}]", "每秒 {rate} 次查询已转移[到 {servers}]"),
     "load_stays": Text("{rate} queries/s still go to {servers}", "每秒 {rate} 次查询仍解析到 {servers}"),
