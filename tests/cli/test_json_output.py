@@ -30,6 +30,7 @@ TYPED = [
     "probe gtm.example.com",
     "probe gtm.example.com --line mobile --line telecom",
     "explain www.example.com --from 221.130.33.52",
+    "set pool Mobile remark=new",
     "enable gtm.example.com",
     "disable address server-mobile",
     "override server-mobile down --reason spring-cleaning",

@@ -69,7 +69,7 @@ def test_every_command_in_the_docs_exists() -> None:
     tree = typer.main.get_command(command_line())
     quoted = quoted_commands()
     assert len(quoted) > 10
-    unknown = {(file, typed): unknown_parts(shlex.split(typed), tree) for file, typed in quoted}
+    unknown = {(file, typed): unknown_parts(shlex.split(typed.removesuffix("\\")), tree) for file, typed in quoted}
     assert {command: wrong for command, wrong in unknown.items() if wrong} == {}
 
 

@@ -60,7 +60,7 @@ async def put_tutorial(harness: NodeHarness, *changes: Document) -> None:
     tutorial = given.TUTORIAL.read_text().replace("port: 8080", f"port: 8080\n    places: [{', '.join(LOCATIONS)}]")
     agent_lines = FoundLines(name="beijing-telecom", lines=shared_lines([BEIJING_TELECOM], with_provinces()))
     await harness.put(*read(tutorial.replace("timeout: 1", "timeout: 0.1")), Location(name="third"), agent_lines)
-    await harness.put(*read(PAGES["health-by-line"].files()[0]))
+    await harness.put(*read(PAGES["health-by-line"].files()[0]), Settings(by_line=True))
     for change in changes:
         await harness.put(change)
 
@@ -165,7 +165,9 @@ def test_fallback_rules(row: list[str], parent_lines: bool) -> None:
 
 def test_who_receives_an_alert() -> None:
     [example] = [yaml for yaml in PAGES["alerts"].files() if "shop team" in yaml]
-    config = given.config(read(example), given.pool("Shop"), given.pool("Shared"))
+    config = given.config(
+        read(example), Settings(alert_groups=("night watch",)), given.pool("Shop"), given.pool("Shared")
+    )
     alerted = [recipients(Event("addr_alert"), users_of(pools, config), config) for pools in (["Shop"], ["Shared"], [])]
     alerted.append(node_recipients(Event("node_problem"), config))
     assert [list(groups) for groups in alerted] == [names(row[1]) for row in table("alerts", "what fails")]
