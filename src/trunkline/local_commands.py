@@ -149,10 +149,10 @@ def agent(
     resolvers = read_resolvers(resolver)
     token = given_token(context, token, token_file)
     with _logged_errors(log_format):
-        joined = None if token else find_joined_agent(state)
+        joined = None if token and location else find_joined_agent(state)
     if joined:
         location = location or joined.location
-        token = read_token_file(joined.token_file)
+        token = token or read_token_file(joined.token_file)
     if not location:
         raise typer.BadParameter(f"give --place, or first run `trunkline join`: no agent has joined with {state}")
     other_urls = read_other_nodes(other_node or [], token)

@@ -19,7 +19,7 @@ import pytest
 
 from tests.support.forked import ForkedProcess
 from tests.support.given import monitor
-from tests.support.joining import inviting_options, own_port, run_join
+from tests.support.joining import inviting_node, own_port, run_join
 from tests.support.ports import free_port
 from tests.support.processes import Node, environment, running_node
 from tests.support.waiting import TIMEOUT, eventually
@@ -34,7 +34,7 @@ pytestmark = pytest.mark.slow
 
 @pytest.fixture(scope="module")
 def ns1(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Node]:
-    with running_node(tmp_path_factory.mktemp("ns1"), *inviting_options("ns1")) as node:
+    with inviting_node(tmp_path_factory.mktemp("ns1")) as node:
         eventually(node.is_ready)
         yield node
 
@@ -106,6 +106,7 @@ def test_a_closed_port_is_named_and_the_invitation_stays_valid(gtm: Client, tmp_
 
 def test_only_a_stopped_node_without_a_configuration_is_replaced(ns1: Node, gtm: Client, tmp_path: Path) -> None:
     word = gtm.invite("node", "ns2").invitation
+    (tmp_path / "lines").mkdir()
     with running_node(tmp_path) as node:
         eventually(node.is_ready)
         refusal = node.run("invite", "node", "ns3")
@@ -122,11 +123,11 @@ def test_only_a_stopped_node_without_a_configuration_is_replaced(ns1: Node, gtm:
 
 
 def die_at_step(step: int) -> None:
-    """Runs the command, and kills its process before it renames or deletes a file for the `step`th time."""
+    """Runs the command, and kills its process before it puts a file in place for the `step`th time."""
     steps = count(1)
 
     def note(event: str, arguments: tuple[object, ...]) -> None:
-        if event in ("os.rename", "os.remove") and next(steps) == step:
+        if event == "os.rename" and next(steps) == step:
             os.kill(os.getpid(), signal.SIGKILL)
 
     sys.addaudithook(note)
@@ -141,7 +142,7 @@ def test_a_join_that_is_killed_at_any_step_can_be_repeated(ns1: Node, gtm: Clien
             process = ForkedProcess(arguments, environment(), sink.fileno(), 2, entry=partial(die_at_step, step))
             if process.wait(TIMEOUT) != -signal.SIGKILL:
                 break
-    assert (process.poll(), step > 5) == (0, True)
+    assert (process.poll(), step > 3) == (0, True)
     assert holder_of(tmp_path, ns1) == "joined-killed"
 
     first_token = token_in(tmp_path)

@@ -12,10 +12,12 @@ import pytest
 
 from tests.stories.agent_process import RefusingServer
 from tests.support.forked import ForkedProcess
-from tests.support.joining import inviting_options, own_port, run_join
+from tests.support.joining import inviting_node, own_port, run_join
 from tests.support.processes import GTM, Node, environment, running_node
 from tests.support.waiting import TIMEOUT, eventually
+from trunkline.client import Client
 from trunkline.documents.reading.read import read_texts
+from trunkline.errors import StoreUnreadable, Unauthorized
 
 pytestmark = pytest.mark.slow
 
@@ -48,14 +50,24 @@ def running_agent(state: Path, log: Path) -> Iterator[ForkedProcess]:
         process.wait(TIMEOUT)
 
 
+def roles_at(client: Client) -> dict[str, str]:
+    """The role of each node; empty while a node that returns waits for its token."""
+    try:
+        return {member.name: member.role for member in client.nodes()}
+    except (Unauthorized, StoreUnreadable):
+        return {}
+
+
 @contextmanager
 def joined_node(inviting: Node, name: str, state: Path) -> Iterator[Node]:
-    invitation = json.loads(inviting.run("invite", "node", name, "--json").stdout)
-    joined = run_join(invitation["command"], state, *own_port())
+    """A second node, once it lists itself as a replica."""
+    with inviting.client() as client:
+        joined = run_join(client.invite("node", name).command, state, *own_port())
     assert joined.returncode == 0, joined.stderr
     with running_node(state) as node:
-        eventually(node.is_ready)
-        eventually(lambda: name in inviting.run("nodes", "list").stdout)
+        eventually(node.is_fresh)
+        with node.client() as client:
+            eventually(lambda: roles_at(client), lambda roles: len(roles) == 2 and roles[name] == "replica")
         yield node
 
 
@@ -74,7 +86,7 @@ def test_nodes_are_added_and_replaced_without_touching_the_agent(tmp_path: Path)
     agent_log = tmp_path / "agent.log"
     with ExitStack() as stack:
         server = stack.enter_context(RefusingServer(FIRST, 0).running())
-        ns1 = stack.enter_context(running_node(tmp_path / "ns1", *inviting_options("ns1")))
+        ns1 = stack.enter_context(inviting_node(tmp_path / "ns1"))
         eventually(ns1.is_ready)
         with ns1.client() as client:
             assert run_join(client.invite("agent", "beijing").invitation, agent_state).returncode == 0
@@ -85,8 +97,8 @@ def test_nodes_are_added_and_replaced_without_touching_the_agent(tmp_path: Path)
         with running_agent(agent_state, agent_log):
             ns2 = stack.enter_context(joined_node(ns1, "ns2", tmp_path / "ns2"))
             eventually(lambda: urls_of_agent(agent_state) > first_urls)
-            assert "still runs" in ns1.run("invite", "node", "ns2").stderr
-            earlier_invitation = ns1.run("invite", "agent", "wuhan").stdout
+            eventually(lambda: "still runs" in ns1.run("invite", "node", "ns2").stderr)
+            earlier_invitation = json.loads(ns1.run("invite", "agent", "wuhan", "--json").stdout)["invitation"]
             with ns2.client() as client:
                 client.invite("agent", "shanghai")  # a write at ns2, after which it has the earlier one
 
@@ -106,7 +118,18 @@ def test_nodes_are_added_and_replaced_without_touching_the_agent(tmp_path: Path)
         with running_agent(agent_state, agent_log) as agent:
             assert agent.wait(TIMEOUT) == 6
 
-        new_ns1.end()
-        assert "replace the authority" in ns2.run("nodes", "remove", "ns1").stderr
-        with running_node(new_ns1.state) as removed:
-            eventually(lambda: removed.log_lines("which was removed"))
+        remove_the_primary_and_invite_it_again(ns2, new_ns1)
+
+
+def remove_the_primary_and_invite_it_again(ns2: Node, successor: Node) -> None:
+    """It keeps its state folder, in which it is still the primary."""
+    ns2.end(signal.SIGKILL)
+    assert successor.run("promote").returncode == 0
+    assert "trunkline authority replace" in successor.run("nodes", "remove", "ns2").stderr
+    successor.end()
+    with running_node(successor.state, "--follow", "") as ns1:  # so it no longer sends the promotion to ns2
+        eventually(ns1.is_fresh)
+        with running_node(ns2.state) as removed:
+            eventually(lambda: removed.log_lines("as after its removal"))
+        with joined_node(ns1, "ns2", ns2.state) as returned:
+            eventually(lambda: returned.log_lines("ns1 was made the primary"))

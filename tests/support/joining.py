@@ -3,18 +3,20 @@
 from __future__ import annotations
 
 import subprocess
+from contextlib import AbstractContextManager
 from pathlib import Path
 
 from tests.support.forked import run
 from tests.support.ports import free_port
-from tests.support.processes import environment
+from tests.support.processes import Node, environment, running_node
 from tests.support.waiting import TIMEOUT
 
 
-def inviting_options(name: str) -> list[str]:
-    """The options of `serve` with which a node on loopback can invite."""
+def inviting_node(state: Path) -> AbstractContextManager[Node]:
+    """The node ns1, with the options that let it invite although it is on loopback."""
+    (state / "lines").mkdir(parents=True)  # so it begins without the layer of provinces, which is slow to copy
     address = f"127.0.0.1:{free_port()}"
-    return ["--place", name, "--https", address, "--advertise", f"https://{address}"]
+    return running_node(state, "--place", "ns1", "--https", address, "--advertise", f"https://{address}")
 
 
 def run_join(invitation: str, state: Path, *options: str, **variables: str) -> subprocess.CompletedProcess[str]:

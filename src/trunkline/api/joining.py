@@ -28,7 +28,7 @@ from trunkline.documents.check import invisible_characters
 from trunkline.documents.config import Config
 from trunkline.documents.document import NAME, LineReference, Part
 from trunkline.documents.invitation import Hash, Invitation
-from trunkline.documents.invitation_text import SECRET_BYTES, InvitationText
+from trunkline.documents.invitation_text import MAX_LIFETIME, SECRET_BYTES, InvitationText
 from trunkline.documents.reading.read import read_document
 from trunkline.documents.role import MemberRole, Role
 from trunkline.errors import Conflict, DocumentError, Problem, StoreUnreadable
@@ -45,9 +45,6 @@ public_router = APIRouter(prefix="/join", tags=["joining"], responses=ERROR_RESP
 
 MAX_BODY = 4096
 """The maximum bytes of a request without a token."""
-
-MAX_LIFETIME = 7 * 86_400
-"""The most seconds for which an invitation is valid."""
 
 UNNAMED = "here"
 """The name of a single node without --place."""

@@ -21,6 +21,9 @@ VERSION = "1"
 
 SECRET_BYTES = 16
 
+MAX_LIFETIME = 7 * 86_400
+"""The most seconds for which an invitation is valid."""
+
 _HEAD = struct.Struct(f"c32s{SECRET_BYTES}s")
 _CHECKSUM_BYTES = 4
 _LETTERS = {MemberRole.NODE: b"n", MemberRole.AGENT: b"a"}

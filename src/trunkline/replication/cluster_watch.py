@@ -178,7 +178,10 @@ class ClusterWatch:
             if self._lasts(LAGS, member.name, REPORT_LAG_AFTER, exists=member.name in behind_now):
                 lagging_names.append(member.name)
         unreachable_code = "primary_unreachable" if is_primary_unreachable else "nodes_unreachable"
-        self._report(UNREACHABLE, [member.name for member in unreachable], unreachable_code)
+        if refusing_names := [member.name for member in unreachable if self._members.is_refused_by(member.name)]:
+            self._report(UNREACHABLE, refusing_names, "node_refused")
+        else:
+            self._report(UNREACHABLE, [member.name for member in unreachable], unreachable_code)
         self._report(DIFFERS, differing_names, "nodes_differ")
         self._report(LAGS, lagging_names, "nodes_lag")
 

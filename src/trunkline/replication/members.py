@@ -97,6 +97,8 @@ class Members:
         """The URL at which this node, a replica, follows the primary."""
         self.failing_urls: set[str] = set()
         """The URLs of other nodes to which this node's last connection failed."""
+        self.refusing_urls: set[str] = set()
+        """The URLs of other nodes that did not accept this node's token at the last connection."""
         self._agent_contacts: dict[str, float] = {}
         """When each location last sent a request to this node, in seconds since the epoch."""
         self._queues: dict[str, ReportQueue] = {}
@@ -264,10 +266,15 @@ class Members:
 
     def note_connection(self, url: str, *, works: bool) -> None:
         """Notes whether a request to the URL of another node got a response."""
+        self.refusing_urls.discard(url)
         if works:
             self.failing_urls.discard(url)
         else:
             self.failing_urls.add(url)
+
+    def is_refused_by(self, name: str) -> bool:
+        """Whether the node with this name runs, but does not accept this node's token."""
+        return self.urls.get(name) in self.refusing_urls
 
     def names_used_twice(self) -> tuple[str, ...]:
         """The names that two running nodes share. Only nodes whose messages reach this node are noticed."""

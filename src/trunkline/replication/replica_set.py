@@ -10,6 +10,7 @@ from pathlib import Path
 
 from trunkline.control.internal_documents import create_internal_documents
 from trunkline.control.tokens import LOCAL, local_name
+from trunkline.documents.node_documents import Promotion
 from trunkline.documents.token import Token
 from trunkline.errors import Conflict, StoreUnreadable, TrunklineError, Unauthorized, Unreachable
 from trunkline.node.node import Node
@@ -71,6 +72,7 @@ class ReplicaSet:
         members.url = url
         members.promotable = True
         self._connections: dict[str, RemoteNode] = {}
+        self._follower_connections: dict[str, RemoteNode] = {}
         self._logged_failures: dict[str, str] = {}
 
     async def run(self) -> None:
@@ -192,7 +194,7 @@ class ReplicaSet:
     async def _exchange_promotion(self, roles: NodeRoles, url: str) -> None:
         other = await self._connection(url)
         try:
-            promotion = await other.exchange_promotion(roles.promotion)
+            promotion = await self._promotion_at(other, roles)
         except Unreachable:
             self._members.note_connection(url, works=False)
             return  # the next round asks again
@@ -200,7 +202,9 @@ class ReplicaSet:
             if reason_of(error).code == OWN_URL:
                 return
             is_token_rejected = isinstance(error, Unauthorized)
-            failure = "this node's token was rejected" if is_token_rejected else str(error)
+            if is_token_rejected:
+                self._members.refusing_urls.add(url)
+            failure = "this node's token was rejected, as after its removal" if is_token_rejected else str(error)
             if self._logged_failures.get(url) != failure:
                 log.warning(f"{other.name} does not name the primary: {failure}")
             self._logged_failures[url] = failure
@@ -209,6 +213,21 @@ class ReplicaSet:
         if promotion and promotion.replaces(roles.promotion):
             async with self._node.writing:
                 await roles.learn(promotion)
+
+    async def _promotion_at(self, other: RemoteNode, roles: NodeRoles) -> Promotion | None:
+        """The last promotion that the other node knows, after it has got this node's.
+
+        A node that was removed while it was away has lost the token of its state folder. If it still has that of
+        `serve --follow`, or has joined again, it must learn which node is the primary before it can return.
+        """
+        try:
+            return await other.exchange_promotion(roles.promotion)
+        except Unauthorized:
+            if not self._follow:
+                raise
+        if other.url not in self._follower_connections:
+            self._follower_connections[other.url] = self._connect(other.url)
+        return await self._follower_connections[other.url].exchange_promotion(roles.promotion)
 
     async def _report_unreplicated(self) -> None:
         """Reports a problem while the state folder has files with unreplicated writes."""

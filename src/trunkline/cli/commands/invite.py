@@ -10,6 +10,7 @@ import typer
 from trunkline.cli.errors import print_error
 from trunkline.cli.options import read_duration
 from trunkline.cli.session import Session, create_group
+from trunkline.documents.invitation_text import MAX_LIFETIME
 from trunkline.documents.role import MemberRole
 
 Expires = Annotated[str, typer.Option("--expires", help="How long it can be used: 30m, 12h …; at most 7d.")]
@@ -50,6 +51,8 @@ def invite_agent(
 def _invite(session: Session, role: MemberRole, names: Sequence[str], lines: Sequence[str], expires: str) -> None:
     """Only the commands go to standard output, so that one can be piped into `trunkline join -`."""
     lifetime = read_duration(expires)
+    if lifetime > MAX_LIFETIME:
+        raise typer.BadParameter(f"--expires {expires} is too long: an invitation lasts at most 7d")
     invitations = []
     for name in dict.fromkeys(names):
         invitation = session.client.invite(role, name, lines=lines, lifetime=lifetime)

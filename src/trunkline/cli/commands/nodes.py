@@ -19,7 +19,7 @@ NAMES = ("node", "nodes")
 
 SECRETS_REMAIN = (
     "Its disk still has the secrets of the store, among them the key of the authority. If you cannot erase that disk, "
-    "replace the authority: see docs/tls.md."
+    "run `trunkline authority replace`: see docs/tls.md."
 )
 
 
