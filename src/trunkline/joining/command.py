@@ -12,7 +12,7 @@ import typer
 
 from trunkline.cli.errors import escape, exit_codes, print_error
 from trunkline.cli.node_address import DEFAULT_STATE
-from trunkline.cli.session import AsJson, print_json
+from trunkline.cli.session import print_json
 from trunkline.documents.invitation_text import has_invitation, read_invitation
 from trunkline.documents.role import MemberRole
 from trunkline.errors import PrivilegeError, Unauthorized
@@ -65,7 +65,7 @@ def join_command(
             metavar="URL", help="The URL at which members reach a node; default: the address that the primary sees."
         ),
     ] = None,
-    as_json: AsJson = False,
+    prints_json: Annotated[bool, typer.Option("--json", help="Print the result as JSON.")] = False,
 ) -> None:
     """Make this machine a node or an agent, and start its service if one is installed.
 
@@ -83,7 +83,7 @@ def join_command(
         owner = options.read_identity(service.user, None) if service and service.user not in ("", "root") else None
         folder = MemberFolder(path, owner)
         joined = join(invitation, folder, service, given)
-        _print(joined, folder, service, as_json=as_json)
+        _print(joined, folder, service, as_json=prints_json)
 
 
 def node_options(values: Mapping[str, Any]) -> dict[str, Any]:
