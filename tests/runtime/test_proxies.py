@@ -7,6 +7,7 @@ import os
 
 import pytest
 
+from tests.support.ports import free_port
 from trunkline.client import Client
 from trunkline.control.sign_in.provider import connect
 from trunkline.documents.sign_in import SignIn
@@ -87,3 +88,9 @@ def test_sign_in_names_an_unusable_variable(monkeypatch: pytest.MonkeyPatch) -> 
 
     with pytest.raises(NotReady, match="HTTPS_PROXY is not the URL of a proxy"):
         asyncio.run(describe())
+
+
+def test_a_client_can_use_socks(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setenv("ALL_PROXY", f"socks5://127.0.0.1:{free_port()}")
+    with Client("http://192.0.2.53:8300") as client, pytest.raises(Unreachable, match="Connection refused"):
+        client.status()
