@@ -25,7 +25,7 @@ from tests.support.processes import Node, environment, running_node
 from tests.support.waiting import TIMEOUT, eventually
 from trunkline.__main__ import main
 from trunkline.client import Client
-from trunkline.documents.invitation_text import read_invitation
+from trunkline.documents.invitation_text import SECRET_BYTES, read_invitation
 from trunkline.documents.role import MemberRole
 from trunkline.errors import Unauthorized
 
@@ -73,6 +73,14 @@ def test_an_agent_joins_from_a_file_and_no_secret_is_shown(ns1: Node, gtm: Clien
     for secret in (read_invitation(printed).secret, printed.split()[-1], token_in(state)):
         assert secret not in as_node + second.stderr
         assert secret.encode() not in stored
+
+
+def test_a_refused_invitation_does_no_harm_and_an_undo_lets_no_removed_agent_in(gtm: Client, tmp_path: Path) -> None:
+    word = gtm.invite("agent", "xian").invitation
+    unknown = replace(read_invitation(word), secret="00" * SECRET_BYTES).encode()
+    assert [run_join(text, tmp_path).returncode for text in (word, unknown, word)] == [0, 6, 0]
+    gtm.undo(gtm.delete("place", "xian").revision)
+    assert "joined-xian" not in [token.name for token in gtm.tokens()]
 
 
 def test_an_invitation_of_an_agent_makes_no_node(gtm: Client, tmp_path: Path) -> None:

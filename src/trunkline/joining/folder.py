@@ -113,7 +113,7 @@ class MemberFolder:
         pending = self.path / PENDING_TOKEN
         in_use = self.path / MEMBER_TOKEN
         with self._as_owner():
-            if not pending.exists() and in_use.exists() and member and member.invitation == invitation:
+            if in_use.exists() and member and member.invitation == invitation:
                 return in_use.read_text("ascii").strip()
             if not pending.exists():
                 save_private(pending, f"{token_urlsafe(TOKEN_BYTES)}\n")

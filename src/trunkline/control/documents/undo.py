@@ -23,6 +23,7 @@ from trunkline.documents.rename import RENAMABLE, RENAMED_ALONG
 from trunkline.documents.settings import DEFAULT_SETTINGS, Settings
 from trunkline.documents.silence import Silence
 from trunkline.documents.team import NameOwners, TeamObject
+from trunkline.documents.token import Token
 from trunkline.documents.zones.secondary_zone import with_stored_records
 from trunkline.errors import DocumentError, NotFound, Problem
 from trunkline.node.node import Node
@@ -103,9 +104,15 @@ def _restore_renamed_internal_objects(write: Write, present: Config) -> Restored
         if change.kind not in RENAMED_ALONG:
             continue
         versions = _versions(change, present)
-        if versions.now == versions.after:
+        if versions.now == versions.after and not _grants_or_revokes(versions):
             restored[change.kind, change.key] = versions.before
     return restored
+
+
+def _grants_or_revokes(versions: _Versions) -> bool:
+    """Whether the write created, replaced or revoked a token. An undo must not let a removed member in again."""
+    hash_before, hash_after = (version.hash if isinstance(version, Token) else None for version in versions[:2])
+    return hash_before != hash_after
 
 
 def _restore_configured_objects(write: Write, present: Config) -> Restored:
