@@ -6,6 +6,7 @@ import pytest
 
 from trunkline.control.documents.apply import apply, delete
 from trunkline.control.documents.change import Change
+from trunkline.control.documents.rename import rename
 from trunkline.control.invitations import admit, invite, keys_of_member
 from trunkline.control.tokens import create_token, hash_of, revoke_token
 from trunkline.documents.config import Config
@@ -114,3 +115,11 @@ def test_deleting_a_location_revokes_only_the_token_from_its_invitation() -> Non
 def test_a_member_is_not_removed_as_one_of_the_other_role() -> None:
     assert keys_of_member(after(*BEIJING), "beijing", NODE) == []
     assert keys_of_member(after(invited(NODE, "ns2"), used(NODE)), "ns2", AGENT) == []
+
+
+def test_a_renamed_location_warns_of_its_agent_and_a_new_agent_revokes_the_old_token() -> None:
+    renaming = rename(("place", "beijing"), "peking")
+    (warning,) = renaming.derive(after(*BEIJING)).warnings
+    assert warning.reason.code == "renaming_stops_agent"
+    config = after(*BEIJING, renaming, invited(AGENT, "peking", secret="new"), used(AGENT, secret="new", token="new"))
+    assert list(config.tokens) == ["joined-peking"]

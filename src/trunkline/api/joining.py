@@ -182,6 +182,8 @@ def _require_reachable(members: Members, role: MemberRole) -> None:
     renamed = name if UNNAMED in node.stored.location_documents else None
     if not node.network.https_url:
         raise Conflict(Reason("invitation_needs_https", name=name, renamed=renamed))
+    if members.url.lower().startswith("http://"):  # members would lose this node when they learn its URL from another
+        raise Conflict(Reason("invitation_needs_https_url", url=members.url))
     if lacks_name and role is MemberRole.NODE:
         raise Conflict(Reason("invitation_needs_name", name=name, renamed=renamed))
 

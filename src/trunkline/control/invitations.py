@@ -91,7 +91,10 @@ def admit(secret: str, role: MemberRole, token_hash: str, own_name: str, now: fl
         )
         used = invitation.model_copy(update={"used": now})
         draft = Draft(put=[used, token, *_new_locations(present, invitation)])
-        return draft if is_agent else replace(draft, deleted=keys_of_node(present, name))
+        if not is_agent:
+            return replace(draft, deleted=keys_of_node(present, name))
+        written = {(Invitation.kind, name), (Token.kind, token.name)}
+        return replace(draft, deleted=[key for key in keys_of_member(present, name, role) if key not in written])
 
     return Change(derive, reason=str(Reason("change_invitation_used")), revision_only=True)
 

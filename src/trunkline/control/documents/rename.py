@@ -7,8 +7,10 @@ from trunkline.control.documents.change import Change, Draft
 from trunkline.control.documents.prepare import key_of
 from trunkline.documents.access_domain import AccessDomain
 from trunkline.documents.config import Config, Key
+from trunkline.documents.invitation import TOKEN_PREFIX
 from trunkline.documents.pool import Address, Pool
 from trunkline.documents.rename import RENAMABLE, renamed
+from trunkline.documents.token import Token
 from trunkline.errors import DocumentError, Problem
 from trunkline.reasons.reason import Reason
 
@@ -35,6 +37,8 @@ def rename(key: Key, new_name: str) -> Change:
         list_owners = (referrer for referrer in referrers if isinstance(referrer, Pool | AccessDomain))
         if kind in (Address.kind, Pool.kind) and any(owner.sticky for owner in list_owners):
             warnings.append(Problem(f"{kind} {old_name}", "name", Reason("renaming_moves_clients", name=old_name)))
+        if any(isinstance(token, Token) and token.name.startswith(TOKEN_PREFIX) for token in referrers):
+            warnings.append(Problem(f"{kind} {old_name}", "name", Reason("renaming_stops_agent", name=document.key)))
         return Draft(put=[document], carried_over=referrers, deleted=vacated_keys, warnings=tuple(warnings))
 
     return Change(derive, reason=str(Reason("change_renamed", kind=kind, name=old_name, new_name=new_name)))

@@ -11,6 +11,16 @@ TEXTS = {
         "本节点未在回环地址之外监听 HTTPS | 请在其所在机器上运行 `sudo trunkline listen`；没有服务时，"
         "请加上 --https 0.0.0.0:8443[ --place {name}] 重启本节点[，并运行 `trunkline rename place here {renamed}`]",
     ),
+    "invitation_needs_https_url": Text(
+        "other nodes know this node as {url}, to which invited members do not send their tokens | "
+        "restart it with its HTTPS URL in --advertise",
+        "其他节点记录的本节点地址是 {url}，受邀成员不会向该地址发送令牌 | "
+        "请在 --advertise 中填写 HTTPS URL 并重启本节点",
+    ),
+    "renaming_stops_agent": Text(
+        "its agent knows only the old name, and stops checking | run `trunkline invite agent {name}`, and join again",
+        "该探测点的探测程序只知道旧名称，将停止检查 | 请运行 `trunkline invite agent {name}` 并重新加入",
+    ),
     "invitation_needs_name": Text(
         "this node has no name by which other nodes could call it | run `sudo trunkline listen` on its machine; "
         "without a service, restart it with --place {name}[, and run `trunkline rename place here {renamed}`]",
