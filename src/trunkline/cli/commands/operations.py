@@ -96,6 +96,9 @@ def authority(
             Text(f"replaced; revision {result.revision}: nodes and agents change to the new authority by themselves"),
             Text("renew open invitations, and your copies of the certificate: trunkline authority > authority.pem"),
         ]
+        for node in session.client.nodes():
+            if not node.reachable:
+                lines.append(Text(f"{node.name} is unreachable: agents refuse it until it has copied this revision"))
         session.print(result, lines)
     else:
         status = session.client.authority()
