@@ -58,7 +58,7 @@ OTHERS = {
     "/v1/line_table", "/v1/line_table/at", "/v1/line_table/coverage", "/v1/line_table/test",
     "/v1/line_table/layers", "/v1/line_table/layers/{name}", "/v1/line_table/compose", "/v1/line_table/rollback",
     "/v1/line_table/diff", "/v1/line_table/agreement", "/v1/line_table/acts", "/v1/line_table/acts/{act}",
-    "/v1/authority", "/v1/authority/replace",
+    "/v1/authority", "/v1/authority/replace", "/v1/invitations", "/join", "/join/check",
     "/v1/me", "/v1/logins",
     "/v1/logs/alerts", "/v1/logs/deliveries", "/v1/logs/switches", "/v1/logs/standings", "/v1/logs/tables",
     "/v1/logs/moments", "/v1/undo", "/v1/undrain", "/v1/plan/undrain",
@@ -133,6 +133,8 @@ def test_all_routes_but_those_for_monitoring_and_sign_in_have_roles(openapi: Any
         "GET /metrics",
         "GET /sign_in",
         "GET /v1/authority",
+        "POST /join",
+        "POST /join/check",
     }
     open_to_all |= {f"POST /sign_in/{step}" for step in ("start", "finish", "terminal", "terminal/status")}
     described = {route: set(there[route]["x-roles"]) for route in there.keys() - open_to_all}

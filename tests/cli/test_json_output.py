@@ -91,8 +91,8 @@ ELSEWHERE = {"nodes remove", "promote", "drill", "zone delete-dynamic", "zone re
 """Commands that need several nodes, a primary server or an identity provider, or are in test_drill.py and
 test_operations.py."""
 
-NEED_HTTPS = {"authority"}
-"""These are in tests/stories/test_own_authority.py."""
+NEED_HTTPS = {"authority", "invite node", "invite agent"}
+"""These are in tests/stories/test_own_authority.py and test_joining.py."""
 
 
 @pytest.fixture
