@@ -211,7 +211,7 @@ def test_an_empty_access_domain_gets_its_zone_pools_and_a_monitor_in_one_write(
     page = open_page("/domains/new", locale=t.language)
     choose_scenario(page, t, "Empty access domain")
     field(page, t("Domain name")).fill("www.example.org")
-    page.get_by_text(t("The whole domain moves here"), exact=True).click()
+    page.get_by_text(t("The whole domain moves to trunkline"), exact=True).click()
     field(page, t("Name servers")).fill("ns.example.net.")
     expect(page.locator(".zone-notes .warned")).to_contain_text("trunkline import")
     enter(page.get_by_role("combobox", name=t("Add pool")), "Mobile")

@@ -17,7 +17,7 @@ def why_no_alerts(group: str, config: Config) -> Reason | None:
 
 
 def why_no_recipient(config: Config) -> Reason | None:
-    """A reason if the settings send alerts to nobody, although a contact group is unused.
+    """A reason if the settings send alerts to no contact, although a contact group is unused.
 
     It is no problem if all groups belong to access domains, because then nothing shows that a recipient was forgotten.
     """

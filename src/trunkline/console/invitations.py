@@ -58,7 +58,7 @@ async def _show_command(t: Translator, invitation: MadeInvitation) -> None:
     with widgets.titled_dialog(t("The invitation of {name}", name=invitation.name)) as dialog:
         dialog.props("persistent")
         instruction = t(
-            "Install trunkline on the other machine, and run this command there. It works once, until {when}.",
+            "On the other machine, install trunkline and run this command. It works once, until {when}.",
             when=format_time(t, invitation.expires),
         )
         widgets.Text("p", instruction)

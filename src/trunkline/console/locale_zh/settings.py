@@ -146,7 +146,7 @@ WORDS = {
     "Invite": "邀请",
     "Such as mobile. Empty: the lines of its own address.": "例如 mobile。留空则按其自身地址判断线路。",
     "The invitation of {name}": "{name} 的邀请",
-    "Install trunkline on the other machine, and run this command there. It works once, until {when}.": "请在另一台机器上安装 trunkline 并运行此命令。命令只能使用一次，有效期至 {when}。",
+    "On the other machine, install trunkline and run this command. It works once, until {when}.": "请在另一台机器上安装 trunkline 并运行此命令。命令只能使用一次，有效期至 {when}。",
     "Command": "命令",
     "That machine must reach {urls}.": "该机器必须能访问 {urls}。",
     "Checks run in the node itself": "由节点自身执行检查",

@@ -27,10 +27,10 @@ from trunkline.scenarios.way_in import is_whole_domain, name_in_zone, registered
 WAYS = {
     True: (
         "The domain stays at its DNS provider",
-        "There you delegate one small zone, and add one CNAME record. Mail and all other names are not affected.",
+        "You delegate one small zone, and add one CNAME record. Mail and all other names are not affected.",
     ),
     False: (
-        "The whole domain moves here",
+        "The whole domain moves to trunkline",
         "For a domain that is in use, import its records and compare the answers first.",
     ),
 }

@@ -45,10 +45,10 @@ TEXTS = {
         "请用 `trunkline import` 和 `trunkline compare` 迁移整个域名；如果该域名尚未使用，可用 --zone {name} 新建区域",
     ),
     "whole_domain": Text(
-        "{zone} is a whole domain: once it is delegated here, mail and all other names that this zone lacks stop "
+        "{zone} is a whole domain: once it is delegated, mail and all other names that this zone lacks stop "
         "working | if the domain is in use at another provider, first copy its records with `trunkline import`, and "
         "check them with `trunkline compare`",
-        "{zone} 是整个域名：委派到这里后，邮件以及本区域中缺少的其他名称都将无法解析 | "
+        "{zone} 是整个域名：委派到 trunkline 后，邮件以及本区域中缺少的其他名称都将无法解析 | "
         "如果该域名正在其他服务商处使用，请先用 `trunkline import` 导入其记录，再用 `trunkline compare` 核对",
     ),
     "apex_without_cname": Text(
