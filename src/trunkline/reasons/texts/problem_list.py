@@ -57,16 +57,16 @@ TEXTS = {
     "overload_title": Text("servers are above their capacity", "服务器负载超过容量"),
     "at_nodes": Text("at {nodes:, }: {cause}", "节点 {nodes:、}：{cause}"),
     "more_node_problems": Text(
-        "{count:more problem|more problems} | run `trunkline status` there",
+        "{count:more problem|more problems} | run `trunkline status` on that node",
         "另有 {count} 个问题 | 请在该节点上运行 `trunkline status`",
     ),
     "problems_of_older_nodes": Text(
         "the problems of {nodes:, } are unknown, because an earlier release does not pass them on | "
-        "run `trunkline status` there",
+        "run `trunkline status` on that node",
         "{nodes:、} 的问题未知，因为较早的版本不会传递这些信息 | 请在该节点上运行 `trunkline status`",
     ),
     "problems_of_silent_nodes": Text(
-        "the problems of {nodes:, } are unknown, because no status arrives from there",
+        "the problems of {nodes:, } are unknown, because no status arrives",
         "{nodes:、} 的问题未知，因为没有收到其状态",
     ),
     "channel_fails": Text(
@@ -77,7 +77,7 @@ TEXTS = {
         "修复后，请在同一节点上运行 `trunkline alerts test {name}`",
     ),
     "no_recipient": Text(
-        "the settings send alerts to nobody, although the contact {name} exists | "
+        "alerts have no recipient in the settings, although the contact {name} exists | "
         "run `trunkline set settings global {change}`",
         "虽然存在联系人 {name}，但全局设置不向任何人发送告警 | 请运行 `trunkline set settings global {change}`",
     ),
