@@ -10,8 +10,7 @@ from playwright.sync_api import Browser, Page, expect
 
 from tests.console.conftest import Open
 from tests.console.console_server import Console, TutorialConsole, running_console
-from tests.support.joining import inviting_options, run_join
-from tests.support.processes import running_node
+from tests.support.joining import inviting_node, run_join
 from tests.support.waiting import eventually
 from trunkline.client import Client
 from trunkline.console.i18n import CHINESE, Translator
@@ -175,7 +174,7 @@ def test_an_operator_adds_a_location_but_invites_no_machine(open_page: Open, con
 
 def test_an_admin_adds_an_agent_with_the_command_of_the_dialog(browser: Browser, tmp_path: Path) -> None:
     state = tmp_path / "state"
-    with running_node(state, *inviting_options("ns1")) as node:
+    with inviting_node(state) as node:
         eventually(node.is_ready)
         with running_console(f"http://127.0.0.1:{node.http}", state) as url, browser.new_context() as context:
             page = context.new_page()

@@ -97,7 +97,7 @@ def places_of(secret: str | bytes, folder: Path) -> set[str]:
     """The files that contain it."""
     files = [file for file in folder.rglob("*") if file.is_file()]
     wanted = secret.encode() if isinstance(secret, str) else secret
-    return {file.name for file in files if wanted in file.read_bytes()}
+    return {file.name for file in files if wanted in _content(file)}
 
 
 def private_key(state: Path) -> str:
@@ -115,7 +115,7 @@ def processes_with(secret: str) -> list[Path]:
 def _content(file: Path) -> bytes:
     try:
         return file.read_bytes()
-    except OSError:  # the process has ended
+    except OSError:  # the process has ended, or the node has renamed a file that it was saving
         return b""
 
 
