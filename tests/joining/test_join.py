@@ -17,7 +17,7 @@ from tempfile import TemporaryDirectory
 
 import pytest
 
-from tests.support.forked import ForkedProcess
+from tests.support.forked import ForkedProcess, run
 from tests.support.given import monitor
 from tests.support.joining import inviting_node, own_port, run_join
 from tests.support.ports import free_port
@@ -65,6 +65,9 @@ def test_an_agent_joins_from_a_file_and_no_secret_is_shown(ns1: Node, gtm: Clien
     )
     assert stat.S_IMODE((state / "member-token").stat().st_mode) == 0o600
     assert gtm.json("GET", "/v1/places/beijing")["lines"] == ["mobile"]
+
+    at_agent = run(["status", "--state", str(state)], environment(), TIMEOUT)
+    assert (at_agent.returncode, "is the agent beijing, not a node" in at_agent.stderr) == (7, True)
 
     second = run_join(printed, tmp_path / "second")
     assert (second.returncode, "was already used" in second.stderr) == (6, True)

@@ -115,11 +115,22 @@ def token_for(node: NodeAddress, token: str | None, state: Path) -> str | None:
     """
     if token or (node.is_given and not is_local(node.url)):
         return token
+    if not (node.is_given or node.is_from_folder):
+        _refuse_folder_of_agent(state)
     saved_token = _saved_token(state)
     if saved_token and not (node.is_given or node.is_from_folder):
         command = f"serve --state {shell_word(str(state))}"
         raise Unreachable(Reason("no_node_in_folder", folder=str(state), command=command, url=shown_url(node.url)))
     return saved_token
+
+
+def _refuse_folder_of_agent(state: Path) -> None:
+    """Raises Unreachable. The usual advice, to start a node, would be wrong on an agent's machine."""
+    from trunkline.runtime.member_file import read_member  # imported late: most commands find their node
+
+    member = read_member(state)
+    if member and member.role == "agent":
+        raise Unreachable(Reason("command_at_agent", name=member.name))
 
 
 def wait_for_node(

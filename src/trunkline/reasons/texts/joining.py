@@ -17,6 +17,10 @@ TEXTS = {
         "其他节点记录的本节点地址是 {url}，受邀成员不会向该地址发送令牌 | "
         "请在 --advertise 中填写 HTTPS URL 并重启本节点",
     ),
+    "command_at_agent": Text(
+        "this machine is the agent {name}, not a node | run the command on a node, or give --url and a token",
+        "本机是探测程序 {name}，不是节点 | 请在节点上运行该命令，或指定 --url 和令牌",
+    ),
     "renaming_stops_agent": Text(
         "its agent knows only the old name, and stops checking | run `trunkline invite agent {name}`, and join again",
         "该探测点的探测程序只知道旧名称，将停止检查 | 请运行 `trunkline invite agent {name}` 并重新加入",
