@@ -387,7 +387,8 @@ def several_nodes(reader: Reader) -> None:
         pytest.skip("needs etcd: `make tools` installs it")
     write_certificate(reader)
     reader.run("export TRUNKLINE_CA_CERT=ca.pem")
-    reader.paste("trunkline serve --dns 192.0.2.1", adding="--advertise https://ns1.example.com:8443")
+    certificate = "--tls-cert cert.pem --tls-key key.pem --advertise https://ns1.example.com:8443"
+    reader.paste("trunkline serve --dns 192.0.2.1", adding=certificate)
     reader.paste("trunkline token create")
     reader.run("export TRUNKLINE_STATE=elsewhere")
     https = "--https 198.51.100.1:8443 --tls-cert cert.pem --tls-key key.pem --advertise https://ns2.example.com:8443"

@@ -97,7 +97,7 @@ def test_all_nodes_show_the_load_and_report_senseless_figures(tmp_path: Path) ->
                 metrics = client.request("GET", "/metrics").text
             assert 'trunkline_address_utilisation_ratio{address="busy"} 0.83' in metrics
             assert 'trunkline_address_utilisation_ratio{address="absurd"}' not in metrics
-            assert eventually(lambda: problems(primary, "overload")) == "overloaded states a utilisation of 146 %"
+            eventually(lambda: problems(primary, "overload"), "overloaded states a utilisation of 146 %".__eq__)
 
             agent.end()
             eventually(lambda: utilisations(replica), dict.fromkeys(UTILISATIONS).__eq__)
