@@ -31,22 +31,34 @@ async def test_simultaneous_failures_share_one_reference_check_made_after_them(
     monkeypatch.setattr(reach, "REFERENCE_TEST_GAP", 0.2)
     queries: list[float] = []
     answers = True
-    clock = asyncio.get_running_loop().time
 
     async def query(reference: Reference) -> bool:
-        queries.append(clock())
+        queries.append(monotonic())
         return answers
 
     monkeypatch.setattr(reach, "_test", query)
     location = Reach([ROUTER])
     began = monotonic()
-    await asyncio.gather(*(location.note_silence(LEFT, 60, began) for _ in range(100)))
-    await location.note_silence(RIGHT, 60, began)  # the test was made while this check was waiting
+    await asyncio.gather(*(location.note_silence(LEFT, 60, began, 5) for _ in range(100)))
+    await location.note_silence(RIGHT, 60, began, 5)  # the test was made while this check was waiting
     assert len(queries) == 1
     answers = False
     with pytest.raises(CannotProbe, match=r"the reference address 192\.0\.2\.1 does not respond either"):
-        await location.note_silence(LEFT, 60, monotonic())
-    assert queries[1] - queries[0] > 0.19
+        await location.note_silence(LEFT, 60, monotonic(), 5)
+    assert queries[1] - began > 0.19
+
+
+@pytest.mark.anyio
+async def test_check_does_not_wait_for_the_next_reference_check_beyond_its_timeout(monkeypatch):
+    async def query(reference):
+        return True
+
+    monkeypatch.setattr(reach, "REFERENCE_TEST_GAP", 3600)
+    monkeypatch.setattr(reach, "_test", query)
+    location = Reach([], lambda: ["https://ns2.example"])
+    async with asyncio.timeout(60):
+        assert await location.note_silence(LEFT, 60, monotonic(), 0.01)
+        assert await location.note_silence(RIGHT, 60, monotonic(), 0.01)
 
 
 @pytest.mark.anyio
@@ -55,7 +67,7 @@ async def test_reference_that_may_not_be_probed_excuses_no_failure(monkeypatch: 
         raise CannotProbe("this process may not ping")
 
     monkeypatch.setattr(reach, "_test", refuse)
-    assert await Reach([ROUTER]).note_silence(LEFT, 60, monotonic())
+    assert await Reach([ROUTER]).note_silence(LEFT, 60, monotonic(), 5)
 
 
 @pytest.mark.anyio
@@ -82,7 +94,7 @@ async def test_without_references_other_servers_and_then_other_nodes_are_the_evi
     location.note_response(LEFT, 60)
     location.note_response(RIGHT, 60 if other_server else 0)
     try:
-        found = "reaches" if await location.note_silence(LEFT, 60, monotonic()) else "isolated"
+        found = "reaches" if await location.note_silence(LEFT, 60, monotonic(), 5) else "isolated"
     except CannotProbe as error:
         found = str(error)
     assert found == result

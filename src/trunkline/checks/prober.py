@@ -76,7 +76,7 @@ class NetworkProber:
         observation = outcome.observation
         is_isolated = False
         if outcome.is_unreachable:
-            is_isolated = not await self.reach.note_silence(checked, lasts(monitor), began)
+            is_isolated = not await self.reach.note_silence(checked, lasts(monitor), began, monitor.timeout)
         elif observation.latency is not None or not observation.ok:  # a UDP check can pass without a response
             self.reach.note_response(checked, lasts(monitor))
         if not (is_isolated or self.reach.has_references):

@@ -31,7 +31,8 @@ from trunkline.reasons.reason import Reason
 from trunkline.runtime.logs import log
 
 REFERENCE_TEST_GAP = 1.0
-"""Minimum seconds between two tests of the references. All checks that fail in between share the next test."""
+"""Seconds between two tests of the references. All checks that fail in between share the next test. It comes sooner
+if one of them would otherwise wait beyond its timeout, which would break the promised time of a failover."""
 
 REFERENCE_TIMEOUT = 1.0
 """Seconds within which a reference has to respond."""
@@ -120,19 +121,19 @@ class Reach:
         self._responding[endpoint_type(checked.server)].add(checked, valid_for)
         self._routed.add(checked, valid_for)
 
-    async def note_silence(self, checked: Checked, valid_for: float, began: float) -> bool:
+    async def note_silence(self, checked: Checked, valid_for: float, began: float, max_wait: float) -> bool:
         """Records that a check, which `began` at this monotonic time, got no response. Returns whether something else
         responds. Raises CannotProbe if there is evidence that this location is cut off."""
         self._responding[endpoint_type(checked.server)].discard(checked)
         self._routed.add(checked, valid_for)
         if self._references:
-            if not await self._tests.any_responds(self._references, began):
+            if not await self._tests.any_responds(self._references, began, max_wait):
                 raise CannotProbe(_all_silent(self._references), LocalCause.NETWORK)
             return True
         if any(map(any, self._responding.values())):
             return True
         nodes = _as_references(self.node_urls())
-        if nodes and not await self._tests.any_responds(nodes, began):
+        if nodes and not await self._tests.any_responds(nodes, began, max_wait):
             raise CannotProbe(Reason("nothing_responds"), LocalCause.NETWORK)
         return bool(nodes)
 
@@ -169,27 +170,28 @@ def _as_references(urls: Iterable[str]) -> list[Reference]:
 
 
 class ReferenceTests:
-    """Tests references, at most once a second however many servers are silent."""
+    """Tests references, at most once a second, or once in the shortest timeout, however many servers are silent."""
 
     def __init__(self) -> None:
-        self._next_test: asyncio.Task[bool] | None = None
+        self._newest_test: asyncio.Task[bool] | None = None
         self._last_test = -inf
         self._last_success = -inf
         self._unusable: set[Reference] = set()
 
-    async def any_responds(self, references: Sequence[Reference], since: float) -> bool:
-        """Whether a reference responds to a test that begins after `since`, a monotonic time. An earlier test says
-        nothing about the time of the failure."""
+    async def any_responds(self, references: Sequence[Reference], since: float, max_wait: float) -> bool:
+        """Whether a reference responds to a test that begins after `since`, a monotonic time, and at most `max_wait`
+        seconds later. An earlier test says nothing about the time of the failure."""
         if self._last_success > since:
             return True
-        if self._next_test is None:
-            self._next_test = asyncio.create_task(self._test_all(references))
-        return await asyncio.shield(self._next_test)  # other checks wait for the same test
+        if self._last_test <= since:
+            due = min(self._last_test + REFERENCE_TEST_GAP, since + max_wait)
+            await asyncio.sleep(due - monotonic())
+        if self._newest_test is None or self._last_test <= since:  # another check may have started one in the meantime
+            self._last_test = monotonic()
+            self._newest_test = asyncio.create_task(self._test_all(references, self._last_test))
+        return await asyncio.shield(self._newest_test)  # other checks wait for the same test
 
-    async def _test_all(self, references: Sequence[Reference]) -> bool:
-        await asyncio.sleep(self._last_test + REFERENCE_TEST_GAP - monotonic())
-        self._next_test = None
-        began = self._last_test = monotonic()
+    async def _test_all(self, references: Sequence[Reference], began: float) -> bool:
         tests = [asyncio.create_task(self._responds(reference)) for reference in references]
         try:
             for test in asyncio.as_completed(tests):

@@ -1,6 +1,6 @@
 """How long a failover takes at most: until the failure is detected, and then until caches have the new answer.
 
-It takes longer if the checking process lacks CPU time, and up to two seconds longer with reference addresses.
+It takes longer if the checking process lacks CPU time, and by the time that a reference address needs to respond.
 """
 
 from __future__ import annotations
