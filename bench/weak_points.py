@@ -1,16 +1,18 @@
 """10,000 access domains on 20 sites: the processor time of a search for weak points, and of the warning in a plan.
 
 Every site has a line, a location and a capacity, health is judged by line, and every name has queries. It fails if a
-search takes more than 10 s, or misses the overloads that the capacities imply.
+search takes more than 10 s, or 30 s with spill-over, or misses the overloads that the capacities imply.
 """
 
 from __future__ import annotations
 
+import argparse
 import random
 import sys
 import time
 from collections.abc import Callable, Iterator
 from dataclasses import replace
+from math import ceil
 
 from node import print_row
 
@@ -38,11 +40,14 @@ from trunkline.snapshot.advance import advance
 from trunkline.snapshot.compile import steered_key
 from trunkline.snapshot.state import EngineState
 
-DOMAINS = 10_000
 MAX_SECONDS = 10.0
+MAX_SECONDS_WITH_SPILL_OVER = 30.0
 WINDOW = 60.0
 HEADROOM = 1.03
 """The capacity of a site, as a multiple of its present queries. It is so low that most failures overload something."""
+
+HEADROOM_WITH_SPILL_OVER = 0.99
+"""Every site is full already, and the failure of one brings the others above the 105 % that spill-over tolerates."""
 
 PROVINCES = ("guangdong", "jiangsu", "zhejiang", "shandong", "henan", "sichuan", "hubei")
 SITES = [f"cn_{carrier}_{province}" for province in PROVINCES for carrier in ("telecom", "unicom", "mobile")][:20]
@@ -87,7 +92,7 @@ def own_pools_by_line(name: str, chance: random.Random) -> Iterator[Document]:
     yield make("access_domains", name=name, enabled=True, policy="source_nearest", pools=pools)
 
 
-def documents(names: Names) -> Iterator[Document]:
+def documents(names: Names, count: int) -> Iterator[Document]:
     """The sites, and the access domains with their pools."""
     yield make("settings", by_line=True)
     yield make("zones", name="example.com", records=[{"type": "NS", "data": "ns1.example.net."}])
@@ -97,7 +102,7 @@ def documents(names: Names) -> Iterator[Document]:
         yield make("addresses", name=site, endpoint=f"192.0.2.{number + 1}", monitors=["web"])
         yield make("pools", name=site, addresses=[site])
     chance = random.Random(1)
-    for number in range(DOMAINS):
+    for number in range(count):
         yield from names(f"n{number}.example.com", chance)
 
 
@@ -112,14 +117,15 @@ def healthy(config: Config, table: LineTable, demand: Demand = NO_DEMAND) -> Pre
     return Present(state, health, SITES[0])
 
 
-def measure(names: Names, table: LineTable, *, spill_over: bool = False) -> float:
-    """Prints the figures for these names, and returns the processor time of the search."""
-    config = Config.of(documents(names))
+def measure(names: Names, count: int, table: LineTable, *, spill_over: bool) -> float:
+    """Prints the figures for `count` such names, and returns the processor time of the search."""
+    config = Config.of(documents(names, count))
     compiled = healthy(config, table).state.compiled
     lines_of = {key: compiled.snapshot.steered[steered_key(key)].plan.lines for key in config.access_domains}
     counted = Counted(WINDOW, {(key, lines): [6] * len(lines) for key, lines in lines_of.items()}, 0)
     queries = divide(counted.counts, compiled, table).addresses
-    capacities = {site: int(HEADROOM * counted.rate(queries[site])) + 1 for site in SITES}
+    headroom = HEADROOM_WITH_SPILL_OVER if spill_over else HEADROOM
+    capacities = {site: ceil(headroom * counted.rate(queries[site])) for site in SITES}
     addresses = [config.addresses[site].model_copy(update={"capacity": capacities[site]}) for site in SITES]
     config = config.changed([*addresses, make("settings", by_line=True, spill_over=spill_over)], (), 2)
 
@@ -134,7 +140,7 @@ def measure(names: Names, table: LineTable, *, spill_over: bool = False) -> floa
         pass
     result = report(search, DEFAULT_ROWS, is_complete=True)
     search_seconds = time.process_time() - began
-    if not spill_over and not any(point.effect == "overload" for point in result.points):
+    if not any(point.effect == "overload" for point in result.points):
         sys.exit("no overload was found")
 
     began = time.process_time()
@@ -148,14 +154,26 @@ def measure(names: Names, table: LineTable, *, spill_over: bool = False) -> floa
     return search_seconds
 
 
+SETUPS = {
+    names.__name__: names for names in (shared_pools, own_pool_of_all_sites, own_primary_and_standby, own_pools_by_line)
+}
+
+
 def main() -> None:
-    """Measures all set-ups."""
+    """Measures the set-ups without and with spill-over."""
+    parser = argparse.ArgumentParser(prog="weak_points", description=__doc__)
+    parser.add_argument("--names", type=int, default=10_000, help="the number of access domains")
+    parser.add_argument("--only", choices=SETUPS, action="append", help="this set-up; default: all")
+    parser.add_argument("--spill-over", choices=("off", "on"), help="only this case; default: both")
+    arguments = parser.parse_args()
     table = with_provinces()
-    setups = shared_pools, own_pool_of_all_sites, own_primary_and_standby, own_pools_by_line
-    seconds = [measure(names, table) for names in setups]
-    seconds.append(measure(shared_pools, table, spill_over=True))
-    if max(seconds) > MAX_SECONDS:
-        sys.exit(f"a search took more than {MAX_SECONDS:g} s")
+    too_slow = []
+    for case, limit in (("off", MAX_SECONDS), ("on", MAX_SECONDS_WITH_SPILL_OVER)):
+        for title in arguments.only or SETUPS if arguments.spill_over in (None, case) else ():
+            if measure(SETUPS[title], arguments.names, table, spill_over=case == "on") > limit:
+                too_slow.append(f"{title} with spill-over {case} took more than {limit:g} s")
+    if too_slow:
+        sys.exit("; ".join(too_slow))
 
 
 if __name__ == "__main__":

@@ -25,6 +25,7 @@ from trunkline.impact.weak_points.overloads import percent_before
 from trunkline.impact.weak_points.search import Search
 from trunkline.reasons.reason import text
 from trunkline.results.checks import TaskState
+from trunkline.results.traffic import Load
 from trunkline.results.weak_points import FAILURE_KINDS, Failure
 from trunkline.snapshot.advance import advance
 from trunkline.snapshot.compile import steered_key
@@ -80,9 +81,15 @@ def random_search(chance: Random, *, spill_over: bool) -> tuple[Search, Present]
     return search, present
 
 
+def rates_of(load: Load) -> tuple[float, ...]:
+    """With spill-over, the search only estimates the rate at one node."""
+    return (load.summed.now, load.summed.rate) if load.spill_over else (load.summed.now, load.summed.rate, load.rate)
+
+
 @pytest.mark.slow
 @pytest.mark.parametrize("spill_over", [False, True])
 def test_lost_servers_and_overloads_are_those_that_simulate_shows(spill_over: bool) -> None:
+    tolerance = 0.1 if spill_over else 0.002  # shares are rounded to thousandths
     effects = []
     for seed in range(20):
         search, present = random_search(Random(seed), spill_over=spill_over)
@@ -99,12 +106,15 @@ def test_lost_servers_and_overloads_are_those_that_simulate_shows(spill_over: bo
                 overload = findings.get(("overload", failure))
                 loads = [load for load in simulation.traffic.addresses if load.name not in simulation.addresses_out]
                 overloaded = {
-                    load.name: load.rate
+                    load.name: rates_of(load)
                     for load in loads
                     if load.is_over_capacity and round(100 * load.used) > max(100, percent_before(load))
+                    if load.summed.gain > tolerance
                 }
-                reported = {load.name: load.rate for load in overload.loads} if overload else {}
-                assert reported == pytest.approx(overloaded, abs=0.002), (seed, failure)
+                reported = {load.name: rates_of(load) for load in overload.loads} if overload else {}
+                assert reported.keys() == overloaded.keys(), (seed, failure)
+                for overloaded_name, rates in overloaded.items():
+                    assert reported[overloaded_name] == pytest.approx(rates, abs=tolerance), (seed, failure)
 
                 loss = findings.get(("no_server", failure))
                 keys = {key for group in loss.groups for key in group.keys} if loss else set()

@@ -19,7 +19,7 @@ def render_loads(loads: Loads) -> Output:
     seconds = (loads.total or loads).seconds
     if not any(_is_worth_showing(load, seconds) for _, load in shown_loads):
         return
-    has_capacity = any(load.capacity for _, load in shown_loads)
+    has_capacity = any(load.limit or load.capacity_unknown for _, load in shown_loads)
     rows = table("traffic of", "queries/s", "capacity") if has_capacity else table("traffic of", "queries/s")
     for kind, load in shown_loads:
         cells: list[str | Text] = [f"{kind} {load.name}", _rates(load)]
@@ -45,8 +45,10 @@ def _rates(load: Load) -> str:
 
 
 def _capacity(load: Load) -> Text:
-    if not load.capacity:
-        return Text("")
+    if not load.limit:
+        return Text("unknown" if load.capacity_unknown else "")
+    if load.is_judged_by_learned:
+        return Text(f"{100 * load.used:.0f} % of {rate_text(load.limit)} (learned)", _style(load))
     scope = " at this node" if load.is_judged_at_one_node else ""
     return Text(f"{100 * load.used:.0f} % of {load.capacity:,}{scope}", _style(load))
 

@@ -57,7 +57,7 @@ def _capacity_used(t: Translator, load: Load) -> Markup:
     percent = round(100 * load.used)
     if load.is_judged_at_one_node:
         return span(t("{percent} % of capacity at this node", percent=percent), "load-used")
-    return span(t("{percent} % of capacity", percent=percent) if load.capacity else "", "load-used")
+    return span(t("{percent} % of capacity", percent=percent) if load.limit else "", "load-used")
 
 
 def _warnings(t: Translator, loads: Loads) -> Iterator[Markup]:

@@ -6,6 +6,7 @@ import asyncio
 import time
 from dataclasses import replace
 
+from trunkline.impact.learned import learned_capacities
 from trunkline.impact.present import Present
 from trunkline.node.node import Node
 
@@ -25,4 +26,6 @@ def present_without_queries(node: Node) -> Present:
 async def read_present(node: Node) -> Present:
     """The answers, health checks and counted queries of a node now. Raises NotReady before the first publication."""
     present = present_without_queries(node)
-    return replace(present, counted=await asyncio.to_thread(node.queries.read))
+    counted = await asyncio.to_thread(node.queries.read)
+    learned = await asyncio.to_thread(learned_capacities, present.state, counted, node.stated_loads.utilisation)
+    return replace(present, counted=counted, learned=learned)

@@ -91,8 +91,9 @@ def _publish(present: Present, config: Config) -> Transition:
 def _demand_for(present: Present, config: Config) -> Demand:
     """The demand for a forecast.
 
-    If the change turns on spill-over for a name, no demand has been agreed for that name yet, so the measured demand is
-    used instead. The forecast then shows the shares that spill-over will reach after its first steps.
+    If the change turns on spill-over for a name, no demand has been agreed for that name yet, so the measured demand
+    and the present capacities are used instead. The forecast then shows the shares that spill-over will reach after its
+    first steps.
     """
     compiled = present.state.compiled
     agreed = compiled.demand
@@ -101,4 +102,4 @@ def _demand_for(present: Present, config: Config) -> Demand:
         return agreed
     measured = present.counted.rates
     missing = {(key, lines): rates for (key, lines), rates in measured.items() if key not in agreed.lines_by_key}
-    return Demand({**agreed.rates, **missing}, agreed.capacities)
+    return replace(agreed, rates={**agreed.rates, **missing}, capacities={**present.learned, **agreed.capacities})

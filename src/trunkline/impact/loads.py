@@ -2,9 +2,10 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable
-from dataclasses import dataclass
+from collections.abc import Iterable, Mapping
+from dataclasses import dataclass, replace
 
+from trunkline.documents.capacity import states_utilisation
 from trunkline.impact.counted import Counted
 from trunkline.impact.traffic import Divided, divide
 from trunkline.lines.table import LineTable
@@ -76,7 +77,18 @@ class Distribution:
         )
 
 
-def changed_loads(counted: Counted, old: EngineState, new: EngineState) -> Loads:
+def with_learned(load: Load, compiled: Compiled, learned: Mapping[str, float]) -> Load:
+    """The load of an address with its `learned` capacity, if its server states its load."""
+    address = compiled.config.addresses.get(load.name)
+    if address is None or not states_utilisation(address, compiled.config):
+        return load
+    if load.name not in learned:
+        return replace(load, capacity_unknown=not load.capacity)
+    capacity = float(f"{learned[load.name]:.6g}")
+    return replace(load, learned_capacity=capacity, spill_over=load.name in compiled.spill_addresses)
+
+
+def changed_loads(counted: Counted, old: EngineState, new: EngineState, learned: Mapping[str, float]) -> Loads:
     """The addresses and pools whose query rate or capacity would change if the answers changed from `old` to `new`."""
     before = Distribution.of(counted, old.compiled, old.compiler.table)
     after = Distribution.of(counted, new.compiled, new.compiler.table)
@@ -85,7 +97,7 @@ def changed_loads(counted: Counted, old: EngineState, new: EngineState) -> Loads
         load = before.address(name, after)
         present = before.address(name)
         if _has_changed(load) or (load.capacity, load.spill_over) != (present.capacity, present.spill_over):
-            address_loads.append(load)
+            address_loads.append(with_learned(load, new.compiled, learned))
     pool_loads = (before.pool(name, after) for name in before.total.pools.keys() | after.total.pools.keys())
     return before.loads(address_loads, filter(_has_changed, pool_loads), after)
 

@@ -2,7 +2,8 @@
 
 from __future__ import annotations
 
-from dataclasses import dataclass
+from collections.abc import Mapping
+from dataclasses import dataclass, field
 from functools import cached_property
 
 from trunkline.documents.config import Config
@@ -28,6 +29,8 @@ class Present:
     counted: Counted = NO_QUERIES
     waiting: Config | None = None
     """The stored configuration, while a staged rollout holds it back at this node."""
+    learned: Mapping[str, float] = field(default_factory=dict)
+    """See `learned_capacities`."""
 
     @cached_property
     def checks(self) -> AssumedChecks:

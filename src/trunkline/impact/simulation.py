@@ -76,7 +76,7 @@ def simulate_failures(
         fallen_back=tuple(_fallbacks(before.compiled, after.compiled, sorted(keys))),
         brake=str(refusal or ""),
         brake_reason=refusal,
-        traffic=changed_loads(present.counted, before, after),
+        traffic=changed_loads(present.counted, before, after, present.learned),
         down_for=down_lines_by_address,
         ignored_cuts=tuple(name for name, cut in cuts.items() if cut.verdicts and name not in noticed),
         unchecked_for={name: cut.unchecked_lines for name, cut in cuts.items() if cut.unchecked_lines},

@@ -18,6 +18,9 @@ SPILL_OVERLOAD_SHARE = 1.1
 SPILL_RECOVERY_SHARE = 1.05
 """With spill-over, an overload ends below this share of the capacity, and only a higher load gets a warning."""
 
+MAX_NAMED = 5
+"""The most addresses that a note names."""
+
 ROUNDING_ERROR = 0.0025
 """Rates are rounded, so two equal changes of a rate can appear to differ by up to this many queries per second."""
 
@@ -51,6 +54,10 @@ class Load:
     Only an address has a `capacity`. If an access domain with `spill_over` uses the address, the capacity is for the
     queries of all nodes, and otherwise for those of this node. `warning` is set when the rate reaches 80 % of the
     capacity. With spill-over, which fills addresses on purpose, that threshold is 105 %.
+
+    Previews also have the `learned_capacity` of a server that states its load: the queries of all nodes at which it
+    would state 100 %. The capacity that is fuller counts. With `capacity_unknown`, the server states its load, but has
+    no capacity of either kind yet.
     """
 
     name: str
@@ -59,13 +66,18 @@ class Load:
     capacity: int | None = None
     total: Rates | None = None
     spill_over: bool = False
+    learned_capacity: float | None = None
+    capacity_unknown: bool = False
     warning: Reason | None = field(default=None, init=False)
 
     def __post_init__(self) -> None:
         if self.used >= (SPILL_RECOVERY_SHARE if self.spill_over else NEARLY_FULL):
             rate = rate_text(self._judged_rate)
             figures = {"rate": rate, "percent": round(100 * self.used), "capacity": self.capacity}
-            if self.is_judged_at_one_node:
+            if self.is_judged_by_learned:
+                code = "learned_capacity_needed"
+                figures["capacity"] = rate_text(self.limit)
+            elif self.is_judged_at_one_node:
                 code = "node_capacity_used" if self.then is None else "node_capacity_needed"
             else:
                 code = "capacity_used" if self.then is None else "capacity_needed"
@@ -84,12 +96,25 @@ class Load:
     @property
     def is_judged_at_one_node(self) -> bool:
         """Whether there are several nodes, and the capacity is for the queries of one of them."""
-        return bool(self.total and self.capacity) and not self.spill_over
+        return bool(self.total and self.capacity) and not (self.spill_over or self.is_judged_by_learned)
+
+    @property
+    def is_judged_by_learned(self) -> bool:
+        """Whether the learned capacity counts, because there is no other or it is the fuller one."""
+        if not (self.learned_capacity and self.capacity):
+            return bool(self.learned_capacity)
+        rate = self.summed.rate if self.spill_over else self.rate
+        return self.summed.rate / self.learned_capacity > rate / self.capacity
+
+    @property
+    def limit(self) -> float:
+        """The capacity that counts; 0 if there is none."""
+        return (self.learned_capacity if self.is_judged_by_learned else self.capacity) or 0
 
     @property
     def used(self) -> float:
         """The share of the capacity that is in use, after the change if there is one; 0 without a capacity."""
-        return self._judged_rate / self.capacity if self.capacity else 0.0
+        return self._judged_rate / self.limit if self.limit else 0.0
 
     @property
     def is_over_capacity(self) -> bool:
@@ -98,7 +123,7 @@ class Load:
 
     @property
     def _judged_rate(self) -> float:
-        return self.summed.rate if self.spill_over else self.rate
+        return self.rate if self.is_judged_at_one_node else self.summed.rate
 
 
 @dataclass(frozen=True)
@@ -162,6 +187,9 @@ class Loads:
             notes.append(Reason("traffic_missing", nodes=self.total.missing))
         if any(load.is_judged_at_one_node for load in self.addresses):
             notes.append(Reason("traffic_capacity_per_node"))
+        if unknown := sorted(load.name for load in self.addresses if load.capacity_unknown):
+            more = len(unknown[MAX_NAMED:]) or None
+            notes.append(Reason("traffic_capacity_unknown", names=tuple(unknown[:MAX_NAMED]), more=more))
         if covered.estimated:
             notes.append(Reason("traffic_estimated", rate=rate_text(covered.estimated)))
         if covered.sticky:

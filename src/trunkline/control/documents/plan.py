@@ -94,7 +94,7 @@ def _plan(present: Present, prepared: PreparedChange) -> Plan:
         warnings=warnings,
         answers_when_up=last.answers_when_up(),
         zones=zone_changes(prepared.before.zones, changes, last.before.state.compiled, last.after.state.compiled),
-        traffic=changed_loads(present.counted, first.before.state, first.after.state),
+        traffic=changed_loads(present.counted, first.before.state, first.after.state, present.learned),
         servers=_server_names((*answers, *later_answers), *sides),
         harm=with_lost_settings(harm, prepared.before.settings, prepared.after.settings),
         answers_after_rollout=later_answers,

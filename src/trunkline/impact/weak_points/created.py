@@ -88,7 +88,7 @@ def _find_created(before: Present, after: Present, keys: Collection[str], create
 
     queried_groups = {new.groups.by_key[key] for key, _ in after.counted.counts if key in new.groups.by_key}
     addresses = {name for group in queried_groups for name in group.addresses}
-    if any(new.config.addresses[name].capacity for name in addresses):
+    if any(new.config.addresses[name].capacity or name in after.learned for name in addresses):
         yield from _find_overloads(before, after, addresses, created)
 
 
@@ -153,11 +153,11 @@ def _find_overloads(before: Present, after: Present, addresses: Collection[str],
     warning.
     """
     new = Search(after, addresses)
-    yield from new.steps(_queried_users(new, addresses), ["server"])
+    yield from new.steps(_queried_users(after, addresses), ["server"])
     if not any(_overloads(new.findings)):
         return
     old = Search(before)
-    yield from old.steps(_queried_users(old, addresses), ["server"])
+    yield from old.steps(_queried_users(before, addresses), ["server"])
     known = {load.name for finding in _overloads(old.findings) for load in finding.loads}
     for finding in sorted(_overloads(new.findings), key=lambda finding: -finding.loads[0].used):
         loads = tuple(load for load in finding.loads if load.name not in known and percent_before(load) <= 100)
@@ -166,10 +166,14 @@ def _find_overloads(before: Present, after: Present, addresses: Collection[str],
             known.update(load.name for load in loads)
 
 
-def _queried_users(search: Search, addresses: Iterable[str]) -> Iterable[str]:
-    """The keys of the access domains that have queries and use one of these addresses."""
-    users = search.config.dependent_names([(Address.kind, name) for name in addresses]).get(AccessDomain.kind, ())
-    return dict.fromkeys(key for key, _ in search.counted.counts if key in users)
+def _queried_users(present: Present, addresses: Collection[str]) -> Iterable[str]:
+    """The keys of the access domains that have queries, and use these addresses or compete for them."""
+    config = present.state.config
+    competitions = present.state.compiled.spill.competitions.of(config).all
+    connected = (competition.addresses for competition in competitions)
+    names = set(addresses).union(*(names for names in connected if any(name in addresses for name in names)))
+    users = config.dependent_names([(Address.kind, name) for name in names]).get(AccessDomain.kind, ())
+    return dict.fromkeys(key for key, _ in present.counted.counts if key in users)
 
 
 def _overloads(findings: Iterable[Finding]) -> Iterator[Finding]:

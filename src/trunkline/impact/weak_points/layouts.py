@@ -8,19 +8,21 @@ access domains with the same layout and the same addresses. `steering.choose` ru
 from __future__ import annotations
 
 from collections import defaultdict
-from collections.abc import Hashable, Iterable, Mapping, Sequence
+from collections.abc import Callable, Hashable, Iterable, Mapping, Sequence
 from dataclasses import dataclass, field
 from functools import cache, cached_property, partial
 from operator import add, attrgetter
 from typing import NamedTuple
 
 from trunkline.documents.access_domain import AccessDomain, SteeringSettings
+from trunkline.documents.capacity import wants_spill_over
 from trunkline.documents.config import Config
 from trunkline.documents.document import Document
 from trunkline.documents.pool import Pool
 from trunkline.health.availability import Availability, pool_status
 from trunkline.health.demand import Lines
 from trunkline.health.status import Status
+from trunkline.impact.weak_points.balance import Reach
 from trunkline.lines.catalogue import DEFAULT
 from trunkline.lines.table import LineTable
 from trunkline.policies import find_policy
@@ -28,7 +30,9 @@ from trunkline.snapshot.compile import Choices
 from trunkline.snapshot.counted_clients import ClassesByView, CountedClients
 from trunkline.snapshot.views import View, Views, view_of
 from trunkline.steering.candidates import AnswerKey, Owner, active_member, answer_key, ranking_of
-from trunkline.steering.choose import choose_for_each, configured_lines, split_lines
+from trunkline.steering.choose import choose_for_each, configured_lines, seen_by, split_lines
+from trunkline.steering.shares import Share, shares
+from trunkline.steering.spill_order import SpillOrder
 
 _WITHOUT_EFFECT_ON_CHOICES = {"ttl", "alert_mode", "alert_groups", "alert_events", *Document.model_fields}
 
@@ -38,8 +42,11 @@ _pool_order = attrgetter("serial", "pool")
 _address_order = attrgetter("serial", "address")
 
 
-Moves = Mapping[int, Sequence[float]]
-"""For the address at each position: the part of each counted line's queries that it gains. Losses are negative."""
+Positions = tuple[int, ...]
+"""The positions of the addresses that some clients can get. Only with spill-over there are several."""
+
+Moves = Mapping[Positions, Sequence[float]]
+"""For the addresses at these positions: the part of each counted line's queries that they gain. Losses are negative."""
 
 
 def steering_of(status: Status) -> Hashable:
@@ -60,7 +67,11 @@ class Trial:
     """The position of each address of the layout's example."""
     clients: CountedClients
     before: Trial | None = None
+    alternatives: Callable[[View, Share], Iterable[str]] | None = None
+    """Finds the addresses to which some clients can spill over; None without spill-over."""
     _parts: dict[Lines, list[dict[int, float]]] = field(default_factory=dict)
+    _reaches: dict[Lines, list[dict[Positions, float]]] = field(default_factory=dict)
+    _reaches_by_choice: dict[int, list[tuple[Positions, float]]] = field(default_factory=dict)
     _moves: dict[Lines, Moves] = field(default_factory=dict)
     _parts_by_choice: dict[int | None, dict[int, float]] = field(default_factory=dict)
 
@@ -103,16 +114,23 @@ class Trial:
             self._parts[counted_lines] = [self._parts_of(classes) for classes in self.classes(counted_lines)]
         return self._parts[counted_lines]
 
+    def reaches(self, counted_lines: Lines) -> list[dict[Positions, float]]:
+        """Like `parts`, but by all addresses that the clients can get."""
+        if counted_lines not in self._reaches:
+            view_parts = self.clients.view_parts(counted_lines, frozenset(self.choices))
+            self._reaches[counted_lines] = [self._reaches_of(parts) for parts in view_parts]
+        return self._reaches[counted_lines]
+
     def moves(self, counted_lines: Lines) -> Moves:
         """How the failure moves queries between the addresses."""
         if counted_lines not in self._moves:
-            old_parts = (self.before or self).parts(counted_lines)
-            moves: defaultdict[int, list[float]] = defaultdict(lambda: [0.0] * len(counted_lines))
-            for index, (old, new) in enumerate(zip(old_parts, self.parts(counted_lines), strict=True)):
+            old_parts = (self.before or self).reaches(counted_lines)
+            moves: defaultdict[Positions, list[float]] = defaultdict(lambda: [0.0] * len(counted_lines))
+            for index, (old, new) in enumerate(zip(old_parts, self.reaches(counted_lines), strict=True)):
                 if old == new:
                     continue
-                for position in old.keys() | new.keys():
-                    moves[position][index] = new.get(position, 0) - old.get(position, 0)
+                for positions in old.keys() | new.keys():
+                    moves[positions][index] = new.get(positions, 0) - old.get(positions, 0)
             self._moves[counted_lines] = dict(moves)
         return self._moves[counted_lines]
 
@@ -120,6 +138,29 @@ class Trial:
         """The classes of clients whose queries are counted under each line."""
         classes = self.clients.classes(counted_lines, frozenset(self.choices))
         return [classes.get(line) or classes[DEFAULT] for line in counted_lines]
+
+    def _reaches_of(self, view_parts: Mapping[View, float]) -> dict[Positions, float]:
+        """The part of these clients' queries that each set of addresses gets."""
+        views_by_choice = {id(self.choices[view]): view for view in view_parts}
+        if len(views_by_choice) == 1:  # the part is then exactly 1, so that no rounding error counts as a move
+            view_parts = dict.fromkeys(views_by_choice.values(), 1.0)
+        reaches: dict[Positions, float] = {}
+        for view, view_part in view_parts.items():
+            for positions, part in self._reaches_for(view):
+                reaches[positions] = reaches.get(positions, 0) + view_part * part
+        return reaches
+
+    def _reaches_for(self, view: View) -> list[tuple[Positions, float]]:
+        """Clients with the same choice can get the same addresses, although perhaps in another order."""
+        choice = self.choices[view]
+        if id(choice) not in self._reaches_by_choice:
+            reaches = []
+            for share in shares(choice):
+                others = self.alternatives(view, share) if self.alternatives and not choice.lacks_server else ()
+                positions = sorted(self.positions[name] for name in (share.address, *others))
+                reaches.append((tuple(positions), share.part))
+            self._reaches_by_choice[id(choice)] = reaches
+        return self._reaches_by_choice[id(choice)]
 
     def _parts_of(self, classes: ClassesByView) -> dict[int, float]:
         """The part of these clients' queries that the address at each position gets. If they all have the same choice,
@@ -129,8 +170,8 @@ class Trial:
         if shared_choice in self._parts_by_choice:
             return self._parts_by_choice[shared_choice]
         parts: dict[int, float] = {}
-        shares, _ = self.clients.shares(self.choices, classes)
-        for share in shares:
+        combined_shares, _ = self.clients.shares(self.choices, classes)
+        for share in combined_shares:
             position = self.positions[share.address]
             parts[position] = parts.get(position, 0) + share.part
         if shared_choice is not None:
@@ -155,6 +196,7 @@ class Layout:
         """The lines for which the search tries a failure of the path to each address."""
         policies = {example.policy, *(pool.policy for pool in self._pools)}
         self.is_ranked = any(find_policy(policy).by_time for policy in policies)
+        self._order = SpillOrder(example, groups.config) if wants_spill_over(example, groups.config) else None
         self.healthy = self._decide(statuses={}, before=None)
         """The trial without any further failure."""
 
@@ -171,7 +213,12 @@ class Layout:
         lines = before.lines if before else self.path_lines | configured_lines(self.example, config)
         lines |= split_lines(self.example, config, availability)
         choices = choose_for_each(self.example, self._views(lines).distinct, config, availability)
-        return Trial(choices, lines, self._positions, self._clients, before)
+        alternatives = partial(self._alternatives, self._order, availability) if self._order else None
+        return Trial(choices, lines, self._positions, self._clients, before, alternatives)
+
+    def _alternatives(self, order: SpillOrder, availability: Availability, view: View, share: Share) -> list[str]:
+        seen = seen_by(view, self.example, self._config, availability)
+        return [target.address for tier in order.after(view, share.pool, share.address, seen) for target in tier]
 
 
 @dataclass(eq=False)
@@ -188,6 +235,7 @@ class Group:
     """The queries of all these access domains on each counted line, at all nodes."""
     local_counts: dict[Lines, Sequence[float]] = field(default_factory=dict)
     """The part of `counts` at this node; empty if there is only one node."""
+    _reaches: dict[Positions, Reach] = field(default_factory=dict)
 
     @cached_property
     def positions(self) -> dict[str, int]:
@@ -199,6 +247,12 @@ class Group:
         """The entries of `counts` and `local_counts`, each preceded by whether it counts only this node."""
         totals = [(False, lines, queries) for lines, queries in self.counts.items()]
         return totals + [(True, lines, queries) for lines, queries in self.local_counts.items()]
+
+    def reach(self, positions: Positions) -> Reach:
+        """The addresses at these positions."""
+        if positions not in self._reaches:
+            self._reaches[positions] = tuple(sorted([self.addresses[position] for position in positions]))
+        return self._reaches[positions]
 
     def count(self, lines: Lines, queries: Sequence[float], *, is_local: bool) -> None:
         """Adds the queries of an access domain."""
@@ -253,8 +307,8 @@ class Groups:
         refs = sorted(domain.pools, key=_pool_order)
         pool_names = [ref.pool for ref in refs]
         contents = tuple([self._content_of(name) for name in pool_names])  # a list is faster than a generator
-        shares = tuple([(ref.weight, ref.lines) for ref in refs])
-        settings = _domain_fields(domain), shares, self._stored_order(domain, pool_names)
+        members = tuple([(ref.weight, ref.lines) for ref in refs])
+        settings = _domain_fields(domain), members, self._stored_order(domain, pool_names)
         stored = self.config.last_good.get(domain.key) if domain.all_down == "last_good" else None
         last_good = stored.addresses if stored else None
         group_key = settings, contents, last_good
@@ -289,8 +343,8 @@ class Groups:
             pool = self.config.pools[name]
             refs = sorted(pool.addresses, key=_address_order)
             addresses = tuple([ref.address for ref in refs])
-            shares = tuple([(ref.weight, ref.lines) for ref in refs])
-            content = _PoolContent((_pool_fields(pool), shares, self._stored_order(pool, addresses)), addresses)
+            members = tuple([(ref.weight, ref.lines) for ref in refs])
+            content = _PoolContent((_pool_fields(pool), members, self._stored_order(pool, addresses)), addresses)
             self._pool_contents[name] = content
         return content
 

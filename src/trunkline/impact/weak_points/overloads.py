@@ -3,36 +3,36 @@
 from __future__ import annotations
 
 from collections import defaultdict
-from collections.abc import Callable, Collection, Container, Hashable, Iterable, Mapping
+from collections.abc import Container, Hashable, Iterable, Mapping
+from dataclasses import replace
 from functools import cached_property
 from itertools import chain
 from operator import mul
 
-from trunkline.documents.capacity import spills_over
-from trunkline.health.address_status import Verdicts
+from trunkline.documents.capacity import has_limit
 from trunkline.health.demand import Lines
 from trunkline.health.status import Status
-from trunkline.impact.counted import Counted
-from trunkline.impact.loads import Distribution
-from trunkline.impact.traffic import Divided
-from trunkline.impact.weak_points.condensed import condensed
+from trunkline.impact.loads import Distribution, with_learned
+from trunkline.impact.present import Present
+from trunkline.impact.weak_points.balance import Balance, Reach
 from trunkline.impact.weak_points.layouts import Group, Trial, steering_of
 from trunkline.reasons.reason import Reason
-from trunkline.results.traffic import Load
-from trunkline.snapshot.advance import advance
-from trunkline.snapshot.state import EngineState
+from trunkline.results.traffic import Load, Rates
+
+MIN_INCREASE = 1.001
+"""An overload that exists without a failure must grow by more than this factor to count as its effect."""
 
 Clients = frozenset[int]
 """Classes of clients, by their numbers in the line table."""
 
-Target = tuple[str, bool]
-"""The name of an address, and whether only its queries at this node are meant. Without spill-over, only these local
-queries count against its capacity."""
+Target = tuple[Reach, bool]
+"""The addresses that some clients can get, and whether only their queries at this node are meant. Without spill-over,
+it is one address, and only these local queries count against its `capacity`."""
 
 
 class Gains:
-    """The queries that a failure moves without spill-over: what each address gains or loses, and the groups that these
-    queries belong to."""
+    """The queries that a failure moves: what each set of addresses gains or loses, and the groups that these queries
+    belong to."""
 
     def __init__(self) -> None:
         self.by_address: defaultdict[Target, float] = defaultdict(float)
@@ -42,9 +42,9 @@ class Gains:
         """Adds the queries of these groups, whose choices after the failure are those of `trial`."""
         for group in groups:
             for is_local, lines, queries in group.all_counts:
-                for position, parts in trial.moves(lines).items():
+                for positions, parts in trial.moves(lines).items():
                     if gain := sum(map(mul, queries, parts)):
-                        self.by_address[group.addresses[position], is_local] += gain
+                        self.by_address[group.reach(positions), is_local] += gain
                         self.groups[group] = None
 
     def update(self, other: Gains) -> None:
@@ -68,45 +68,48 @@ class ServerGains:
 
 
 class Overloads:
-    """The queries of each address without spill-over, and how failures change them.
+    """The queries of the addresses, and how failures change them. Only overloads of `addresses` are reported."""
 
-    Spill-over changes nothing while all addresses are within their capacity. So the answers are compiled (as in
-    `simulate`) only for failures after which an address exceeds its capacity.
-    """
-
-    def __init__(self, state: EngineState, counted: Counted, addresses: Container[str]) -> None:
+    def __init__(self, present: Present, addresses: Container[str]) -> None:
         self._addresses = addresses
-        self._state = state
-        self._config = state.compiled.config
-        self._counted = counted
-        self._queries: defaultdict[Target, float] = defaultdict(float)
-        self._limited: set[str] = set()
-        """The addresses with a capacity."""
-        self._spills = False
-        """Whether any access domain with queries uses spill-over."""
+        self._state = present.state
+        self._config = present.state.config
+        self._counted = present.counted
+        self._learned = present.learned
+        self._queries: defaultdict[Reach, float] = defaultdict(float)
+        """The queries of all nodes without a failure."""
+        self._with_limit: set[str] = set()
+        """The addresses of queried access domains that can be full, even if their capacity is unknown."""
+        self._capacities: dict[str, float] = {}
+        """The known capacities among them, in queries per second."""
+        self.is_possible = False
+        """Whether the capacity of any of `addresses` is known, and an access domain with queries uses it."""
         self._server_gains: defaultdict[str, ServerGains] = defaultdict(ServerGains)
         self._cut_off: dict[Hashable, Clients] = {}
         """The clients to which an address with a certain status is unavailable. The key is `steering_of(status)`."""
         self._clients_by_line: dict[Lines, list[Clients]] = {}
         self._client_sets: dict[Clients, Clients] = {}
-
-    @property
-    def is_possible(self) -> bool:
-        """Whether any access domain with queries has an address with a capacity."""
-        return bool(self._limited)
+        self._present_loads: dict[str, Load] = {}
 
     def add(self, group: Group) -> None:
-        """Adds the present queries of a group."""
+        """Adds the present queries of a group. All groups must be added before the first failure is tried."""
         if not group.counts:
             return
-        self._spills = self._spills or spills_over(self._config.access_domains[group.keys[0]], self._config)
         for name in group.addresses:
-            if self._config.addresses[name].capacity and name in self._addresses:
-                self._limited.add(name)
-        for is_local, lines, queries in group.all_counts:
-            for count, parts in zip(queries, group.layout.healthy.parts(lines), strict=True):
-                for position, part in parts.items():
-                    self._queries[group.addresses[position], is_local] += count * part
+            if name not in self._with_limit and has_limit(self._config.addresses[name], self._config):
+                self._add_limit(name)
+        for lines, queries in group.counts.items():
+            for count, parts in zip(queries, group.layout.healthy.reaches(lines), strict=True):
+                for positions, part in parts.items():
+                    self._queries[group.reach(positions)] += count * part
+
+    def _add_limit(self, name: str) -> None:
+        self._with_limit.add(name)
+        idle = Load(name, 0, capacity=self._config.addresses[name].capacity)
+        load = with_learned(idle, self._state.compiled, self._learned)
+        if known := [capacity for capacity in (load.capacity, load.learned_capacity) if capacity]:
+            self._capacities[name] = min(known)
+            self.is_possible = self.is_possible or name in self._addresses
 
     def add_server_trial(self, server: str, trial: Trial, groups: Iterable[Group]) -> None:
         """Remembers which queries of these groups the failure of a server moves. `path_gains` uses this later."""
@@ -117,11 +120,12 @@ class Overloads:
                 continue
             for is_local, lines, queries in group.all_counts:
                 clients = self._counted_clients(trial, lines)
-                for position, parts in trial.moves(lines).items():
+                for positions, parts in trial.moves(lines).items():
+                    target = group.reach(positions), is_local
                     for index, gain in enumerate(map(mul, queries, parts)):
                         if gain:
                             of_clients = gains.by_clients[clients[index]]
-                            of_clients.by_address[group.addresses[position], is_local] += gain
+                            of_clients.by_address[target] += gain
                             of_clients.groups[group] = None
 
     def path_gains(self, server: str, status: Status) -> tuple[Gains, list[Group]] | None:
@@ -152,55 +156,76 @@ class Overloads:
             self._clients_by_line[lines] = [self._client_sets.setdefault(clients, clients) for clients in sets]
         return self._clients_by_line[lines]
 
-    def after(self, statuses: Mapping[str, Status], verdicts: Callable[[], Verdicts], gains: Gains) -> list[Load]:
+    def after(self, statuses: Mapping[str, Status], gains: Gains) -> list[Load]:
         """The overloads if addresses get these statuses: the working addresses that gain queries and exceed their
-        capacity, the fullest first. `verdicts` returns the verdicts that lead to the statuses."""
-        loads = self._loads(gains.by_address)
-        if self._spills and any(load.used > 1 for load in loads):
-            loads = self._compiled_loads(statuses.keys(), verdicts())
+        capacity, the fullest first."""
         failed = {name for name, status in statuses.items() if not status.anywhere.available}
-        overloads = [load for load in loads if _is_overloaded(load) and load.name not in failed]
+        loads = [*self._without_spill_over(gains.by_address), *self._with_spill_over(gains.by_address)]
+        overloads = [load for load in loads if load.name not in failed and _is_overloaded(load)]
         return sorted(overloads, key=lambda load: (-load.used, load.name))
 
-    def _loads(self, gains: Mapping[Target, float]) -> list[Load]:
-        """The loads before spill-over of the addresses that gain or lose queries. If spill-over is in use, all
-        addresses with a capacity are included, because one that is already full passes queries on."""
-        names = self._limited if self._spills else self._limited.intersection(name for name, _ in gains)
-        before = self._distribution(names, {})
-        after = self._distribution(names, gains)
-        return [before.address(name, after) for name in names]
+    def _without_spill_over(self, gains: Mapping[Target, float]) -> Iterable[Load]:
+        """The loads of the addresses that gain queries and cannot pass them on."""
+        spill_addresses = self._state.compiled.spill_addresses
+        names = {reach[0] for (reach, _), gain in gains.items() if len(reach) == 1 and gain > 0}
+        for name in names:
+            if name in self._capacities and name in self._addresses and name not in spill_addresses:
+                load = self._present_load(name)
+                gain = self._counted.rate(gains.get(((name,), False), 0))
+                local_gain = self._counted.local.rate(gains.get(((name,), True), 0)) if load.total else gain
+                yield _with_rates(load, load.summed.now + gain, load.now + local_gain)
 
-    def _distribution(self, names: Collection[str], gains: Mapping[Target, float]) -> Distribution:
-        def divided(*, is_local: bool) -> Divided:
-            queries = {name: self._queries[name, is_local] + gains.get((name, is_local), 0) for name in names}
-            return Divided(queries, pools={}, estimated=0)
+    def _with_spill_over(self, gains: Mapping[Target, float]) -> Iterable[Load]:
+        """The loads of the addresses that spill-over cannot keep within their capacity, if the failure raises them."""
+        balance, before = self._balance
+        summed_gains = {reach: gain for (reach, is_local), gain in gains.items() if not is_local}
+        for name, queries in balance.overloads_with(summed_gains).items():
+            if name in self._addresses and queries > before.get(name, 0) * MIN_INCREASE:
+                load = self._present_load(name)
+                rate = self._counted.rate(queries)
+                local_part = load.now / load.summed.now if load.summed.now else self._local_part
+                yield _with_rates(load, rate, rate * local_part)
 
-        total = divided(is_local=False)
-        local = divided(is_local=True) if self._counted.sources else total
-        return Distribution(self._counted, self._state.compiled, local, total)
+    @cached_property
+    def _balance(self) -> tuple[Balance, Mapping[str, float]]:
+        """The queries of the addresses with spill-over, and the overloads among them without a failure."""
+        spill_addresses = self._state.compiled.spill_addresses
+        seconds = self._counted.seconds
+        balance = Balance({name: rate * seconds for name, rate in self._capacities.items() if name in spill_addresses})
+        balance.add(self._queries)
+        return balance, balance.overloads()
+
+    @cached_property
+    def _local_part(self) -> float:
+        """The part of all queries that this node gets."""
+        local, total = (side.rate(sum(map(sum, side.counts.values()))) for side in (self._counted.local, self._counted))
+        return local / total if total else 0.0
+
+    @cached_property
+    def _distribution(self) -> Distribution:
+        return Distribution.of(self._counted, self._state.compiled, self._state.compiler.table)
+
+    def _present_load(self, name: str) -> Load:
+        if name not in self._present_loads:
+            load = self._distribution.address(name)
+            self._present_loads[name] = with_learned(load, self._state.compiled, self._learned)
+        return self._present_loads[name]
 
     @property
     def notes(self) -> tuple[Reason, ...]:
-        """Notes for users on what the counted queries cover."""
-        present = self._distribution(self._limited, {})
-        return present.loads(map(present.address, self._limited), ()).notes
-
-    def _compiled_loads(self, names: Collection[str], verdicts: Verdicts) -> list[Load]:
-        state, before = self._condensed
-        compiled = advance(state, verdicts=verdicts, changed=names).state.compiled
-        after = Distribution.of(before.counted, compiled, state.compiler.table)
-        return [before.address(name, after) for name in self._limited]
-
-    @cached_property
-    def _condensed(self) -> tuple[EngineState, Distribution]:
-        state, counted = condensed(self._state, self._counted)
-        return state, Distribution.of(counted, state.compiled, state.compiler.table)
+        """Notes for users on what the counted queries cover, and on unknown capacities."""
+        return self._distribution.loads(map(self._present_load, self._with_limit), ()).notes
 
 
 def percent_before(load: Load) -> int:
     """The percentage of an address's capacity that is in use without the failure."""
-    rate = load.summed.now if load.spill_over else load.now
-    return round(100 * rate / load.capacity) if load.capacity else 0
+    return round(100 * _with_rates(load, load.summed.now, load.now).used)
+
+
+def _with_rates(load: Load, rate: float, local_rate: float) -> Load:
+    """The load with these rates after a failure, for all nodes and for this one."""
+    total = Rates(load.total.now, round(rate, 3)) if load.total else None
+    return replace(load, then=round(local_rate, 3), total=total)
 
 
 def _is_overloaded(load: Load) -> bool:

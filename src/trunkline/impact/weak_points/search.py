@@ -84,7 +84,7 @@ class Search:
         checked_lines = [line for line, _ in location_lines(self.config)] if self.config.settings.by_line else []
         path_lines = frozenset(main_lines(checked_lines))
         self.groups = Groups(self.config, state.availability, state.compiler.table, path_lines)
-        self.overloads = Overloads(state, counted, self._addresses)
+        self.overloads = Overloads(present, self._addresses)
         self._state = state
         self._checks = present.checks
         self._groups_of: defaultdict[str, list[Group]] = defaultdict(list)
@@ -310,11 +310,7 @@ class Search:
         return any(earlier.includes(loss) for earlier in self._losses.get(group, ()))
 
     def _note_overloads(self, failures: tuple[Failure, ...], statuses: Mapping[str, Status], gains: Gains) -> None:
-        def verdicts() -> Verdicts:
-            by_address = [self._verdicts(name, lines) for name, lines in self._cut_lines(failures).items()]
-            return {task: verdict for of_address in by_address for task, verdict in of_address.items()}
-
-        loads = self.overloads.after(statuses, verdicts, gains)
+        loads = self.overloads.after(statuses, gains)
         if len(failures) == 1:
             self._overloaded_by[failures[0]] = {load.name for load in loads}
         else:
@@ -322,20 +318,7 @@ class Search:
             loads = [load for load in loads if load.name not in known]
         if loads:
             rate = round(sum(load.summed.rate for load in loads), 3)
-            groups = gains.groups | dict.fromkeys(self._groups_that_spill_to(statuses))
-            self.findings.append(Finding("overload", failures, [*groups], rate, loads=tuple(loads)))
-
-    def _groups_that_spill_to(self, names: Iterable[str]) -> Iterator[Group]:
-        """The groups for which spill-over gives one of these addresses a share now."""
-        compiled = self._state.compiled
-        if not compiled.spill.spilling:
-            return
-        for name in names:
-            for group in self._groups_of[name]:
-                choices = compiled.choices[group.keys[0]].values()
-                shares = (share for choice in choices if choice.spill for share in choice.spill.shares)
-                if any(share.address == name and share.per_mille for share in shares):
-                    yield group
+            self.findings.append(Finding("overload", failures, [*gains.groups], rate, loads=tuple(loads)))
 
     def _note_unnoticed(self, failure: Failure) -> None:
         """Notes a server or a path whose failure changes no status. A path counts only if clients use it now."""

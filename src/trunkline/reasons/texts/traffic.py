@@ -11,6 +11,10 @@ TEXTS = {
         "{name} would get {rate} queries/s, {percent} % of its capacity of {capacity}",
         "{name} 每秒将承担 {rate} 次查询，为其容量（{capacity}）的 {percent}%",
     ),
+    "learned_capacity_needed": Text(
+        "{name} would get {rate} queries/s, {percent} % of the capacity of {capacity} that its stated load implies",
+        "{name} 每秒将承担 {rate} 次查询，为根据其上报负载推算的容量（{capacity}）的 {percent}%",
+    ),
     "node_capacity_used": Text(
         "{name} gets {rate} queries/s at this node, {percent} % of its capacity of {capacity} for one node",
         "{name} 在本节点每秒承担 {rate} 次查询，为其单节点容量（{capacity}）的 {percent}%",
@@ -73,6 +77,11 @@ TEXTS = {
     "traffic_capacity_per_node": Text(
         "without spill-over, a capacity is for one node, and is compared with this node's queries",
         "未启用溢出时，容量针对单个节点，与本节点的查询量比较",
+    ),
+    "traffic_capacity_unknown": Text(
+        "the capacity of {names}[ and {more} more] is unknown, because it cannot be learned from too few queries or "
+        "a stated load below 20 %",
+        "{names}[ 及另外 {more} 个地址] 的容量未知：查询太少或上报的负载低于 20% 时无法推算",
     ),
     "traffic_sticky": Text(
         "{rate} queries/s are divided by client network, so a few busy networks can change these figures",
