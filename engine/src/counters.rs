@@ -1,10 +1,10 @@
 //! Counters of queries and responses: one set per thread, summed when read.
 
 use std::sync::atomic::{AtomicU64, Ordering};
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::{Arc, Mutex, MutexGuard, OnceLock, PoisonError};
 
 use crate::client::Transport;
-use crate::name_counters::{CounterRange, NameCounters};
+use crate::name_counters::{AnswerCounters, CounterRange, NameCounters};
 use crate::outcome::Outcome;
 
 /// The number of response codes that are counted separately. Higher codes share the last counter.
@@ -41,11 +41,27 @@ pub struct Counts {
     connections: AtomicU64,
     displaced: AtomicU64,
     overdue: AtomicU64,
-    /// Queries by steered name and line.
+    /// Queries by steered name and line, and answers by their first record.
     pub by_name: NameCounters,
+    /// The queries in `by_name` whose response was dropped or truncated, at the same indexes.
+    withheld: OnceLock<NameCounters>,
 }
 
 impl Counts {
+    /// Counts a steered answer that the client gets.
+    #[inline(always)]
+    pub fn count_given(&self, answer: AnswerCounters) {
+        self.by_name.count(answer.record);
+    }
+
+    /// Counts a steered answer that the client does not get.
+    #[inline(never)]
+    pub fn count_withheld(&self, answer: AnswerCounters) {
+        self.withheld
+            .get_or_init(NameCounters::default)
+            .count(answer.line);
+    }
+
     /// Counts a message by its outcome. `None` means that the message was not answered.
     pub fn count(&self, transport: Transport, outcome: Option<Outcome>) {
         let transport = transport as usize;
@@ -154,6 +170,10 @@ pub struct Totals {
 #[derive(Debug, Default)]
 pub struct Counters {
     threads: Mutex<Vec<Arc<Counts>>>,
+    /// For each counter in `by_name`: how much of its sum has been taken.
+    taken: NameCounters,
+    /// At the counter of a name's first line: the queries that the name had while it had other lines.
+    earlier: NameCounters,
 }
 
 impl Counters {
@@ -199,8 +219,16 @@ impl Counters {
     }
 
     /// A reader for many counters of steered names. Only creating it takes the lock.
-    pub fn reader(&self) -> CounterReader {
-        CounterReader(self.threads().clone())
+    pub fn reader(&self) -> CounterReader<'_> {
+        CounterReader {
+            threads: self.threads().clone(),
+            counters: self,
+        }
+    }
+
+    /// Lets the total of a name continue in the counters of its new lines, which are not in use yet.
+    pub fn carry_total(&self, total: u64, new: CounterRange) {
+        self.earlier.raise_to(new.first, total);
     }
 
     /// Resets these counters. No snapshot in use may refer to them.
@@ -208,7 +236,14 @@ impl Counters {
         for counts in self.threads().iter() {
             for index in range.indexes() {
                 counts.by_name.clear(index);
+                if let Some(withheld) = counts.withheld.get() {
+                    withheld.clear(index);
+                }
             }
+        }
+        for index in range.indexes() {
+            self.taken.clear(index);
+            self.earlier.clear(index);
         }
     }
 
@@ -218,12 +253,37 @@ impl Counters {
 }
 
 /// The counters of all threads that existed when the reader was created. These threads continue to count.
-pub struct CounterReader(Vec<Arc<Counts>>);
+pub struct CounterReader<'c> {
+    threads: Vec<Arc<Counts>>,
+    counters: &'c Counters,
+}
 
-impl CounterReader {
+impl CounterReader<'_> {
     /// The value of the counter with this index, summed over all threads.
     pub fn at(&self, index: u32) -> u64 {
-        self.0.iter().map(|counts| counts.by_name.read(index)).sum()
+        self.threads.iter().map(|counts| counts.by_name.read(index)).sum()
+    }
+
+    /// All queries for the name whose lines have these counters, including those under its former lines.
+    pub fn total(&self, lines: CounterRange) -> u64 {
+        let present: u64 = lines.indexes().map(|index| self.at(index)).sum();
+        present + self.counters.earlier.read(lines.first)
+    }
+
+    /// The increase of a counter since the last call, without the queries whose answer was withheld.
+    pub fn take(&self, index: u32) -> u64 {
+        self.counters.taken.raise_to(index, self.answered(index))
+    }
+
+    /// Whether `take` would return more than 0.
+    pub fn has_new(&self, index: u32) -> bool {
+        self.answered(index) > self.counters.taken.read(index)
+    }
+
+    fn answered(&self, index: u32) -> u64 {
+        let counted = self.at(index);
+        let withheld = self.threads.iter().filter_map(|counts| counts.withheld.get());
+        counted.saturating_sub(withheld.map(|counters| counters.read(index)).sum())
     }
 }
 

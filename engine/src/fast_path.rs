@@ -14,7 +14,7 @@ use std::net::IpAddr;
 
 use crate::datagram::Datagram;
 use crate::ip::Ip;
-use crate::name_counters::NameCounters;
+use crate::name_counters::{AnswerCounters, NameCounters};
 use crate::outcome::Outcome;
 use crate::plan::Match;
 use crate::range_index::Candidates;
@@ -188,15 +188,16 @@ impl<'s> FastPath<'s> {
         }
     }
 
-    /// Turns the query into the response. Returns the outcome, the steered data of the name, and the match
-    /// for the client. If the fast path cannot answer the query, returns `None` and changes nothing.
+    /// Turns the query into the response. Returns the outcome, the steered data of the name, the match for the
+    /// client, and the counters for the answer. If the fast path cannot answer the query, returns `None` and changes
+    /// nothing.
     #[inline(always)]
     pub fn answer(
         &self,
         snapshot: &Snapshot,
         datagram: &mut Datagram,
         worker: &mut Worker,
-    ) -> Option<(Outcome, &'s Steered, Match)> {
+    ) -> Option<(Outcome, &'s Steered, Match, AnswerCounters)> {
         let steered = self.steered?;
         let query = self.query.as_ref()?;
         let matched = steered.find_among(query.address, self.candidates);
@@ -217,8 +218,10 @@ impl<'s> FastPath<'s> {
         // The header with the question, and the space for the records and the OPT record.
         let (header_and_question, rest) = datagram.buffer.split_at_mut_checked(question_end)?;
         let opt: [u8; MAX_OPT_LENGTH] = *rest.first_chunk()?;
-        let rotation = worker.counts.by_name.count(steered.counter_of(matched));
-        let rest = records.rotated(rotation).write(&QUESTION_POINTER, rest);
+        let line = steered.counter_of(matched);
+        let records = records.rotated(worker.counts.by_name.count(line));
+        let record = records.first_number();
+        let rest = records.write(&QUESTION_POINTER, rest);
         let front = header_and_question.first_chunk_mut()?;
         // The first eight bytes of the header: id, flags, and the numbers of questions and answers.
         let id_and_rd = u64::from_be_bytes(*front) & ID_AND_RD;
@@ -239,7 +242,7 @@ impl<'s> FastPath<'s> {
             steered: true,
             ..Outcome::new(rcode::NOERROR)
         };
-        Some((outcome, steered, matched))
+        Some((outcome, steered, matched, AnswerCounters { line, record }))
     }
 }
 

@@ -25,6 +25,7 @@
 //!   │  dnssec        signatures and proofs, if the zone is signed and the client wants them
 //!   ▼
 //! rate_limit         UDP only: send, truncate or drop
+//!   │  name_counters one counter for each steered record: the answers that began with it; `new_counts` reads both
 //!   ▼
 //! query_log          one query in N
 //! dnstap             every response, if the node was started with that option
@@ -71,6 +72,7 @@ pub mod fast_path;
 pub mod ip;
 pub mod name_counters;
 pub mod network;
+pub mod new_counts;
 pub mod outcome;
 pub mod plan;
 pub mod publish;

@@ -1,5 +1,6 @@
 //! Counts the queries for each steered name and line, for one thread. The count also decides which record comes
-//! first in the next answer, so that the records of a name take turns.
+//! first in the next answer, so that the records of a name take turns. Further counters, one for each record of a
+//! steered name, count the answers that began with that record.
 //!
 //! A steered name is one whose answer depends on the client's address. A line is a set of client networks.
 
@@ -8,21 +9,17 @@ use std::sync::OnceLock;
 
 use prefetch_index::prefetch_index;
 
-const COUNTERS_PER_CACHE_LINE: usize = 8;
 const COUNTERS_PER_CHUNK: usize = 4096;
-/// Enough for 33 million counters.
-const MAX_CHUNKS: usize = 8192;
+/// Enough for 67 million counters.
+const MAX_CHUNKS: usize = 16_384;
 
-type Chunk = Box<[CacheLine]>;
-
-/// The counters in one cache line. A name has few counters, which usually share a cache line.
-#[derive(Default)]
+/// Counters that are allocated together. A name has few counters, which usually share a cache line.
 #[repr(align(64))]
-struct CacheLine([AtomicU64; COUNTERS_PER_CACHE_LINE]);
+struct Chunk([AtomicU64; COUNTERS_PER_CHUNK]);
 
 /// Counters by index. A chunk is allocated when one of its counters is first used.
 pub struct NameCounters {
-    chunks: Box<[OnceLock<Chunk>]>,
+    chunks: Box<[OnceLock<Box<Chunk>>]>,
 }
 
 impl std::fmt::Debug for NameCounters {
@@ -44,29 +41,33 @@ impl NameCounters {
     pub const END: u32 = (COUNTERS_PER_CHUNK * MAX_CHUNKS) as u32;
 
     /// Adds one and returns the previous count. Only the thread that owns the counters may call this.
+    #[inline(always)]
     pub fn count(&self, index: u32) -> u64 {
-        let Some(chunk) = self.chunks.get(index as usize / COUNTERS_PER_CHUNK) else {
+        let Some(counter) = self.counter(index).or_else(|| self.allocate(index)) else {
             return 0;
         };
-        let chunk = chunk.get_or_init(|| {
-            (0..COUNTERS_PER_CHUNK / COUNTERS_PER_CACHE_LINE)
-                .map(|_| CacheLine::default())
-                .collect()
-        });
         // No other thread writes here, so no atomic increment is needed.
-        let counter = counter_in(chunk, index);
         let previous = counter.load(Ordering::Relaxed);
         counter.store(previous.wrapping_add(1), Ordering::Relaxed);
         previous
     }
 
+    /// Raises a counter to `value`, unless it is higher. Returns the increase. Any thread may call this.
+    pub fn raise_to(&self, index: u32, value: u64) -> u64 {
+        if value <= self.read(index) {
+            return 0;
+        }
+        let counter = self.allocate(index);
+        counter.map_or(0, |counter| {
+            value.saturating_sub(counter.fetch_max(value, Ordering::Relaxed))
+        })
+    }
+
     /// Prefetches the counter.
     #[inline(always)]
     pub fn prefetch(&self, index: u32) {
-        let chunk = self.chunks.get(index as usize / COUNTERS_PER_CHUNK);
-        if let Some(chunk) = chunk.and_then(OnceLock::get) {
-            let cache_line_index = index as usize % COUNTERS_PER_CHUNK / COUNTERS_PER_CACHE_LINE;
-            prefetch_index(chunk, cache_line_index);
+        if let Some(Chunk(counters)) = self.chunk(index) {
+            prefetch_index(counters, index as usize % COUNTERS_PER_CHUNK);
         }
     }
 
@@ -83,19 +84,37 @@ impl NameCounters {
         }
     }
 
+    #[inline(always)]
+    fn chunk(&self, index: u32) -> Option<&Chunk> {
+        Some(self.chunks.get(index as usize / COUNTERS_PER_CHUNK)?.get()?)
+    }
+
+    #[inline(always)]
     fn counter(&self, index: u32) -> Option<&AtomicU64> {
-        let chunk = self.chunks.get(index as usize / COUNTERS_PER_CHUNK)?.get()?;
-        Some(counter_in(chunk, index))
+        let Chunk(counters) = self.chunk(index)?;
+        Some(&counters[index as usize % COUNTERS_PER_CHUNK])
+    }
+
+    /// The counter, whose chunk is allocated if necessary.
+    #[cold]
+    #[inline(never)]
+    fn allocate(&self, index: u32) -> Option<&AtomicU64> {
+        let chunk = self.chunks.get(index as usize / COUNTERS_PER_CHUNK)?;
+        chunk.get_or_init(|| Box::new(Chunk([const { AtomicU64::new(0) }; COUNTERS_PER_CHUNK])));
+        self.counter(index)
     }
 }
 
-fn counter_in(chunk: &Chunk, index: u32) -> &AtomicU64 {
-    let index_in_chunk = index as usize % COUNTERS_PER_CHUNK;
-    let CacheLine(counters) = &chunk[index_in_chunk / COUNTERS_PER_CACHE_LINE];
-    &counters[index_in_chunk % COUNTERS_PER_CACHE_LINE]
+/// The counters for one answer from a steered name.
+#[derive(Debug, Clone, Copy)]
+pub struct AnswerCounters {
+    /// The counter of the client's line, in which the query is already counted.
+    pub line: u32,
+    /// The counter of the answer's first record; `NameCounters::END` if it has none.
+    pub record: u32,
 }
 
-/// Consecutive counters: one for each line of a steered name.
+/// Consecutive counters: one for each line of a steered name, or for each of its records.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct CounterRange {
     /// The first index.
@@ -110,6 +129,14 @@ impl CounterRange {
         first: NameCounters::END,
         count: 0,
     };
+
+    /// The `count` counters from the index `first` on; none if that index does not exist.
+    pub fn new(first: u32, count: u32) -> Self {
+        match first {
+            NameCounters::END => Self::NONE,
+            first => Self { first, count },
+        }
+    }
 
     /// The index of each counter.
     pub fn indexes(self) -> impl Iterator<Item = u32> {

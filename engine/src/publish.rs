@@ -3,7 +3,6 @@
 //! A thread may use an old snapshot for a moment longer, and count queries in its counters. So the counters of removed
 //! names are given to other names only when all old snapshots are gone.
 
-use std::cmp::Reverse;
 use std::collections::HashMap;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
@@ -12,6 +11,7 @@ use arc_swap::{ArcSwap, Guard};
 
 use crate::counters::Counters;
 use crate::error::Unreadable;
+use crate::new_counts::{ranking, NewCounts};
 use crate::query_log::QueryLog;
 use crate::requests::Requests;
 use crate::snapshot::format::{apply, apply_whole, SnapshotBuilder};
@@ -51,15 +51,19 @@ impl Published {
         };
         drop(current);
         let next = next.inspect_err(|_| builder.counter_slots.roll_back())?;
+        builder.counter_slots.commit(&self.counters);
         let old = self.current.swap(Arc::new(next));
-        builder.counter_slots.commit();
         builder.replaced.push(Arc::downgrade(&old));
         release(old);
+        self.recycle_counters(&mut builder);
+        Ok(())
+    }
+
+    fn recycle_counters(&self, builder: &mut SnapshotBuilder) {
         builder.replaced.retain(|snapshot| snapshot.strong_count() > 0);
         if builder.replaced.is_empty() {
             builder.counter_slots.recycle(&self.counters);
         }
-        Ok(())
     }
 
     /// The number of queries by line, over all names.
@@ -85,34 +89,28 @@ impl Published {
         sums
     }
 
-    /// The number of queries for a steered name by line; `None` if it is not steered.
-    pub fn by_line_of(&self, name: &[u8], kind: u16) -> Option<Vec<(Box<str>, u64)>> {
+    /// Takes what was counted since the last call, for the `max_count` most queried steered names. Like `by_line`, it
+    /// does not block changes.
+    pub fn take_new_counts(&self, max_count: usize) -> NewCounts {
+        let mut builder = self.builder();
+        self.recycle_counters(&mut builder);
         let current = self.current.load_full();
-        let steered = current.steered_at(name, kind)?;
-        let counts = self.counters.read_range(steered.counters());
-        Some(steered.lines().iter().cloned().zip(counts).collect())
+        let mut counts = builder.counter_slots.take_new_counts(&self.counters);
+        drop(builder);
+        counts.take_all(&current, &self.counters.reader(), max_count);
+        counts
     }
 
     /// The `max_count` most queried steered names, unsorted, each with its type and number of queries. The
     /// second value is the number of queries for all other names.
     pub fn top_names(&self, max_count: usize) -> (Vec<(Vec<u8>, u16, u64)>, u64) {
         let current = self.current.load_full();
-        let reader = self.counters.reader();
-        let totals = current.all_steered().map(|(name, steered)| {
-            let counter_indexes = steered.counters().indexes();
-            let sum = counter_indexes.map(|counter| reader.at(counter)).sum();
-            (sum, name, steered.kind())
-        });
-        let mut ranking: Vec<(u64, &[u8], u16)> = totals.collect();
-        let mut sum_of_others = 0;
-        if max_count < ranking.len() {
-            ranking.select_nth_unstable_by_key(max_count, |&(sum, name, kind)| (Reverse(sum), name, kind));
-            sum_of_others = ranking.drain(max_count..).map(|(sum, ..)| sum).sum();
-        }
-        let names = ranking
+        let ranking = ranking(&current, &self.counters.reader(), max_count);
+        let (top, others) = ranking.split_at(max_count.min(ranking.len()));
+        let names = top
             .iter()
-            .map(|&(sum, name, kind)| (name.to_vec(), kind, sum));
-        (names.collect(), sum_of_others)
+            .map(|entry| (entry.name.to_vec(), entry.steered.kind(), entry.queries));
+        (names.collect(), others.iter().map(|entry| entry.queries).sum())
     }
 
     fn builder(&self) -> MutexGuard<'_, SnapshotBuilder> {

@@ -15,6 +15,7 @@ use crate::client::{Client, Transport};
 use crate::dnstap::{self, Dnstap};
 use crate::error::Unreadable;
 use crate::network::Prefix;
+use crate::new_counts::NameCounts;
 use crate::publish::Published;
 use crate::query_log::LogEntry;
 use crate::requests::DatagramRequest;
@@ -72,6 +73,24 @@ fn entry_tuple(entry: LogEntry) -> EntryTuple {
         entry.line.map(String::from),
         entry.answers,
         entry.size,
+    )
+}
+
+/// The fields of the Python class `NewCounts`, in order.
+type CountsTuple = (Vec<u8>, u16, Vec<String>, Vec<u64>, Vec<(Vec<u8>, u64)>);
+
+fn counts_tuple(counts: NameCounts) -> CountsTuple {
+    let lines = counts.plan.lines.iter().map(ToString::to_string).collect();
+    let answers = counts
+        .answers
+        .into_iter()
+        .map(|(data, count)| (data.into_vec(), count));
+    (
+        counts.name.into_vec(),
+        counts.kind,
+        lines,
+        counts.queries,
+        answers.collect(),
     )
 }
 
@@ -431,14 +450,15 @@ impl Engine {
             .collect()
     }
 
-    /// The number of queries for one steered name and type by line; `None` if the name is not steered.
-    fn queries_by_line_of(&self, name: &[u8], kind: u16) -> Option<Vec<(String, u64)>> {
-        let sums = self.published.by_line_of(name, kind)?;
-        Some(
-            sums.into_iter()
-                .map(|(line, count)| (line.into(), count))
-                .collect(),
-        )
+    /// What was counted since the last call for the most queried steered names, and the queries for all other names.
+    fn take_counts(&self, py: Python<'_>, most: usize) -> (Vec<CountsTuple>, u64) {
+        py.detach(|| {
+            let counts = self.published.take_new_counts(most);
+            (
+                counts.names.into_iter().map(counts_tuple).collect(),
+                counts.left_out,
+            )
+        })
     }
 
     /// The most queried steered names, each with its type and number of queries, and the sum for all other

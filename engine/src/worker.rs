@@ -3,11 +3,15 @@
 use std::sync::Arc;
 use std::time::{SystemTime, UNIX_EPOCH};
 
+use arrayvec::ArrayVec;
+
 use crate::counters::Counts;
 use crate::dnssec::signatures::Signatures;
 use crate::dnstap::tap::Tap;
+use crate::name_counters::AnswerCounters;
 use crate::query_log::Sampler;
 use crate::rate_limit::Limiter;
+use crate::resolve::MAX_CHAIN_LENGTH;
 use crate::rng::Rng;
 
 /// Random numbers, counters, rate limits, signatures, the logging of queries, and the time.
@@ -17,6 +21,8 @@ pub struct Worker {
     pub rng: Rng,
     /// The counters of this thread.
     pub counts: Arc<Counts>,
+    /// The steered answers in the current response, until it is known whether the client gets them.
+    steered_answers: ArrayVec<AnswerCounters, MAX_CHAIN_LENGTH>,
     /// The time of the current batch in seconds since 1970; `None` until a query of the batch needs it.
     now: Option<u32>,
     /// Rate limits by network.
@@ -52,6 +58,25 @@ impl Worker {
         self.now = None;
         if let Some(tap) = &mut self.tap {
             tap.begin_batch();
+        }
+    }
+
+    /// Notes a steered answer in the current response, for `count_answers`.
+    #[inline(always)]
+    pub fn note_answer(&mut self, answer: AnswerCounters) {
+        // The list is full only in a worker that never counts its answers.
+        let _ = self.steered_answers.try_push(answer);
+    }
+
+    /// Counts the steered answers of the current response, as given or as withheld.
+    #[inline(always)]
+    pub fn count_answers(&mut self, is_given: bool) {
+        while let Some(answer) = self.steered_answers.pop() {
+            if is_given {
+                self.counts.count_given(answer);
+            } else {
+                self.counts.count_withheld(answer);
+            }
         }
     }
 

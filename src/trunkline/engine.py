@@ -108,6 +108,19 @@ class NameCount(NamedTuple):
     times: int
 
 
+class NameCounts(NamedTuple):
+    """The new queries and answers for a steered name (in wire format) and type."""
+
+    name: bytes
+    type: int
+    lines: tuple[str, ...]
+    """The lines, or combinations of lines, that the queries are counted under."""
+    queries: Sequence[int]
+    """The number of queries on each of the `lines`."""
+    answers: Sequence[tuple[bytes, int]]
+    """The data of each record that came first in an answer, and the number of these answers."""
+
+
 class Sample(NamedTuple):
     """A query for the query log, and its result."""
 
@@ -468,13 +481,17 @@ class Engine:
             sums[line] = sums.get(line, 0) + queries
         return sums
 
-    def queries_by_line_of(self, name: bytes, type_: int) -> Mapping[str, int] | None:
-        """The number of queries for one name and type, by line or combination of lines; None if it is not steered.
+    def take_counts(self, max_count: int) -> tuple[list[NameCounts], int]:
+        """What was counted since the last call for the `max_count` most requested steered names, and the number of
+        queries for all other names. A name has several entries if it has changed meanwhile.
 
-        Counting begins again when the lines of the name change.
+        A query whose response was dropped or truncated is not counted.
         """
-        counts = self._native.queries_by_line_of(name, type_)
-        return None if counts is None else dict(counts)
+        names, other_queries = self._native.take_counts(max_count)
+        counts = [
+            NameCounts(name, type_, tuple(lines), queries, answers) for name, type_, lines, queries, answers in names
+        ]
+        return counts, other_queries
 
     def top_names(self, max_count: int) -> tuple[list[NameCount], int]:
         """The `max_count` most requested steered names, and the number of queries for all other names."""

@@ -12,6 +12,7 @@ from tests.support.given import addresses, domain, pool, zone
 from tests.support.hosting import Host
 from trunkline.documents.dns_name import text_to_wire
 from trunkline.documents.document import Document
+from trunkline.engine import Engine
 
 GTM = text_to_wire("gtm.example.com"), 1
 MOBILE = "10.1.2.0/24"
@@ -45,11 +46,17 @@ def send_queries(host: Host, *subnets: str) -> None:
         host.ask("gtm.example.com", options=[dns.edns.ECSOption.from_text(subnet)])
 
 
+def new_queries(engine: Engine) -> list[dict[str, int]]:
+    """The queries by line since the last call, for each version of a name."""
+    new_counts, _ = engine.take_counts(10)
+    return [dict(zip(counts.lines, counts.queries, strict=True)) for counts in new_counts]
+
+
 def test_queries_are_counted_by_configured_line(published: Published, host: Host) -> None:
     send_queries(host, MOBILE, MOBILE, TELECOM, ABROAD)
-    assert published.engine.queries_by_line_of(*GTM) == {"mobile": 2, "default": 2}
+    assert new_queries(published.engine) == [{"mobile": 2, "default": 2}]
     assert published.engine.queries_by_line() == {"mobile": 2, "default": 2}
-    assert published.engine.queries_by_line_of(text_to_wire("other.example.com"), 1) is None
+    assert new_queries(published.engine) == []
 
 
 def test_counters_continue_when_answers_change_and_keep_their_line_when_lines_change(
@@ -59,10 +66,11 @@ def test_counters_continue_when_answers_change_and_keep_their_line_when_lines_ch
     published.change(domain(pools=["M"], policy="round_robin"))
     send_queries(host, MOBILE)
     assert published.engine.queries_by_line() == {"mobile": 1, "default": 1}
-    assert published.engine.queries_by_line_of(*GTM) == {"default": 1}
+    assert new_queries(published.engine) == [{"mobile": 1, "default": 0}, {"default": 1}]
     published.change(domain(pools=["D"], policy="round_robin"))
     send_queries(host, MOBILE)
-    assert published.engine.queries_by_line_of(*GTM) == {"default": 2}
+    assert new_queries(published.engine) == [{"default": 1}]
+    assert published.engine.top_names(1) == ([(*GTM, 3)], 0)
 
 
 def test_counts_of_a_deleted_access_domain_remain_in_those_of_its_line(published: Published, host: Host) -> None:

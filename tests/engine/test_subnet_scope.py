@@ -9,7 +9,7 @@ from __future__ import annotations
 
 import os
 from bisect import bisect_left, bisect_right
-from collections import Counter
+from collections import Counter, defaultdict
 from collections.abc import Iterator
 from dataclasses import dataclass
 from functools import cached_property
@@ -146,22 +146,26 @@ def check_queries(engine: Engine, port: int, made: World, chance: Random) -> int
     known = {(name.name, known.bits): known for name in made.steered for known in Known.of(name, made)}
     questions = [question(made, known, chance) for _ in range(QUERIES)]
     over_udp = [question for question in questions if question.source]
-    counts = {name.name: queries_by_first_line(engine, name.name) for name in made.steered}
+    counts = {name.name: Counter[str]() for name in made.steered}
+    engine.take_counts(0)
     for one, reply in zip(over_udp, query_over_udp(port, over_udp), strict=True):
         judge(one, reply, known[one.name, one.bits], made)
         counts[one.name][known[one.name, one.bits].by(one).line] += 1
+    counted = queries_by_first_line(engine)
     for name, expected in counts.items():
-        assert queries_by_first_line(engine, name) == expected, f"lines of {name} in {made}"
+        assert counted[text_to_wire(name)] == expected, f"lines of {name} in {made}"
     for one in questions:
         if not one.source:
             judge(one, query_directly(engine, one), known[one.name, one.bits], made)
     return len(questions)
 
 
-def queries_by_first_line(engine: Engine, name: str) -> Counter[str]:
-    sums = Counter[str]()
-    for counter, queries in engine.queries_by_line_of(text_to_wire(name), 1).items():
-        sums[counter.partition("+")[0]] += queries
+def queries_by_first_line(engine: Engine) -> dict[bytes, Counter[str]]:
+    sums: defaultdict[bytes, Counter[str]] = defaultdict(Counter)
+    new_counts, _ = engine.take_counts(1000)
+    for counts in new_counts:
+        for counter, queries in zip(counts.lines, counts.queries, strict=True):
+            sums[counts.name][counter.partition("+")[0]] += queries
     return sums
 
 

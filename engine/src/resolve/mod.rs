@@ -27,7 +27,7 @@ use crate::wire::{kind, rcode, QUESTION_AT, RECORD_HEAD_LENGTH};
 use crate::worker::Worker;
 
 /// The longest CNAME chain that is followed within our zones.
-const MAX_CHAIN_LENGTH: usize = 16;
+pub const MAX_CHAIN_LENGTH: usize = 16;
 
 /// The result of `resolve` besides the records: what the header, the OPT record and the counters need.
 #[derive(Debug, Clone, Copy)]

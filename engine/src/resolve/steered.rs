@@ -1,5 +1,6 @@
 //! Answers from a steered name: the records that are selected for the client, or a CNAME in their place.
 
+use crate::name_counters::{AnswerCounters, NameCounters};
 use crate::resolve::{NextName, Step, Walk};
 use crate::snapshot::answer::{Answer, Negative};
 use crate::snapshot::precomputed::Selected;
@@ -28,26 +29,30 @@ impl<'w> Walk<'w, '_> {
         if let Some(tap) = &mut self.worker.tap {
             tap.set_line(steered.dnstap_line(matched));
         }
-        let rotation = self.worker.counts.by_name.count(steered.counter_of(matched));
-        let (start, is_cname) = match steered.select(matched, address, rotation) {
+        let line = steered.counter_of(matched);
+        let rotation = self.worker.counts.by_name.count(line);
+        let (start, is_cname, record) = match steered.select(matched, address, rotation) {
             Selected::Nothing => return None,
             Selected::Copy(records) => {
                 let start = self.response.require_precomputed(step.owner(), records);
-                (start, false)
+                (start, false, records.first_number())
             }
             Selected::Draw(answer) => {
                 if let Some(negative) = answer.negative() {
+                    let record = NameCounters::END;
+                    self.worker.note_answer(AnswerCounters { line, record });
                     self.answer_negative(step, negative);
                     return Some(None);
                 }
                 let rng = &mut self.worker.rng;
                 let selection = answer.select(rotation as u32, ClientNetwork::of(address), rng)?;
                 let max_records = if selection.cname { 1 } else { steered.max_records() };
-                let records = selection.records(max_records, rng);
+                let (first_index, records) = selection.records(max_records, rng);
                 let start = self.response.require(Section::Answer, step.owner(), records);
-                (start, selection.cname)
+                (start, selection.cname, steered.answers().counter_of(first_index))
             }
         };
+        self.worker.note_answer(AnswerCounters { line, record });
         self.resolution.steered |= start.is_some();
         let kind = if is_cname { kind::CNAME } else { steered.kind() };
         Some(self.target(step, kind, start))

@@ -151,7 +151,8 @@ fn answer_on_fast_path(
     if worker.sampler.logs_next_query() {
         return false;
     }
-    let Some((outcome, steered, matched)) = query.answer(responder.snapshot(), datagram, worker) else {
+    let Some((outcome, steered, matched, counters)) = query.answer(responder.snapshot(), datagram, worker)
+    else {
         return false;
     };
     worker.sampler.skip_query();
@@ -163,7 +164,10 @@ fn answer_on_fast_path(
         datagram.response(),
         worker,
     );
-    if action != Action::Send {
+    if action == Action::Send {
+        worker.counts.count_given(counters);
+    } else {
+        worker.counts.count_withheld(counters);
         let full_length = datagram.length();
         let length = action.apply_to(&mut datagram.buffer[..full_length]);
         datagram.set_response_length(length);

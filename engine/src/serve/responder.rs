@@ -124,9 +124,12 @@ impl<'a> Responder<'a> {
         // Python takes over the whole connection, beginning with this query.
         if outcome.signed && (client.transport == Transport::Tcp || self.is_forwarded) {
             worker.sampler.reset();
+            worker.count_answers(true);
             return Disposition::PythonAnswers;
         }
         let action = self.limit_and_count(outcome, client.transport, || client.address, response, worker);
+        // After a truncated response the client asks again, and that answer is counted.
+        worker.count_answers(action == Action::Send && !outcome.truncated);
         let length = action.apply_to(response);
         response.truncate(length);
         if is_logged {

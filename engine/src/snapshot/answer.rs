@@ -1,6 +1,7 @@
 //! Precomputed answers, and the selection of records for one query.
 
 use std::collections::HashSet;
+use std::iter;
 use std::ops::Range;
 
 use crate::rng::Rng;
@@ -19,6 +20,8 @@ pub struct Group {
     pub cname: bool,
     /// Which records belong to each member, if members can have several. Empty if each member is a single record.
     members: Box<[Member]>,
+    /// The index of its first record among all records of the steered name.
+    first_index: u32,
 }
 
 /// The records of a member of a group.
@@ -30,6 +33,23 @@ struct Member {
     indexes: Range<usize>,
 }
 
+/// The records of a group that one query gets.
+struct Drawn<'a> {
+    /// The records of the group, or of one member.
+    bytes: &'a [u8],
+    span: Span,
+    /// The index of the record that comes first.
+    index: u32,
+}
+
+impl<'a> Drawn<'a> {
+    #[inline(always)]
+    fn records(self) -> impl Iterator<Item = &'a [u8]> {
+        let from_start = split_records(self.bytes).skip(self.span.start);
+        from_start.chain(split_records(self.bytes)).take(self.span.count)
+    }
+}
+
 impl Group {
     /// A group in which each record is a member.
     pub fn new(draw: Draw, records: Records, cname: bool) -> Self {
@@ -38,6 +58,7 @@ impl Group {
             records,
             cname,
             members: Box::default(),
+            first_index: 0,
         }
     }
 
@@ -65,20 +86,17 @@ impl Group {
 
     /// The records for one query. The records of a member rotate.
     #[inline(always)]
-    fn select<'a>(
-        &'a self,
-        rotation: u32,
-        network: ClientNetwork,
-        rng: &mut Rng,
-    ) -> impl Iterator<Item = &'a [u8]> + use<'a> {
+    fn draw_records(&self, rotation: u32, network: ClientNetwork, rng: &mut Rng) -> Drawn<'_> {
         let mut bytes = &self.records.bytes[..];
         let mut span = self.draw.select(self.records.count(), rotation, network, rng);
+        let mut position = span.start;
         if let Some(member) = self.members.get(span.start) {
             bytes = &bytes[member.bytes.clone()];
             span = Span::rotated(member.indexes.len(), rotation);
+            position = member.indexes.start + span.start;
         }
-        let from_start = split_records(bytes).skip(span.start);
-        from_start.chain(split_records(bytes)).take(span.count)
+        let index = self.first_index.wrapping_add(position as u32);
+        Drawn { bytes, span, index }
     }
 
     /// The indexes of the records that belong to the member at this position.
@@ -137,6 +155,16 @@ impl Answer {
     /// The records of each pool.
     pub fn groups(&self) -> &[Group] {
         &self.groups
+    }
+
+    /// Gives its records the indexes from `first_index` on, and returns the next free index.
+    pub fn index_records(&mut self, first_index: u32) -> u32 {
+        let mut next_index = first_index;
+        for group in &mut self.groups {
+            group.first_index = next_index;
+            next_index = next_index.saturating_add(group.records.count() as u32);
+        }
+        next_index
     }
 
     /// Whether the groups, or the members of a group, are drawn by network.
@@ -204,11 +232,13 @@ pub struct Selection<'a> {
 impl<'a> Selection<'a> {
     /// The selected records, at most `max_count`, without duplicates: pools may share an address, but a record set has
     /// each record once (RFC 2181 section 5).
+    ///
+    /// The first value is the index of the first record; see `Answer::index_records`.
     pub fn records<'c>(
         &self,
         max_count: usize,
         rng: &'c mut Rng,
-    ) -> impl Iterator<Item = &'a [u8]> + use<'a, 'c> {
+    ) -> (u32, impl Iterator<Item = &'a [u8]> + use<'a, 'c>) {
         let span = self.span;
         let rotation = self.inner_rotation;
         let network = self.network;
@@ -216,10 +246,15 @@ impl<'a> Selection<'a> {
         let groups = &self.answer.groups;
         let overlaps = self.answer.overlaps;
         let mut seen: Vec<&[u8]> = Vec::new();
-        (0..span.count)
+        let first_drawn = groups[span.start].draw_records(rotation, network, rng);
+        let first_index = first_drawn.index;
+        let other_drawn = (1..span.count)
             .map(move |step| &groups[(span.start + step) % groups.len()])
             .filter(move |group| group.cname == cname)
-            .flat_map(move |group| group.select(rotation, network, rng))
+            .map(move |group| group.draw_records(rotation, network, rng));
+        let records = iter::once(first_drawn)
+            .chain(other_drawn)
+            .flat_map(Drawn::records)
             .filter(move |record| {
                 if !overlaps {
                     return true;
@@ -230,7 +265,8 @@ impl<'a> Selection<'a> {
                 }
                 is_new
             })
-            .take(max_count)
+            .take(max_count);
+        (first_index, records)
     }
 }
 
@@ -250,7 +286,8 @@ mod tests {
         let selection = answer
             .select(rotation, ClientNetwork::default(), &mut rng)
             .unwrap();
-        selection.records(50, &mut rng).map(|record| record[13]).collect()
+        let (_, records) = selection.records(50, &mut rng);
+        records.map(|record| record[13]).collect()
     }
 
     #[test]
@@ -311,6 +348,6 @@ mod tests {
         let mut rng = Rng::from_seed(1);
         let selection = answer.select(0, ClientNetwork::default(), &mut rng).unwrap();
         assert!(selection.cname);
-        assert_eq!(selection.records(1, &mut rng).count(), 1);
+        assert_eq!(selection.records(1, &mut rng).1.count(), 1);
     }
 }

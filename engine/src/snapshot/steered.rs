@@ -60,7 +60,7 @@ impl Steered {
         })
     }
 
-    /// The same answers with another plan. Counters are assigned later.
+    /// The same answers with another plan. The counters of its lines are assigned later.
     pub fn with_plan(&self, plan: Arc<Plan>) -> Result<Self, Unreadable> {
         Self::new(plan, self.answers.clone())
     }
@@ -203,16 +203,21 @@ impl Steered {
 
     /// Its counters, one for each line.
     pub fn counters(&self) -> CounterRange {
-        match self.first_counter {
-            NameCounters::END => CounterRange::NONE,
-            first => CounterRange {
-                first,
-                count: self.lines().len() as u32,
-            },
-        }
+        CounterRange::new(self.first_counter, self.lines().len() as u32)
     }
 
-    /// Assigns counters.
+    /// Its answers, whose records have counters of their own.
+    #[inline(always)]
+    pub fn answers(&self) -> &Precomputed {
+        &self.answers
+    }
+
+    /// Assigns the counters of the records.
+    pub fn set_record_counters(&mut self, range: CounterRange) {
+        self.answers.set_counters(range);
+    }
+
+    /// Assigns the counters of the lines.
     pub fn set_counters(&mut self, range: CounterRange) {
         self.first_counter = range.first;
     }

@@ -37,17 +37,20 @@ pub struct PrecomputedRecords<'a> {
     rotates: bool,
     /// The index of the record that comes first.
     first: usize,
+    /// The number by which the caller identifies the first record in `data`. The others have the next numbers.
+    number: u32,
     /// The number of records to write.
     pub count: usize,
 }
 
 impl<'a> PrecomputedRecords<'a> {
     /// The records of `data` with the indexes in `range`. At most `max_count` of them are written. Returns
-    /// `None` if the range is empty.
+    /// `None` if the range is empty. The records of `data` are numbered from `first_number` on.
     #[inline(always)]
     pub fn new(
         head: &'a RecordHead,
         data: &'a [u8],
+        first_number: u32,
         range: Range<usize>,
         rotates: bool,
         max_count: usize,
@@ -60,6 +63,7 @@ impl<'a> PrecomputedRecords<'a> {
             total: range.len(),
             rotates,
             first: 0,
+            number: first_number.wrapping_add(range.start as u32),
             count: range.len().min(max_count),
         })
     }
@@ -77,6 +81,12 @@ impl<'a> PrecomputedRecords<'a> {
             shift => self.total - shift,
         };
         Self { first, ..self }
+    }
+
+    /// The number of the record that is written first; see `new`.
+    #[inline(always)]
+    pub fn first_number(&self) -> u32 {
+        self.number.wrapping_add(self.first as u32)
     }
 
     /// The length of all records in bytes, with an owner name of this length.

@@ -247,7 +247,7 @@ mod tests {
             (4, 2, &[3, 1]),
             (2, 1, &[2]),
         ] {
-            let records = PrecomputedRecords::new(&HEAD, &[9, 1, 2, 3, 9], 1..4, true, max_count).unwrap();
+            let records = PrecomputedRecords::new(&HEAD, &[9, 1, 2, 3, 9], 0, 1..4, true, max_count).unwrap();
             for owner in [OWNER, Owner::Full(b"\x01a\x00")] {
                 let mut out = Vec::new();
                 let mut response = Response::begin(&mut out, &[0; 12], 100);
@@ -270,7 +270,7 @@ mod tests {
         for (length, count) in [(1, 1), (1, 4), (2, 2), (4, 1), (4, 3), (16, 1), (16, 2)] {
             let head = [0, 1, 0, 1, 0, 0, 0, 60, 0, length as u8];
             let data: Vec<u8> = (0..length * count).map(|byte| byte as u8).collect();
-            let records = PrecomputedRecords::new(&head, &data, 0..count, false, 9).unwrap();
+            let records = PrecomputedRecords::new(&head, &data, 0, 0..count, false, 9).unwrap();
             let mut out = vec![0; records.length(QUESTION_POINTER.len())];
             assert!(records.write(&QUESTION_POINTER, &mut out).is_empty());
             let expected = data
@@ -286,7 +286,7 @@ mod tests {
 
     #[test]
     fn precomputed_records_that_do_not_fit_set_tc() {
-        let records = PrecomputedRecords::new(&HEAD, &[1, 2], 0..2, false, 9).unwrap();
+        let records = PrecomputedRecords::new(&HEAD, &[1, 2], 0, 0..2, false, 9).unwrap();
         for (limit, expected) in [(12 + 26, Some(12)), (12 + 25, None)] {
             let mut out = Vec::new();
             let mut response = Response::begin(&mut out, &[0; 12], limit);

@@ -5,6 +5,7 @@ from __future__ import annotations
 from typing import NamedTuple
 
 from trunkline.health.demand import Counts, Rates
+from trunkline.health.given import Answers
 
 
 class Sources(NamedTuple):
@@ -26,6 +27,8 @@ class Counted(NamedTuple):
     counts: Counts
     left_out: float
     sources: Sources | None = None
+    answers: Answers | None = None
+    """The answers that these queries got; None if they were not counted, as by a node of an older release."""
 
     @property
     def local(self) -> Counted:

@@ -162,7 +162,8 @@ class Node:
         # Query counts
         self.demand_news = Notifier()
         """Wakes the tasks that send query counts and the agreed demand to other nodes."""
-        self.queries = QuerySum(QueryMeter(engine), place, lambda: self.stored.nodes, self.demand_news.notify)
+        meter = QueryMeter(engine, EngineState.empty(line_tables.current.table))
+        self.queries = QuerySum(meter, place, lambda: self.stored.nodes, self.demand_news.notify)
         """The queries of the last minute at all nodes."""
         self.agreement = Agreement(self._demand_agreed)
         """The demand from which all nodes compute the shares of spill-over."""
@@ -483,8 +484,7 @@ class Node:
         self._restart_state.note_published()
         self._note_brake()
         self.publishing.touch(update)
-        if self.publisher.compiled.choices:
-            self.queries.meter.note_names()
+        self.queries.meter.note_published(self.publisher.published)
         self._active_members.note_recompiled(update.keys)
         self.loops.wake(Trigger.PUBLICATION)
 

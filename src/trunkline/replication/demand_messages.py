@@ -15,6 +15,7 @@ from typing import Annotated
 from pydantic import Field, TypeAdapter
 
 from trunkline.health.demand import MIN_LEARNED_CAPACITY, Counts, Demand, Lines, by_lines
+from trunkline.health.given import Answers, Given
 from trunkline.impact.counted import Counted
 from trunkline.node.node import Node
 from trunkline.node.traffic.agreed_demand import NOTHING_AGREED, AgreedDemand, Version
@@ -57,10 +58,25 @@ class SentDemand:
 
 
 @dataclass(frozen=True, slots=True)
+class SentAnswers:
+    """The answers per second that a node has given in the last `seconds`, by access domain and address.
+
+    With `is_restarted`, the access domains have recently got other addresses, weights or shares. With `is_current`, no
+    answer is from before that change.
+    """
+
+    seconds: Amount
+    is_current: bool
+    is_restarted: bool
+    rates: Mapping[str, Mapping[str, Amount]]
+
+
+@dataclass(frozen=True, slots=True)
 class SentReading:
     """The queries that a node has counted in a period that lasted `seconds` and ended `age` seconds ago.
 
-    The node's next reading is due `interval` seconds after this one. `number` identifies the reading.
+    The node's next reading is due `interval` seconds after this one. `number` identifies the reading. Nodes
+    of older releases ignore `answers`, and send none.
     """
 
     node: str
@@ -70,6 +86,7 @@ class SentReading:
     seconds: Amount
     left_out: Amount
     counts: tuple[QueriesByName, ...]
+    answers: tuple[SentAnswers, ...] | None = None
 
 
 @dataclass(frozen=True, slots=True)
@@ -157,7 +174,24 @@ def _sent_reading(reading: Reading, now: float) -> SentReading:
         seconds=counted.seconds,
         left_out=counted.left_out,
         counts=_grouped(counted.counts),
+        answers=None if counted.answers is None else _sent_answers(counted.answers),
     )
+
+
+def _sent_answers(answers: Answers) -> tuple[SentAnswers, ...]:
+    groups: dict[tuple[float, bool, bool], dict[str, Mapping[str, float]]] = {}
+    for key, given in answers.items():
+        group = groups.setdefault((given.seconds, given.is_current, given.is_restarted), {})
+        group[key] = {name: round(rate, 4) for name, rate in given.rates.items()}
+    return tuple(SentAnswers(*period, rates) for period, rates in groups.items())
+
+
+def _answers_of(groups: Iterable[SentAnswers], taken_at: float) -> Answers:
+    return {
+        key: Given(rates, taken_at - group.seconds, group.seconds, group.is_current, is_restarted=group.is_restarted)
+        for group in groups
+        for key, rates in group.rates.items()
+    }
 
 
 def take_news(node: Node, news: DemandNews) -> None:
@@ -170,5 +204,7 @@ def take_news(node: Node, news: DemandNews) -> None:
 
 
 def _reading_of(sent: SentReading, now: float) -> Reading:
-    counted = Counted(sent.seconds, _ungrouped(sent.counts), sent.left_out)
-    return Reading(sent.node, sent.number, now - sent.age, sent.interval, counted)
+    taken_at = now - sent.age
+    answers = None if sent.answers is None else _answers_of(sent.answers, taken_at)
+    counted = Counted(sent.seconds, _ungrouped(sent.counts), sent.left_out, answers=answers)
+    return Reading(sent.node, sent.number, taken_at, sent.interval, counted)

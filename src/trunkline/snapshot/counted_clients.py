@@ -55,6 +55,19 @@ class CountedClients:
     def _size(self, class_numbers: Iterable[int]) -> int:
         return max(sum(self.table.class_sizes[number] for number in class_numbers), 1)
 
+    def divide(
+        self, choices: Mapping[View, Choice], lines: Lines, queries: Sequence[float]
+    ) -> Mapping[tuple[str, str], float]:
+        """How these choices divide the queries on these lines, by pool and address."""
+        classes = self.classes(lines, frozenset(choices))
+        divided: dict[tuple[str, str], float] = {}
+        for line, count in zip(lines, queries, strict=True):
+            if count:
+                line_shares, _ = self.shares(choices, classes.get(line) or classes[DEFAULT])
+                for pool, address, part in line_shares:
+                    divided[pool, address] = divided.get((pool, address), 0.0) + count * part
+        return divided
+
     def shares(self, choices: Mapping[View, Choice], classes: ClassesByView) -> tuple[Iterable[Share], bool]:
         """The combined shares of these clients, and whether the result is exact. It is exact if all clients have the
         same shares. Otherwise the shares of each class are weighted by the size of its address space."""

@@ -340,9 +340,7 @@ async def test_names_beyond_the_limit_are_reported_as_left_out(tmp_path: Path, m
         clients.minute({MOBILE: 3})
         clients.minute({MOBILE: 2}, "rare.example.com")
         assert (clients.loads().addresses, clients.loads().left_out) == ((), 2)
-        clients.minute({MOBILE: 2}, "rare.example.com")  # it is the busiest now, but its count before is unknown
-        assert (clients.loads().addresses, clients.loads().left_out) == ((), 2)
-        assert clients.minute({MOBILE: 1}, "rare.example.com") == rates(clients.loads().addresses)
+        assert clients.minute({MOBILE: 2}, "rare.example.com") == rates(clients.loads().addresses)
 
 
 @pytest.mark.parametrize(("rate", "warns"), [(7.9, False), (8, True), (11, True)])

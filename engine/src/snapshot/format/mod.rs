@@ -94,7 +94,8 @@ pub fn apply(
     apply_steps(current.clone(), None, builder, change)
 }
 
-/// Makes a new snapshot from `change`. Names that are also steered in `current` keep their counters.
+/// Makes a new snapshot from `change`. Names that are also steered in `current` keep the counters of
+/// their lines.
 pub fn apply_whole(
     current: &Snapshot,
     builder: &mut SnapshotBuilder,
@@ -103,7 +104,7 @@ pub fn apply_whole(
     let snapshot = apply_steps(Snapshot::default(), Some(current), builder, change)?;
     for (name, steered) in current.all_steered() {
         if snapshot.steered_at(name, steered.kind()).is_none() {
-            builder.counter_slots.release(steered);
+            builder.counter_slots.release(name, steered);
         }
     }
     Ok(snapshot)
@@ -129,7 +130,7 @@ fn apply_steps(
                 let name = steps.name()?;
                 let kind = steps.u16()?;
                 if let Some(steered) = snapshot.steered_at(name, kind) {
-                    builder.counter_slots.release(steered);
+                    builder.counter_slots.release(name, steered);
                 }
                 Arc::make_mut(&mut snapshot.steered).remove(name, kind);
             }
@@ -140,7 +141,7 @@ fn apply_steps(
             step::STEER => {
                 let (name, mut steered) = steps.steered(&plans, &mut answers)?;
                 let previous = replaced.unwrap_or(&snapshot).steered_at(name, steered.kind());
-                builder.counter_slots.assign(&mut steered, previous);
+                builder.counter_slots.assign(name, &mut steered, previous);
                 Arc::make_mut(&mut snapshot.steered).put(name, steered);
             }
             step::OPTIONS => snapshot.server_options = Arc::new(steps.server_options()?),
@@ -152,7 +153,9 @@ fn apply_steps(
                 let not_steered = || Unreadable::new("it changes the plan of a name that is not steered");
                 let previous = snapshot.steered_at(name, kind).ok_or_else(not_steered)?;
                 let mut steered = previous.with_plan(plan)?;
-                builder.counter_slots.assign(&mut steered, Some(previous));
+                builder
+                    .counter_slots
+                    .assign_for_plan(name, &mut steered, previous);
                 Arc::make_mut(&mut snapshot.steered).put(name, steered);
             }
             step::PRIVATE => {

@@ -3,6 +3,7 @@
 use std::mem;
 use std::sync::Arc;
 
+use crate::name_counters::NameCounters;
 use crate::snapshot::answer::{Answer, Group};
 use crate::snapshot::draw::Draw;
 use crate::snapshot::precomputed::{Heap, Inline, Precomputed, Slot};
@@ -151,10 +152,16 @@ impl Builder {
         // The head begins with the type. It is still unset if no answer has records to copy.
         self.record[..2].copy_from_slice(&kind.to_be_bytes());
         let is_by_network = mem::take(&mut self.is_by_network);
+        let mut record_count = self.record_count();
+        for answer in &mut self.drawn {
+            record_count = answer.index_records(record_count);
+        }
         let precomputed = match Inline::new(self.record, &self.slots, &self.data, is_by_network) {
             Some(inline) => Precomputed::Inline(inline),
             None => Precomputed::Heap(Arc::new(Heap {
                 record: self.record,
+                first_counter: NameCounters::END,
+                record_count,
                 own_heads: mem::take(&mut self.own_heads).into(),
                 slots: self.slots[..].into(),
                 data: self.data[..].into(),
@@ -210,9 +217,8 @@ mod tests {
             Selected::Draw(answer) => {
                 let mut rng = Rng::from_seed(1);
                 let selection = answer.select(0, ClientNetwork::of(address), &mut rng).unwrap();
-                selection
-                    .records(50, &mut rng)
-                    .for_each(|record| out.extend_from_slice(record));
+                let (_, records) = selection.records(50, &mut rng);
+                records.for_each(|record| out.extend_from_slice(record));
             }
             Selected::Nothing => {}
         }

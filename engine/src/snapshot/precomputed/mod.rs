@@ -2,18 +2,23 @@
 
 mod builder;
 
+use std::num::NonZeroU8;
 use std::sync::Arc;
 
 use crate::ip::Ip;
+use crate::name_counters::{CounterRange, NameCounters};
 use crate::snapshot::answer::Answer;
 use crate::snapshot::sticky::{ClientNetwork, Rendezvous};
-use crate::wire::record::{PrecomputedRecords, RecordHead};
+use crate::wire::record::{data_length, PrecomputedRecords, RecordHead};
+use crate::wire::RECORD_HEAD_LENGTH;
 pub use builder::Builder;
 
 /// The number of answers that are stored together with the name. Most names have no more.
 const INLINE_ANSWERS: usize = 7;
 /// The number of bytes for their data: eight IPv4 addresses, or two IPv6 addresses.
 const INLINE_BYTES: usize = 32;
+/// The bit in `Inline::flags` that is set if the answers are valid for one client network only.
+const BY_NETWORK: u8 = 1 << INLINE_ANSWERS;
 
 /// What a query gets.
 #[derive(Debug)]
@@ -39,11 +44,11 @@ pub enum Precomputed {
 #[derive(Debug, Clone)]
 pub struct Inline {
     record: RecordHead,
-    count: u8,
-    /// The answers are valid for one client network only.
-    is_by_network: bool,
-    /// One bit for each answer whose records rotate.
-    rotated: u8,
+    /// The counter of the first record.
+    first_counter: u32,
+    count: NonZeroU8,
+    /// One bit for each answer whose records rotate, and `BY_NETWORK`.
+    flags: u8,
     /// Answer `n` has the records from the index `bounds[n]` up to, but not including, `bounds[n + 1]`.
     bounds: [u8; INLINE_ANSWERS + 1],
     data: [u8; INLINE_BYTES],
@@ -53,6 +58,10 @@ pub struct Inline {
 #[derive(Debug)]
 pub struct Heap {
     record: RecordHead,
+    /// The counter of the first record. The records in `drawn` follow those in `data`.
+    first_counter: u32,
+    /// The number of records in `data` and `drawn`.
+    record_count: u32,
     /// The heads of answers whose TTL differs from that in `record`.
     own_heads: Box<[RecordHead]>,
     slots: Box<[Slot]>,
@@ -98,8 +107,56 @@ impl Precomputed {
     /// The number of answers.
     pub fn count(&self) -> usize {
         match self {
-            Self::Inline(inline) => usize::from(inline.count),
+            Self::Inline(inline) => usize::from(inline.count.get()),
             Self::Heap(heap) => heap.slots.len(),
+        }
+    }
+
+    /// The number of stored records. A record that is in several answers is stored for each of them.
+    pub fn record_count(&self) -> u32 {
+        match self {
+            Self::Inline(inline) => inline.bounds[self.count()].into(),
+            Self::Heap(heap) => heap.record_count,
+        }
+    }
+
+    /// The data of each stored record, in the order of their counters.
+    pub fn record_data(&self) -> impl Iterator<Item = &[u8]> {
+        let (head, data, drawn) = match self {
+            Self::Inline(inline) => (&inline.record, &inline.data[..], &[][..]),
+            Self::Heap(heap) => (&heap.record, &heap.data[..], &heap.drawn[..]),
+        };
+        let copied = data.chunks_exact(data_length(head).max(1));
+        let groups = drawn.iter().flat_map(Answer::groups);
+        let drawn_records = groups.flat_map(|group| group.records.iter());
+        let all = copied.chain(drawn_records.map(|record| &record[RECORD_HEAD_LENGTH..]));
+        all.take(self.record_count() as usize)
+    }
+
+    /// The counter of the stored record with this index.
+    #[inline(always)]
+    pub fn counter_of(&self, index: u32) -> u32 {
+        let first_counter = match self {
+            Self::Inline(inline) => inline.first_counter,
+            Self::Heap(heap) => heap.first_counter,
+        };
+        first_counter.wrapping_add(index)
+    }
+
+    /// Its counters, one for each stored record.
+    pub fn counters(&self) -> CounterRange {
+        CounterRange::new(self.counter_of(0), self.record_count())
+    }
+
+    /// Assigns counters to answers that have just been built.
+    pub fn set_counters(&mut self, range: CounterRange) {
+        match self {
+            Self::Inline(inline) => inline.first_counter = range.first,
+            Self::Heap(heap) => {
+                if let Some(heap) = Arc::get_mut(heap) {
+                    heap.first_counter = range.first;
+                }
+            }
         }
     }
 
@@ -121,7 +178,7 @@ impl Precomputed {
     #[inline(always)]
     pub fn is_by_network(&self) -> bool {
         match self {
-            Self::Inline(inline) => inline.is_by_network,
+            Self::Inline(inline) => inline.flags & BY_NETWORK != 0,
             Self::Heap(heap) => heap.is_by_network,
         }
     }
@@ -177,9 +234,9 @@ impl Inline {
     fn new(record: RecordHead, slots: &[Slot], data: &[u8], is_by_network: bool) -> Option<Self> {
         let mut inline = Self {
             record,
-            count: u8::try_from(slots.len()).ok()?,
-            is_by_network,
-            rotated: 0,
+            first_counter: NameCounters::END,
+            count: NonZeroU8::new(u8::try_from(slots.len()).ok()?)?,
+            flags: if is_by_network { BY_NETWORK } else { 0 },
             bounds: [0; INLINE_ANSWERS + 1],
             data: [0; INLINE_BYTES],
         };
@@ -194,7 +251,7 @@ impl Inline {
                 return None;
             };
             *inline.bounds.get_mut(number + 1)? = u8::try_from(first + count).ok()?;
-            inline.rotated |= u8::from(rotated) << number;
+            inline.flags |= u8::from(rotated) << number;
         }
         Some(inline)
     }
@@ -203,10 +260,11 @@ impl Inline {
     fn records(&self, number: usize, max_count: usize) -> Option<PrecomputedRecords<'_>> {
         let first = self.bounds[number];
         let end = self.bounds[number + 1];
-        let rotated = (self.rotated >> number) & 1 == 1;
+        let rotated = (self.flags >> number) & 1 == 1;
         PrecomputedRecords::new(
             &self.record,
             &self.data,
+            self.first_counter,
             usize::from(first)..usize::from(end),
             rotated,
             max_count,
@@ -249,7 +307,7 @@ impl Heap {
         };
         let first = first as usize;
         let range = first..first + count as usize;
-        PrecomputedRecords::new(head, &self.data, range, rotated, max_count)
+        PrecomputedRecords::new(head, &self.data, self.first_counter, range, rotated, max_count)
     }
 
     fn drawn(&self, slot: &Slot) -> Option<&Answer> {

@@ -1,22 +1,24 @@
-"""The queries of the last minute by access domain and line, from the counters of the engine."""
+"""The queries of the last minute by access domain and line, and their answers, from the counters of the engine."""
 
 from __future__ import annotations
 
 import time
 from collections import deque
-from collections.abc import Iterable, Sequence
+from collections.abc import Iterable, Mapping, Sequence
 from functools import cache, lru_cache
-from operator import add, sub
+from operator import add
 from threading import Lock
 from typing import NamedTuple
 
 import dns.name
 import dns.rdatatype
 
-from trunkline.engine import Engine
-from trunkline.health.demand import Lines
+from trunkline.engine import Engine, NameCounts
+from trunkline.health.demand import Counts, Lines
+from trunkline.health.resolution import Resolutions
 from trunkline.impact.counted import NO_QUERIES, Counted
-from trunkline.snapshot.snapshot import SteeredKey
+from trunkline.node.traffic.answer_counts import START, AnswerCounts, Mark
+from trunkline.snapshot.state import EngineState
 
 WINDOW = 60.0
 """Seconds over which rates are averaged."""
@@ -34,42 +36,48 @@ MAX_NAMES = 10_000
 """The maximum number of "followed" access domains, whose queries are counted by line. These are the access domains that
 have had the most queries since the process started."""
 
+MAX_RESOLUTIONS = 100
+"""The most versions of the resolutions that are kept between two samples, to find the hosts behind counted records."""
 
-class _Counters(NamedTuple):
-    """What the engine has counted for one access domain."""
 
-    key: str
-    total: int
-    lines: Lines
-    queries: Sequence[int]
+class _Step(NamedTuple):
+    """A part of the window."""
+
+    begin: Mark
+    queries: Counted
 
 
 class QueryMeter:
-    """Counts queries by reading the engine's counters, but only for access domains that have new queries.
+    """Counts queries and answers by taking the engine's new counts. `published` is what the engine answers from.
 
     Thread-safe. With many access domains, its methods block.
     """
 
-    def __init__(self, engine: Engine) -> None:
+    def __init__(self, engine: Engine, published: EngineState) -> None:
         self._engine = engine
+        self.published = published
         self._lock = Lock()
         self._sampled_at = time.monotonic()
-        self._counters: dict[SteeredKey, _Counters] = {}
-        self._total = 0
-        self._unfollowed = 0
-        """The queries for access domains that are not followed, since the process started."""
-        self._steps: deque[Counted] = deque()
+        self._end = START
+        self._steps: deque[_Step] = deque()
+        self._answers = AnswerCounts()
+        self._former_resolutions: deque[Resolutions] = deque(maxlen=MAX_RESOLUTIONS)
+        self._has_new_answers = False
         self._sum: Counted | None = None
         self._untaken = NO_QUERIES
         self._had_no_names = False
 
-    def note_names(self) -> None:
-        """Called when the engine has access domains. This method never blocks.
+    def note_published(self, published: EngineState) -> None:
+        """Called when the engine has got new answers. This method never blocks.
 
         If the last sample found no access domains, the time since that sample is not counted. Counting it would make
         the first rates too low.
         """
-        if self._had_no_names:
+        if published.compiled.resolutions is not self.published.compiled.resolutions:
+            self._former_resolutions.append(self.published.compiled.resolutions)
+        self.published = published
+        self._has_new_answers = True
+        if self._had_no_names and published.compiled.choices:
             self._had_no_names = False
             self._sampled_at = max(self._sampled_at, time.monotonic())
 
@@ -77,10 +85,10 @@ class QueryMeter:
         """The queries of the last minute, or since the start."""
         with self._lock:
             now = time.monotonic()
-            if now - self._sampled_at >= MAX_SAMPLE_AGE:
+            if now - self._sampled_at >= MAX_SAMPLE_AGE or self._is_sample_outdated():
                 self._sample(now)
             if self._sum is None:
-                self._sum = _add_up(self._steps)
+                self._sum = self._add_up_window()
             return self._sum
 
     def take(self) -> Counted:
@@ -89,67 +97,67 @@ class QueryMeter:
             self._sample(time.monotonic())
             taken = self._untaken
             self._untaken = NO_QUERIES
-            return taken
+            return taken._replace(answers=self._answers.take(taken.seconds, self._sampled_at))
 
     def sample(self, now: float | None = None) -> None:
         """Reads the counters. `now` is a time of the monotonic clock."""
         with self._lock:
             self._sample(time.monotonic() if now is None else now)
 
+    def _is_sample_outdated(self) -> bool:
+        """Whether the last sample would pass off answers from before a change as current."""
+        if not self._has_new_answers:
+            return False
+        self._has_new_answers = False
+        return self._answers.has_changed(self.published)
+
     def _sample(self, now: float) -> None:
+        new_counts, left_out = self._engine.take_counts(MAX_NAMES)
+        resolutions = [self._former_resolutions.popleft() for _ in range(len(self._former_resolutions))]
+        published = self.published
+        resolutions.append(published.compiled.resolutions)
         now = max(now, self._sampled_at)
-        newest = self._new_queries(now - self._sampled_at)
+        self._had_no_names = not (new_counts or published.compiled.snapshot.steered)
+        seconds = 0.0 if self._had_no_names else now - self._sampled_at  # the node's start-up time does not count
+        begin = self._end
+        self._end = Mark(begin.samples + 1, begin.seconds + seconds)
         self._sampled_at = now
         self._sum = None
+        by_key: dict[str, list[NameCounts]] = {}
+        for counts in new_counts:
+            by_key.setdefault(_key_of(counts.name, counts.type), []).append(counts)
+        newest = Counted(seconds, _queries_by_lines(by_key), left_out)
         self._untaken = _add_up([self._untaken, newest])
+        self._extend_window(_Step(begin, newest))
+        self._answers.add(by_key, published, resolutions, step=self._steps[-1].begin, begin=begin, end=self._end)
+
+    def _extend_window(self, newest: _Step) -> None:
         steps = self._steps
-        if steps and steps[-1].seconds < SAMPLE_INTERVAL:
-            newest = _add_up([steps.pop(), newest])
+        if steps and steps[-1].queries.seconds < SAMPLE_INTERVAL:
+            last = steps.pop()
+            newest = _Step(last.begin, _add_up([last.queries, newest.queries]))
         steps.append(newest)
-        while sum(step.seconds for step in steps) - steps[0].seconds >= WINDOW:
+        while sum(step.queries.seconds for step in steps) - steps[0].queries.seconds >= WINDOW:
             steps.popleft()
+            self._answers.forget_before(steps[0].begin)
 
-    def _new_queries(self, seconds: float) -> Counted:
-        """The queries since the last sample, which was taken `seconds` ago."""
-        followed, unfollowed = self._engine.top_names(MAX_NAMES)
-        counters: dict[SteeredKey, _Counters] = {}
-        counts: dict[tuple[str, Lines], Sequence[int]] = {}
-        for wire, type_, times in followed:
-            if not times:
-                continue
-            before = self._counters.get((wire, type_))
-            if before and before.total == times:
-                counters[wire, type_] = before
-            elif by_line := self._engine.queries_by_line_of(wire, type_):
-                key = before.key if before else f"{name_text(wire)}/{type_text(type_)}"
-                after = _Counters(key, times, _shared(tuple(by_line)), tuple(by_line.values()))
-                counters[wire, type_] = after
-                # If some names were not followed, the counters of a newly followed name may include old queries. So
-                # they are skipped in this sample.
-                if before or not self._unfollowed:
-                    counts[key, after.lines] = _difference(before, after)
-        total = unfollowed + sum(name.times for name in followed)
-        left_out = 0
-        if unfollowed:
-            attributed = sum(sum(queries) for queries in counts.values())
-            left_out = max(total - self._total - attributed, 0)
-        self._had_no_names = not followed
-        self._counters = counters
-        self._total = total
-        self._unfollowed = unfollowed
-        return Counted(seconds if followed else 0.0, counts, left_out)  # the node's start-up time does not count
+    def _add_up_window(self) -> Counted:
+        marks = [step.begin for step in self._steps] or [START]
+        end = self._end
+        recent = max((mark for mark in marks if end.seconds - mark.seconds >= SAMPLE_INTERVAL), default=marks[0])
+        answers = self._answers.read(self.published, window=marks[0], recent=recent, end=end, now=self._sampled_at)
+        return _add_up(step.queries for step in self._steps)._replace(answers=answers)
 
 
-def _difference(before: _Counters | None, after: _Counters) -> Sequence[int]:
-    """The new queries on each line.
-
-    The engine restarts the counters of a name from zero if its lines change, or if it was disabled between the two
-    samples. In that case all queries in `after` are new.
-    """
-    if before is None or before.lines != after.lines:
-        return after.queries
-    gained = tuple(map(sub, after.queries, before.queries))
-    return gained if min(gained) >= 0 else after.queries
+def _queries_by_lines(by_key: Mapping[str, Sequence[NameCounts]]) -> Counts:
+    queries: dict[tuple[str, Lines], Sequence[int]] = {}
+    for key, versions in by_key.items():
+        for version in versions:
+            if any(version.queries):
+                name = key, _shared(version.lines)
+                known = queries.get(name)
+                queries[name] = tuple(map(add, known, version.queries) if known else version.queries)
+    return queries
 
 
 def _add_up(steps: Iterable[Counted]) -> Counted:
@@ -168,6 +176,12 @@ def _add_up(steps: Iterable[Counted]) -> Counted:
 def _shared(lines: Lines) -> Lines:
     """Returns the same object for equal tuples, because thousands of names have the same lines."""
     return lines
+
+
+@lru_cache(2 * MAX_NAMES)
+def _key_of(wire: bytes, type_: int) -> str:
+    """The key of the access domain with this name and type."""
+    return f"{name_text(wire)}/{type_text(type_)}"
 
 
 @lru_cache(2000)

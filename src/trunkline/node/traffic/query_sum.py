@@ -9,7 +9,9 @@ from operator import add
 from threading import Lock
 
 from trunkline.health.demand import Counts, Lines
+from trunkline.health.given import Answers
 from trunkline.impact.counted import Counted, Sources
+from trunkline.node.traffic.answer_sum import sum_of_answers
 from trunkline.node.traffic.query_rates import MIN_COUNTED_SECONDS, WINDOW, QueryMeter
 
 MAX_READING_INTERVAL = 10.0
@@ -22,6 +24,9 @@ to count for MIN_COUNTED_SECONDS before it sends a reading."""
 MAX_READING_DELAY = 3.0
 """Seconds by which the next reading of a node may be late. After that, the node's last reading counts less and less,
 and spill-over stops relying on the sum."""
+
+MAX_RELAY_DELAY = 1.0
+"""A reading without answers replaces one with answers only if the next one is overdue by this many seconds."""
 
 MAX_SHARED_COUNTERS = 200_000
 """The maximum number of counters in a reading, about one megabyte. Each line of each access domain has a counter."""
@@ -94,7 +99,14 @@ class QuerySum:
 
     def _is_newer(self, reading: Reading) -> bool:
         known = self.readings.get(reading.node)
-        return known is None or (reading.number != known.number and reading.taken_at > known.taken_at)
+        if known is None:
+            return True
+        if reading.number == known.number:
+            return known.counted.answers is None and reading.counted.answers is not None
+        # A node of an older release passes a reading on without its answers. The node itself sends it with them.
+        is_incomplete = reading.counted.answers is None and known.counted.answers is not None
+        delay = known.interval + MAX_RELAY_DELAY if is_incomplete else 0.0
+        return reading.taken_at > known.taken_at + delay
 
     def silences(self) -> dict[str, float]:
         """For each other node, the age of its reading in seconds.
@@ -140,6 +152,10 @@ class QuerySum:
             self._last_sum = local, readings, total
             return total
 
+    def answers(self) -> Answers:
+        """The answers that all nodes have given."""
+        return self.read().answers or {}
+
     def _add_up(self, local: Counted, readings: Mapping[str, Reading], others: Collection[str]) -> Counted:
         now = self.clock()
         parts = [(readings[name].counted, readings[name].weight(now)) for name in others if name in readings]
@@ -149,7 +165,9 @@ class QuerySum:
             parts.append((before_restart.counted, before_restart.weight(now)))
         else:
             parts.append((local, 1.0))
-        return _weighted_sum([(counted, weight) for counted, weight in parts if counted.seconds and weight])
+        parts = [(counted, weight) for counted, weight in parts if counted.seconds and weight]
+        answers = None if local.answers is None else sum_of_answers(parts, self.meter.published, now)
+        return _weighted_sum(parts)._replace(answers=answers)
 
 
 def _weighted_sum(parts: Sequence[tuple[Counted, float]]) -> Counted:
@@ -168,12 +186,15 @@ def _weighted_sum(parts: Sequence[tuple[Counted, float]]) -> Counted:
 
 def within_limit(reading: Reading) -> Reading:
     """The reading with at most MAX_SHARED_COUNTERS counters. The least queried access domains are left out."""
-    counts = reading.counted.counts
+    counted = reading.counted
+    counts = counted.counts
     if sum(map(len, counts.values())) <= MAX_SHARED_COUNTERS:
         return reading
     busiest = _busiest(counts)
     dropped = sum(sum(queries) for key, queries in counts.items() if key not in busiest)
-    return replace(reading, counted=Counted(reading.counted.seconds, busiest, reading.counted.left_out + dropped))
+    keys = {key for key, _ in busiest}
+    answers = counted.answers and {key: given for key, given in counted.answers.items() if key in keys}
+    return replace(reading, counted=Counted(counted.seconds, busiest, counted.left_out + dropped, answers=answers))
 
 
 def _busiest(counts: Counts) -> Counts:
