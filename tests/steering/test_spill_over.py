@@ -6,8 +6,11 @@ import pytest
 
 from tests.support import given
 from tests.support.sites import KEY, Sites, carrier_domain, choice_on, percent_on, sites
+from trunkline.documents.host import Host
 from trunkline.documents.settings import Settings
+from trunkline.health.availability import Availability
 from trunkline.health.demand import NO_DEMAND, Demand
+from trunkline.health.resolution import HostResult, Resolution, Resolutions
 from trunkline.snapshot.compile import steered_key
 from trunkline.steering.spill import Clients, divide_clients
 
@@ -194,3 +197,32 @@ def test_a_rank_of_addresses_that_are_all_down_is_skipped():
         given.domain(pools=["main"], spill_over=True),
     )
     assert percent_on(setup.compile({KEY: {"default": 100}}, ["b"]), "default") == {"small": 10, "c": 90}
+
+
+def with_host(ips, policy, capacity):
+    """The choices for 100 queries a second, in a pool of the server `a`, a host with these IP addresses, and `c`."""
+    addresses = [
+        given.address("a", "2001:db8::1", capacity=capacity),
+        given.address("cdn", "cdn.example.net", flatten=True),
+        given.address("c", "2001:db8::3"),
+    ]
+    pool = given.pool("Shop", ["a", "cdn", "c"], type="IPv6", policy=policy)
+    domain = given.domain(pools=["Shop"], type="AAAA", spill_over=True)
+    shop = Sites.of(given.zone(), addresses, pool, domain)
+    resolutions = Resolutions({Host("cdn.example.net", "AAAA"): Resolution((("default", HostResult(ips, 60)),))})
+    demand = Demand({(domain.key, ("default",)): (100,)})
+    compiled = shop.compiler.compile(shop.config, Availability.of(shop.config, {}, resolutions), demand)
+    return {share.address: round(share.percent) for share in choice_on(compiled, "default", domain.key).spill_shares}
+
+
+@pytest.mark.parametrize(
+    ("ips", "policy", "capacity", "expected"),
+    [
+        pytest.param(("2001:db8::a",), "sequence", 40, {"a": 40, "cdn": 60}, id="a host takes clients"),
+        pytest.param((), "sequence", 40, {"a": 40, "c": 60}, id="a host without records is passed over"),
+        pytest.param((), "round_robin", 40, {"a": 40, "c": 60}, id="it has no usual share either"),
+        pytest.param(("2001:db8::a", "2001:db8::b"), "round_robin", 30, {}, id="each of its records has a turn"),
+    ],
+)
+def test_shares_are_those_after_flattening(ips, policy, capacity, expected):
+    assert with_host(ips, policy, capacity) == expected

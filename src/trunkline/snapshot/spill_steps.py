@@ -184,7 +184,8 @@ class _Step:
     def _loads(self, demand: Demand) -> Mapping[str, float]:
         """The queries per second of each address, with the present shares."""
         pairs = zip(self.competition.competitors, self._published, strict=True)
-        return loads_of([competitor.claim(clients, demand, self.spill_over.clients) for competitor, clients in pairs])
+        claims = [competitor.claim(clients, demand, self.spill_over.clients) for competitor, clients in pairs]
+        return loads_of(claims, self.spill_over.config, self.spill_over.availability)
 
     def _learned(self, measured: Demand, utilisation: Mapping[str, float]) -> dict[str, float]:
         """The capacities that follow from the stated utilisation. An address without a usable figure keeps the capacity

@@ -35,6 +35,23 @@ def flattened_addresses(domain: AccessDomain, config: Config) -> Iterator[tuple[
                 yield address.name, Host(address.endpoint, TYPE_OF_POOL[pool.type])
 
 
+def resolved_hosts(domain: AccessDomain, config: Config, availability: Availability) -> Hosts:
+    """The hosts in the pools of an access domain, except those that have never been resolved."""
+    flattened = flattened_addresses(domain, config)
+    return {name: host for name, host in flattened if availability.resolutions.of(host).results}
+
+
+def without_records(hosts: Hosts, client_lines: Sequence[str], availability: Availability) -> set[str]:
+    """The flattened addresses that `flatten` leaves out for a client on these lines, such as a host without AAAA."""
+    names = set()
+    for name, host in hosts.items():
+        resolution = availability.resolutions.of(host)
+        result = resolution.on(client_lines)
+        if result is None or not answered_ips(resolution, result, availability.addresses.get(name), client_lines):
+            names.add(name)
+    return names
+
+
 def alias_choice(alias: Alias) -> Choice:
     """The choice of an ALIAS record, which is the same for all clients until it is flattened."""
     address = ChosenAddress(name="", endpoint=alias.host.name, weight=1, is_flattened=True)

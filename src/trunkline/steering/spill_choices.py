@@ -5,7 +5,6 @@ from __future__ import annotations
 from collections import defaultdict
 from collections.abc import Mapping, Sequence, Set
 from dataclasses import replace
-from functools import cached_property
 from math import fsum
 from typing import NamedTuple
 
@@ -15,6 +14,7 @@ from trunkline.documents.config import Config
 from trunkline.health.availability import Availability
 from trunkline.steering.choice import Choice, ChosenAddress, ChosenPool, Down, Draw, Spill, SpillShare
 from trunkline.steering.choose import seen_by
+from trunkline.steering.flatten import flatten, resolved_hosts, without_records
 from trunkline.steering.shares import Share, shares
 from trunkline.steering.spill import Clients, Division, divide_clients
 from trunkline.steering.spill_order import SpillOrder, Tiers
@@ -49,26 +49,31 @@ class Portions:
         self.domain = domain
         self.choices = choices
         self._by_leaving: dict[frozenset[str], Mapping[View, Sequence[_Portion]]] = {}
+        self._shares: Mapping[View, Sequence[Share]] | None = None
+        self._addresses: frozenset[str] = frozenset()
 
-    @cached_property
-    def shares(self) -> Mapping[View, Sequence[Share]]:
-        """How each class of clients is divided among addresses."""
-        return {view: shares(choice) for view, choice in self.choices.items()}
-
-    @cached_property
-    def _addresses(self) -> frozenset[str]:
-        return frozenset(share.address for view_shares in self.shares.values() for share in view_shares)
+    def shares(self, config: Config, availability: Availability) -> Mapping[View, Sequence[Share]]:
+        """How each class of clients is divided among addresses, after flattening."""
+        if self._shares is None:
+            choices = self.choices
+            if hosts := resolved_hosts(self.domain, config, availability):
+                choices = {view: flatten(choice, hosts, view, availability) for view, choice in choices.items()}
+            by_view = {view: shares(choice) for view, choice in choices.items()}
+            self._addresses = frozenset(share.address for view_shares in by_view.values() for share in view_shares)
+            self._shares = by_view
+        return self._shares
 
     def prepare(self, config: Config, availability: Availability) -> None:
         """Computes the portions in advance, so that they are ready if the server of another name fails."""
-        self.by_view(self._addresses, config, availability)
+        self.by_view(config.addresses.keys(), config, availability)
 
     def by_view(
         self, may_leave: Set[str], config: Config, availability: Availability
     ) -> Mapping[View, Sequence[_Portion]]:
         """The portions of each class of clients. Clients without spill-over or without a working server cannot move.
         Clients at their own address can move only if that address is in `may_leave`."""
-        leaving = self._addresses.intersection(may_leave)
+        self.shares(config, availability)
+        leaving = frozenset(address for address in self._addresses if address in may_leave)
         if leaving not in self._by_leaving:
             self._by_leaving[leaving] = self._split(leaving, config, availability)
         return self._by_leaving[leaving]
@@ -78,6 +83,7 @@ class Portions:
             return {view: [_held(portion, leaving) for portion in prepared[view]] for view in prepared}
         order = SpillOrder(self.domain, config)
         can_spill = wants_spill_over(self.domain, config)
+        hosts = resolved_hosts(self.domain, config, availability)
         seen_by_down: dict[Down | None, Availability] = {}
 
         def portion_of(share: Share, view: View) -> _Portion:
@@ -90,9 +96,12 @@ class Portions:
             if choice.down is None or choice.down not in seen_by_down:
                 seen_by_down[choice.down] = seen_by(view, self.domain, config, availability)
             tiers = order.after(view, share.pool, share.address, seen_by_down[choice.down])
+            if hosts:
+                tiers = _without(tiers, without_records(hosts, view, availability))
             return _movable(share, tiers, is_own=is_own)
 
-        return {view: [portion_of(share, view) for share in self.shares[view]] for view in self.choices}
+        by_view = self.shares(config, availability)
+        return {view: [portion_of(share, view) for share in by_view[view]] for view in by_view}
 
 
 class Claim(NamedTuple):
@@ -102,12 +111,13 @@ class Claim(NamedTuple):
     rates: Mapping[View, float]
 
 
-def loads_of(claims: Sequence[Claim]) -> dict[str, float]:
+def loads_of(claims: Sequence[Claim], config: Config, availability: Availability) -> dict[str, float]:
     """The queries per second of each address."""
     rates: defaultdict[str, list[float]] = defaultdict(list)
     for claim in claims:
+        shares_by_view = claim.portions.shares(config, availability)
         for view, rate in claim.rates.items():
-            for share in claim.portions.shares[view]:
+            for share in shares_by_view[view]:
                 rates[share.address].append(rate * share.part)
     return {address: fsum(address_rates) for address, address_rates in rates.items()}
 
@@ -116,7 +126,7 @@ def spill_over(
     claims: Sequence[Claim], capacities: Mapping[str, float], config: Config, availability: Availability
 ) -> list[Choices]:
     """The choices for each of these claims, which compete for addresses. While everything fits, they are unchanged."""
-    loads = loads_of(claims)
+    loads = loads_of(claims, config, availability)
     overloaded = {address for address, capacity in capacities.items() if loads.get(address, 0.0) > capacity}
     if not overloaded:
         return [claim.portions.choices for claim in claims]
@@ -144,6 +154,11 @@ def _held(portion: _Portion, leaving: Set[str]) -> _Portion:
     Otherwise returns the portion unchanged."""
     stays = portion.clients.is_own and portion.share.address not in leaving
     return _fixed(portion.share) if stays else portion
+
+
+def _without(tiers: Tiers, addresses: Set[str]) -> Tiers:
+    remaining = ([target for target in tier if target.address not in addresses] for tier in tiers)
+    return [tier for tier in remaining if tier]
 
 
 def _fixed(share: Share) -> _Portion:
