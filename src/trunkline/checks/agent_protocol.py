@@ -21,6 +21,7 @@ from trunkline.health.assignment import Assignment
 from trunkline.health.lookup import MAX_IPS, Lookup
 from trunkline.health.observation import Report, Task
 from trunkline.health.tally import Tally
+from trunkline.lines.catalogue import DEFAULT
 from trunkline.reasons.reason import Reason, read_reason, text
 from trunkline.results.checks import TaskState
 
@@ -64,6 +65,12 @@ class AssignedCheck(Message):
     def task(self) -> Task:
         """The health task."""
         return Task(self.address, self.monitor, self.port, self.ip)
+
+
+class AssignedIpCheck(AssignedCheck):
+    """A task that checks one IP address of a flattened host."""
+
+    lines: tuple[str, ...] = Field((DEFAULT,), description="the lines that get the IP address")
 
 
 class CheckReport(AssignedCheck):
@@ -235,7 +242,7 @@ class Assignments(Message):
     reasons: bool = True
     nodes: tuple[str, ...] = Field((), description="the URLs of all nodes that have one; each takes reports")
     hosts: tuple[AssignedHost, ...] = Field((), description="what to look up with the location's own resolver")
-    ip_tasks: tuple[AssignedCheck, ...] = Field(
+    ip_tasks: tuple[AssignedIpCheck, ...] = Field(
         (), description="the tasks that have an `ip`; in `tasks`, earlier releases would run them on the host name"
     )
     load_headers: Mapping[Name, str] = Field(
@@ -277,6 +284,13 @@ def previous_tallies(message: Mapping[str, Any], now: float) -> dict[tuple[Task,
     return tallies
 
 
+def _assigned_check(task: Task, assignment: Assignment) -> AssignedCheck:
+    fields: dict[str, Any] = {"address": task.address, "monitor": task.monitor, "port": task.port, "ip": task.ip}
+    if task.ip:
+        return AssignedIpCheck.model_construct(**fields, endpoint=assignment.endpoint, lines=assignment.lines)
+    return AssignedCheck.model_construct(**fields, endpoint=assignment.endpoint)
+
+
 def encode_assignments(
     location: str, assignments: Mapping[Task, Assignment], hosts: Iterable[Host] = ()
 ) -> Assignments:
@@ -295,19 +309,14 @@ def encode_assignments(
         if monitor.team:  # a check does not depend on the team, and older agents refuse that field
             monitor = monitor.model_copy(update={"team": None})
         monitors.append(monitor)
-    checks = tuple(
-        AssignedCheck.model_construct(
-            address=task.address, endpoint=assignments[task].endpoint, monitor=task.monitor, port=task.port, ip=task.ip
-        )
-        for task in sorted(assignments, key=str)
-    )
+    checks = [_assigned_check(task, assignments[task]) for task in sorted(assignments, key=str)]
     assigned_hosts = tuple(AssignedHost.model_construct(name=name, type=type_) for name, type_ in sorted(hosts))
     return Assignments.model_construct(
         place=location,
         monitors=tuple(monitors),
         tasks=tuple(check for check in checks if not check.ip),
         hosts=assigned_hosts,
-        ip_tasks=tuple(check for check in checks if check.ip),
+        ip_tasks=tuple(check for check in checks if isinstance(check, AssignedIpCheck)),
         load_headers=load_headers,
         retry_intervals=retry_intervals,
     )
@@ -334,8 +343,10 @@ def decode_assignments(message: Mapping[str, Any]) -> tuple[dict[Task, Assignmen
         except ValidationError as error:
             warnings.append(f"monitor {name} cannot be run by this version: {error.errors()[0]['msg']}")
     assignments = {}
-    for fields in (*message["tasks"], *message.get("ip_tasks", ())):
-        check = AssignedCheck.model_validate(fields)
+    for check in map(AssignedCheck.model_validate, message["tasks"]):
         if check.monitor in monitors:
             assignments[check.task] = Assignment(monitors[check.monitor], check.endpoint)
+    for ip_check in map(AssignedIpCheck.model_validate, message.get("ip_tasks", ())):
+        if ip_check.monitor in monitors:
+            assignments[ip_check.task] = Assignment(monitors[ip_check.monitor], ip_check.endpoint, ip_check.lines)
     return assignments, warnings

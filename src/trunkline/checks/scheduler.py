@@ -8,22 +8,24 @@ import random
 import time
 from collections.abc import AsyncIterator, Awaitable, Callable, Collection, Iterable, Iterator, Mapping
 from contextlib import asynccontextmanager, contextmanager
-from dataclasses import dataclass, replace
+from dataclasses import dataclass
 from functools import partial
 from math import inf
 
 from trunkline.checks.check_queue import CheckQueue, Tick, Turn, phase
 from trunkline.checks.check_slots import CheckSlots, Lane, Pace
+from trunkline.checks.check_state import CheckState
 from trunkline.checks.prober import Prober
 from trunkline.checks.searches import search_lateness
 from trunkline.documents.failover_time import lasts
 from trunkline.documents.monitors.monitor import Monitor
 from trunkline.errors import CannotProbe
 from trunkline.health.assignment import Assignment
-from trunkline.health.observation import Report, Task, predecessors
+from trunkline.health.observation import Observation, Report, Task, predecessors
+from trunkline.health.succession import Known, Succession
 from trunkline.health.tally import Rules, Tally
+from trunkline.lines.catalogue import DEFAULT
 from trunkline.reasons.reason import Reason, reason_of
-from trunkline.results.checks import TaskState
 from trunkline.runtime.logs import log
 
 MAX_CONCURRENT_CHECKS = 512
@@ -55,6 +57,7 @@ class _Check:
 
     task: Task
     assignment: Assignment
+    state: CheckState
     rules: Rules
     tick: Tick
     """The time of the next check."""
@@ -65,8 +68,6 @@ class _Check:
     running: asyncio.Task[None] | None = None
     """The check that is running now, if any."""
     removed: bool = False
-    load: str | None = None
-    """The most recent load that the server has reported."""
     pace: Pace = Pace.UNKNOWN
 
     @property
@@ -103,15 +104,16 @@ class CheckScheduler:
         self._next_start: asyncio.Handle | None = None
         self._starts_at = inf
         self._planned_at = 0.0
-        self._tallies: dict[tuple[Task, str], Tally] = {}  # by task and endpoint
-        self._remembered: set[tuple[Task, str]] = set()
-        """The keys of `_tallies` whose state is from an earlier process, or from before this process was suspended."""
+        self._states: dict[tuple[Task, str], CheckState] = {}  # by task and endpoint
+        self._succession = Succession(CheckState.trouble)
+        self._last_checks: set[asyncio.Task[None]] = set()
+        """The running checks of IP addresses that have left their hosts."""
         self._unable: dict[Task, str] = {}
 
     @property
     def tallies(self) -> Tallies:
         """The current state of all checks."""
-        return dict(self._tallies)
+        return {key: state.tally for key, state in self._states.copy().items() if state.tally}
 
     @property
     def endpoints(self) -> Mapping[Task, str]:
@@ -131,13 +133,15 @@ class CheckScheduler:
 
     def tally_of(self, task: Task, endpoint: str) -> Tally | None:
         """The current state of a task; None before its first check."""
-        return self._tallies.get((task, endpoint))
+        state = self._states.get((task, endpoint))
+        return state.tally if state else None
 
     def load(self, tallies: Tallies) -> None:
         """Continues with the state of an earlier process."""
-        confirmed = self._tallies.keys() - self._remembered
-        self._tallies = dict(tallies)
-        self._remembered = tallies.keys() - confirmed
+        for (task, endpoint), tally in tallies.items():
+            state = self._state_of(task, endpoint)
+            state.is_remembered |= state.tally is None
+            state.tally = tally
 
     def last_reports(self) -> list[Report]:
         """Reports with the loaded state of the assigned tasks. They are already expired: each expires at the time of
@@ -158,6 +162,8 @@ class CheckScheduler:
                 yield
             finally:
                 self._remove(self._assigned)
+                for running in self._last_checks:
+                    running.cancel()
                 self._plan_start(inf)
 
     def assign(self, assignments: Mapping[Task, Assignment], in_place_of: Iterable[Task] | None = None) -> None:
@@ -168,18 +174,21 @@ class CheckScheduler:
         address that was down stays down until a check succeeds.
         """
         replaced = self._assigned.keys() if in_place_of is None else self._assigned.keys() & set(in_place_of)
+        self._succeed_ips(assignments, replaced)
         for task, predecessor in self._predecessors(assignments, replaced).items():
             endpoint = assignments[task].endpoint
             if tally := self.tally_of(predecessor, endpoint):
-                self._tallies[task, endpoint] = tally
+                self._state_of(task, endpoint).tally = tally
         self._remove_changed(assignments, replaced)
         if in_place_of is None:  # remove loaded states of tasks that no longer exist
             needed = {(task, assignment.endpoint) for task, assignment in assignments.items()}
-            self._tallies = {key: tally for key, tally in self._tallies.items() if key in needed}
+            self._states = {key: state for key, state in self._states.items() if key in needed}
         now = time.monotonic()  # one time for all tasks, so that each is checked once before any is checked again
         turn = Turn.REPEATS if in_place_of is None else Turn.NEW
         for task, assignment in assignments.items():
-            if task not in self._assigned:
+            if check := self._assigned.get(task):
+                check.assignment = assignment  # its lines may differ
+            else:
                 self._add(task, assignment, now, turn)
 
     @contextmanager
@@ -195,6 +204,25 @@ class CheckScheduler:
             self._queue.holds_new = False
             self._plan_next_start()
 
+    def _state_of(self, task: Task, endpoint: str) -> CheckState:
+        if (task, endpoint) not in self._states:
+            self._states[task, endpoint] = CheckState(task, endpoint)
+        return self._states[task, endpoint]
+
+    def _succeed_ips(self, assignments: Mapping[Task, Assignment], replaced: Collection[Task]) -> None:
+        """Lets the new IP addresses of hosts continue with the states of former ones; see health.succession."""
+        present = {task: assignment.lines for task, assignment in assignments.items() if task.ip}
+        checks = (self._assigned[task] for task in replaced if task.ip)
+        former = [Known(check.task, check.assignment.lines, check.state) for check in checks]
+        if not self._assigned:  # the saved lookups may be a little newer than the loaded states
+            loaded = {state.task: state for state in self._states.values() if state.task.ip}
+            former = [Known(task, [DEFAULT], loaded[task]) for task in loaded.keys() - present.keys()]
+            present = {task: lines for task, lines in present.items() if task not in loaded}
+        for task, predecessor in self._succession.follow(former, present, time.monotonic()).items():
+            endpoint = assignments[task].endpoint
+            if predecessor.state.endpoint == endpoint:
+                self._state_of(task, endpoint).succeed(predecessor.state)
+
     def _predecessors(self, assignments: Mapping[Task, Assignment], replaced: Collection[Task]) -> dict[Task, Task]:
         """Maps new tasks to the existing tasks whose state they take over; see health.observation.predecessors."""
         new = {task: assignment.request(task) for task, assignment in assignments.items() if task not in self._assigned}
@@ -203,19 +231,31 @@ class CheckScheduler:
         return predecessors(new, existing, deleted)
 
     def _remove_changed(self, assignments: Mapping[Task, Assignment], replaced: Collection[Task]) -> None:
-        """Removes the replaced tasks that are changed or deleted. A task's state is kept only if its endpoint stays."""
+        """Removes the replaced tasks that are changed or deleted. A task's state is kept only if its endpoint stays.
+
+        The running check of an IP address that has left its host continues, because it counts for the new ones.
+        """
         changed = [task for task in replaced if assignments.get(task) != self._assigned[task].assignment]
         for task in changed:
-            endpoint = self._assigned[task].assignment.endpoint
+            check = self._assigned[task]
+            endpoint = check.assignment.endpoint
             new_assignment = assignments.get(task)
             if new_assignment is None or new_assignment.endpoint != endpoint:
-                self._tallies.pop((task, endpoint), None)
+                self._states.pop((task, endpoint), None)
+            else:
+                check.state.load = None
+            if new_assignment is None and task.ip and check.running:
+                self._last_checks.add(check.running)
+                check.running.add_done_callback(self._last_checks.discard)
         self._remove(changed)
 
     def _add(self, task: Task, assignment: Assignment, now: float, turn: Turn) -> None:
         monitor = assignment.monitor
         gap = monitor.interval * phase(task, self._location)  # spreads the second checks of new tasks over the interval
-        check = _Check(task, assignment, rules_of(monitor), Tick(now, now), gap, turn)
+        state = self._state_of(task, assignment.endpoint)
+        if state.is_inherited and state.is_unconfirmed:
+            turn = Turn.CONFIRMS
+        check = _Check(task, assignment, state, rules_of(monitor), Tick(now, now), gap, turn)
         self._assigned[task] = check
         self._enqueue(check, now)
 
@@ -224,7 +264,7 @@ class CheckScheduler:
             check = self._assigned.pop(task)
             check.removed = True
             self._unable.pop(task, None)
-            if check.running:
+            if check.running and check.running not in self._last_checks:
                 check.running.cancel()
 
     def _enqueue(self, check: _Check, now: float) -> None:
@@ -289,80 +329,76 @@ class CheckScheduler:
         waited = began - check.tick.begins
         self.late(check.task, waited)
         rules = rules_of(monitor, waited) if waited > OVERLOAD_DELAY else check.rules
-        report = await self._check(check, rules)
-        check.pace = _pace_after(check, report, time.monotonic() - began)
-        await self._report(report)
+        state = check.state
+        if state.has_news:  # nodes may have missed the last report on the IP address that has gone
+            await self._report_on(check)
+        heirs = await self._check(check, rules)
+        check.turn = Turn.CONFIRMS if state.is_unconfirmed else Turn.REPEATS
+        check.pace = _pace_after(check, time.monotonic() - began)
+        for concerned in (check, *heirs):
+            await self._report_on(concerned)
         check.running = None
-        undecided = report.state is TaskState.NO_DATA and not report.unable
-        step = min(check.gap, FIRST_ROUND_GAP) if undecided else check.gap
+        if check.removed:
+            return
+        step = min(check.gap, FIRST_ROUND_GAP) if state.is_undecided else check.gap
         now = time.monotonic()
         check.tick = check.tick.next(step, monitor.interval, now, self._chance())
-        if monitor.retry_interval is not None and check.turn is Turn.CONFIRMS and not report.unable:
+        if monitor.retry_interval is not None and check.turn is Turn.CONFIRMS and not state.is_unable:
             failed_at = min(now, began + monitor.timeout)  # a later test of the references is part of the pause
             check.tick = check.tick.no_later_than(failed_at + monitor.retry_interval)
         check.gap = monitor.interval
         self._enqueue(check, now)
 
-    async def _check(self, check: _Check, rules: Rules) -> Report:
-        task = check.task
-        monitor = check.assignment.monitor
-        endpoint = check.assignment.endpoint
-        tally = self._tallies.get((task, endpoint), Tally())
-        unable = False
-        checked = 0.0
-        latency = None
-        observation = None
-        if tally.checked and time.time() - tally.checked > lasts(monitor):
-            self._remembered.add((task, endpoint))
+    async def _check(self, check: _Check, rules: Rules) -> list[_Check]:
+        """Runs a check and counts its result. Returns the new IP addresses for which the result has counted too."""
+        state = check.state
+        state.begin_check(check.assignment.monitor, time.time())
         try:
-            observation = await self._prober.check(monitor, endpoint, task.port, task.ip)
-            checked = time.time()
-            latency = observation.latency
-            tally = tally.add(observation, rules, checked)
-            # After one failure the previous load is kept: a busy server may miss a check just when its load matters.
-            if tally.failures != 1:
-                check.load = observation.load
-            self._unable.pop(task, None)
+            result = await self._probe(check)
+        finally:
+            heir_states = state.end_check()
+        if isinstance(result, Reason):
+            state.note_unable(result)
+            return []
+        now = time.time()
+        state.count_own(result, rules, now)
+        heirs = []
+        for heir_state in heir_states:
+            heir = self._assigned.get(heir_state.task)
+            if heir and heir.state is heir_state:
+                heir_state.count(result, rules, now)
+                heirs.append(heir)
+        return heirs
+
+    async def _probe(self, check: _Check) -> Observation | Reason:
+        """The result of a check, or why the check was not possible."""
+        task = check.task
+        endpoint = check.assignment.endpoint
+        try:
+            observation = await self._prober.check(check.assignment.monitor, endpoint, task.port, task.ip)
         except CannotProbe as error:
-            self._unable[task] = error.cause
-            tally = replace(tally, reason=Reason("cannot_check", cause=reason_of(error)))
-            unable = True
+            if not check.removed:
+                self._unable[task] = error.cause
+            return Reason("cannot_check", cause=reason_of(error))
         except Exception as error:  # must not stop the other checks
             log.exception(f"internal error in a check of {endpoint}")
-            tally = replace(tally, reason=Reason("cannot_check_error", error=repr(error)))
-            unable = True
-        self._tallies[task, endpoint] = tally
-        is_unconfirmed = tally.failures > 0 and tally.state is not TaskState.ALERT
-        check.turn = Turn.CONFIRMS if is_unconfirmed else Turn.REPEATS
-        if not is_unconfirmed:
-            self._remembered.discard((task, endpoint))
-        # An old state, which no check has confirmed yet, must not outvote what other locations see now.
-        is_old = (task, endpoint) in self._remembered and not unable
-        expires = 0.0 if is_old else time.time() + lasts(monitor)
+            return Reason("cannot_check_error", error=repr(error))
+        self._unable.pop(task, None)
+        return observation
+
+    async def _report_on(self, check: _Check) -> None:
+        if check.removed:
+            return
         lateness = self.lateness
-        return Report(
-            task,
-            self._location,
-            tally.state,
-            tally.reason,
-            since=tally.since,
-            expires=expires,
-            unable=unable,
-            checked=checked,
-            is_isolated=observation is not None and observation.is_isolated,
-            has_references=observation is not None and observation.has_references,
-            latency=latency,
-            load=check.load,
-            late=lateness if lateness > OVERLOAD_DELAY else 0.0,
-            retries=monitor.retry_interval is not None,
-        )
+        late = lateness if lateness > OVERLOAD_DELAY else 0.0
+        await self._report(check.state.report(self._location, check.assignment.monitor, time.time(), late))
 
 
-def _pace_after(check: _Check, report: Report, seconds: float) -> Pace:
+def _pace_after(check: _Check, seconds: float) -> Pace:
     """The pace of a task whose check took these seconds."""
     if seconds < check.assignment.monitor.timeout / 2:
         return Pace.USUAL
-    if report.state is TaskState.ALERT:
+    if check.state.is_down:
         return Pace.HANGING_AND_DOWN
     return Pace.HANGING if check.turn is Turn.CONFIRMS else Pace.USUAL
 

@@ -18,7 +18,7 @@ from trunkline.health.observation import Report
 from trunkline.health.report_order import is_new_report
 from trunkline.node.node import Node
 from trunkline.reasons.reason import Reason
-from trunkline.results.checks import AcceptedReports, CheckedTask, LocationStatus
+from trunkline.results.checks import AcceptedReports, CheckedTask, LocationStatus, TaskState
 
 
 def assignments_for(node: Node, location: str) -> Assignments:
@@ -45,12 +45,16 @@ def assignments_watch(node: Node) -> Callable[[], bool]:
 
 
 def with_reports(node: Node, assignments: Assignments) -> Assignments:
-    """Adds the location's last reports to its assignments, so that an agent that restarts continues from them."""
+    """Adds the location's last reports to its assignments, so that an agent that restarts continues from them.
+
+    An "up" of a host's IP address is left out. It may be inherited, and an older agent, which does not count failures
+    across IP addresses, would repeat it for ever.
+    """
     now = time.time()
     reports = []
     for assignment in (*assignments.tasks, *assignments.ip_tasks):
         last_report = node.health.reports.get(assignment.task, {}).get(assignments.place)
-        if last_report:
+        if last_report and (not assignment.ip or last_report.state is TaskState.ALERT):
             reports.append(CheckReport.of(last_report, assignment.endpoint, now))
     return assignments.model_copy(update={"reports": tuple(reports)})
 

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Collection, Iterable
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 
 from trunkline.documents.config import Config, differences, with_other_hosts
 from trunkline.documents.failover_time import lasts
@@ -24,6 +24,8 @@ class Assignment:
 
     monitor: Monitor
     endpoint: str
+    lines: tuple[str, ...] = field(default=(), compare=False)
+    """For an IP address of a flattened host: the lines that get it."""
 
     def request(self, task: Task) -> object:
         """Identifies the request and its endpoint. Tasks with equal requests have the same results."""
@@ -39,10 +41,11 @@ def assignments_of(
     """
     assignments = {}
     for address in _addresses(config, names):
+        lines_by_ip = _lines_by_ip(address, config, resolutions)
         for task, endpoint in checked_endpoints(address, config, resolutions).items():
             monitor = config.monitors[task.monitor]
             if runs_at(monitor, location):
-                assignments[task] = Assignment(monitor, endpoint)
+                assignments[task] = Assignment(monitor, endpoint, lines_by_ip.get(task.ip, ()))
     return assignments
 
 
@@ -84,6 +87,7 @@ def expected_of(
     }
     expected = {}
     for address in _addresses(config, names):
+        lines_by_ip = _lines_by_ip(address, config, resolutions)
         for task, endpoint in checked_endpoints(address, config, resolutions).items():
             of_monitor = by_monitor[task.monitor]
             request = endpoint, task.ip, task.port, of_monitor.request
@@ -96,6 +100,7 @@ def expected_of(
                 of_monitor.by_line,
                 of_monitor.deadlines,
                 of_monitor.references_break_tie,
+                lines_by_ip.get(task.ip, ()),
             )
     return expected
 
@@ -147,6 +152,16 @@ def is_judged_otherwise(before: Config, after: Config) -> bool:
         or before.settings.stale_seconds != after.settings.stale_seconds
         or old_lines != new_lines
     )
+
+
+def _lines_by_ip(address: Address, config: Config, resolutions: Resolutions) -> dict[str, tuple[str, ...]]:
+    """The lines that get each IP address of a flattened address."""
+    lines_by_ip: dict[str, tuple[str, ...]] = {}
+    for host in config.hosts_of(address) if address.flatten and address.monitors else ():
+        for line, result in resolutions.of(host).results:
+            for ip in result.ips if result.exists else ():
+                lines_by_ip[ip] = (*lines_by_ip.get(ip, ()), line)
+    return lines_by_ip
 
 
 def _lines(config: Config, locations: Iterable[str]) -> ByLine[frozenset[str]]:

@@ -6,22 +6,26 @@ verdict combines them.
 
 from __future__ import annotations
 
-from collections.abc import Collection, Iterable, Mapping, Sequence
-from dataclasses import dataclass, replace
+from collections.abc import Iterable, Mapping, Sequence
+from dataclasses import dataclass, field, replace
 from math import inf
+from typing import NamedTuple
 
-from trunkline.documents.endpoint import endpoint_type
 from trunkline.health.line_verdicts import LineRules
 from trunkline.health.lost_locations import Deadlines, next_review, without_lost_votes
 from trunkline.health.observation import Report, Task, predecessors
 from trunkline.health.recent import Recent
 from trunkline.health.report_order import sequence_gap
+from trunkline.health.succession import Known, Succession, Trouble
 from trunkline.health.tally import RECOVERING, UNKNOWN, Verdict, counts, judge
 from trunkline.reasons.reason import Reason
 from trunkline.results.checks import TaskState
 
 CHECK_TIME_TOLERANCE = 0.5
 """Seconds. Reports contain the age of a check, not its time, so the time of the same check may differ this much."""
+
+MAX_EARLY_TASKS = 10_000
+"""The maximum number of tasks whose reports are kept although this node does not expect them yet."""
 
 ReportsByTask = Mapping[Task, Mapping[str, Report]]
 """For each task, the reports by location."""
@@ -48,6 +52,8 @@ class ExpectedTask:
     """How quickly the locations report; None if there is only one, which can neither outvote nor be outvoted."""
     references_break_tie: bool = False
     """Whether a tie counts as down, despite `keeps_tie`, if a location with reference addresses sees the failure."""
+    lines: tuple[str, ...] = field(default=(), compare=False)
+    """For an IP address of a flattened host: the lines that get it."""
 
     def valid_reports(self, reports: Sequence[Report], now: float) -> Sequence[Report]:
         """The reports as they are judged; see `without_lost_votes`."""
@@ -78,6 +84,19 @@ class _Return:
     has_failure: bool = False
 
 
+class _Results(NamedTuple):
+    """What a task passes on to a task that takes its place."""
+
+    reports: Mapping[str, Report]
+    verdict: Verdict
+    returns: Mapping[str, _Return]
+    is_pending: bool
+
+    def trouble(self) -> Trouble:
+        down_at = sum(report.state is TaskState.ALERT for report in self.reports.values())
+        return Trouble(down_at, is_open=not self.reports)
+
+
 class HealthState:
     """The latest reports by task and location, and the verdict on each task.
 
@@ -99,6 +118,9 @@ class HealthState:
         self._reviews: dict[Task, float] = {}
         self._returns: dict[Task, dict[str, _Return]] = {}
         """The locations that are back after a loss of contact, until they have begun and reported a new check."""
+        self._succession = Succession(_Results.trouble)
+        self._early: dict[Task, dict[str, Report]] = {}
+        """Reports on unknown IP addresses of hosts: another node may get the result of a lookup a moment earlier."""
 
     @property
     def expected(self) -> Mapping[Task, ExpectedTask]:
@@ -116,7 +138,11 @@ class HealthState:
         replaced = self._expected.keys() if in_place_of is None else in_place_of
         former_tasks = {task: self._expected[task] for task in replaced}
         removed = former_tasks.keys() - expected.keys()
-        taken_over = self._of_dead_hosts(former_tasks, expected) | _predecessors(self._expected, expected, removed)
+        of_ips = self._succession.follow(self._known_ips(former_tasks), _lines_of_ips(expected), now)
+        taken_over = {task: predecessor.state for task, predecessor in of_ips.items()}
+        for task, predecessor in _predecessors(self._expected, expected, removed).items():
+            if predecessor in self.reports:
+                taken_over[task] = self._results_of(predecessor)
         for task in removed:
             del self._expected[task]
         self._expected.update(expected)
@@ -124,9 +150,11 @@ class HealthState:
         local_tasks = {task for task, rules in expected.items() if rules.runs_here}
         self.pending -= former_tasks.keys() - local_tasks
         self.pending |= local_tasks - former_tasks.keys()
+        # Otherwise the first round would never end with a host that changes its IP addresses often.
+        self.pending.difference_update(task for task, predecessor in of_ips.items() if not predecessor.state.is_pending)
 
-        for task, predecessor in taken_over.items():
-            self._take_over(task, predecessor)
+        for task, results in taken_over.items():
+            self._take_over(task, results)
         self.recent.forget(removed)
         for task in removed:
             self.verdicts.pop(task, None)
@@ -134,32 +162,23 @@ class HealthState:
             self._reviews.pop(task, None)
             self._returns.pop(task, None)
         changed = [task for task, rules in expected.items() if task in self.reports and former_tasks.get(task) != rules]
-        return removed, {task.address for task in changed if self._judge(task, now)}
+        rejudged = {task.address for task in changed if self._judge(task, now)}
+        early = [report for task in self._early.keys() & expected.keys() for report in self._early.pop(task).values()]
+        return removed, rejudged | self.add_reports([report for report in early if report.expires > now], now)
 
-    def _of_dead_hosts(self, former: Collection[Task], expected: Iterable[Task]) -> dict[Task, Task]:
-        """Maps the tasks for new IP addresses of dead hosts to the former tasks whose results they take over.
+    def _known_ips(self, tasks: Mapping[Task, ExpectedTask]) -> list[Known[_Results]]:
+        return [Known(task, lines, self._results_of(task)) for task, lines in _lines_of_ips(tasks).items()]
 
-        If all former tasks with the same address and monitor are down, the new task takes over the results of one of
-        them. Without this, a dead load balancer would be up again each time its host resolves to new IP addresses.
-        """
-        new_tasks = [task for task in expected if task.ip and task not in self._expected]
-        if not new_tasks:
-            return {}
-        siblings: dict[tuple[Task, str], list[Task]] = {}
-        for task in former:
-            siblings.setdefault(_sibling_key(task), []).append(task)
-        taken_over = {}
-        for task in new_tasks:
-            earlier = siblings.get(_sibling_key(task), [])
-            if earlier and all(self.verdicts.get(other, UNKNOWN).state is TaskState.ALERT for other in earlier):
-                taken_over[task] = min(earlier, key=str)
-        return taken_over
+    def _results_of(self, task: Task) -> _Results:
+        verdict = self.verdicts.get(task, UNKNOWN)
+        return _Results(self.reports.get(task, {}), verdict, self._returns.get(task, {}), task in self.pending)
 
-    def _take_over(self, task: Task, predecessor: Task) -> None:
-        if predecessor in self.reports:
-            self.verdicts[task] = self.verdicts[predecessor]
-            reports = self.reports[predecessor]
-            self.reports[task] = {location: replace(report, task=task) for location, report in reports.items()}
+    def _take_over(self, task: Task, results: _Results) -> None:
+        if results.reports:
+            self.verdicts[task] = results.verdict
+            self.reports[task] = {location: replace(report, task=task) for location, report in results.reports.items()}
+        if results.returns:
+            self._returns[task] = {location: replace(back) for location, back in results.returns.items()}
 
     def expect_first_results(self) -> None:
         """Marks all tasks of this location as pending. The verdict on a task counts until the task has a new result."""
@@ -214,7 +233,9 @@ class HealthState:
         the new task.
         """
         present = self._expected
-        origins = {task: task for task in expected if task in present} | _predecessors(present, expected)
+        of_ips = Succession(_Results.trouble).follow(self._known_ips(present), _lines_of_ips(expected), now=0.0)
+        origins = {task: predecessor.task for task, predecessor in of_ips.items()}
+        origins |= {task: task for task in expected if task in present} | _predecessors(present, expected)
         unconfirmed = set()
         for task, origin in origins.items():
             is_down = self.verdicts.get(origin, UNKNOWN).state is TaskState.ALERT
@@ -253,7 +274,8 @@ class HealthState:
         """
         times = {}
         for report, is_counted in self.reports_on(task, now):
-            if is_counted:
+            is_inherited = task.ip and report.state is TaskState.OK and not self.recent.has(task, report.place)
+            if is_counted and not is_inherited:
                 times[report.place] = self.recent.time(task, report.place) if report.state is TaskState.OK else inf
         return times
 
@@ -279,6 +301,8 @@ class HealthState:
         """Adds one report. Returns whether the status of the address may have changed."""
         task = report.task
         self._note_contact(report, now)
+        if task.ip and task not in self._expected:
+            self._keep_early(report)
         if task not in self._expected or report.place not in self._expected[task].places:
             return False
         by_location = self.reports.get(task, {})
@@ -303,6 +327,11 @@ class HealthState:
         )
         able_again = last_report is not None and last_report.unable and not report.unable
         return self._judge(task, now) or newly_unable or able_again
+
+    def _keep_early(self, report: Report) -> None:
+        self._early[report.task] = {**self._early.pop(report.task, {}), report.place: report}
+        if len(self._early) > MAX_EARLY_TASKS:
+            del self._early[next(iter(self._early))]
 
     def _must_be_repeated(self, report: Report, last_report: Report, now: float) -> bool:
         """Whether a report has a failure that its location found while contact with it was lost, and that a location in
@@ -354,9 +383,9 @@ class HealthState:
             self._reviews.pop(task, None)
 
 
-def _sibling_key(task: Task) -> tuple[Task, str]:
-    """Equal for the tasks that differ only in their IP address. IPv4 and IPv6 fail separately, so their keys differ."""
-    return replace(task, ip=""), endpoint_type(task.ip) if task.ip else ""
+def _lines_of_ips(tasks: Mapping[Task, ExpectedTask]) -> dict[Task, tuple[str, ...]]:
+    """The tasks that check an IP address of a host, each with the lines that get it."""
+    return {task: rules.lines for task, rules in tasks.items() if task.ip}
 
 
 def _predecessors(

@@ -65,6 +65,10 @@ class Recent:
         for task in tasks:
             self._checks.pop(task, None)
 
+    def has(self, task: Task, location: str) -> bool:
+        """Whether a check of the task at that location is known. May be called in any thread."""
+        return location in self._checks.get(task, {})
+
     def of(self, task: Task, last: int) -> dict[str, tuple[Check, ...]]:
         """The last checks of a task at each location, oldest first; at most `last` checks per location."""
         return {location: tuple(checks)[-last:] for location, checks in sorted(self._checks.get(task, {}).items())}

@@ -1,0 +1,146 @@
+"""What a location knows about one health task, and how the result of a check changes that."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass, field, replace
+
+from trunkline.documents.failover_time import lasts
+from trunkline.documents.monitors.monitor import Monitor
+from trunkline.health.observation import Observation, Report, Task
+from trunkline.health.succession import Trouble
+from trunkline.health.tally import Rules, Tally
+from trunkline.reasons.reason import Reason
+from trunkline.results.checks import TaskState
+
+
+@dataclass(slots=True, eq=False)
+class CheckState:
+    """The state of a task on one endpoint. It outlasts a change of the monitor. Times are seconds since the epoch."""
+
+    task: Task
+    endpoint: str
+    tally: Tally | None = None
+    """None before the first check."""
+    is_remembered: bool = False
+    """Whether the tally is from an earlier process, or from before this process was suspended."""
+    is_inherited: bool = False
+    """Whether the tally is that of a predecessor, and this IP address has not passed a check or gone down since."""
+    has_returned: bool = False
+    """Whether the tally is from an earlier time in which the host had this IP address."""
+    is_running: bool = False
+    is_unable: bool = False
+    """Whether the last check was not possible."""
+    load: str | None = None
+    """The most recent load that the server has reported."""
+    _observation: Observation | None = None
+    _awaited: tuple[CheckState, ...] = ()
+    """The predecessors whose running checks count for this task too."""
+    _heirs: tuple[CheckState, ...] = field(default=(), repr=False)
+    """The tasks that began to await the running check."""
+
+    @property
+    def is_down(self) -> bool:
+        return self.tally is not None and self.tally.state is TaskState.ALERT
+
+    @property
+    def is_unconfirmed(self) -> bool:
+        """Whether the last checks have failed, but too few of them for the task to be down."""
+        return self.tally is not None and self.tally.failures > 0 and not self.is_down
+
+    @property
+    def is_undecided(self) -> bool:
+        """Whether checks have not shown yet if the task's own server is up or down."""
+        has_no_state = self.tally is None or self.tally.state is TaskState.NO_DATA
+        return (has_no_state or self.is_inherited) and not self.is_unable
+
+    @property
+    def has_news(self) -> bool:
+        """Whether the task has taken over a failure that checks of this process have found."""
+        return self.is_inherited and self.is_down and self._observation is not None
+
+    def trouble(self) -> Trouble:
+        """How bad the state is."""
+        if self.tally is None:
+            return Trouble(is_open=True)
+        return Trouble(self.is_down, self.tally.failures, is_open=self.is_running or bool(self._awaited))
+
+    def succeed(self, predecessor: CheckState) -> None:
+        """Continues with the state of another IP address of the host, and with its running checks."""
+        self.tally = predecessor.tally
+        self.is_remembered = predecessor.is_remembered
+        self.is_inherited = True
+        self.has_returned = predecessor.task == self.task
+        self.load = predecessor.load
+        self._observation = predecessor._observation
+        self._awaited = (*predecessor._awaited, predecessor) if predecessor.is_running else predecessor._awaited
+        for awaited in self._awaited:
+            awaited._heirs += (self,)
+
+    def begin_check(self, monitor: Monitor, now: float) -> None:
+        self.is_running = True
+        if self.tally and self.tally.checked and now - self.tally.checked > lasts(monitor):
+            self.is_remembered = True
+
+    def end_check(self) -> list[CheckState]:
+        """Returns the tasks for which the check counts besides this one: its heirs that have no result of their own."""
+        heirs = [heir for heir in self._heirs if self in heir._awaited]
+        for heir in heirs:
+            heir._awaited = tuple(awaited for awaited in heir._awaited if awaited is not self)
+        self.is_running = False
+        self._awaited = ()
+        self._heirs = ()
+        return heirs
+
+    def count(self, observation: Observation, rules: Rules, now: float) -> None:
+        """Adds the result of a check.
+
+        An IP address that has returned needs only one success, because it may leave again before it could have more.
+        """
+        if self.has_returned:
+            rules = Rules(rules.evaluation_count)
+        self.tally = (self.tally or Tally()).add(observation, rules, now)
+        # After one failure the previous load is kept: a busy server may miss a check just when its load matters.
+        if self.tally.failures != 1:
+            self.load = observation.load
+        self._observation = observation
+        self.has_returned = False
+        self.is_unable = False
+        if not self.is_unconfirmed:
+            self.is_remembered = False
+
+    def count_own(self, observation: Observation, rules: Rules, now: float) -> None:
+        """Adds the result of a check of the task's own server."""
+        self.count(observation, rules, now)
+        if not self.is_unconfirmed:
+            self.is_inherited = False
+
+    def note_unable(self, reason: Reason) -> None:
+        """Records that a check was not possible. The state of the last check stays."""
+        self.tally = replace(self.tally or Tally(), reason=reason)
+        self._observation = None
+        self.is_unable = True
+        if not self.is_unconfirmed:
+            self.is_remembered = False
+
+    def report(self, location: str, monitor: Monitor, now: float, late: float) -> Report:
+        """The report on the present state. For `late`, see Report."""
+        tally = self.tally or Tally()
+        observation = self._observation
+        # An old state, which no check has confirmed yet, must not outvote what other locations see now.
+        is_old = self.is_remembered and not self.is_unable
+        return Report(
+            self.task,
+            location,
+            tally.state,
+            tally.reason,
+            since=tally.since,
+            expires=0.0 if is_old else now + lasts(monitor),
+            unable=self.is_unable,
+            checked=tally.checked if observation else 0.0,
+            is_isolated=observation is not None and observation.is_isolated,
+            has_references=observation is not None and observation.has_references,
+            latency=observation.latency if observation else None,
+            load=self.load,
+            late=late,
+            retries=monitor.retry_interval is not None,
+        )

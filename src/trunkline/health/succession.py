@@ -1,0 +1,171 @@
+"""Passes what is known about a flattened host on from IP address to IP address.
+
+Health belongs to the host on a line. A CDN may replace its IP addresses faster than checks can judge them, so a new
+one continues with the state of the healthiest that its line had. An IP address that fails while the host works is
+remembered, and continues with its own state when it returns.
+
+Each location applies these rules to its checks, and each node to the reports of all locations.
+"""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from collections.abc import Callable, Collection, Iterable, Mapping
+from dataclasses import replace
+from typing import Generic, NamedTuple, TypeVar
+
+from trunkline.documents.line_names import lines_in
+from trunkline.health.observation import Task
+from trunkline.lines.catalogue import chain
+
+MEMORY = 600.0
+"""Seconds for which a failure is remembered after its IP address has left the host's answers."""
+
+State = TypeVar("State")
+
+_Host = tuple[Task, bool]
+"""A task without its IP address, and whether that is an IPv6 address: the two versions fail separately."""
+
+
+class Trouble(NamedTuple):
+    """How bad the state of an IP address is. A lower value is healthier."""
+
+    down_at: int = 0
+    """The number of locations that find it down."""
+    failures: int = 0
+    is_open: bool = False
+    """Whether a result is still to come."""
+
+
+NO_TROUBLE = Trouble()
+
+
+class Known(NamedTuple, Generic[State]):
+    """A task of an IP address, the lines that get this IP address, and the task's state."""
+
+    task: Task
+    lines: Collection[str]
+    state: State
+
+
+class Succession(Generic[State]):
+    """Finds the predecessors of new IP addresses. The times of all calls must be from one clock, in seconds."""
+
+    def __init__(self, trouble_of: Callable[[State], Trouble]) -> None:
+        self._trouble_of = trouble_of
+        self._failed_ips: dict[_Host, dict[str, tuple[float, Known[State]]]] = {}
+        """The failing IP addresses that have left each host, with the time at which they left."""
+        self._vacant_lines: dict[tuple[_Host, str], tuple[float, Known[State]]] = {}
+        """The last state of the lines that were failing when they lost all their IP addresses, with that time."""
+        self._born_down: set[Task] = set()
+        """The present tasks that have taken over "down" from another IP address."""
+        self._next_cleaning = 0.0
+
+    def follow(
+        self, former: Collection[Known[State]], present: Mapping[Task, Collection[str]], now: float
+    ) -> dict[Task, Known[State]]:
+        """Replaces the `former` tasks with the `present` ones, which are given with their lines.
+
+        Returns the predecessor of each new task that has one. It has the same task if an IP address has returned.
+        """
+        self._forget_old(now)
+        best_by_line = self._best_by_line(former)
+        predecessors = {}
+        for task in present.keys() - {known.task for known in former}:
+            if predecessor := self._predecessor(task, present[task], best_by_line, now):
+                predecessors[task] = predecessor
+        self._note_departures([known for known in former if known.task not in present], now)
+        self._note_vacancies(best_by_line, present, now)
+        for task, predecessor in predecessors.items():
+            if predecessor.task != task and self._trouble(predecessor).down_at:
+                self._born_down.add(task)
+        return predecessors
+
+    def _trouble(self, known: Known[State]) -> Trouble:
+        return self._trouble_of(known.state)
+
+    def _healthiest(self, candidates: Iterable[Known[State]]) -> Known[State]:
+        return min(candidates, key=lambda known: (self._trouble(known), known.task.ip))
+
+    def _best_by_line(self, former: Iterable[Known[State]]) -> dict[tuple[_Host, str], Known[State]]:
+        by_line = defaultdict(list)
+        for known in former:
+            host = _host_of(known.task)
+            for line in known.lines:
+                by_line[host, line].append(known)
+        return {key: self._healthiest(candidates) for key, candidates in by_line.items()}
+
+    def _predecessor(
+        self, task: Task, lines: Iterable[str], best_by_line: Mapping[tuple[_Host, str], Known[State]], now: float
+    ) -> Known[State] | None:
+        host = _host_of(task)
+        own_past = _if_recent(self._failed_ips.get(host, {}).pop(task.ip, None), now)
+        candidates = [known for line in lines if (known := self._last_on(host, line, best_by_line, now))]
+        if not candidates:
+            return own_past
+        best = self._healthiest(candidates)
+        if own_past is None or self._trouble(best).down_at:
+            return best
+        return max(best, own_past, key=self._trouble)
+
+    def _last_on(
+        self, host: _Host, line: str, best_by_line: Mapping[tuple[_Host, str], Known[State]], now: float
+    ) -> Known[State] | None:
+        """The state of a host on a line. A line without IP addresses of its own had those of a wider line."""
+        for code in (line, *chain(*lines_in(line))):
+            if known := best_by_line.get((host, code)) or _if_recent(self._vacant_lines.get((host, code)), now):
+                return known
+        return None
+
+    def _note_departures(self, departed: Collection[Known[State]], now: float) -> None:
+        """Remembers the failing IP addresses.
+
+        If one was down from its first moment to its last, the host has failed, not its IP addresses. They are then
+        forgotten, or each would take its line down again when it returns after the repair.
+        """
+        lines_down: dict[_Host, set[str]] = defaultdict(set)
+        for known in departed:
+            host = _host_of(known.task)
+            trouble = self._trouble(known)
+            if trouble != NO_TROUBLE:
+                self._failed_ips.setdefault(host, {})[known.task.ip] = now, known
+            if trouble.down_at and known.task in self._born_down:
+                lines_down[host].update(known.lines)
+            self._born_down.discard(known.task)
+        for host, lines in lines_down.items():
+            failed = self._failed_ips[host]
+            self._failed_ips[host] = {ip: entry for ip, entry in failed.items() if lines.isdisjoint(entry[1].lines)}
+
+    def _note_vacancies(
+        self,
+        best_by_line: Mapping[tuple[_Host, str], Known[State]],
+        present: Mapping[Task, Collection[str]],
+        now: float,
+    ) -> None:
+        occupied = {(_host_of(task), line) for task, lines in present.items() for line in lines}
+        for key in occupied:
+            self._vacant_lines.pop(key, None)
+        for key in best_by_line.keys() - occupied:
+            if self._trouble(best_by_line[key]) != NO_TROUBLE:
+                self._vacant_lines[key] = now, best_by_line[key]
+
+    def _forget_old(self, now: float) -> None:
+        if now < self._next_cleaning:
+            return
+        self._next_cleaning = now + MEMORY
+        self._vacant_lines = {key: entry for key, entry in self._vacant_lines.items() if _if_recent(entry, now)}
+        for host, failed in tuple(self._failed_ips.items()):
+            self._failed_ips[host] = {ip: entry for ip, entry in failed.items() if _if_recent(entry, now)}
+            if not self._failed_ips[host]:
+                del self._failed_ips[host]
+
+
+def _host_of(task: Task) -> _Host:
+    return replace(task, ip=""), ":" in task.ip
+
+
+def _if_recent(entry: tuple[float, Known[State]] | None, now: float) -> Known[State] | None:
+    if entry is None:
+        return None
+    left_at, known = entry
+    return known if now - left_at < MEMORY else None
