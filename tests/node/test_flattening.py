@@ -199,6 +199,20 @@ async def test_a_dead_ip_address_is_left_out_and_a_line_without_any_fails_over(t
         }
 
 
+async def test_a_dead_ip_address_that_nobody_gets_is_only_a_warning(tmp_path):
+    harness = NodeHarness(tmp_path)
+    harness.resolver.set(CDN, NEAR_NODE, "198.51.100.9")
+    harness.prober.set_result(NEAR_NODE, UP)
+    harness.prober.set_result("198.51.100.9", DOWN)
+    await harness.put(*with_failover(monitors=["web"]))
+    async with harness.running():
+        await harness.first_checks()
+        await answers_become(harness, {NEAR_NODE})
+        (listed,) = harness.node.problem_lister.list(harness.node.problem_sources).problems
+    assert listed.severity == "warning"
+    assert listed.summary.endswith("users get only working IP addresses")
+
+
 async def test_a_dead_host_stays_down_when_it_resolves_to_other_ip_addresses(tmp_path):
     harness = NodeHarness(tmp_path)
     harness.resolver.set(CDN, NEAR_NODE)

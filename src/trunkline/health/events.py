@@ -16,6 +16,7 @@ from trunkline.documents.line_names import lines_in
 from trunkline.documents.settings import Settings
 from trunkline.health.availability import Availability
 from trunkline.health.by_line import ByLine, main_lines
+from trunkline.health.host_status import spares_users
 from trunkline.health.status import Health, Status
 from trunkline.lines.catalogue import chain
 from trunkline.reasons.reason import Reason
@@ -301,7 +302,7 @@ def _status_sentences(change: StatusChange) -> Iterator[Reason]:
     status = change.status
     if status.lines:
         yield Reason("it_is", cause=status.reason)
-    elif is_degraded(kind, status) and status.available:
+    elif is_degraded(kind, status) and status.available and not spares_users(status.reason):
         yield from (Reason("degraded_answered"), status.reason)
     elif status.available:
         yield Reason("still_available" if change.event in BAD else "is_available", cause=status.reason)

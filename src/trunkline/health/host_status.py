@@ -17,6 +17,8 @@ from trunkline.reasons.reason import Reason, several
 MAX_NAMED_IPS = 5
 """The maximum number of IP addresses that a reason lists."""
 
+_AVOIDED_TROUBLES = frozenset({"ips_left_out", "host_stale", "host_missing", "host_without_address"})
+
 IpStatuses = Mapping[str, Status]
 """The health of each IP address that monitors check."""
 
@@ -67,13 +69,15 @@ def _host_health(host: Host, resolution: Resolution, ips: IpStatuses, unchecked:
     troubles = _troubles(host, resolution, checked)
     if not troubles:
         return _representative(list(checked.values())) if checked else unchecked
+    answered = [status for status in checked.values() if status.available and not status.lines]
+    answered_failures = [status.reason for status in answered if status.health is Health.OK_ALERT][:1]
 
     def status_on(client_lines: Sequence[str]) -> Status:
         result = resolution.on(client_lines)
         assert result is not None, "the line default has a result"
         statuses_on_lines = {ip: checked[ip].on(client_lines) for ip in result.ips if ip in checked}
         cause = _why_down(host, result, statuses_on_lines)
-        return _down(cause) if cause else Status(Health.OK_ALERT, True, several(troubles))
+        return _down(cause) if cause else Status(Health.OK_ALERT, True, several([*troubles, *answered_failures]))
 
     by_line = [status.lines for status in checked.values() if status.lines]
     return split_status([resolution.results, *by_line], status_on)
@@ -118,6 +122,19 @@ def _ips_down(statuses: IpStatuses) -> Reason:
     """A reason that lists up to MAX_NAMED_IPS of these IP addresses, sorted, and says why the first one is down."""
     ips = sorted(statuses)
     return Reason("at_addresses", addresses=tuple(ips[:MAX_NAMED_IPS]), cause=statuses[ips[0]].reason)
+
+
+def spares_users(reason: Reason) -> bool:
+    """Whether this reason of a degraded address says only what answers avoid: IP addresses that are left out, a record
+    type that has failed over, or a lookup that fails while the last IP addresses work."""
+    parameters = dict(reason.parameters)
+    if reason.code == "silenced":
+        return spares_users(parameters["cause"])
+    if reason.code == "several":
+        return all(map(spares_users, parameters["reasons"]))
+    if reason.code == "for_type":
+        return "judgement_met" not in reason.codes
+    return reason.code in _AVOIDED_TROUBLES
 
 
 def _representative(statuses: Sequence[Status]) -> Status:

@@ -7,6 +7,7 @@ from heapq import nsmallest
 
 from trunkline.documents.config import Config, Key
 from trunkline.health.by_line import main_lines
+from trunkline.health.host_status import spares_users
 from trunkline.impact.incidents import MAX_EXAMPLES, MAX_IN_SENTENCE
 from trunkline.impact.outages import Outage, names_of
 from trunkline.reasons.causes import DEAD_ENDS
@@ -125,6 +126,8 @@ class _Rows:
         if kind is not kinds.DRAIN and _is_answered(widest):
             code = "brake_keeps_failing" if widest.state == "held" else "users_get_failing"
             summary = Reason(code, count=count, cause=state)
+        elif _is_avoided(widest):
+            summary = Reason("users_get_working", cause=state)
         elif count:
             summary = Reason("failed_over", cause=state, count=count, servers=first_names(_replacements(incidents)))
         elif widest.state not in ("degraded", "held") and (failed := self._failed_beside(incidents)):
@@ -199,7 +202,12 @@ def _is_answered(incident: Incident) -> bool:
     """Whether users get the failing server. A name that leads nowhere for only some queries stays in answers."""
     is_answered_dead_end = not incident.changes and not incident.reason.codes.isdisjoint(DEAD_ENDS)
     stays_in_answers = incident.state in ("degraded", "held") or is_answered_dead_end
-    return stays_in_answers and incident.access_domains > 0
+    return stays_in_answers and incident.access_domains > 0 and not _is_avoided(incident)
+
+
+def _is_avoided(incident: Incident) -> bool:
+    """Whether a flattened address is degraded, but users get only its working IP addresses."""
+    return incident.state == "degraded" and spares_users(incident.reason)
 
 
 def _grouped(incidents: Iterable[Incident], key: Callable[[Incident], Hashable]) -> Iterable[list[Incident]]:

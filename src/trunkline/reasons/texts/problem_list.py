@@ -29,6 +29,10 @@ TEXTS = {
         "{cause}: {count:access domain|access domains} moved[ to {servers}]",
         "{cause}：{count} 个接入域名已切换[到 {servers}]",
     ),
+    "users_get_working": Text(
+        "{cause}: users get only working IP addresses",
+        "{cause}：用户只会解析到正常的 IP 地址",
+    ),
     "without_effect": Text("{cause}: no answer changes", "{cause}：应答不受影响"),
     "cannot_replace": Text("{cause}: cannot replace {servers}", "{cause}：无法接替 {servers}"),
     "servers_down": Text("{servers} down[ for {lines:, }][ ({cause})]", "{servers} [对{lines:、}]异常[（{cause}）]"),
