@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable
-from datetime import UTC, datetime, tzinfo
+from datetime import tzinfo
 from functools import lru_cache, partial
 from typing import Any
 
@@ -11,6 +11,7 @@ from trunkline.documents.contact_group import LanguageCode
 from trunkline.documents.line_names import lines_in, name_of_line
 from trunkline.reasons.chinese import chinese_language
 from trunkline.reasons.reason import ENGLISH, Language
+from trunkline.reasons.times import date_of
 
 
 @lru_cache(16)
@@ -28,7 +29,7 @@ def _line_name(language: LanguageCode, code: str) -> str:
 
 
 def _local_time(time_zone: tzinfo | None, at: float) -> str:
-    local_time = datetime.fromtimestamp(at, UTC).astimezone(time_zone)
+    local_time = date_of(at, time_zone)
     iso_text = local_time.isoformat(timespec="seconds")  # such as 2026-01-02T11:04:05+08:00
     offset = iso_text[len("2026-01-02T11:04:05") :]
     offset = offset.removeprefix("+00:00")  # UTC itself is written without an offset

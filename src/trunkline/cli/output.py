@@ -5,7 +5,7 @@ from __future__ import annotations
 import time
 from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import dataclass
-from datetime import datetime
+from datetime import timedelta
 
 from rich.console import Console, ConsoleOptions, RenderableType, RenderResult
 from rich.segment import Segment
@@ -13,6 +13,7 @@ from rich.table import Table
 from rich.text import Text
 
 from trunkline.cli.errors import escape
+from trunkline.reasons.times import date_of
 
 Output = Iterator[RenderableType]
 """What a command prints, part by part."""
@@ -118,7 +119,7 @@ def format_time(seconds: float | None) -> str:
     """A time in seconds since the epoch, as local time with its zone: 2030-03-31 02:00:00 UTC+8."""
     if seconds is None:
         return "never"
-    return f"{datetime.fromtimestamp(seconds):%Y-%m-%d %H:%M:%S} {_zone_at(seconds)}"
+    return f"{date_of(seconds, None):%Y-%m-%d %H:%M:%S} {_zone_at(seconds)}"
 
 
 def time_column(title: str) -> str:
@@ -136,7 +137,7 @@ def time_cell(seconds: float | None) -> str:
 
 def _zone_at(seconds: float) -> str:
     """The local zone at that time: UTC, UTC+8 or UTC-3:30. Abbreviations such as CST have several meanings."""
-    offset = time.localtime(seconds).tm_gmtoff
+    offset = int((date_of(seconds, None).utcoffset() or timedelta()).total_seconds())
     if not offset:
         return "UTC"
     hours, minutes = divmod(abs(offset) // 60, 60)

@@ -5,7 +5,6 @@ from __future__ import annotations
 import os
 import time
 from collections.abc import Mapping
-from datetime import datetime
 from enum import StrEnum
 from pathlib import Path
 from typing import TYPE_CHECKING, Annotated
@@ -15,6 +14,7 @@ import typer
 from trunkline.cli.options import LATER_EXAMPLES, read_later_time
 from trunkline.cli.output import format_time
 from trunkline.reasons.reason import Reason
+from trunkline.reasons.times import date_of
 
 if TYPE_CHECKING:
     from trunkline.documents.maintenance import Maintenance
@@ -74,6 +74,6 @@ def describe_schedule(maintenance: Maintenance) -> str:
     period = f"from {format_time(starts)} until {format_time(ends)}"
     if not maintenance.repeat:
         return period
-    first_start = datetime.fromtimestamp(maintenance.starts.timestamp(), maintenance.zone)
+    first_start = date_of(maintenance.starts.timestamp(), maintenance.zone)
     day = "day" if maintenance.repeat == "daily" else f"{first_start:%A}"
     return f"{period}, and every {day} at {first_start:%H:%M} ({maintenance.time_zone})"

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Mapping
 from contextlib import suppress
 from dataclasses import dataclass, field
-from datetime import UTC, datetime, timedelta, timezone, tzinfo
+from datetime import UTC, timedelta, timezone, tzinfo
 from functools import cached_property
 from importlib import import_module
 from pkgutil import iter_modules
@@ -19,6 +19,7 @@ from trunkline.reasons.chinese import chinese_language
 from trunkline.reasons.direction import without_direction_marks
 from trunkline.reasons.reason import ENGLISH, Language, Reason, reason_of
 from trunkline.reasons.stored_changes import read_change_reason
+from trunkline.reasons.times import date_of
 from trunkline.results.line_table import CatalogueLine
 
 LANGUAGES: Mapping[str, str] = {"en": "English", "zh": "中文"}
@@ -99,7 +100,9 @@ class Translator:
 
     def time(self, at: float, form: str = TIME_FORMAT) -> str:
         """Date and time in the user's time zone. `at` is Unix time."""
-        return datetime.fromtimestamp(at, UTC).astimezone(self.zone).strftime(form)
+        date = date_of(at, self.zone)
+        lacks_local_date = date.tzinfo is UTC and self.zone is not UTC
+        return f"{date:{form}} UTC" if lacks_local_date else date.strftime(form)
 
     def change_reason(self, stored_text: str) -> str:
         """Translates the reason of a write if a node generated it. Reasons that users typed stay as they are."""

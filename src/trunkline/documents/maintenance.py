@@ -15,13 +15,11 @@ from trunkline.documents.pool import Override
 from trunkline.documents.reading.text_length import REASON, SHORT_TEXT
 from trunkline.documents.time_zones import find_time_zone
 from trunkline.reasons.reason import Reason
+from trunkline.reasons.times import within_calendar
 
 Repeat = Literal["daily", "weekly"]
 
 PERIODS = {"daily": timedelta(days=1), "weekly": timedelta(weeks=1)}
-
-LAST_SECOND = 253_402_300_799
-"""The end of the year 9999 in UTC, the latest end of an override."""
 
 MIN_SECONDS_APART = 12 * 3600
 """Two starts that are closer together than this count as the same occurrence. Nodes with different time zone data may
@@ -139,7 +137,7 @@ class Maintenance(Document):
         return bool(self.repeat) and is_timed_drain and override.reason == self.reason
 
     def _occurrence_at(self, starts: float) -> Occurrence:
-        return Occurrence(starts, min(starts + self.duration, LAST_SECOND))
+        return Occurrence(within_calendar(starts), within_calendar(starts + self.duration))
 
     def _repeated_starts(self, after: float) -> Iterator[float]:
         """The starts of a series that are later than `after`. Each is counted from the first start, so that a change

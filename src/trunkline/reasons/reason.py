@@ -8,13 +8,14 @@ from __future__ import annotations
 import re
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from dataclasses import dataclass, field
-from datetime import UTC, datetime
+from datetime import UTC
 from functools import cache
 from string import Formatter
 from typing import TYPE_CHECKING, Any, NamedTuple
 
 from trunkline.reasons.catalogue import TEMPLATES
 from trunkline.reasons.shell import shell_arguments
+from trunkline.reasons.times import date_of
 
 if TYPE_CHECKING:
     from pydantic_core import CoreSchema
@@ -213,7 +214,7 @@ class Language:
 
 
 def _utc_time(at: float) -> str:
-    return f"{datetime.fromtimestamp(at, UTC):%Y-%m-%d %H:%M:%S} UTC"
+    return f"{date_of(at, UTC):%Y-%m-%d %H:%M:%S} UTC"
 
 
 JUDGEMENT: Mapping[str, str] = {

@@ -9,6 +9,7 @@ from datetime import UTC, datetime
 
 from trunkline.console.i18n import TIME_FORMAT, Translator
 from trunkline.console.parts.markup import Markup, html_tag
+from trunkline.reasons.times import date_of
 
 MINUTE = 60
 HOUR = 3600
@@ -100,7 +101,7 @@ def parse_time(t: Translator, typed: str) -> float:
 
 def utc_time(at: float) -> str:
     """Unix time as text for URLs, the same in all time zones: 2026-03-01T08:15:00Z."""
-    return f"{datetime.fromtimestamp(at, UTC):%Y-%m-%dT%H:%M:%SZ}"
+    return f"{date_of(at, UTC):%Y-%m-%dT%H:%M:%SZ}"
 
 
 def local_time(t: Translator, text: str) -> str:
