@@ -9,6 +9,7 @@ from hypothesis import given as for_all
 from hypothesis import strategies as st
 
 from tests.support.given import address, addresses, config, domain, pool
+from trunkline.alerts.recipients import node_recipients, recipients
 from trunkline.documents.config import Config
 from trunkline.documents.contact_group import Event
 from trunkline.documents.settings import Settings
@@ -21,9 +22,7 @@ from trunkline.health.events import (
     alert_event,
     alert_message,
     node_message,
-    node_recipients,
     pools_of,
-    recipients,
     users_of,
 )
 from trunkline.health.status import Health
@@ -45,7 +44,7 @@ ADDRESS_EVENTS = {
 
 
 def groups_for(event: Event, kind: Subject, key: str, config: Config) -> tuple[str, ...]:
-    return recipients(event, users_of(pools_of((kind, key), config), config), config)
+    return recipients(event, (kind, key), users_of(pools_of((kind, key), config), config), config)
 
 
 def message_for(change: StatusChange, config: Config) -> AlertReasons:

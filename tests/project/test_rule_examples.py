@@ -14,12 +14,13 @@ from tests.support import given
 from tests.support.in_process_node import NodeHarness
 from tests.support.processes import CLIENTS
 from tests.support.waiting import wait_until
+from trunkline.alerts.recipients import node_recipients, recipients
 from trunkline.documents.document import Document
 from trunkline.documents.monitors.monitor import Location
 from trunkline.documents.node_documents import FoundLines
 from trunkline.documents.reading.read import read_texts
 from trunkline.documents.settings import Brake, Event, Settings
-from trunkline.health.events import node_recipients, recipients, users_of
+from trunkline.health.events import users_of
 from trunkline.health.observation import Report, Task
 from trunkline.lines.embedded import with_provinces
 from trunkline.node.loops.location_lines import shared_lines
@@ -168,6 +169,7 @@ def test_who_receives_an_alert() -> None:
     config = given.config(
         read(example), Settings(alert_groups=("night watch",)), given.pool("Shop"), given.pool("Shared")
     )
-    alerted = [recipients(Event("addr_alert"), users_of(pools, config), config) for pools in (["Shop"], ["Shared"], [])]
+    users = [users_of(pools, config) for pools in (["Shop"], ["Shared"], [])]
+    alerted = [recipients(Event("addr_alert"), ("address", "server"), using, config) for using in users]
     alerted.append(node_recipients(Event("node_problem"), config))
     assert [list(groups) for groups in alerted] == [names(row[1]) for row in table("alerts", "what fails")]

@@ -5,18 +5,21 @@ from __future__ import annotations
 from collections.abc import Callable, Collection, Iterable, Mapping, Sequence, Set
 from dataclasses import dataclass, field, replace
 from functools import cache, cached_property, partial
+from heapq import nsmallest
 from itertools import count
 
 from trunkline.alerts.gate import Gate
+from trunkline.alerts.recipients import DNS_NAME, node_recipients, recipients
 from trunkline.alerts.text import Alert
 from trunkline.documents.access_domain import SteeringSettings
-from trunkline.documents.config import Config
+from trunkline.documents.config import Config, Key
 from trunkline.documents.contact_group import BAD, Event, Severity
 from trunkline.documents.line_names import lines_in
 from trunkline.health.availability import Availability, missed_pools
 from trunkline.health.by_line import main_lines
 from trunkline.health.events import (
     MAX_LISTED_NAMES,
+    AlertReasons,
     Impact,
     StatusChange,
     SubjectKey,
@@ -24,9 +27,7 @@ from trunkline.health.events import (
     alert_message,
     is_degraded,
     node_message,
-    node_recipients,
     pools_of,
-    recipients,
     users_of,
 )
 from trunkline.health.status import Health
@@ -100,6 +101,41 @@ def node_alert(
     return Alert.of(next(_temporary_numbers), at, event, NODE, key, message, groups, severity)
 
 
+@dataclass(frozen=True)
+class TeamNews:
+    """That a problem has reached these objects, which a team owns or uses, or has left them."""
+
+    event: Event
+    team: str
+    objects: Collection[Key]
+    groups: Collection[str]
+    continues: bool = False
+    """For a recovery: whether others still have the problem."""
+
+
+def team_alert(
+    news: TeamNews, node: str, key: str, problem_type: ProblemType, reason: Reason, config: Config, at: float
+) -> Alert:
+    """The alert about a problem for one team. Its groups are those that `node_alert` does not reach."""
+    event = news.event
+    severity = Severity(problem_type.kind.severity)
+    own_groups = sorted(set(news.groups).difference(node_recipients(event, config)))
+    groups = _subscribed_groups(own_groups, event, severity, config)
+    titles = tuple(_title_of(object_key) for object_key in nsmallest(MAX_LISTED_NAMES, news.objects))
+    concerned = Reason("concerns_team", team=news.team, names=titles, more=len(news.objects) - len(titles) or None)
+    if news.continues:
+        message = AlertReasons(Reason("over_for_team", team=news.team), Reason("continues_for_others", cause=reason))
+    else:
+        message = node_message(event, node, reason)
+    message = replace(message, body=Reason("message", sentences=(concerned, message.body)))
+    return Alert.of(next(_temporary_numbers), at, event, NODE, key, message, groups, severity)
+
+
+def _title_of(key: Key) -> Reason:
+    kind, name = key
+    return Reason("dns_name", name=name) if kind == DNS_NAME else Reason("document", kind=kind, name=name)
+
+
 Events = Mapping[SubjectKey, Event]
 """Simultaneous events, by the kind and name of their subject."""
 
@@ -115,7 +151,7 @@ def _alert(change: StatusChange, users: Users, impacts: _Impacts, config: Config
     decision = gate.decide(change, severity, flapping_window)
     announces_flapping = decision.is_flapping and not decision.not_sent
     message = alert_message(change, config, users, impact, flapping_window if announces_flapping else None)
-    recipient_groups = () if decision.not_sent else recipients(event, users, config)
+    recipient_groups = () if decision.not_sent else recipients(event, change.subject, users, config)
     groups = _subscribed_groups(recipient_groups, event, decision.severity, config)
     alert = Alert.of(next(_temporary_numbers), change.status.at, event, kind, key, message, groups, decision.severity)
     causes = _causing_addresses(change, impacts.events, config)

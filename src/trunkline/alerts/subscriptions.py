@@ -32,6 +32,7 @@ def why_no_recipient(config: Config) -> Reason | None:
 def _alerted_groups(config: Config) -> set[str]:
     """The groups that get any alerts. It reads all access domains."""
     groups = set(config.settings.alert_groups if config.settings.alert_events else ())
+    groups.update(name for name, group in config.contact_groups.items() if group.team)
     for domain in config.access_domains.values():
         if domain.alert_mode == "instance_config" and domain.alert_events:
             groups.update(domain.alert_groups)

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Iterable, Iterator, Mapping, Sequence
+from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 from enum import IntEnum
 from itertools import islice
@@ -11,9 +11,8 @@ from typing import Literal
 
 from trunkline.documents.access_domain import SharedSettings
 from trunkline.documents.config import Config
-from trunkline.documents.contact_group import BAD, DOMAIN_EVENTS, Event
+from trunkline.documents.contact_group import BAD, Event
 from trunkline.documents.line_names import lines_in
-from trunkline.documents.settings import Settings
 from trunkline.health.availability import Availability
 from trunkline.health.by_line import ByLine, main_lines
 from trunkline.health.host_status import spares_users
@@ -117,6 +116,8 @@ class Users:
     """The distinct settings of these access domains, each with the number of access domains that share it."""
     first: Sequence[str]
     """The keys of the enabled access domains in sorted order, at most MAX_LISTED_NAMES of them."""
+    settings_by_team: Mapping[str | None, Collection[SharedSettings]]
+    """The distinct settings again, by the team of the access domains; None is no team."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -221,32 +222,6 @@ def in_maintenance(kind: Subject, key: str, config: Config, availability: Availa
     muted = {name for name in counted if in_maintenance("address", name, config, availability)}
     up = [name for name in counted if name in muted or availability.addresses[name].available]
     return bool(muted) and pool.judgement.met(len(up), len(counted))
-
-
-def recipients(event: Event, users: Users, config: Config) -> tuple[str, ...]:
-    """The names of the contact groups that receive an alert.
-
-    An access domain can have its own groups. The groups in the global settings receive the alerts for all other access
-    domains, and for addresses and pools that no access domain uses.
-    """
-    deciding_settings: list[SharedSettings | Settings] = [
-        settings for settings in users.settings if settings.alert_mode == "instance_config"
-    ]
-    if len(deciding_settings) < len(users.settings) or not deciding_settings:
-        deciding_settings.insert(0, config.settings)
-    subscribed = [settings for settings in deciding_settings if event in settings.alert_events]
-    return tuple(dict.fromkeys(group for settings in subscribed for group in settings.alert_groups))
-
-
-def node_recipients(event: Event, config: Config) -> tuple[str, ...]:
-    """The names of the contact groups that are alerted of a node's own problems.
-
-    The groups in the global settings are alerted if `alert_events` contains this event, or if it contains all of
-    DOMAIN_EVENTS, which is the default. Otherwise no group is alerted.
-    """
-    chosen_events = set(config.settings.alert_events)
-    is_subscribed = event in chosen_events or chosen_events.issuperset(DOMAIN_EVENTS)
-    return tuple(dict.fromkeys(config.settings.alert_groups)) if is_subscribed else ()
 
 
 def alert_message(
@@ -387,7 +362,20 @@ def users_of(pools: Iterable[str], config: Config) -> Users:
     domains = config.access_domains
     keys = sorted({key for pool in pools for key in config.domains_of_pool.get(pool, ())})
     enabled = (key for key in keys if domains[key].enabled)
-    return Users(Counter(domains[key].settings for key in keys), [*islice(enabled, MAX_LISTED_NAMES)])
+    settings = Counter(domains[key].settings for key in keys)
+    return Users(settings, [*islice(enabled, MAX_LISTED_NAMES)], _settings_by_team(keys, settings, config))
+
+
+def _settings_by_team(
+    keys: Sequence[str], all_settings: Collection[SharedSettings], config: Config
+) -> Mapping[str | None, Collection[SharedSettings]]:
+    if not config.teams:
+        return {None: all_settings} if keys else {}
+    by_team: dict[str | None, set[SharedSettings]] = {}
+    for key in keys:
+        domain = config.access_domains[key]
+        by_team.setdefault(config.team_of(domain), set()).add(domain.settings)
+    return by_team
 
 
 def _listed(code: str, code_if_empty: str, names: Sequence[str], total: int = 0) -> Reason:

@@ -70,6 +70,7 @@ from trunkline.node.loops.serials import SerialCorrections
 from trunkline.node.loops.signing_keys import SigningKeys
 from trunkline.node.loops.spill_over import DemandSteps, MissingDemandWatch, SpillPreparation, SpillWatch
 from trunkline.node.loops.stated_loads import StatedLoads
+from trunkline.node.loops.team_alerts import TeamAlerts
 from trunkline.node.loops.unexpected_statuses import UnexpectedStatusWatch
 from trunkline.node.loops.writer import DerivedWriter
 from trunkline.node.network import Network
@@ -237,7 +238,6 @@ class Node:
         """Runs the loops that derive state."""
         self.alert_watch = AlertWatch(lambda: self.stored, self.state_folder)
         """Knows the channels that fail."""
-        self.loops.add(*self._all_loops())
 
         # Alerts and logs
         self.send_alert = send_alert
@@ -259,6 +259,7 @@ class Node:
         self.alerts = self._event_log.alerts
         """Decides whether this node sends an alert, or leaves it to another node."""
         self._event_log.on_flapping = self._addresses_changed
+        self.loops.add(*self._all_loops())
 
         # What follows the store
         self._follower = StoreFollower(
@@ -307,6 +308,7 @@ class Node:
             LostQueryWatch(partial(lost_queries, self.engine)),
             ProxyDropWatch(self.engine.proxy_drops),
             self.alert_watch,
+            TeamAlerts(lambda: self.problems.present, lambda: self.stored, self._event_log.alert_team),
             DnstapWatch(self.engine.dnstap_status),
         )
 

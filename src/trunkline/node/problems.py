@@ -3,8 +3,8 @@
 from __future__ import annotations
 
 import time
-from collections.abc import Callable, Collection, Iterable
-from dataclasses import dataclass
+from collections.abc import Callable, Collection, Iterable, Mapping
+from dataclasses import dataclass, field, replace
 
 from trunkline.reasons.reason import Reason
 from trunkline.results.problem_types import ProblemType
@@ -13,6 +13,9 @@ from trunkline.runtime.logs import log
 PRIMARY_GONE = frozenset({"node_silent", "node_unreachable", "node_without_authority"})
 """The reason codes with which a replica reports that it cannot reach the primary. Such problems cause no alert of their
 own, because one node already sends an alert that the primary is gone."""
+
+Objects = Mapping[str, Collection[str]]
+"""The keys of the objects that a problem is about, by kind. Their teams are alerted too."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -29,6 +32,7 @@ class NodeProblem:
     """Whether an earlier process has found the problem, and has sent its alert."""
     zone: str = ""
     """The zone, if each zone has its own problem of this type."""
+    objects: Objects = field(default_factory=dict, compare=False)
 
     @property
     def code(self) -> str:
@@ -52,6 +56,7 @@ class Finding:
     """When the problem began, if an earlier process has found it and has sent its alert."""
     zone: str = ""
     """The zone, if each zone has its own problem of this type."""
+    objects: Objects = field(default_factory=dict, compare=False)
 
 
 class Problems:
@@ -121,13 +126,16 @@ class Problems:
         """Reports these findings of a source, and ends the problems that the source reported before but not now."""
         codes = set()
         for finding in findings:
-            codes.add(_code(finding.type, finding.zone))
+            code = _code(finding.type, finding.zone)
+            codes.add(code)
             if finding.resumed_since is not None:
                 self._resume(finding, finding.resumed_since)
             elif finding.subjects:
                 self.note_about(finding.type, finding.subjects, finding.reason, finding.zone)
             else:
                 self.report(finding.type, finding.reason, zone=finding.zone)
+            if self._known[code].objects != finding.objects:
+                self._known[code] = replace(self._known[code], objects=finding.objects)
         for code in self._codes_by_source.get(source, set()) - codes:
             self._end(code)
         self._codes_by_source[source] = codes

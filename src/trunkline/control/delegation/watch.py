@@ -187,7 +187,7 @@ def _findings(states: Mapping[str, DelegationState], *, are_resumed: bool = Fals
     for zone, state in states.items():
         for problem_type, problem in state.problems(zone).items():
             resumed_since = problem.since if are_resumed else None
-            yield Finding(problem_type, problem.reason, problem.keys, resumed_since, zone)
+            yield Finding(problem_type, problem.reason, problem.keys, resumed_since, zone, {Zone.kind: [zone]})
 
 
 def _no_longer_watched(finding: Finding) -> Finding:

@@ -24,6 +24,7 @@ from trunkline.documents.config import Config
 from trunkline.documents.dns_name import text_to_wire
 from trunkline.documents.node_documents import KeptSerial
 from trunkline.documents.zones.serial import SERIALS, copied_revisions, is_newer, published_serial
+from trunkline.documents.zones.zone import Zone
 from trunkline.errors import CannotProbe, NotReady
 from trunkline.node.host_lookups import HostLookups
 from trunkline.node.loops.loop import DerivedChange, Loop, Now, Outcome
@@ -119,7 +120,8 @@ class CopyWatch(Loop):
                 group.create_task(self._compare_at(server, zones, slots, now))
 
         reason = summarize([awaited.problem for awaited in self._awaited.values() if awaited.problem])
-        findings = [Finding(COPIES_OUTDATED, reason)] if reason else []
+        zone_names = {copy.zone for copy, awaited in self._awaited.items() if awaited.problem}
+        findings = [Finding(COPIES_OUTDATED, reason, objects={Zone.kind: zone_names})] if reason else []
         return Outcome(await self._higher_serials(), on_written=self._note_exceeded, findings=findings)
 
     def stand_by(self) -> None:

@@ -22,6 +22,7 @@ from trunkline.control.transfers.fetch import PrimaryServers, not_transferred, s
 from trunkline.documents.zones.zone import Zone
 from trunkline.errors import Conflict, TrunklineError
 from trunkline.node.node import Node
+from trunkline.node.problems import Finding
 from trunkline.reasons.reason import Reason, reason_of
 from trunkline.results.problem_types import TRANSFER_FAILS
 from trunkline.runtime.logs import log
@@ -183,8 +184,10 @@ class SecondaryZones:
             followed.whole = False
 
     def _report(self) -> None:
-        reasons = [followed.problem for followed in self._followed.values() if followed.problem]
-        self._node.problems.note(TRANSFER_FAILS, summarize(reasons))
+        failing = {name: followed.problem for name, followed in self._followed.items() if followed.problem}
+        reason = summarize([*failing.values()])
+        findings = [Finding(TRANSFER_FAILS, reason, objects={Zone.kind: failing.keys()})] if reason else []
+        self._node.problems.replace(TRANSFER_FAILS.code, findings)
 
 
 def _has_same_records(first: Zone, second: Zone) -> bool:

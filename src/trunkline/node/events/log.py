@@ -9,7 +9,7 @@ from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence, Set
 from dataclasses import replace
 from itertools import chain
 
-from trunkline.alerts.compose import Situation, alerts_for, node_alert
+from trunkline.alerts.compose import Situation, TeamNews, alerts_for, node_alert, team_alert
 from trunkline.alerts.gate import Gate
 from trunkline.alerts.text import Alert
 from trunkline.documents.config import Config
@@ -112,6 +112,14 @@ class EventLog:
         """Called when a problem of this node begins or ends. Sends an alert if the problem lasts."""
         if problem.type.has_alert:
             self._node_alerts.take(problem, exists)
+
+    def alert_team(self, problem: NodeProblem, news: TeamNews) -> None:
+        """Sends the alert about a problem to a team, unless the team has no contact that needs it."""
+        now = time.time()
+        key = ALL_NODES if problem.type.shared else self._node
+        alert = team_alert(news, self._node, key, problem.type, problem.reason, self._config(), now)
+        if alert.groups:
+            self._send(PendingEvents(now, alerts=[alert]))
 
     async def keep(self, store: Store) -> None:
         """Writes the logs until cancelled. If the store refuses a write, tries again later.

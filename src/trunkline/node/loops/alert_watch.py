@@ -4,14 +4,14 @@ from __future__ import annotations
 
 import asyncio
 import json
-from collections.abc import Callable, Mapping
+from collections.abc import Callable, Container, Mapping
 from hashlib import sha256
 from pathlib import Path
 
 from trunkline.alerts.channels import destination_of
 from trunkline.alerts.subscriptions import why_no_recipient
 from trunkline.documents.config import Config
-from trunkline.documents.contact_group import Channel
+from trunkline.documents.contact_group import Channel, ContactGroup
 from trunkline.node.disk.journal import write_whole
 from trunkline.node.loops.loop import Loop, Now, Outcome, Trigger
 from trunkline.node.problems import Finding
@@ -57,7 +57,8 @@ class AlertWatch(Loop):
         if failing:
             first, *others = failing.values()
             reason = Reason(first.code, **dict(first.parameters), more=len(others) or None)
-            findings.append(Finding(CHANNEL_FAILS, reason, failing.keys()))
+            groups = {name for name, group in config.contact_groups.items() if _has_any(group, failing)}
+            findings.append(Finding(CHANNEL_FAILS, reason, failing.keys(), objects={ContactGroup.kind: groups}))
         domain_count = len(config.access_domains) if config.contact_groups else 0
         if no_recipient := await off_loop(lambda: why_no_recipient(config), domain_count):
             findings.append(Finding(NO_RECIPIENT, no_recipient))
@@ -88,6 +89,10 @@ class AlertWatch(Loop):
             log.warning(f"{FAILING_CHANNELS} cannot be saved, so a restart may forget failing channels: {error}")
         else:
             self._saved = errors
+
+
+def _has_any(group: ContactGroup, digests: Container[str]) -> bool:
+    return any(_digest(channel) in digests for channel in group.channels)
 
 
 def _digest(channel: Channel) -> str:

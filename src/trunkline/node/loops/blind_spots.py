@@ -7,6 +7,8 @@ from collections.abc import Callable, Collection, Hashable, Sequence
 
 from trunkline.documents.config import Config
 from trunkline.documents.failover_time import detection_time
+from trunkline.documents.monitors.monitor import Monitor
+from trunkline.documents.pool import Address
 from trunkline.health.blind_spots import BlindSpots, Unchecked, find_blind_spots
 from trunkline.health.health_state import HealthState
 from trunkline.health.observation import Task
@@ -148,7 +150,8 @@ class BlindSpotWatch(Loop):
             first = min(spots, key=lambda spot: (spot.task.address, spot.task.monitor, spot.place))
             cause = first.report.reason if first.report and _reports_unable(first, now.wall) else Reason("checks_late")
             reason = Reason("checks_impossible", effect=_no_failover(spots), location=first.place, cause=cause)
-            self._last_unable = Finding(CANNOT_CHECK, reason, {spot.task.address for spot in spots})
+            addresses = {spot.task.address for spot in spots}
+            self._last_unable = Finding(CANNOT_CHECK, reason, addresses, objects={Address.kind: addresses})
             self._last_unable_at = now.monotonic
         return self._last_unable if now.monotonic - self._last_unable_at < CLEAR_DELAY else None
 
@@ -162,7 +165,8 @@ class BlindSpotWatch(Loop):
             return None
         effect = _no_failover(without_reports) if without_reports else None
         reason = Reason(LOCATIONS_SILENT.code, places=tuple(sorted(silent)), effect=effect)
-        return Finding(LOCATIONS_SILENT, reason, silent)
+        addresses = {spot.task.address for spot in without_reports}
+        return Finding(LOCATIONS_SILENT, reason, silent, objects={Address.kind: addresses})
 
     def _skipped(self, spots: BlindSpots, config: Config, now: float) -> Finding | None:
         """The finding for agents that are running but skip a monitor.
@@ -190,7 +194,7 @@ class BlindSpotWatch(Loop):
             monitors=tuple(sorted(names)[:MAX_NAMED_MONITORS]),
             more=max(0, len(names) - MAX_NAMED_MONITORS) or None,
         )
-        return Finding(MONITORS_SKIPPED, reason, locations)
+        return Finding(MONITORS_SKIPPED, reason, locations, objects={Monitor.kind: names})
 
     def _agents(self, config: Config) -> set[str]:
         """The locations that are not nodes."""

@@ -88,7 +88,8 @@ class DisabledNameWatch(Loop):
         reason = Reason("disabled_names", name=min(names), more=len(names) - 1 or None)
         # Names that were disabled together cause one alert, although their queries arrive one by one.
         revisions = {str(self._disabled[key]) for key in self._unanswered_at}
-        return Outcome(findings=[Finding(DISABLED_NAMES, reason, revisions)])
+        objects = {AccessDomain.kind: set(self._unanswered_at)}
+        return Outcome(findings=[Finding(DISABLED_NAMES, reason, revisions, objects=objects)])
 
     def _find_disabled(self, config: Config) -> dict[str, int]:
         keys = [key for key, domain in config.access_domains.items() if not domain.enabled]

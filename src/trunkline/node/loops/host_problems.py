@@ -2,14 +2,16 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Collection, Iterator
 
+from trunkline.alerts.recipients import DNS_NAME
 from trunkline.documents.host import Host
+from trunkline.documents.pool import Address
 from trunkline.health.host_status import why_without_ips
 from trunkline.health.lookup import Lookup
 from trunkline.node.host_lookups import HostLookups
 from trunkline.node.loops.loop import WATCH_CPU_SHARE, Loop, Now, Outcome
-from trunkline.node.problems import Finding
+from trunkline.node.problems import Finding, Objects
 from trunkline.reasons.reason import Reason
 from trunkline.results.problem_types import HOSTS_UNRESOLVED
 
@@ -44,7 +46,15 @@ class HostProblems(Loop):
             return Outcome()
         named = tuple(causes[name] for name in sorted(causes)[:MAX_NAMED_HOSTS])
         reason = Reason(HOSTS_UNRESOLVED.code, causes=named, more=len(causes) - len(named) or None)
-        return Outcome(findings=[Finding(HOSTS_UNRESOLVED, reason, subjects=causes.keys())])
+        return Outcome(findings=[Finding(HOSTS_UNRESOLVED, reason, causes.keys(), objects=self._users_of(causes))])
+
+    def _users_of(self, names: Collection[str]) -> Objects:
+        """The flattened addresses with these hosts, and the names that may have an ALIAS record for one."""
+        usages = [self._hosts.usage[host] for host in self._hosts.incomplete if host.name in names]
+        return {
+            Address.kind: {address for usage in usages for address in usage.addresses},
+            DNS_NAME: {name for usage in usages if usage.has_alias for name in usage.names},
+        }
 
     def _causes(self, host: Host, now: float) -> Iterator[Reason]:
         resolution = self._hosts.resolutions.of(host)

@@ -67,7 +67,7 @@ class OverloadWatch(Loop):
         config = self._published().compiled.config
         without_spill = tuple(load.name for load in named if not is_spill_address(load.name, config))
         reason = Reason(OVERLOAD.code, causes=warnings, more=len(unnamed) or None, without_spill=without_spill or None)
-        return Outcome(findings=[Finding(OVERLOAD, reason, self._overloaded)])
+        return Outcome(findings=[Finding(OVERLOAD, reason, self._overloaded, objects={Address.kind: self._overloaded})])
 
     def overloads(self) -> list[Overload]:
         """The addresses that are overloaded now, the worst first. Blocks, so call it in a thread."""

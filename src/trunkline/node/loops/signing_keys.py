@@ -103,7 +103,7 @@ def _overdue_moves(zones: Sequence[str]) -> list[Finding]:
     listed_zones = tuple(zones[:MAX_NAMED_ZONES])
     unlisted_count = len(zones) - len(listed_zones)
     reason = Reason("move_overdue", names=listed_zones, more=unlisted_count or None, days=MAX_MOVE_DAYS, name=zones[0])
-    return [Finding(MOVE_OVERDUE, reason, zones)]
+    return [Finding(MOVE_OVERDUE, reason, zones, objects={Zone.kind: zones})]
 
 
 def _first_keys(zones: Collection[str], now: float) -> list[ZoneKeys]:

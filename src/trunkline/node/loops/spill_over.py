@@ -6,6 +6,8 @@ import asyncio
 import math
 from collections.abc import Callable, Mapping, Sequence
 
+from trunkline.documents.access_domain import AccessDomain
+from trunkline.documents.pool import Address
 from trunkline.health.demand import NO_DEMAND, Demand, Lines, Rates
 from trunkline.impact.analyses import spills_of
 from trunkline.node.loops.loop import WATCH_CPU_SHARE, Loop, Now, Outcome, Trigger
@@ -195,7 +197,9 @@ class SpillWatch(Loop):
         spills = await off_loop(lambda: spills_of(published), len(published.compiled.spill.spilling))
         if spills is None:
             return Outcome()
-        return Outcome(findings=[Finding(SPILLING, Reason(SPILLING.code, cause=spills.reason), spills.full_addresses)])
+        reason = Reason(SPILLING.code, cause=spills.reason)
+        objects = {Address.kind: spills.full_addresses, AccessDomain.kind: spills.keys}
+        return Outcome(findings=[Finding(SPILLING, reason, spills.full_addresses, objects=objects)])
 
 
 async def _spill_addresses(published: EngineState) -> frozenset[str]:

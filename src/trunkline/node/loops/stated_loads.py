@@ -148,7 +148,9 @@ class StatedLoads(Loop):
             return []
         unnamed = reasons[MAX_NAMED_FIGURES:]
         reason = Reason(LOAD_IGNORED.code, causes=tuple(reasons[:MAX_NAMED_FIGURES]), more=len(unnamed) or None)
-        return [Finding(LOAD_IGNORED, reason, subjects=self.ignored.keys())]
+        return [
+            Finding(LOAD_IGNORED, reason, subjects=self.ignored.keys(), objects={Address.kind: self.ignored.keys()})
+        ]
 
 
 def _intervals_by_address(config: Config) -> Mapping[str, float]:

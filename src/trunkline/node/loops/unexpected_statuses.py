@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable, Mapping, Sequence, Set
 
 from trunkline.documents.config import Config
+from trunkline.documents.pool import Address
 from trunkline.health.health_state import HealthState
 from trunkline.health.observation import Task
 from trunkline.health.unexpected_status import UnexpectedStatus, find_unexpected, has_just_failed, warning_of
@@ -47,4 +48,5 @@ class UnexpectedStatusWatch(Loop):
         self._reported = unexpected | {task: self._reported[task] for task in unknown}
         warning = warning_of(self._reported)
         addresses = {task.address for task in self._reported}
-        return Outcome(findings=[Finding(UNEXPECTED_STATUS, warning, addresses)] if warning else ())
+        objects = {Address.kind: addresses}
+        return Outcome(findings=[Finding(UNEXPECTED_STATUS, warning, addresses, objects=objects)] if warning else ())

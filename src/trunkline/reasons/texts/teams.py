@@ -41,6 +41,23 @@ TEXTS = {
     ),
     "record_set": Text("the records {name} {type}", "记录 {name} {type}"),
     "deletion_of": Text("the deletion of {document}", "删除{document}"),
+    "dns_name": Text("the name {name}", "域名 {name}"),
+    "whole_part": Text("the configuration", "配置"),
+    "apply_own_records": Text(
+        "a zone in a file replaces all its records; to keep those of others, add `--team {team}`",
+        "文件中的区域会替换其全部记录；如需保留他人的记录，请加上 `--team {team}`",
+    ),
+    "team_loses": Text("the team {team} loses {names:, }", "团队 {team} 将失去：{names:、}"),
+    "prune_leaves": Text(
+        "the prune does not cover the team {team}, and leaves {names:, } | to delete these too, name each team with "
+        "`--team`",
+        "prune 不涉及团队 {team}，因此保留：{names:、} | 如需一并删除，请用 `--team` 指定每个团队",
+    ),
+    "concerns_team": Text(
+        "For the team {team}: {names:, }[ and {more:,} more].", "涉及团队 {team}：{names:、}[ 和另外 {more:,} 项]。"
+    ),
+    "over_for_team": Text("a problem is resolved for the team {team}", "团队 {team} 的问题已消除"),
+    "continues_for_others": Text("Others still have it: {cause}", "该问题仍影响其他对象：{cause}"),
     "state_of_all_teams": Text("state that all teams share", "所有团队共用的状态"),
     "channel_may_read_files": Text(
         "a URL in the contact group {name} that could read files of the node, which only an admin may enter",
