@@ -17,6 +17,7 @@ from trunkline.checks.agent_protocol import encode_assignments
 from trunkline.documents.token import Token
 from trunkline.health.assignment import Assignment
 from trunkline.replication.schema import SchemaGap, own_schema, released_schema
+from trunkline.store.contract import IdempotencyKey
 from trunkline.store.document_codec import body_of, edit_of
 
 pytestmark = pytest.mark.anyio
@@ -281,10 +282,26 @@ async def test_a_plan_names_the_keys_that_reach_the_new_names_of_a_team(
         assert ("buy.example.com now belongs to the team b" in str(warnings)) == is_warned
 
 
-async def test_the_idempotency_key_of_another_token_is_a_conflict(teams: TwoTeams) -> None:
+async def test_idempotency_keys_count_for_each_caller(teams: TwoTeams) -> None:
+    async def patch(token: str, address: str) -> Any:
+        return await teams.send(token, f"PATCH /addresses/{address}", {"remark": "new"}, **{"Idempotency-Key": "1"})
+
+    first = await patch("b", "b1")
+    assert (await patch("a", "b1")).status_code == 200  # it changes nothing, and does not get the response of b
+    assert (await patch("operator", "a1")).json()["documents"]
+    assert (await patch("b", "b1")).json() == first.json()
+    assert (await patch("b", "b2")).status_code == 412
+
+
+async def test_a_key_that_an_earlier_release_has_stored_is_recognised(
+    teams: TwoTeams, monkeypatch: pytest.MonkeyPatch
+) -> None:
     request = "PATCH /addresses/b1", {"remark": "by b"}
-    assert (await teams.send("b", *request, **{"Idempotency-Key": "1"})).status_code == 200
-    assert (await teams.send("a", *request, **{"Idempotency-Key": "1"})).status_code == 412
+    with monkeypatch.context() as earlier_release:
+        earlier_release.setattr(IdempotencyKey, "of_caller", lambda key, caller: key)
+        first = await teams.send("b", *request, **{"Idempotency-Key": "1"})
+    assert (await teams.send("b", *request, **{"Idempotency-Key": "1"})).json() == first.json()
+    assert (await teams.send("a", "PATCH /addresses/a1", {}, **{"Idempotency-Key": "1"})).status_code == 200
 
 
 async def test_overrides_without_the_store_follow_the_same_rule(teams: TwoTeams) -> None:

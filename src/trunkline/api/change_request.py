@@ -44,7 +44,8 @@ async def _read_idempotency_key(
             max_length=64,
             pattern=r"^[\x20-\x7e]+$",
             description="a unique key for this request, such as a random UUID. A request that is repeated with the "
-            "same key is executed only once, and gets the same response. Another request with that key is a conflict",
+            "same key is executed only once, and gets the same response. Another request of the same caller with "
+            "that key is a conflict",
         ),
     ] = None,
 ) -> IdempotencyKey | None:
@@ -82,9 +83,16 @@ class ChangeRequest:
         reason = self.why or change.reason
         expected = await self._past_sign_ins(expected)
         change = replace(change, reason=reason, expected=expected, idempotency_key=self.idempotency_key)
+        if self.idempotency_key and not self._is_by_a_node():
+            own_key = self.idempotency_key.of_caller(self.caller.name)
+            change = replace(change, idempotency_key=own_key, former_idempotency_key=self.idempotency_key)
         # A route that also makes plans is open to viewers and not audited as a whole, so its write is audited here.
         with audited_request(self.http, "change"):
             return await submit(self.node, change, self.caller)
+
+    def _is_by_a_node(self) -> bool:
+        """Whether the token is that of a state folder. A promotion renames it, so its name cannot be part of a key."""
+        return self.caller.name in (LOCAL, *map(local_name, self.node.stored.nodes))
 
     async def _past_sign_ins(self, expected: Precondition) -> Precondition:
         """Moves the precondition to the newest revision, if all writes after the expected revision were sign-ins.

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import asyncio
+from collections.abc import Sequence
 from dataclasses import replace
 from types import GenericAlias
 from typing import Annotated, Any
@@ -23,6 +24,8 @@ from trunkline.control.documents.rename import rename
 from trunkline.control.documents.rollback import rollback
 from trunkline.control.documents.undo import undo
 from trunkline.control.roles import OPERATORS, VIEWERS, Principal, readable_keys, readers
+from trunkline.control.teams.rights import require_member
+from trunkline.control.teams.scope import Scope
 from trunkline.documents.config import Config
 from trunkline.documents.kind_names import SECTION_OF
 from trunkline.documents.kinds import OPTIONAL_SECTIONS, SECTIONS
@@ -56,7 +59,24 @@ Secrets = Annotated[
 
 Prune = Annotated[
     bool,
-    Query(description="delete all objects that are not sent, except overrides and tokens; for a team, only its own"),
+    Query(
+        description="delete all objects that are not sent, except overrides and tokens; for a member of teams, only "
+        "those of its teams that have an object in the body"
+    ),
+]
+
+Teams = Annotated[
+    tuple[str, ...],
+    Query(
+        alias="team",
+        description="the body has only the part of this team, or if empty, of no team; can be repeated. Zones keep "
+        "the record sets of others, `prune` keeps their objects, and new objects get the team",
+    ),
+]
+
+ReadTeams = Annotated[
+    tuple[str, ...],
+    Query(alias="team", description="only the objects and record sets of this team, or if empty, of no team"),
 ]
 
 Kind = Annotated[str, Query(description="pool, address, monitor, place, line or contact_group", examples=["address"])]
@@ -69,15 +89,16 @@ NewName = Annotated[str, Query(alias="to", description="its new name", examples=
 
 
 @router.add("GET /documents", VIEWERS, "Read the configuration, in the form for apply", response_model=Documents)
-async def read_documents(node: ThisNode, caller: Caller, secrets: Secrets = True) -> Response:
+async def read_documents(node: ThisNode, caller: Caller, secrets: Secrets = True, teams: ReadTeams = ()) -> Response:
     """All sections that the token may read, at one revision. The ETag is that revision; pass it to `apply?expected=` to
     apply only if nothing has changed since."""
     config = node.stored
-    body = await asyncio.to_thread(_encode_documents, config, caller, secrets=secrets)
+    scope = Scope.of(teams, config) if teams else None
+    body = await asyncio.to_thread(_encode_documents, config, caller, scope, secrets=secrets)
     return json_response(body, config.revision)
 
 
-def _encode_documents(config: Config, caller: Principal, *, secrets: bool) -> memoryview:
+def _encode_documents(config: Config, caller: Principal, scope: Scope | None, *, secrets: bool) -> memoryview:
     """Encodes all objects that the caller may read as one JSON object.
 
     They are encoded one by one, because encoding many in one call would block all other threads, and so delay health
@@ -92,8 +113,8 @@ def _encode_documents(config: Config, caller: Principal, *, secrets: bool) -> me
         if body != b"{":
             body += b","
         body += f'"{section}":['.encode()
-        for index, name in enumerate(keys):
-            document = config.documents[model.kind, name]
+        documents = (config.documents[model.kind, name] for name in keys)
+        for index, document in enumerate(scope.parts_of(documents) if scope else documents):
             visible_document = shown_to(caller, document, config) if secrets else without_secrets(document)
             if index:
                 body += b","
@@ -111,19 +132,24 @@ def _encode_documents(config: Config, caller: Principal, *, secrets: bool) -> me
     response_model=ApplyResult,
     body=_BODY,
 )
-async def apply_documents(request: Writing, prune: Prune = False, expected: Expected = None) -> Response:
+async def apply_documents(
+    request: Writing, prune: Prune = False, teams: Teams = (), expected: Expected = None
+) -> Response:
     """Objects that are not sent stay as they are, unless `prune` is set."""
     with operation(), gc_paused():
-        change = await _read_apply(request.http, request.node, request.caller, prune=prune)
+        change = await _read_apply(request.http, request.node, request.caller, teams, prune=prune)
         result = await request.submit(change, Precondition(store_revision=expected))
         return await respond_in_parts(result, etag=result.revision)
 
 
 @router.add("POST /plan", VIEWERS, "Plan an apply: the changed objects and answers", response_model=Plan, body=_BODY)
-async def plan_documents(request: Request, node: ThisNode, caller: Caller, prune: Prune = False) -> Response:
-    """Nothing is written. The ETag is the revision that the plan was compared with."""
+async def plan_documents(
+    request: Request, node: ThisNode, caller: Caller, prune: Prune = False, teams: Teams = ()
+) -> Response:
+    """Nothing is written. The ETag is the revision that the plan was compared with. A team may assume the planned
+    maintenance of others: it sends a drain with the reason of that maintenance."""
     with operation():
-        result = await plan(node, await _read_apply(request, node, caller, prune=prune), caller)
+        result = await plan(node, await _read_apply(request, node, caller, teams, prune=prune), caller)
         return await respond_in_parts(result, etag=result.revision)
 
 
@@ -225,9 +251,10 @@ def _respond(result: ApplyResult | Plan) -> Response:
     return respond(result, etag=result.revision)
 
 
-async def _read_apply(request: Request, node: Node, caller: Principal, *, prune: bool) -> Change:
+async def _read_apply(request: Request, node: Node, caller: Principal, teams: Sequence[str], *, prune: bool) -> Change:
     """The change that writes the objects in the body of the request."""
+    require_member(caller, teams, node.stored)
     parsed = await asyncio.to_thread(read_sections, await take_bytes(request))
     documents = await parse_large_zones([entry.document for entry in parsed], node.stored)
     warnings = [warning for entry in parsed for warning in entry.warnings]
-    return apply(documents, prune=prune, warnings=warnings, teams=caller.teams)
+    return apply(documents, prune=prune, warnings=warnings, teams=caller.teams, only_teams=teams)

@@ -50,9 +50,10 @@ class Resource:
     model: type[Document]
 
     async def read(self, request: Request, node: ThisNode, caller: Caller) -> Response:
-        """The ETag is the revision of the object. An address can also be found by its endpoint."""
+        """The ETag is the revision of the object. An address can also be found by its endpoint; for a member of
+        teams, the addresses of its teams come first."""
         config = node.stored
-        key = self.model.kind, find_key(config, self.model.kind, self._name_in(request))
+        key = self.model.kind, find_key(config, self.model.kind, self._name_in(request), caller.teams)
         document = require_document(config, key)
         if caller.role not in readers(document.kind):
             require_owned(caller, document, config)

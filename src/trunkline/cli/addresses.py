@@ -155,17 +155,19 @@ def _names_meant_by(client: Client, text: str) -> Sequence[str]:
         names: Sequence[str] = dict(reason.parameters)["names"]
         listed = first_names(names, MAX_NAMED)
         print_error(f"{text} is the endpoint of {len(names)} addresses, and means all of them: {listed}")
+        _warn_of_same_endpoint(client, text, names)
         return names
-    if name == text and LIKE_ENDPOINT.search(text):
-        _warn_of_same_endpoint(client, name)
+    if LIKE_ENDPOINT.search(text):
+        _warn_of_same_endpoint(client, text, [name])
     return [name]
 
 
-def _warn_of_same_endpoint(client: Client, name: str) -> None:
-    """Warns if the name of an address is the endpoint of other addresses, which the user may mean too."""
-    bodies = client.list("address", contains=name).body
-    if others := [body["name"] for body in bodies if body["endpoint"] == name and body["name"] != name]:
-        print_error(f"warning: {name} means only the address of that name, not {first_names(others, MAX_NAMED)}")
+def _warn_of_same_endpoint(client: Client, text: str, names: Sequence[str]) -> None:
+    """Warns if `text` means only the addresses with these names, although it is the endpoint of others too."""
+    bodies = client.list("address", contains=text).body
+    if others := [body["name"] for body in bodies if body["endpoint"] == text and body["name"] not in names]:
+        meant = "the address of that name" if text in names else "the addresses of your team"
+        print_error(f"warning: {text} means only {meant}, not {first_names(others, MAX_NAMED)}")
 
 
 def require_address(client: Client, name: str) -> None:

@@ -63,11 +63,11 @@ def _joined(file: ParsedDocument, settings: ParsedDocument) -> ParsedDocument:
     return ParsedDocument(zone, locate, (*file.warnings, *settings.warnings))
 
 
-def documents_to_apply(client: Client, parsed: Iterable[ParsedDocument]) -> list[Document]:
+def documents_to_apply(client: Client, parsed: Iterable[ParsedDocument], *, is_part: bool = False) -> list[Document]:
     """The documents to send. A zone from a zone file keeps the stored fields that a zone file cannot contain.
 
-    Raises DocumentError for a zone with an empty list of records. An empty list would be left out of the request, so
-    the node would keep the zone's old records.
+    Raises DocumentError for a zone with an empty list of records, unless the files have only the part of a team. An
+    empty list would be left out of the request, so the node would keep the zone's old records.
     """
     parsed = list(parsed)
     zones = [item.document for item in parsed if isinstance(item.document, Zone)]
@@ -76,7 +76,7 @@ def documents_to_apply(client: Client, parsed: Iterable[ParsedDocument]) -> list
         for zone in zones
         if _is_empty(zone)
     ]
-    if problems:
+    if problems and not is_part:
         raise DocumentError(problems)
     stored_zones = _stored_zones(client, [item.document.key for item in parsed if item.only_records])
     documents = []

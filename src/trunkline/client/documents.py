@@ -97,10 +97,11 @@ class DocumentClient(HttpConnection):
         """Deletes a document; raises NotFound, StillReferenced."""
         return self._change("DELETE", path_of(kind, key), why, expected)
 
-    def documents(self, *, secrets: bool = True) -> Fetched[Json]:
-        """All documents by section, at one revision of the store. Without `secrets`, placeholders replace secrets."""
-        query = {} if secrets else {"secrets": False}
-        return _fetched(self.request("GET", "/v1/documents", params=query))
+    def documents(self, *, secrets: bool = True, teams: Sequence[str] = ()) -> Fetched[Json]:
+        """All documents by section, at one revision of the store. Without `secrets`, placeholders replace secrets.
+        With `teams`, only the part of these teams; "" is what no team owns."""
+        query: dict[str, Any] = {} if secrets else {"secrets": False}
+        return _fetched(self.request("GET", "/v1/documents", params={**query, "team": list(teams)}))
 
     def rollback(self, revision: int, *, why: str = "", expected: int | None = None) -> results.documents.ApplyResult:
         """Atomically restores all documents as they were at that revision; `expected` is the revision of the store."""
@@ -163,18 +164,28 @@ class DocumentClient(HttpConnection):
         return self.read(results.documents.Plan, "GET", "/v1/rename", {"kind": kind, "key": key, "to": new})
 
     def apply(
-        self, documents: Documents, *, why: str = "", prune: bool = False, expected: int | None = None
+        self,
+        documents: Documents,
+        *,
+        why: str = "",
+        prune: bool = False,
+        expected: int | None = None,
+        teams: Sequence[str] = (),
     ) -> results.documents.ApplyResult:
         """Atomically creates or replaces these documents.
 
-        `prune` deletes all other documents. `expected` is the revision of the store.
+        `prune` deletes all other documents. `expected` is the revision of the store. With `teams`, the documents are
+        only the part of these teams, so the record sets and documents of others stay; "" is what no team owns.
         """
-        query = {"why": why, "prune": prune, "expected": expected}
-        return self.write(results.documents.ApplyResult, "POST", "/v1/apply", query, **_json_content(documents))
+        query = {"why": why, "prune": prune, "expected": expected, "team": list(teams)}
+        content = _json_content(documents, is_part=bool(teams))
+        return self.write(results.documents.ApplyResult, "POST", "/v1/apply", query, **content)
 
-    def plan(self, documents: Documents, *, prune: bool = False) -> results.documents.Plan:
+    def plan(self, documents: Documents, *, prune: bool = False, teams: Sequence[str] = ()) -> results.documents.Plan:
         """What `apply` would change, without a write."""
-        return self.read(results.documents.Plan, "POST", "/v1/plan", {"prune": prune}, **_json_content(documents))
+        query = {"prune": prune, "team": list(teams)}
+        content = _json_content(documents, is_part=bool(teams))
+        return self.read(results.documents.Plan, "POST", "/v1/plan", query, **content)
 
     def edit_many(self, edit: Mapping[str, Json], *, why: str = "", **filters: Json) -> results.documents.ApplyResult:
         """Atomically changes many access domains. `edit` is a BulkEdit; `filters` work as in `statuses`."""
@@ -242,8 +253,8 @@ def read_documents(text: str, source: str = "text") -> list[Document]:
     return [parsed.document for parsed in read_texts([(source, text)])]
 
 
-def sections_of(documents: Iterable[Document]) -> dict[str, list[Json]]:
-    """Documents by section, as in a file or a request."""
+def sections_of(documents: Iterable[Document], *, is_part: bool = False) -> dict[str, list[Json]]:
+    """Documents by section, as in a file or a request. In the part of a team, a zone may have no records."""
     from trunkline.documents.access_domain import AccessDomain  # slow to import
     from trunkline.documents.document import Part
 
@@ -251,22 +262,24 @@ def sections_of(documents: Iterable[Document]) -> dict[str, list[Json]]:
     body_of_settings = cache(Part.without_defaults)  # many access domains share their settings
     for document in documents:
         if isinstance(document, AccessDomain):
-            body = {"name": document.name}
+            body: Json = {"name": document.name}
             if document.remark:
                 body["remark"] = document.remark
             body |= body_of_settings(document.settings)
         else:
             body = document.without_defaults()
+        if is_part and document.kind == "zone" and "records" in document.model_fields_set:
+            body.setdefault("records", [])
         sections[SECTION_OF[document.kind]].append(body)
     return {section: bodies for section, bodies in sections.items() if bodies}
 
 
-def _json_content(documents: Documents) -> dict[str, Any]:
+def _json_content(documents: Documents, *, is_part: bool) -> dict[str, Any]:
     """The httpx options for a request with these documents as its body. Pydantic encodes them faster than httpx.
 
     Raises DocumentError if the body is too large for any node.
     """
-    sections = dict(documents) if isinstance(documents, Mapping) else sections_of(documents)
+    sections = dict(documents) if isinstance(documents, Mapping) else sections_of(documents, is_part=is_part)
     content = to_json(sections)
     if len(content) > MAX_BODY:
         reason = Reason("documents_too_large", limit=MAX_BODY // 2**20)  # in MiB

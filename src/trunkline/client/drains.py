@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Collection, Sequence
+from dataclasses import replace
 from itertools import islice
 from typing import TYPE_CHECKING, NamedTuple
 
@@ -29,13 +30,23 @@ def preview_drain(client: DocumentClient, names: Collection[str], schedule: Main
     """The preview of a drain of these addresses: now, or at the times of `schedule`."""
     from trunkline.documents.pool import Override  # slow to import
 
-    overlapping: list[str] = []
+    overlapping: list[Maintenance] = []
     if schedule:
         occurrences = list(islice(schedule.occurrences(client.node_time()), COMPARED_OCCURRENCES))
         others = [planned for planned in planned_maintenance(client) if planned.name not in names]
-        overlapping = [planned.name for planned in others if _overlaps(planned, occurrences)]
-    drains = [Override(name=name, state="drain", reason="…") for name in (*names, *overlapping)]
-    return DrainPreview(client.plan(drains), tuple(overlapping))
+        overlapping = [planned for planned in others if _overlaps(planned, occurrences)]
+    drains = [Override(name=name, state="drain", reason="…") for name in names]
+    # By its reason the node recognises a drain that is only assumed, and so may be another team's.
+    assumed = [Override(name=planned.name, state="drain", reason=planned.reason) for planned in overlapping]
+    plan = client.plan([*drains, *assumed])
+    if plan.harm and assumed and _harmed(plan) == _harmed(client.plan(assumed)):
+        plan = replace(plan, harm=None)  # the other work does that harm alone
+    return DrainPreview(plan, tuple(planned.name for planned in overlapping))
+
+
+def _harmed(plan: Plan) -> list[tuple[object, ...]]:
+    groups = plan.harm.groups if plan.harm else ()
+    return [(group.effect, group.count, group.partly, group.lines) for group in groups]
 
 
 def planned_maintenance(client: DocumentClient) -> list[Maintenance]:

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections import deque
-from collections.abc import Callable, Iterable, Iterator
+from collections.abc import Callable, Collection, Iterable, Iterator
 from difflib import get_close_matches
 from typing import TypeVar
 
@@ -28,13 +28,15 @@ def read_parameter(name: str, read: Callable[[str], T], text: str) -> T:
         raise DocumentError([Problem("query", name, reason_of(error))]) from None
 
 
-def find_key(config: Config, kind: str, text: str) -> str:
+def find_key(config: Config, kind: str, text: str, teams: Collection[str] = ()) -> str:
     """The key of the object that the text means. The text may be a domain name in any spelling, an access domain
-    without its type, or the endpoint of an address.
+    without its type, or the endpoint of an address. If objects of the `teams` match, it means only these.
 
     Returns the text itself if nothing matches; raises DocumentError if several objects match.
     """
     matches = find_keys(config, kind, text)
+    if len(matches) > 1:
+        matches = [key for key in matches if config.team_of(config.documents[kind, key]) in teams] or matches
     if len(matches) > 1:
         raise DocumentError([Problem(f"{kind} {text}", "", Reason("ambiguous", given=text, names=tuple(matches)))])
     return matches[0]

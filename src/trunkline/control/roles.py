@@ -176,8 +176,14 @@ def refusal(principal: Principal, sufficient_roles: Set[Role], object_names: Par
 
 def name_documents(keys: Sequence[Key]) -> Parameter:
     """The first few objects, and the number of the others, as a parameter of a reason."""
-    names = tuple(Reason("document", kind=kind, name=name) for kind, name in keys[:MAX_NAMED_OBJECTS])
-    unnamed_count = len(keys) - len(names)
+    titles = [Reason("document", kind=kind, name=name) for kind, name in keys[:MAX_NAMED_OBJECTS]]
+    return first_titles(titles, len(keys))
+
+
+def first_titles(titles: Sequence[Reason], total: int = 0) -> Parameter:
+    """The first few titles, and the number of the others. If `titles` is already shortened, `total` counts all."""
+    names = tuple(titles[:MAX_NAMED_OBJECTS])
+    unnamed_count = (total or len(titles)) - len(names)
     return Reason("and_more", names=names, more=unnamed_count) if unnamed_count else names
 
 

@@ -11,7 +11,7 @@ from __future__ import annotations
 import hashlib
 import re
 from collections.abc import AsyncIterator, Awaitable, Callable, Mapping, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from typing import Annotated, Any, Protocol, Self
 
 from trunkline.errors import Conflict, DocumentError, Problem
@@ -110,6 +110,11 @@ class IdempotencyKey:
     def of(cls, value: str, request: bytes) -> Self:
         """The key with the digest of a request. `request` must contain everything that decides what is written."""
         return cls(value, hashlib.sha256(request).hexdigest())
+
+    def of_caller(self, caller: str) -> Self:
+        """The key in a form that no other caller has. It begins like this key, so that messages can show it."""
+        suffix = hashlib.sha256(f"{caller}\n{self.value}".encode()).hexdigest()[:23]
+        return replace(self, value=f"{self.value[:40]}#{suffix}")
 
     def refuse_other(self, digest: str, revision: int) -> None:
         """Raises Conflict if this key was first used for another request.

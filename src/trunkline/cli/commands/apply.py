@@ -13,6 +13,7 @@ import typer
 from trunkline.cli.change_output import ListAll, print_change, render_applied, render_plan
 from trunkline.cli.errors import HAS_CHANGES
 from trunkline.cli.harm import RefuseHarm, Yes, confirm_harm, print_harm
+from trunkline.cli.kinds import names_of
 from trunkline.cli.options import AllNodes, IfRevision, Origin, Paths, Reason
 from trunkline.cli.session import Session
 from trunkline.errors import DocumentError
@@ -34,6 +35,15 @@ Prune = Annotated[
     bool,
     typer.Option("--prune", help="Delete all objects that the files do not contain, except overrides and tokens."),
 ]
+Teams = Annotated[
+    list[str] | None,
+    typer.Option(
+        "--team",
+        help='The files have only the part of this team, or with "" of no team: the records and objects of others '
+        "stay. Can be repeated.",
+        autocompletion=names_of("team"),
+    ),
+]
 DetailedExitCode = Annotated[
     bool, typer.Option("--detailed-exitcode", help="Exit with code 10 if there are changes, and 0 if not.")
 ]
@@ -50,6 +60,7 @@ def apply(
     wait: AllNodes = False,
     yes: Yes = False,
     refuse_harm: RefuseHarm = False,
+    teams: Teams = None,
 ) -> None:
     """Create or replace the objects (zones, pools, addresses …) in these files: all, or none if there is an error.
 
@@ -63,11 +74,13 @@ def apply(
 
     def send(documents: list[Document]) -> ApplyResult:
         nonlocal confirmed
-        confirmed = confirm_harm(lambda: _plan(session, documents, prune=prune), yes=yes, refuse=refuse_harm)
+        confirmed = confirm_harm(
+            partial(_plan, session, documents, prune=prune, teams=teams), yes=yes, refuse=refuse_harm
+        )
         with waiting_for_node(len(documents)):
-            return session.client.apply(documents, why=reason, prune=prune, expected=if_revision)
+            return session.client.apply(documents, why=reason, prune=prune, expected=if_revision, teams=teams or ())
 
-    result, parsed = _send_files(session, paths, origin, send)
+    result, parsed = _send_files(session, paths, origin, send, is_part=bool(teams))
     locate = partial(with_source_lines, parsed=parsed)
     print_change(session, result, wait, partial(render_applied, locate=locate), confirmed)
 
@@ -80,6 +93,7 @@ def plan(
     detailed: DetailedExitCode = False,
     origin: Origin = None,
     list_all: ListAll = False,
+    teams: Teams = None,
 ) -> None:
     """Show what `apply` would change: objects, and the answer on each line.
 
@@ -88,8 +102,8 @@ def plan(
     from trunkline.cli.files import with_source_lines  # slow to import
 
     session.refuse_without_token()
-    send = partial(_plan, session, prune=prune)
-    result, parsed = _send_files(session, paths, origin, send)
+    send = partial(_plan, session, prune=prune, teams=teams)
+    result, parsed = _send_files(session, paths, origin, send, is_part=bool(teams))
     locate = partial(with_source_lines, parsed=parsed)
     print_harm(result.harm)
     session.print(result, render_plan(result, locate, list_all=list_all))
@@ -97,14 +111,16 @@ def plan(
         raise typer.Exit(HAS_CHANGES)
 
 
-def _plan(session: Session, documents: list[Document], *, prune: bool) -> Plan:
+def _plan(session: Session, documents: list[Document], *, prune: bool, teams: Sequence[str] | None) -> Plan:
     from trunkline.cli.progress import waiting_for_node  # slow to import
 
     with waiting_for_node(len(documents)):
-        return session.client.plan(documents, prune=prune)
+        return session.client.plan(documents, prune=prune, teams=teams or ())
 
 
-def _send_files(session: Session, paths: Sequence[Path], origin: str | None, send: Send[R]) -> tuple[R, Parsed]:
+def _send_files(
+    session: Session, paths: Sequence[Path], origin: str | None, send: Send[R], *, is_part: bool
+) -> tuple[R, Parsed]:
     """Sends the objects in the files. Returns the node's result and the parsed objects. The caller needs the parsed
     objects to add file and line to warnings."""
     from trunkline.cli.files import read_paths, reading_warnings  # slow to import
@@ -112,7 +128,7 @@ def _send_files(session: Session, paths: Sequence[Path], origin: str | None, sen
 
     parsed = read_paths(paths, origin)
     with problems_located(parsed):
-        result = send(documents_to_apply(session.client, parsed))
+        result = send(documents_to_apply(session.client, parsed, is_part=is_part))
     warnings = (*reading_warnings(parsed), *result.warnings)
     return session.client.replace(result, warnings=warnings), parsed
 

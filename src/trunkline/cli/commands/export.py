@@ -11,6 +11,7 @@ import typer
 import yaml
 
 from trunkline.cli.errors import escape_quoted, has_controls, print_error
+from trunkline.cli.kinds import names_of
 from trunkline.cli.session import Session, print_json
 from trunkline.client import Json, sections_of
 from trunkline.runtime.memory import gc_paused
@@ -18,17 +19,25 @@ from trunkline.runtime.memory import gc_paused
 WithoutSecrets = Annotated[
     bool, typer.Option("--without-secrets", help="Print placeholders for secrets; apply keeps the stored ones.")
 ]
+Teams = Annotated[
+    list[str] | None,
+    typer.Option(
+        "--team",
+        help='Only the part of this team, or with "" of no team, for `apply --team`. Can be repeated.',
+        autocompletion=names_of("team"),
+    ),
+]
 
 
 @gc_paused()
-def export(session: Session, without_secrets: WithoutSecrets = False) -> None:
+def export(session: Session, without_secrets: WithoutSecrets = False, teams: Teams = None) -> None:
     """Print the configuration as YAML, for `trunkline apply`.
 
     For example: trunkline export > gtm.yaml
     """
     from trunkline.documents.kinds import OPTIONAL_SECTIONS, SECTIONS  # slow to import
 
-    sections = session.client.documents(secrets=not without_secrets).body
+    sections = session.client.documents(secrets=not without_secrets, teams=teams or ()).body
     omitted_sections = [section for section in SECTIONS if section not in sections]
     unreadable_sections = [section for section in omitted_sections if section not in OPTIONAL_SECTIONS]
     if unreadable_sections:

@@ -9,15 +9,15 @@ from dataclasses import replace
 import dns.name
 
 from trunkline.control.documents.change import Change, Draft
-from trunkline.control.documents.prepare import key_of
+from trunkline.control.documents.prune import pruned
 from trunkline.control.invitations import keys_of_member
 from trunkline.control.lookup import references
-from trunkline.control.roles import is_owned, name_documents
+from trunkline.control.roles import name_documents
 from trunkline.control.teams.assignment import as_stored, with_teams
+from trunkline.control.teams.scope import Scope
 from trunkline.documents.config import Config, Key
 from trunkline.documents.dns_name import normalize_name, parse_name
 from trunkline.documents.document import Document
-from trunkline.documents.kind_names import OPERATIONS, SECTION_OF
 from trunkline.documents.monitors.monitor import Location
 from trunkline.documents.pool import Address, Override
 from trunkline.documents.role import MemberRole
@@ -25,23 +25,33 @@ from trunkline.documents.secrets import with_stored_secrets
 from trunkline.documents.silence import Silence
 from trunkline.documents.zones.secondary_zone import unused_records, with_records, with_stored_records
 from trunkline.documents.zones.zone import RecordSet, Zone
-from trunkline.errors import DocumentError, NotFound, Problem, StillReferenced
+from trunkline.errors import NotFound, Problem, StillReferenced
 from trunkline.reasons.reason import Reason, reason_of
 from trunkline.store.document_codec import edit_of
 
 
 def apply(
-    documents: Sequence[Document], *, prune: bool = False, warnings: Sequence[Problem] = (), teams: Sequence[str] = ()
+    documents: Sequence[Document],
+    *,
+    prune: bool = False,
+    warnings: Sequence[Problem] = (),
+    teams: Sequence[str] = (),
+    only_teams: Sequence[str] = (),
 ) -> Change:
     """Creates or replaces these objects. `prune` deletes all other objects that a configuration file can declare.
 
     `warnings` are about the text that the objects were parsed from. `teams` are the caller's teams: new objects are
-    assigned to the caller's team, and `prune` deletes only objects of these teams. Call `parse_large_zones` first.
+    assigned to the caller's team, and `prune` deletes only objects of these teams. With `only_teams`, the objects stand
+    only for the part of those teams; see `Scope`. Call `parse_large_zones` first.
     """
 
     def derive(present: Config) -> Draft:
-        draft = draft_of(with_teams(documents, present, teams), present, warnings)
-        return replace(draft, deleted=_pruned_keys(documents, present, teams)) if prune else draft
+        scope = Scope.of(only_teams, present) if only_teams else None
+        new_teams = () if "" in only_teams else only_teams or teams
+        sent = with_teams(documents, present, new_teams)
+        complete = [scope.completed(document) for document in sent] if scope else sent
+        draft = replace(draft_of(complete, present, warnings), as_sent=sent)
+        return pruned(draft, present, teams, scope) if prune else draft
 
     has_only_overrides = {document.kind for document in documents} == {Override.kind}
     return Change(derive, overwrites=True, covers_all=prune, is_urgent=has_only_overrides and not prune)
@@ -130,15 +140,6 @@ def require_document(config: Config, key: Key) -> Document:
     return document
 
 
-def belongs_in_file(key: Key) -> bool:
-    """Whether a configuration file can declare the object.
-
-    It cannot declare operations, such as overrides, nor tokens and the internal objects of nodes.
-    """
-    kind, _ = key
-    return kind in SECTION_OF and kind not in OPERATIONS
-
-
 def still_referenced(config: Config, key: Key, referrers: Sequence[Key]) -> StillReferenced:
     """The error for an object that is still needed. It lists the direct `referrers`, and the indirect referrers too."""
     kind, name = key
@@ -151,20 +152,6 @@ def still_referenced(config: Config, key: Key, referrers: Sequence[Key]) -> Stil
         indirect=name_documents(indirect) or None,
     )
     return StillReferenced(reason)
-
-
-def _pruned_keys(documents: Sequence[Document], present: Config, teams: Sequence[str]) -> list[Key]:
-    """The objects that `prune` deletes.
-
-    Raises DocumentError if there is something to delete and `documents` is empty: an empty file is likely a mistake.
-    """
-    sent_keys = set(map(key_of, documents))
-    pruned = [key for key in present.documents if key not in sent_keys and belongs_in_file(key)]
-    if teams:
-        pruned = [key for key in pruned if is_owned(present.documents[key], teams, present)]
-    if pruned and not documents:
-        raise DocumentError([Problem("documents", "", Reason("prune_deletes_all", count=len(pruned)))])
-    return pruned
 
 
 def _keys_with_problems(problems: Iterable[Problem]) -> list[Key]:

@@ -36,6 +36,8 @@ class Draft:
     """The objects of `put` before the stored secrets have replaced their placeholders."""
     former_owners: NameOwners | None = None
     """For objects from the history: who owned the DNS names at that time."""
+    is_renaming: bool = False
+    """Whether the deleted objects remain under other names."""
 
     @property
     def written(self) -> Sequence[Document]:
@@ -88,6 +90,8 @@ class Change:
     expected: Precondition = NO_PRECONDITION
     idempotency_key: IdempotencyKey | None = None
     """A request that is repeated with the same key is executed once, and gets the first result."""
+    former_idempotency_key: IdempotencyKey | None = None
+    """The key as earlier releases store it, for all callers together. A request may be repeated across an upgrade."""
 
     overwrites: bool = False
     """Whether the objects replace whatever version is stored, as in a PUT. Otherwise the objects depend on the stored

@@ -51,7 +51,7 @@ async def plan(node: Node, change: Change, principal: Principal) -> Plan:
     stored = node.stored
     present = await read_present(node)
     try:
-        prepared = await asyncio.to_thread(prepare, node.cluster, change, principal, stored)
+        prepared = await asyncio.to_thread(prepare, node.cluster, change, principal, stored, is_plan=True)
     except Forbidden:
         with audited() as entry:  # commands and the console plan first, so they never send a forbidden change
             principal.sign(entry)

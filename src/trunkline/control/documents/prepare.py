@@ -12,10 +12,12 @@ from trunkline.control.documents.change import Change, Draft
 from trunkline.control.documents.new_problems import find_new_problems
 from trunkline.control.roles import Principal
 from trunkline.control.teams.handover import warn_of_handovers
+from trunkline.control.teams.losses import warn_of_losses
 from trunkline.control.teams.rights import authorise_team, refuse_foreign_secrets, refuse_former_keys
 from trunkline.documents.config import Config, Key
 from trunkline.documents.contact_group import ContactGroup
 from trunkline.documents.document import Document
+from trunkline.documents.pool import Override
 from trunkline.documents.role import Role
 from trunkline.documents.secrets import ignoring_new_secrets, without_secrets
 from trunkline.documents.zones.serial import kept_serials, noted_deletions
@@ -36,7 +38,9 @@ class PreparedChange:
     """The objects of the draft that differ from the stored ones."""
 
 
-def prepare(cluster: Cluster, change: Change, principal: Principal, present: Config) -> PreparedChange:
+def prepare(
+    cluster: Cluster, change: Change, principal: Principal, present: Config, *, is_plan: bool = False
+) -> PreparedChange:
     """Derives the change from the present configuration, and validates the result. Call it in a thread.
 
     Raises whatever `change.derive` raises, and also:
@@ -63,7 +67,8 @@ def prepare(cluster: Cluster, change: Change, principal: Principal, present: Con
 
     # Rights are checked first: if the caller may not make the change, a list of its problems would only mislead.
     refuse_foreign_secrets(principal, draft.as_sent, present)
-    authorise_team(principal, present, after, changed_keys)
+    assumed_keys = _planned_drains(changed, present) if is_plan else ()
+    authorise_team(principal, present, after, (key for key in changed_keys if key not in assumed_keys))
     if draft.former_owners:
         refuse_former_keys(principal, draft.put, draft.former_owners, present)
 
@@ -75,8 +80,10 @@ def prepare(cluster: Cluster, change: Change, principal: Principal, present: Con
     if problems := list(cluster.unreadable_by_others(changed)):
         raise DocumentError(problems)
     change.expected.require_of_object(present)
-    draft = replace(draft, warnings=(*draft.warnings, *warn_of_handovers(present, after, changed_keys)))
-    return PreparedChange(present, after, draft, changed_keys)
+    warnings = [*draft.warnings, *warn_of_handovers(present, after, changed_keys)]
+    if not (draft.is_renaming or change.revision_only):
+        warnings += warn_of_losses(present, after, changed_keys, principal.teams)
+    return PreparedChange(present, after, replace(draft, warnings=tuple(warnings)), changed_keys)
 
 
 def with_serials(prepared: PreparedChange) -> PreparedChange:
@@ -96,6 +103,13 @@ def with_serials(prepared: PreparedChange) -> PreparedChange:
 def key_of(document: Document) -> Key:
     """The kind and the key of an object."""
     return document.kind, document.key
+
+
+def _planned_drains(documents: Iterable[Document], present: Config) -> set[Key]:
+    """The drains that planned maintenance will make anyway. A plan may assume them, whoever owns the addresses."""
+    drains = (document for document in documents if isinstance(document, Override) and document.state == "drain")
+    planned = present.maintenance
+    return {key_of(drain) for drain in drains if drain.name in planned and planned[drain.name].reason == drain.reason}
 
 
 def _with_authors(draft: Draft, present: Config, principal: Principal) -> Draft:

@@ -39,6 +39,6 @@ def rename(key: Key, new_name: str) -> Change:
             warnings.append(Problem(f"{kind} {old_name}", "name", Reason("renaming_moves_clients", name=old_name)))
         if any(isinstance(token, Token) and token.name.startswith(TOKEN_PREFIX) for token in referrers):
             warnings.append(Problem(f"{kind} {old_name}", "name", Reason("renaming_stops_agent", name=document.key)))
-        return Draft(put=[document], carried_over=referrers, deleted=vacated_keys, warnings=tuple(warnings))
+        return Draft([document], vacated_keys, referrers, tuple(warnings), is_renaming=True)
 
     return Change(derive, reason=str(Reason("change_renamed", kind=kind, name=old_name, new_name=new_name)))

@@ -4,9 +4,10 @@ from __future__ import annotations
 
 import asyncio
 
-from trunkline.control.documents.apply import belongs_in_file, parse_large_zones
+from trunkline.control.documents.apply import parse_large_zones
 from trunkline.control.documents.change import Change, Draft
 from trunkline.control.documents.prepare import key_of
+from trunkline.control.documents.prune import belongs_in_file
 from trunkline.control.documents.submit import wait_for_unknown_revision
 from trunkline.documents.config import Config
 from trunkline.documents.zones.secondary_zone import with_stored_records

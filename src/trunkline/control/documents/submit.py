@@ -35,7 +35,7 @@ from trunkline.documents.line import CustomLine
 from trunkline.documents.monitors.monitor import Location
 from trunkline.documents.pool import Address, Override, Pool
 from trunkline.documents.settings import Settings
-from trunkline.errors import NotReady, Problem, StoreUnreadable, TrunklineError
+from trunkline.errors import Conflict, NotReady, Problem, StoreUnreadable, TrunklineError
 from trunkline.impact.harm import with_lost_settings
 from trunkline.impact.present import Present
 from trunkline.node.node import Node
@@ -44,7 +44,7 @@ from trunkline.results.documents import ApplyResult, DocumentChange
 from trunkline.runtime.audit import Entry, audited
 from trunkline.runtime.deadline import deadline
 from trunkline.runtime.threads import MAX_OBJECTS_IN_LOOP, off_loop
-from trunkline.store.contract import Edit, Revision
+from trunkline.store.contract import Edit, Revision, Write
 from trunkline.store.document_codec import edit_of
 
 RETRY_TIMEOUT = 20.0
@@ -267,10 +267,9 @@ class _Submission:
         the following write reports the failure.
         """
         self._has_caught_up = True
-        idempotency_key = self._change.idempotency_key
         try:
             await catch_up(self._node)
-            write = await self._node.store.written_with(idempotency_key) if idempotency_key else None
+            write = await self._first_write()
         except StoreUnreadable:
             return None
         if write is None:
@@ -278,6 +277,14 @@ class _Submission:
         changes = () if self._change.revision_only else await asyncio.to_thread(written_changes, write)
         warnings = self.prepared.draft.warnings if self.prepared else ()
         return ApplyResult(write.revision, changes, published=False, warnings=warnings)
+
+    async def _first_write(self) -> Write | None:
+        if former_key := self._change.former_idempotency_key:
+            with suppress(Conflict):  # another caller has used it
+                if write := await self._node.store.written_with(former_key):
+                    return write
+        key = self._change.idempotency_key
+        return await self._node.store.written_with(key) if key else None
 
     async def _override_without_store(self, prepared: PreparedChange, failure: StoreUnreadable) -> ApplyResult:
         """Applies overrides without the store: in an outage a server must be taken out at once.

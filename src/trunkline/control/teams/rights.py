@@ -81,12 +81,23 @@ def require_owned(principal: Principal, document: Document, config: Config) -> N
         authorise_team(principal, config, config, [(kind, document.key)])
 
 
+def require_member(principal: Principal, teams: Iterable[str], config: Config) -> None:
+    """Raises Forbidden if the principal is in teams, but not in all of these. "" stands for what no team owns."""
+    foreign = [team for team in teams if team not in principal.teams]
+    if principal.teams and foreign:
+        objections = tuple(_with_owner(Reason("whole_part"), team) for team in foreign[:MAX_NAMED_OBJECTS])
+        raise _refusal(principal, config, objections)
+
+
 def _refusal(principal: Principal, config: Config, objections: tuple[Reason, ...], unnamed_count: int = 0) -> Forbidden:
     """The error for a member of teams, with the objects that it may not change."""
     if not any(team in config.teams for team in principal.teams):
         return Forbidden(Reason("teams_deleted", name=principal.name, teams=principal.teams))
     more = unnamed_count or None
-    return Forbidden(Reason("team_refused", name=principal.name, teams=principal.teams, names=objections, more=more))
+    reason = Reason("team_refused", name=principal.name, teams=principal.teams, names=objections, more=more)
+    if any("deletion_of" in objection.codes for objection in objections):
+        reason = reason.with_remedy(Reason("apply_own_records", team=principal.teams[0]))
+    return Forbidden(reason)
 
 
 def _objection_to(key: Key, team: str | None) -> Reason:

@@ -1,0 +1,58 @@
+"""Finds the objects that an apply deletes if it prunes."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from dataclasses import replace
+
+from trunkline.control.documents.change import Draft
+from trunkline.control.documents.prepare import key_of
+from trunkline.control.roles import name_documents
+from trunkline.control.teams.scope import Scope, owners_of, teams_named_by
+from trunkline.documents.config import Config, Key
+from trunkline.documents.index import in_order
+from trunkline.documents.kind_names import OPERATIONS, SECTION_OF
+from trunkline.errors import DocumentError, Problem
+from trunkline.reasons.reason import Reason
+
+
+def belongs_in_file(key: Key) -> bool:
+    """Whether a configuration file can declare the object.
+
+    It cannot declare operations, such as overrides, nor tokens and the internal objects of nodes.
+    """
+    kind, _ = key
+    return kind in SECTION_OF and kind not in OPERATIONS
+
+
+def pruned(draft: Draft, present: Config, own_teams: Sequence[str], scope: Scope | None) -> Draft:
+    """The draft, which also deletes the objects in the scope that it lacks. It warns of what it leaves of `own_teams`.
+
+    Without a scope, the draft of a member stands for its teams that have an object in it, and any other for everything.
+    Raises DocumentError if there is something to delete and the draft is empty: an empty file is likely a mistake.
+    """
+    sent_keys = set(map(key_of, draft.put))
+    missing = [key for key in present.documents if key not in sent_keys and belongs_in_file(key)]
+    teams = [team for team in own_teams if team in present.teams]
+    if scope is None and own_teams:
+        scope = _scope_of_member(draft, present, teams)
+    deleted = [key for key in missing if scope.covers(present.documents[key])] if scope else missing
+    if deleted and not draft.put:
+        raise DocumentError([Problem("documents", "", Reason("prune_deletes_all", count=len(deleted)))])
+    left_teams = [team for team in teams if scope and team not in scope.owners]
+    return replace(draft, deleted=deleted, warnings=(*draft.warnings, *_warn_of_left(missing, left_teams, present)))
+
+
+def _scope_of_member(draft: Draft, present: Config, teams: Sequence[str]) -> Scope:
+    if len(teams) == 1 or not draft.put:
+        return Scope.of(teams, present)
+    declared = [document for document in draft.put if belongs_in_file(key_of(document))]
+    return Scope.of(teams_named_by(declared, present).intersection(teams), present)
+
+
+def _warn_of_left(missing: Sequence[Key], teams: Sequence[str], present: Config) -> list[Problem]:
+    warnings = []
+    for team in teams:
+        if left := [key for key in missing if owners_of(present.documents[key], present) == {team}]:
+            warnings.append(Problem("", "", Reason("prune_leaves", team=team, names=name_documents(in_order(left)))))
+    return warnings
