@@ -2,7 +2,7 @@
 
 import asyncio
 import random
-from contextlib import asynccontextmanager
+from contextlib import AsyncExitStack, asynccontextmanager
 
 import dns.edns
 import dns.exception
@@ -77,6 +77,19 @@ async def resolver_that(respond):
 A = "cdn.example.net. 20 IN A 192.0.2.1"
 CNAME = "cdn.example.net. 300 IN CNAME Edge.example.org."
 MANY = [f"cdn.example.net. 20 IN A 192.0.2.{number}" for number in range(100, 200)]
+FOR_IPV6 = Question(HOST._replace(type="AAAA"))
+SUBNET_REFUSED = HostResponse(ignores_subnet=True, lacks_subnet=True)
+
+
+def for_other_subnet(query):
+    response = dns.message.from_wire(responding(A)(query))
+    response.use_edns(options=[dns.edns.ECSOption("10.2.0.0", 24, 24)])
+    return response.to_wire()
+
+
+def with_nxdomain_for_ipv6(query):
+    is_for_ipv4 = query.question[0].rdtype.name == "A"
+    return (responding(A) if is_for_ipv4 else responding(authority=[SOA], rcode="NXDOMAIN"))(query)
 
 
 @pytest.mark.parametrize(
@@ -94,8 +107,11 @@ MANY = [f"cdn.example.net. 20 IN A 192.0.2.{number}" for number in range(100, 20
         (PLAIN, responding(*MANY), HostResponse(tuple(f"192.0.2.{number}" for number in range(100, 132)), 20)),
         (FOR_MOBILE, responding(A, scope=16), HostResponse(("192.0.2.1",), 20)),
         (FOR_MOBILE, responding(A, scope=0), HostResponse(("192.0.2.1",), 20, ignores_subnet=True)),
-        (FOR_MOBILE, responding(A), HostResponse(("192.0.2.1",), 20, ignores_subnet=True)),
-        (FOR_MOBILE, responding(rcode="REFUSED"), HostResponse(ignores_subnet=True)),
+        (FOR_MOBILE, responding(A), HostResponse(("192.0.2.1",), 20, ignores_subnet=True, lacks_subnet=True)),
+        (FOR_MOBILE, responding(rcode="REFUSED"), SUBNET_REFUSED),
+        (FOR_MOBILE, for_other_subnet, SUBNET_REFUSED),
+        (FOR_IPV6, with_nxdomain_for_ipv6, HostResponse((), 30)),
+        (FOR_IPV6, responding(authority=[SOA], rcode="NXDOMAIN"), HostResponse((), 30, exists=False)),
     ],
 )
 async def test_a_response_is_read(question, respond, expected):
@@ -157,6 +173,14 @@ async def test_an_unusable_response_is_a_failure_and_the_next_resolver_is_asked(
         assert (await HostResolver([broken, working]).resolve(PLAIN)).ips == ("192.0.2.1",)
 
 
+@pytest.mark.parametrize("respond", [responding(rcode="REFUSED"), responding(rcode="FORMERR"), for_other_subnet])
+async def test_if_resolvers_refuse_a_subnet_the_next_is_asked_even_if_it_is_the_fourth(respond):
+    async with AsyncExitStack() as stack:
+        responders = [respond, respond, respond, responding(A, scope=24)]
+        addresses = [await stack.enter_async_context(resolver_that(responder)) for responder in responders]
+        assert await HostResolver(addresses).resolve(FOR_MOBILE) == HostResponse(("192.0.2.1",), 20)
+
+
 async def test_a_lost_query_is_repeated(monkeypatch):
     monkeypatch.setattr(host_query, "ATTEMPT_TIMEOUT", 0.05)
     queries = []
@@ -166,12 +190,21 @@ async def test_a_lost_query_is_repeated(monkeypatch):
         await wait_until(lambda: len(queries) >= host_query.ATTEMPTS)
 
 
-async def test_the_resolvers_of_the_system_are_the_default(tmp_path, monkeypatch):
+@pytest.mark.parametrize(
+    ("content", "addresses"),
+    [
+        (b"# a comment\nnameserver 127.0.0.53\nnameserver ::1\noptions edns0\n", ["127.0.0.53", "::1"]),
+        (b"nameserver dns.example.net\nnameserver\nnameserver 192.0.2.1 # the first\r\n", ["192.0.2.1"]),
+        ("# 内网\nnameserver\tfe80::1%eth0\n#nameserver 192.0.2.2".encode("gbk"), ["fe80::1%eth0"]),
+        (b"search example.com\n", ["127.0.0.1"]),
+        (None, ["127.0.0.1"]),
+    ],
+)
+def test_the_resolvers_of_the_system_are_the_valid_ones_or_else_this_machine(tmp_path, monkeypatch, content, addresses):
     monkeypatch.setattr(host_query, "RESOLV_CONF", tmp_path / "resolv.conf")
-    with pytest.raises(LookupFailed, match="--resolver"):
-        await HostResolver().resolve(PLAIN)
-    (tmp_path / "resolv.conf").write_text("# a comment\nnameserver 127.0.0.53\nnameserver ::1\noptions edns0\n")
-    assert host_query.system_resolvers() == [("127.0.0.53", 53), ("::1", 53)]
+    if content:
+        (tmp_path / "resolv.conf").write_bytes(content)
+    assert host_query.system_resolvers() == [(address, 53) for address in addresses]
 
 
 @pytest.mark.parametrize(

@@ -74,7 +74,7 @@ def test_a_host_name_typed_into_an_ipv4_pool_is_flattened_and_shown_by_line(site
     eventually(lambda: node.ask(CLIENTS["mobile"], "example.com"), {NEAR_NODE, NEAR_CARRIERS}.__eq__)
 
     console.go(page, f"/addresses/{CDN}")
-    mobile = page.locator(".hosts tbody tr").filter(has_text="China Mobile")
+    mobile = page.locator(".hosts tbody tr").filter(has_text="China Mobile, North China")
     expect(mobile).to_contain_text("with a client subnet")
     expect(mobile.locator("div").filter(has_text=DEAD)).to_contain_text("Left out")
     assert findings_in_both_themes(page) == []
@@ -112,7 +112,7 @@ def test_an_alias_record_is_explained_and_its_failing_lookup_is_reported_in_chin
     page.keyboard.press("Control+Enter")
     page.get_by_role("button", name=ZH("Review and apply")).click()
     page.get_by_role("dialog").get_by_role("button", name=ZH("Apply"), exact=True).click()
-    eventually(lambda: node.ask(CLIENTS["default"], "img.example.com"), {NEAR_NODE}.__eq__)
+    eventually(lambda: node.ask("192.0.2.53", "img.example.com"), {NEAR_NODE}.__eq__)
     with page.expect_download():
         page.get_by_role("button", name="导出区域文件").click()
     expect(page.get_by_text("BIND、Knot DNS 和 NSD 无法加载")).to_be_visible()

@@ -6,7 +6,7 @@ import pytest
 
 from trunkline.documents.host import Host
 from trunkline.health.lookup import Lookup
-from trunkline.health.resolution import MAX_DELAY, needs_subnet, resolution_of
+from trunkline.health.resolution import MAX_DELAY, lines_without_location, resolution_of
 from trunkline.reasons.reason import text
 
 HOST = Host("cdn.example.net", "A")
@@ -53,6 +53,11 @@ def never(location, line=""):
             "n1",
             True,
         ),
+        # A line without IP addresses gets those of another location, or of a wider line.
+        ([lookup("n1"), lookup("n1", "mobile", ips=())], "n1", "n1", True),
+        ([lookup("n1"), lookup("n1", "mobile", exists=False)], "n1", "n1", True),
+        ([lookup("n1"), lookup("agent", exists=False), lookup("n1", "mobile")], "n1 mobile", "n1", True),
+        ([lookup("n1"), lookup("agent", ips=()), lookup("second")], "second", "n1", False),
         # Only the node cannot resolve.
         ([never("n1"), lookup("agent")], "agent", "agent", False),
         ([lookup("n1", age=LATE, failure=FAILURE), lookup("agent")], "agent", "agent", False),
@@ -66,7 +71,7 @@ def test_the_nearest_current_lookup_decides_in_whatever_order_they_arrive(
         resolution = resolution_of(lookups, {"mobile", "telecom"}, AGENTS, NODES)
         assert resolution.on(("cn_mobile_hebei", "mobile", "default")).ips == (for_mobile,)
         assert resolution.on(("telecom", "default")).ips == (for_others,)
-        assert needs_subnet("mobile", resolution, lookups) is asks_with_subnet
+        assert bool(lines_without_location(["mobile"], resolution, lookups)) is asks_with_subnet
 
 
 def test_a_host_without_any_result_has_the_failure():

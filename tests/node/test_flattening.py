@@ -329,8 +329,9 @@ async def test_an_agent_decides_for_its_line_and_the_node_stops_asking_for_it(tm
         await answers_become(harness, {"198.51.100.7"}, MOBILE)
         assert explain(harness.node, APEX, MOBILE).hosts[0].location == "beijing"
         harness.resolver.questions.clear()
-        await wait_until(lambda: len(harness.resolver.questions) > 10)
-        assert {question.line for question in harness.resolver.questions} == {"", "telecom", "unicom"}
+        await wait_until(lambda: sum(question.line == "telecom" for question in harness.resolver.questions) > 1)
+        asked_lines = {question.line for question in harness.resolver.questions}
+        assert asked_lines == {"", "telecom", "unicom", "cn_mobile_huabei"}
 
 
 async def test_an_access_domain_and_own_records_take_precedence_over_an_alias(tmp_path):

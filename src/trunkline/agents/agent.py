@@ -32,9 +32,9 @@ from trunkline.checks.agent_protocol import (
     decode_hosts,
     previous_tallies,
 )
-from trunkline.checks.host_query import HostResolver, Question, ResolverAddress
+from trunkline.checks.host_query import HostResolver, Question, Resolve, ResolverAddress
 from trunkline.checks.local_cause import raise_descriptor_limit
-from trunkline.checks.lookup_scheduler import LookupScheduler, Resolve, resolve_nothing
+from trunkline.checks.lookup_scheduler import LookupScheduler, resolve_nothing
 from trunkline.checks.numbering import Numbering
 from trunkline.checks.prober import NetworkProber, Prober
 from trunkline.checks.scheduler import MAX_CONCURRENT_CHECKS, CheckScheduler

@@ -170,6 +170,7 @@ class LookupReport(AssignedHost):
     """The latest lookup of a host at one location."""
 
     line: str = Field("", max_length=64, description="the line whose client subnet was sent; empty without a subnet")
+    subnet: str = Field("", max_length=49, description="that client subnet")
     ips: IpAddresses = Field((), description="after a failure or NXDOMAIN: the last IP addresses")
     ttl: Ttl = 0
     exists: bool = Field(True, description="false after NXDOMAIN")
@@ -197,6 +198,7 @@ class LookupReport(AssignedHost):
             name=lookup.host.name,
             type=lookup.host.type,
             line=lookup.line,
+            subnet=lookup.subnet,
             ips=lookup.ips,
             ttl=lookup.ttl,
             exists=lookup.exists,
@@ -224,6 +226,7 @@ class LookupReport(AssignedHost):
             failure=read_reason(self.failure, "") if self.failure else None,
             resolved=0.0 if self.resolved is None else now - self.resolved,
             attempted=now - self.attempted,
+            subnet=self.subnet,
             sequence=self.sequence,
         )
 

@@ -5,11 +5,12 @@ The system's getaddrinfo() is of no use here: it can send no subnet, and returns
 
 from __future__ import annotations
 
+import re
 import secrets
 import socket
-from collections.abc import Sequence
+import struct
+from collections.abc import Awaitable, Callable, Sequence
 from functools import lru_cache
-from ipaddress import ip_network
 from itertools import cycle, islice
 from pathlib import Path
 from typing import NamedTuple
@@ -21,7 +22,6 @@ import dns.flags
 import dns.message
 import dns.name
 import dns.rcode
-import dns.resolver
 from dns.rcode import Rcode
 from dns.rdataclass import RdataClass
 from dns.rdatatype import RdataType
@@ -31,7 +31,7 @@ from trunkline.checks.transports import exchange
 from trunkline.checks.wire_records import WireMessage, WireQuestion, WireRecord, read_name, split_message
 from trunkline.documents.dns_name import text_to_wire, to_text
 from trunkline.documents.host import Host
-from trunkline.documents.ip_text import join_host_port
+from trunkline.documents.ip_text import is_address, join_host_port
 from trunkline.errors import CannotProbe, TrunklineError
 from trunkline.health.lookup import MAX_IPS
 from trunkline.reasons.reason import Reason, reason_of, text
@@ -52,8 +52,17 @@ DNS_PORT = 53
 
 RESOLV_CONF = Path("/etc/resolv.conf")
 
+LOCAL_RESOLVER = "127.0.0.1", DNS_PORT
+"""The resolver of a machine whose /etc/resolv.conf names none, as resolv.conf(5) says."""
+
 _QR_AND_OPCODE = 0xF800
 """The bits of a message's flags that hold QR and the opcode."""
+
+_QUERY_HEADER = struct.pack(">5H", dns.flags.RD, 1, 0, 0, 1)  # the flags, one question, and one additional record
+_OPT_HEAD = struct.Struct(">xHH4xH")  # the root name, the type, the payload size, no flags, the length of the options
+_OPTION_HEAD = struct.Struct(">HH")  # code, length
+_SCOPE_AT = 3
+"""The position of the scope in the data of a client subnet option."""
 
 ResolverAddress = tuple[str, int]
 
@@ -74,6 +83,12 @@ class HostResponse(NamedTuple):
     exists: bool = True
     canonical_name: str = ""
     ignores_subnet: bool = False
+    """The query had a client subnet, and the response has no scope for it."""
+    lacks_subnet: bool = False
+    """The response does not even repeat the subnet."""
+
+
+Resolve = Callable[[Question], Awaitable[HostResponse]]
 
 
 class LookupFailed(TrunklineError):
@@ -84,6 +99,10 @@ class _NoResponse(LookupFailed):
     """The query or its response may have been lost, so another attempt may succeed."""
 
 
+class _SubnetRefused(LookupFailed):
+    """The resolver refuses the client subnet (RFC 7871 section 7.1.1), or has answered for another (section 7.3)."""
+
+
 class HostResolver:
     """Asks the given resolvers in turn. If none are given, asks the resolvers in /etc/resolv.conf."""
 
@@ -92,11 +111,20 @@ class HostResolver:
         self._last_working: ResolverAddress | None = None
 
     async def resolve(self, question: Question) -> HostResponse:
-        """Looks up a host. Raises LookupFailed after ATTEMPTS attempts, or when every resolver has sent an error."""
+        """Looks up a host. Raises LookupFailed if no resolver gives a usable response."""
+        response = await self._ask_in_turn(question)
+        if question.host.type == "AAAA" and not response.exists and not question.subnet:
+            # Some load balancers say NXDOMAIN for each type that a name lacks (RFC 4074 section 4.2).
+            ipv4 = await self._ask_in_turn(Question(Host(question.host.name, "A")))
+            return response._replace(exists=bool(ipv4.ips))
+        return response
+
+    async def _ask_in_turn(self, question: Question) -> HostResponse:
+        """Asks each resolver until one responds. With few resolvers, lost queries are repeated, up to ATTEMPTS."""
         all_resolvers = self._resolvers or system_resolvers()
         resolvers = sorted(all_resolvers, key=lambda resolver: resolver != self._last_working)  # the last working first
         errors: dict[ResolverAddress, LookupFailed] = {}
-        for resolver in islice(cycle(resolvers), ATTEMPTS):
+        for resolver in islice(cycle(resolvers), max(ATTEMPTS, len(resolvers))):
             has_sent_error = resolver in errors and not isinstance(errors[resolver], _NoResponse)
             if has_sent_error:
                 continue
@@ -107,24 +135,30 @@ class HostResolver:
             else:
                 self._last_working = resolver
                 return response
-        if not errors:
-            raise LookupFailed(Reason("no_resolver"))
+        # A failure of the resolver that works without subnets counts. That of a spare resolver does not.
+        if isinstance(errors[resolvers[0]], _SubnetRefused):
+            return HostResponse(ignores_subnet=True, lacks_subnet=True)
         resolver = min(errors)  # the same one in each lookup, so that the reason does not alternate
         raise LookupFailed(Reason("at_resolver", resolver=join_host_port(*resolver), cause=reason_of(errors[resolver])))
 
 
 def system_resolvers() -> Sequence[ResolverAddress]:
-    """The resolvers that /etc/resolv.conf has now."""
+    """The resolvers that /etc/resolv.conf has now; at least one."""
     try:
-        return _read_resolvers(RESOLV_CONF, RESOLV_CONF.stat().st_mtime_ns)
-    except (OSError, ValueError, dns.exception.DNSException):
-        return ()
+        return _read_resolvers(RESOLV_CONF, RESOLV_CONF.stat().st_mtime_ns) or [LOCAL_RESOLVER]
+    except OSError:
+        return [LOCAL_RESOLVER]
 
 
 @lru_cache(1)
 def _read_resolvers(path: Path, modified: int) -> Sequence[ResolverAddress]:
-    """Reads the resolvers in the file. `modified`, the file's modification time, serves only as a cache key."""
-    return [(str(address), DNS_PORT) for address in dns.resolver.Resolver(str(path)).nameservers]
+    """Reads the resolvers in the file, and skips invalid lines, as the C library does.
+
+    `modified`, the file's modification time, serves only as a cache key.
+    """
+    text = path.read_text(encoding="ascii", errors="replace")
+    addresses = re.findall(r"^[ \t]*nameserver[ \t]+([^\s#;]+)", text, re.MULTILINE)
+    return [(address, DNS_PORT) for address in addresses if is_address(address.partition("%")[0])]
 
 
 async def _ask(resolver: ResolverAddress, question: Question) -> HostResponse:
@@ -132,7 +166,7 @@ async def _ask(resolver: ResolverAddress, question: Question) -> HostResponse:
     # The operator has named this address, so it is never denied. Clouds have their resolvers at link-local addresses.
     target = Target(address, port, chosen=address)
     query_id = secrets.token_bytes(2)
-    query = query_id + _query_without_id(question)
+    query = write_query(question, query_id)
     try:
         reply = await exchange(query, target, ATTEMPT_TIMEOUT)
         if reply.payload is None or not reply.payload.startswith(query_id):
@@ -151,16 +185,21 @@ async def _ask(resolver: ResolverAddress, question: Question) -> HostResponse:
         raise _NoResponse(Reason("invalid_dns_response", cause=text(str(error)))) from None
 
 
-@lru_cache(65_536)
-def _query_without_id(question: Question) -> bytes:
-    """The query in wire format. It is cached, because building it takes as long as the rest of a lookup."""
-    options = []
+def write_query(question: Question, query_id: bytes = b"\0\0") -> bytes:
+    """The query in wire format. With dnspython, building it would take as long as the rest of a lookup."""
+    name, type_, class_ = _wire_question(question.host)
+    options = b""
     if question.subnet:
-        subnet = ip_network(question.subnet)
-        options.append(dns.edns.ECSOption(str(subnet.network_address), subnet.prefixlen))
-    name, type_ = question.host
-    query = dns.message.make_query(name, type_, use_edns=0, payload=UDP_PAYLOAD_SIZE, options=[*options])
-    return query.to_wire()[2:]
+        subnet = _wire_subnet(question.subnet)
+        options = _OPTION_HEAD.pack(dns.edns.OptionType.ECS, len(subnet)) + subnet
+    opt = _OPT_HEAD.pack(RdataType.OPT, UDP_PAYLOAD_SIZE, len(options)) + options
+    return query_id + _QUERY_HEADER + name + struct.pack(">HH", type_, class_) + opt
+
+
+@lru_cache(1024)
+def _wire_subnet(subnet: str) -> bytes:
+    """The data of the option: the family (two bytes), the prefix length, the scope 0, and the address."""
+    return dns.edns.ECSOption.from_text(subnet).to_wire() or b""
 
 
 def read_response(wire: bytes, question: Question) -> HostResponse:
@@ -169,10 +208,10 @@ def read_response(wire: bytes, question: Question) -> HostResponse:
     response = split_message(wire)
     opt = next((record for record in response.additional if record.type == RdataType.OPT), None)
     rcode = dns.rcode.from_flags(response.flags, opt.ttl if opt else 0)
-    if question.subnet and rcode in (Rcode.FORMERR, Rcode.REFUSED):  # as RFC 7871 section 7.1.1 allows
-        return HostResponse(ignores_subnet=True)
     if rcode not in (Rcode.NOERROR, Rcode.NXDOMAIN):
-        raise LookupFailed(Reason("resolver_error", rcode=dns.rcode.to_text(rcode)))
+        refuses_subnet = question.subnet and rcode in (Rcode.FORMERR, Rcode.REFUSED)
+        error = _SubnetRefused if refuses_subnet else LookupFailed
+        raise error(Reason("resolver_error", rcode=dns.rcode.to_text(rcode)))
     asked = _wire_question(question.host)
     is_response_to_query = response.flags & _QR_AND_OPCODE == dns.flags.QR
     if not is_response_to_query or response.questions != [asked]:
@@ -180,7 +219,9 @@ def read_response(wire: bytes, question: Question) -> HostResponse:
 
     last_name, cnames = _follow_cnames(wire, response, asked.name)
     canonical_name = _name_as_text(last_name) if cnames else ""
-    ignores_subnet = bool(question.subnet) and (opt is None or not _has_scope(opt.data))
+    scope = _scope_for(question.subnet, opt.data) if question.subnet and opt else None
+    ignores_subnet = bool(question.subnet) and not scope
+    lacks_subnet = bool(question.subnet) and scope is None
     records = [record for record in response.answer if record.name == last_name and record.has_type(asked.type)]
     if records:
         if rcode == Rcode.NXDOMAIN:
@@ -188,7 +229,11 @@ def read_response(wire: bytes, question: Question) -> HostResponse:
         ips = sorted({_ip_of(record) for record in records})
         ttl = min(_valid_ttl(record.ttl) for record in (*cnames, *records))
         return HostResponse(
-            tuple(ips[:MAX_IPS]), ttl, exists=True, canonical_name=canonical_name, ignores_subnet=ignores_subnet
+            ips=tuple(ips[:MAX_IPS]),
+            ttl=ttl,
+            canonical_name=canonical_name,
+            ignores_subnet=ignores_subnet,
+            lacks_subnet=lacks_subnet,
         )
 
     is_recursive = response.flags & dns.flags.RA
@@ -202,6 +247,7 @@ def read_response(wire: bytes, question: Question) -> HostResponse:
         exists=rcode != Rcode.NXDOMAIN,
         canonical_name=canonical_name,
         ignores_subnet=ignores_subnet,
+        lacks_subnet=lacks_subnet,
     )
 
 
@@ -250,14 +296,18 @@ def _negative_ttl(response: WireMessage, cnames: Sequence[WireRecord]) -> int:
     return min(map(_valid_ttl, ttls))
 
 
-def _has_scope(options: bytes) -> bool:
-    """Whether EDNS options have a client subnet with a scope. The scope 0 means that all clients get this response."""
+def _scope_for(subnet: str, options: bytes) -> int | None:
+    """The scope of the client subnet among the EDNS options of a response; None if they have no client subnet.
+
+    The scope 0 means that all clients get this response. Raises LookupFailed if the response is for another subnet.
+    """
     while options:
         code = int.from_bytes(options[:2])
         end = 4 + int.from_bytes(options[2:4])
         if code == dns.edns.OptionType.ECS:
-            option_data = options[4:end]
-            scope = option_data[3:4]  # one byte, after the family (two bytes) and the source prefix length (one)
-            return any(scope)
+            data = options[4:end]
+            if data[:_SCOPE_AT] + b"\0" + data[_SCOPE_AT + 1 :] != _wire_subnet(subnet):
+                raise _SubnetRefused(Reason("invalid_dns_response", cause=Reason("response_to_other_question")))
+            return data[_SCOPE_AT]
         options = options[end:]
-    return False
+    return None

@@ -148,7 +148,7 @@ def resolved_hosts(address: AddressStatus) -> RenderableType:
     result = output.table("type", "line", "addresses", "ttl", "resolved at", output.time_column("time"))
     for host in address.hosts:
         ips = [f"{ip} (down)" if ip in host.left_out else ip for ip in host.ips]
-        location = f"{host.location}, by client subnet" if host.by_subnet else host.location
+        location = f"{host.location}, by client subnet {host.subnet}".rstrip() if host.by_subnet else host.location
         time = output.time_cell(host.resolved) if host.resolved else ""
         ttl = output.format_seconds(host.ttl)
         if host.stale:

@@ -99,6 +99,8 @@ def _source(t: Translator, host: ResolvedHost, *, with_time: bool) -> Markup:
     parts = [span(t.location(host.location or "–"))]
     if host.by_subnet:
         parts.append(span(t("with a client subnet"), "quiet block"))
+    if host.subnet:
+        parts.append(span(host.subnet, "quiet mono block"))
     if with_time and host.resolved:
         parts.append(span(ago(t, host.resolved), "quiet block"))
     if host.stale and host.location:
@@ -116,12 +118,12 @@ def _notes(t: Translator, hosts: Sequence[ResolvedHost]) -> list[str]:
             notes.append(t("The latest lookup failed: {cause}", cause=t.reason(parameters["cause"])))
         if parameters.get("denied"):
             notes.append(t("Denied destinations are left out: {ips}", ips=", ".join(parameters["denied"])))
-        notes += [t.reason(part) for part in _parts(host) if part.code == "host_same_for_lines"]
+        notes += [t.reason(part) for part in _parts(host)[1:]]
     return list(dict.fromkeys(notes))
 
 
 def _parts(host: ResolvedHost) -> Sequence[Reason]:
-    """The reasons of a lookup: its result, and perhaps a remark."""
+    """The reasons of a lookup: its result, and perhaps remarks."""
     return dict(host.reason.parameters)["reasons"] if host.reason.code == "several" else (host.reason,)
 
 

@@ -9,7 +9,7 @@ from trunkline.documents.pool import Address
 from trunkline.health.availability import Availability
 from trunkline.health.resolution import HostResult, Resolution
 from trunkline.health.status import Status
-from trunkline.lines.catalogue import DEFAULT, chain
+from trunkline.lines.catalogue import DEFAULT, ancestors, chain
 from trunkline.node.host_lookups import HostLookups
 from trunkline.node.node import Node
 from trunkline.reasons.reason import Reason, several
@@ -25,10 +25,8 @@ def hosts_of_address(node: Node, address: Address) -> Iterator[ResolvedHost]:
         resolution = published.availability.resolutions.of(host)
         lines = [line for line, _ in resolution.results] or [DEFAULT]
         for line in lines:
-            same_for = resolution.same_for if line == DEFAULT else ()
-            yield _described(
-                published.availability, node.hosts, host, address.name, client_lines=chain(line), same_for=same_for
-            )
+            narrower_lines = _widest((*resolution.same_for, *resolution.empty_for)) if line == DEFAULT else ()
+            yield _described(published.availability, node.hosts, host, address.name, chain(line), narrower_lines)
 
 
 def host_for_client(
@@ -38,8 +36,12 @@ def host_for_client(
     resolution = availability.resolutions.of(host)
     result_line = resolution.line_for(client_lines)
     narrower_lines = client_lines[: client_lines.index(result_line)]  # the most specific lines come first
-    same_for = [line for line in narrower_lines if line in resolution.same_for]
-    return _described(availability, lookups, host, address, client_lines, same_for)
+    return _described(availability, lookups, host, address, client_lines, narrower_lines)
+
+
+def _widest(lines: Sequence[str]) -> list[str]:
+    """These lines without those that are part of another."""
+    return [line for line in lines if set(ancestors(line)).isdisjoint(lines)]
 
 
 def _described(
@@ -48,12 +50,11 @@ def _described(
     host: Host,
     address: str,
     client_lines: Sequence[str],
-    same_for: Sequence[str],
+    narrower_lines: Sequence[str],
 ) -> ResolvedHost:
     """What the host resolves to for a client on these lines.
 
-    `same_for` lists the lines that have no result of their own, because a lookup with their client subnet gave the same
-    result. These lines are mentioned in the returned reason.
+    The reason also says why those of the `narrower_lines` that were looked up have no result of their own.
     """
     resolution = availability.resolutions.of(host)
     line = resolution.line_for(client_lines)
@@ -70,14 +71,14 @@ def _described(
         type=host.type,
         line=line,
         result=_outcome(host, result),
-        source=Reason("resolved_by_subnet" if result.by_subnet else "resolved_at_location", location=result.location),
+        source=_source(result),
         at=resolved_at,
         left_out=left_out or None,
         denied=result.denied or None,
         cause=result.failure,
     )
-    if same_for and ips:  # negative answers are always the same for all clients
-        reason = several([reason, Reason("host_same_for_lines", lines=tuple(same_for), host=host.name)])
+    if ips:  # otherwise the other lines have no more than this one
+        reason = several([reason, *_why_without_result(host, resolution, narrower_lines)])
     return ResolvedHost(
         host.name,
         host.type,
@@ -91,7 +92,21 @@ def _described(
         by_subnet=result.by_subnet,
         resolved=resolved_at,
         stale=result.failure is not None,
+        subnet=result.subnet,
     )
+
+
+def _source(result: HostResult) -> Reason:
+    if result.by_subnet:
+        return Reason("resolved_by_subnet", location=result.location, subnet=result.subnet or None)
+    return Reason("resolved_at_location", location=result.location)
+
+
+def _why_without_result(host: Host, resolution: Resolution, lines: Sequence[str]) -> Iterator[Reason]:
+    if same_for := tuple(line for line in lines if line in resolution.same_for):
+        yield Reason("host_same_for_lines", lines=same_for, host=host.name)
+    if empty_for := tuple(line for line in lines if line in resolution.empty_for):
+        yield Reason("host_empty_for_lines", lines=empty_for, host=host.name)
 
 
 def _why_unresolved(host: Host, resolution: Resolution) -> Reason:

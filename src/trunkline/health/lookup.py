@@ -41,11 +41,18 @@ class Lookup:
     """If the host exists but has no A record: the IP addresses of the last lookup that had any."""
     sequence: int = 0
     """Rises with each lookup of the process that makes them; 0 if unknown. See `report_order`."""
+    subnet: str = ""
+    """The client subnet that was sent for `line`. Nodes of earlier releases do not tell it."""
 
     @property
     def has_result(self) -> bool:
         """Whether this lookup shows which IP addresses the clients get. "No IP addresses" is a result too."""
         return bool(self.resolved) and not self.ignores_subnet
+
+    @property
+    def has_ips(self) -> bool:
+        """Whether the last result had IP addresses."""
+        return self.exists and bool(self.ips)
 
     def after(self, earlier: Lookup | None) -> Lookup:
         """This lookup, merged with the `earlier` lookup of the same location and line. A failure keeps the earlier

@@ -3,6 +3,8 @@
 For each line, a lookup made by a location on that line is preferred, then a lookup with a client subnet of the line. If
 several lookups are equally good, the location whose name sorts first decides. The result depends only on the lookups,
 so it is the same on all nodes.
+
+A line whose lookups find no IP address has no result, and its clients get that of a wider line.
 """
 
 from __future__ import annotations
@@ -36,6 +38,7 @@ class HostResult(NamedTuple):
     denied: tuple[str, ...] = ()
     failure: Reason | None = None
     former_ips: tuple[str, ...] = ()
+    subnet: str = ""
 
 
 @dataclass(frozen=True, slots=True)
@@ -48,6 +51,8 @@ class Resolution:
     """Why there are no results; None while the first lookup is running."""
     same_for: tuple[str, ...] = ()
     """The lines that have no result of their own, because the response did not depend on their client subnet."""
+    empty_for: tuple[str, ...] = ()
+    """The lines that have no result of their own, because their lookups have found no IP address."""
 
     def line_for(self, client_lines: Sequence[str]) -> str:
         """The most specific of the client's lines that has a result."""
@@ -119,35 +124,40 @@ def resolution_of(
                 by_line[line].append(lookup)
     results = []
     same_for = []
+    empty_for = []
     for line, candidates in by_line.items():
         if best := _best_for_line(candidates, newest):
             results.append((line, _result_of(best)))
+        elif any(lookup.has_result and not lookup.has_ips for lookup in candidates):
+            empty_for.append(line)
         elif any(lookup.ignores_subnet for lookup in candidates):
             same_for.append(line)
 
     nodes_first = sorted(with_result, key=lambda lookup: (bool(lookup.line), lookup.location not in lines_of_nodes))
     default = next(lookup for lookup in nodes_first if not _is_obsolete(lookup, newest))
-    return Resolution((*results, (DEFAULT, _result_of(default))), same_for=tuple(same_for))
+    return Resolution((*results, (DEFAULT, _result_of(default))), same_for=tuple(same_for), empty_for=tuple(empty_for))
 
 
-def needs_subnet(line: str, resolution: Resolution, lookups: Collection[Lookup]) -> bool:
-    """Whether the nodes have to query with a client subnet of the line, because no location on the line has a current
-    result."""
-    result = dict(resolution.results).get(line)
-    if result is None or result.by_subnet or result.failure:
-        return True
-    newest = max(lookup.resolved for lookup in lookups if lookup.has_result)
-    deciding = next(lookup for lookup in lookups if lookup.location == result.location and not lookup.line)
-    return _is_obsolete(deciding, newest)
+def lines_without_location(lines: Collection[str], resolution: Resolution, lookups: Collection[Lookup]) -> list[str]:
+    """The lines on which no location has a current result, so that the nodes have to query with their subnets."""
+    newest = max((lookup.resolved for lookup in lookups if lookup.has_result), default=0.0)
+    current_locations = {
+        lookup.location for lookup in lookups if not (lookup.line or lookup.failure or _is_obsolete(lookup, newest))
+    }
+    served_lines = {
+        line for line, result in resolution.results if not result.by_subnet and result.location in current_locations
+    }
+    return sorted(line for line in lines if line not in served_lines)
 
 
 def _best_for_line(candidates: Sequence[Lookup], newest: float) -> Lookup | None:
-    """The first of the candidates that is not obsolete. `newest` is the time of the newest result for any line.
+    """The first of the candidates that has IP addresses and is not obsolete. `newest` is the time of the newest result
+    for any line.
 
     If all results are obsolete, the best obsolete result stays in use until a lookup with a subnet has been tried. If
     that lookup gives no result, None is returned, and the clients get the result of a wider line.
     """
-    with_result = [lookup for lookup in candidates if lookup.has_result]
+    with_result = [lookup for lookup in candidates if lookup.has_result and lookup.has_ips]
     for lookup in with_result:
         if not _is_obsolete(lookup, newest):
             return lookup
@@ -178,4 +188,5 @@ def _result_of(lookup: Lookup) -> HostResult:
         denied=lookup.denied,
         failure=lookup.failure,
         former_ips=lookup.former_ips,
+        subnet=lookup.subnet,
     )

@@ -65,7 +65,9 @@ AREAS = MappingProxyType(
 )
 """Areas of mainland China: code → English and Chinese name."""
 
-CARRIERS_WITH_AREAS = ("telecom", "unicom", "mobile", "region")
+LARGE_CARRIERS = ("telecom", "unicom", "mobile")
+
+CARRIERS_WITH_AREAS = (*LARGE_CARRIERS, "region")
 """The carriers whose lines are divided into areas and then provinces, as in cn_telecom_huanan. The entry "region"
 stands for mainland China regardless of the carrier, as in cn_region_huanan."""
 CARRIERS_WITH_PROVINCES = ("edu", "drpeng", "btvn")

@@ -11,7 +11,7 @@ from trunkline.documents.field_problem import FieldProblem, FieldProblems
 from trunkline.documents.pool import Pool
 from trunkline.documents.reference import Share
 from trunkline.errors import Problem
-from trunkline.lines.catalogue import DEFAULT, ancestors, canonical, catalogue
+from trunkline.lines.catalogue import DEFAULT, LARGE_CARRIERS, ancestors, canonical, catalogue
 from trunkline.reasons.reason import Reason
 
 Unmatched = Mapping[str, int | None]
@@ -20,8 +20,6 @@ Unmatched = Mapping[str, int | None]
 MIN_ADDRESSES = 1 << 16
 """A large carrier's line for an area or province counts as incomplete if it has fewer IPv4 addresses than this. These
 carriers have millions in each province."""
-
-LARGE_CARRIERS = ("telecom", "unicom", "mobile")
 
 MAX_NAMED_LINES = 5
 """The maximum number of lines that are listed in one warning."""

@@ -13,12 +13,13 @@ import time
 from collections.abc import Callable, Collection, Iterable, Iterator, Mapping
 from dataclasses import replace
 
-from trunkline.checks.host_query import Question
-from trunkline.checks.lookup_scheduler import LookupScheduler, Resolve
+from trunkline.checks.host_query import HostResponse, Question, Resolve
+from trunkline.checks.lookup_scheduler import LookupScheduler
 from trunkline.checks.numbering import Numbering
 from trunkline.documents.config import Config
 from trunkline.documents.endpoint import is_one_host
 from trunkline.documents.host import Host
+from trunkline.engine import Engine
 from trunkline.health.by_line import lines_of_location
 from trunkline.health.host_status import why_without_ips
 from trunkline.health.lookup import HostNews, Lookup, SerialOffset
@@ -28,10 +29,13 @@ from trunkline.health.resolution import (
     NOTHING_RESOLVED,
     Resolution,
     Resolutions,
-    needs_subnet,
+    lines_without_location,
     resolution_of,
 )
 from trunkline.lines.catalogue import DEFAULT
+from trunkline.lines.lookup_subnets import lookup_subnets
+from trunkline.node.internal_ips import unexpected_internal_ips
+from trunkline.node.own_hosts import ask_engine
 from trunkline.reasons.reason import Reason
 from trunkline.runtime.destinations import Destinations
 from trunkline.snapshot.compile import Compiler
@@ -61,6 +65,7 @@ class HostLookups:
     def __init__(
         self,
         resolve: Resolve,
+        engine: Engine,
         location: str,
         destinations: Destinations,
         changed: Callable[[], None],
@@ -72,8 +77,12 @@ class HostLookups:
         """Whether new hosts are still being looked up for the first time."""
         self.incomplete: set[Host] = set()
         """The hosts for which a lookup has failed, or has found that the name or its A record does not exist."""
+        self.internal_ips: dict[Host, list[str]] = {}
+        """The hosts that give public names IP addresses which the internet cannot reach, with these addresses."""
         self._numbering = Numbering()
-        self.scheduler = LookupScheduler(resolve, location, self._take_own)
+        self.scheduler = LookupScheduler(self.resolve, location, self._take_own)
+        self._ask_resolver = resolve
+        self._engine = engine
         self._location = location
         self._destinations = destinations
         self._changed = changed
@@ -90,6 +99,15 @@ class HostLookups:
         self._uncombined: set[Host] = set()
         """The hosts whose resolutions have to be computed again."""
         self._timer: asyncio.TimerHandle | None = None
+
+    async def resolve(self, question: Question) -> HostResponse:
+        """Looks up a host, in the engine if it is in an own zone. Raises LookupFailed."""
+        if self._followed and self._followed[0].zone_of(question.host.name):
+            own_lines = self._lines_of_nodes[self._location]
+            own_subnet = next((self._subnets[line] for line in own_lines if line in self._subnets), "")
+            if response := ask_engine(self._engine, question, own_subnet):
+                return response
+        return await self._ask_resolver(question)
 
     def lookups_of(self, host: Host) -> Collection[Lookup]:
         """The latest lookups of a host."""
@@ -133,6 +151,7 @@ class HostLookups:
         for host in self.usage.keys() - usage.keys():
             self.scheduler.assign(host, ())
             self.incomplete.discard(host)
+            self.internal_ips.pop(host, None)
         self._followed = config, compiler
         self.usage = usage
         self._subnets = subnets
@@ -224,12 +243,15 @@ class HostLookups:
             lookups = [lookup for lookup in self.lookups_of(host) if self._is_location(lookup.location)]
             lines = self.usage[host].lines
             resolution = resolution_of(lookups, lines, self._lines_of_agents, self._lines_of_nodes)
-            subnet_lines = [line for line in lines if needs_subnet(line, resolution, lookups)]
-            self._ask_about(host, subnet_lines)
+            self._ask_about(host, lines_without_location(lines, resolution, lookups))
             if _is_incomplete(host, resolution, lookups):
                 self.incomplete.add(host)
             else:
                 self.incomplete.discard(host)
+            if internal_ips := unexpected_internal_ips(resolution.ips, self.usage[host].names, self._destinations):
+                self.internal_ips[host] = internal_ips
+            else:
+                self.internal_ips.pop(host, None)
             if lookups and resolution != self.resolutions.hosts.get(host):
                 changed[host] = resolution
         self._uncombined.clear()
@@ -290,6 +312,8 @@ def _transferred(resolution: Resolution) -> tuple[object, ...]:
 
 
 def _subnets_of(usage: Mapping[Host, HostUsage], compiler: Compiler) -> dict[str, str]:
-    """A subnet for each line in use that has clients."""
+    """A subnet for each line in use that has clients: the one that is chosen for it, or else one from the table."""
     lines = {line for host in usage.values() for line in host.lines}
-    return {line: str(client_network(client)) for line, client in compiler.clients_on(lines).items()}
+    chosen = lookup_subnets()
+    clients = compiler.clients_on(lines)
+    return {line: chosen.get(line) or str(client_network(client)) for line, client in clients.items()}

@@ -28,7 +28,8 @@ from pathlib import Path
 
 from trunkline.alerts.attempt import Send, send
 from trunkline.alerts.delivery import Delivery
-from trunkline.checks.lookup_scheduler import Resolve, resolve_nothing
+from trunkline.checks.host_query import Resolve
+from trunkline.checks.lookup_scheduler import resolve_nothing
 from trunkline.checks.prober import Prober
 from trunkline.checks.scheduler import MAX_CONCURRENT_CHECKS
 from trunkline.documents.config import Config
@@ -156,7 +157,9 @@ class Node:
         """Runs the health checks of this location, and takes the reports of the others."""
         self.health = self.checks.health
         """The reports of all locations, and the verdicts that follow from them."""
-        self.hosts = HostLookups(resolve, place, network.destinations, self._hosts_resolved, self.checks.pass_on)
+        self.hosts = HostLookups(
+            resolve, engine, place, network.destinations, self._hosts_resolved, self.checks.pass_on
+        )
         """The lookups of flattened hosts at all locations, and the resolutions that follow from them."""
         self.checks.on_clock_jump = self.hosts.follow_clock
 

@@ -15,6 +15,7 @@ class ResolvedHost:
     `left_out`   the addresses in `ips` that are left out of answers, because their health checks fail
     `location`   where the name was looked up; empty if there is no result, and `because` then says why
     `by_subnet`  whether the lookup was sent with a client subnet of the line, because no location is on that line
+    `subnet`     that client subnet
     `resolved`   the time of the last lookup with a result, in seconds since the epoch
     `stale`      whether the latest lookup has failed
     """
@@ -31,3 +32,4 @@ class ResolvedHost:
     by_subnet: bool = False
     resolved: float | None = None
     stale: bool = False
+    subnet: str = ""

@@ -71,6 +71,15 @@ CHECKS_LATE = ProblemType("checks_late", kinds.UNCHECKED, shared=True)
 HOSTS_UNRESOLVED = ProblemType("hosts_unresolved", kinds.UNCHECKED, shared=True)
 """Flattened host names cannot be resolved."""
 
+HOSTS_INTERNAL = ProblemType("hosts_internal", kinds.NOTICE, shared=True)
+"""Flattened host names resolve to IP addresses that the internet cannot reach."""
+
+HOSTS_NOT_BY_LINE = ProblemType("hosts_not_by_line", kinds.NOTICE)
+"""The resolver of this node drops client subnets, so carriers without a location get no result of their own."""
+
+LOOKUPS_LATE = ProblemType("lookups_late", kinds.NOTICE)
+"""More lookups of flattened hosts are due than the rate limit allows."""
+
 RESOLVER_DOWN = ProblemType("resolver", kinds.UNCHECKED)
 """The resolver of this machine does not answer."""
 

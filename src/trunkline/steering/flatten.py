@@ -20,6 +20,9 @@ from trunkline.lines.catalogue import DEFAULT
 from trunkline.reasons.reason import Reason
 from trunkline.steering.choice import ALIAS_RECORD, Choice, ChosenAddress, ChosenPool, Draw
 
+MAX_EMPTY_TTL = 60
+"""Seconds for which resolvers may cache an empty answer, so that users come back soon after the host's addresses."""
+
 Hosts = Mapping[str, Host]
 """The hosts of flattened addresses, by the name of the address. For an ALIAS record, that name is empty."""
 
@@ -95,8 +98,10 @@ def flatten(choice: Choice, hosts: Hosts, client_lines: Sequence[str], availabil
                 ttls.append(result.ttl)
         if addresses:
             pools.append(pool._replace(addresses=tuple(addresses)))
-    if choice.pools and not pools:
-        return replace(choice, draw=Draw.FAIL if is_unknown else Draw.EMPTY, pools=())
+    if is_unknown and not pools:
+        return replace(choice, draw=Draw.FAIL, pools=())
+    if choice.draw is Draw.EMPTY or (choice.pools and not pools):
+        return replace(choice, draw=Draw.EMPTY, pools=(), ttl=MAX_EMPTY_TTL)
     return replace(choice, pools=tuple(pools), ttl=min(ttls, default=None))
 
 

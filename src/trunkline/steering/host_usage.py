@@ -10,11 +10,9 @@ from trunkline.documents.access_domain import SharedSettings
 from trunkline.documents.config import Config
 from trunkline.documents.host import Host
 from trunkline.lines.catalogue import DEFAULT
+from trunkline.lines.lookup_subnets import RESOLVED_LINES
 from trunkline.steering.choose import configured_lines
 from trunkline.steering.client_groups import location_lines
-
-LARGE_CARRIERS = frozenset({"telecom", "unicom", "mobile"})
-"""Every host is resolved for these lines."""
 
 
 @dataclass(slots=True)
@@ -54,7 +52,7 @@ def host_usage(config: Config) -> Mapping[Host, HostUsage]:
         usages[alias.host].has_alias = True
         _add_name(usages[alias.host], name, config)
     if usages:
-        common_lines = LARGE_CARRIERS.union(line for line, _ in location_lines(config))
+        common_lines = RESOLVED_LINES.union(line for line, _ in location_lines(config))
         for usage in usages.values():
             usage.lines |= common_lines
     return dict(usages)

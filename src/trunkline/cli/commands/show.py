@@ -44,7 +44,7 @@ Status = AddressStatus | PoolStatus | DomainStatus | ZoneStatus
 KINDS_WITH_HEALTH = ("access_domain", "pool", "address")
 """The kinds that have health."""
 
-NOTABLE_LOOKUPS = frozenset({"host_same_for_lines", "host_never_resolved"})
+NOTABLE_LOOKUPS = frozenset({"host_same_for_lines", "host_empty_for_lines", "host_never_resolved"})
 """Reasons with these codes are printed below the table of a flattened host, because its rows do not show them."""
 
 

@@ -24,7 +24,7 @@ from trunkline.control.documents.differences import document_changes, written_ch
 from trunkline.control.documents.new_problems import check_again, work_for
 from trunkline.control.documents.plan import harm_done
 from trunkline.control.documents.prepare import PreparedChange, key_of, prepare, with_serials
-from trunkline.control.documents.warnings import find_warnings, warn_of_unresolved_hosts
+from trunkline.control.documents.warnings import find_warnings, warn_of_internal_ips, warn_of_unresolved_hosts
 from trunkline.control.present import present_without_queries
 from trunkline.control.roles import Principal, authorise, is_owned
 from trunkline.control.teams.rights import authorise_team
@@ -90,7 +90,8 @@ async def _submit(node: Node, change: Change, principal: Principal, entry: Entry
         result = await _with_warnings(result, node, node.stored)
     if node.hosts.usage:
         unresolved = warn_of_unresolved_hosts(node.stored, node.hosts.resolutions, result.documents)
-        result = replace(result, warnings=(*result.warnings, *unresolved))
+        internal = warn_of_internal_ips(node.stored, node.hosts.internal_ips, result.documents)
+        result = replace(result, warnings=(*result.warnings, *unresolved, *internal))
     prepared = submission.prepared
     if earlier and prepared and result.documents:
         if counted is None:

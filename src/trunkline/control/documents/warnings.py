@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection, Iterable, Iterator, Sequence
+from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 
 from trunkline.control.documents.weak_failover import warn_of_weak_failover
 from trunkline.control.other_ways import OtherWays
@@ -78,6 +78,23 @@ def _why_unresolved(hosts: Sequence[Host], resolutions: Resolutions) -> Reason |
         return Reason("host_never_resolved", host=host.name, cause=resolution.failure)
     result = resolution.on((DEFAULT,))
     return why_without_ips(host, result) if result else None
+
+
+def warn_of_internal_ips(
+    config: Config, internal_ips: Mapping[Host, Sequence[str]], changes: Iterable[DocumentChange]
+) -> Iterator[Problem]:
+    """Warns of the hosts in changed addresses and zones that have `internal_ips`; see `HostLookups.internal_ips`."""
+    for change in changes if internal_ips else ():
+        fields: list[tuple[str, Host]] = []
+        if change.kind == Address.kind and change.key in config.flattened:
+            fields = [("endpoint", host) for host in config.hosts_of(config.flattened[change.key])]
+        elif change.kind == Zone.kind and change.key in config.zones:
+            fields = [(alias.field, alias.host) for alias in config.zones[change.key].aliases.values()]
+        for field, host in fields:
+            if host in internal_ips:
+                cause = Reason("host_internal", host=host.name, ip=min(internal_ips[host]))
+                reason = Reason("hosts_internal", causes=(cause,), more=None)
+                yield Problem(f"{change.kind} {change.key}", field, reason)
 
 
 def warn_of_other_ways(

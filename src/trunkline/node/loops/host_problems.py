@@ -1,19 +1,28 @@
-"""Reports the flattened hosts that cannot be resolved."""
+"""Reports the flattened hosts that cannot be resolved, or not as their users need it."""
 
 from __future__ import annotations
 
-from collections.abc import Collection, Iterator
+from collections.abc import Collection, Iterator, Mapping
 
 from trunkline.alerts.recipients import DNS_NAME
+from trunkline.checks.lookup_queue import MAX_LOOKUPS_PER_SECOND
+from trunkline.checks.subnet_round import SubnetEffect
 from trunkline.documents.host import Host
 from trunkline.documents.pool import Address
 from trunkline.health.host_status import why_without_ips
 from trunkline.health.lookup import Lookup
+from trunkline.lines.catalogue import LARGE_CARRIERS
 from trunkline.node.host_lookups import HostLookups
 from trunkline.node.loops.loop import WATCH_CPU_SHARE, Loop, Now, Outcome
 from trunkline.node.problems import Finding, Objects
 from trunkline.reasons.reason import Reason
-from trunkline.results.problem_types import HOSTS_UNRESOLVED
+from trunkline.results.problem_types import (
+    HOSTS_INTERNAL,
+    HOSTS_NOT_BY_LINE,
+    HOSTS_UNRESOLVED,
+    LOOKUPS_LATE,
+    ProblemType,
+)
 
 MAX_NAMED_HOSTS = 3
 """The maximum number of hosts that the problem lists by name."""
@@ -21,6 +30,9 @@ MAX_NAMED_HOSTS = 3
 FAILURE_LIFETIME = 60.0
 """A failed lookup stops being a problem if it is not repeated for this many seconds. That happens when its line or its
 location no longer exists."""
+
+MAX_LOOKUP_DELAY = 60.0
+"""Lookups that are later than this many seconds are a problem."""
 
 
 class HostProblems(Loop):
@@ -35,22 +47,61 @@ class HostProblems(Loop):
         self._hosts = hosts
 
     async def step(self, now: Now) -> Outcome:
-        """Reports all unresolved hosts in a single problem, with the first cause for each host."""
+        """Reports one problem of each type, however many hosts have it."""
+        findings = self._unresolved(now.wall), self._internal(), self._not_by_line(), self._late()
+        return Outcome(findings=[finding for finding in findings if finding])
+
+    def _unresolved(self, now: float) -> Finding | None:
         causes: dict[str, Reason] = {}
         for host in sorted(self._hosts.incomplete):
             if not self._hosts.usage[host].names:
                 continue
-            if cause := next(self._causes(host, now.wall), None):
+            if cause := next(self._causes(host, now), None):
                 causes.setdefault(host.name, cause)
+        return self._with_causes(HOSTS_UNRESOLVED, causes)
+
+    def _internal(self) -> Finding | None:
+        causes: dict[str, Reason] = {}
+        for host, ips in sorted(self._hosts.internal_ips.items()):
+            causes.setdefault(host.name, Reason("host_internal", host=host.name, ip=min(ips)))
+        return self._with_causes(HOSTS_INTERNAL, causes)
+
+    def _not_by_line(self) -> Finding | None:
+        """The problem that a large carrier gets the result for `default`, because the resolver drops subnets."""
+        scheduler = self._hosts.scheduler
+        if any(scheduler.hosts_with(SubnetEffect.UNSCOPED)):
+            return None  # this resolver passes subnets on without saying so, and the other hosts answer alike
+        names = set()
+        carriers: set[str] = set()
+        for host in scheduler.hosts_with(SubnetEffect.DROPPED):
+            same_for = self._hosts.resolutions.of(host).same_for
+            affected_carriers = [carrier for carrier in LARGE_CARRIERS if carrier in same_for]
+            if affected_carriers and self._hosts.usage[host].names:
+                names.add(host.name)
+                carriers.update(affected_carriers)
+        if not names:
+            return None
+        named = tuple(sorted(names)[:MAX_NAMED_HOSTS])
+        more = len(names) - len(named) or None
+        reason = Reason(HOSTS_NOT_BY_LINE.code, hosts=named, more=more, lines=tuple(sorted(carriers)))
+        return Finding(HOSTS_NOT_BY_LINE, reason)
+
+    def _late(self) -> Finding | None:
+        if self._hosts.scheduler.delay <= MAX_LOOKUP_DELAY:
+            return None
+        return Finding(LOOKUPS_LATE, Reason(LOOKUPS_LATE.code, seconds=MAX_LOOKUP_DELAY, rate=MAX_LOOKUPS_PER_SECOND))
+
+    def _with_causes(self, problem_type: ProblemType, causes: Mapping[str, Reason]) -> Finding | None:
+        """The problem of some hosts. `causes` has the cause for each, by its name."""
         if not causes:
-            return Outcome()
+            return None
         named = tuple(causes[name] for name in sorted(causes)[:MAX_NAMED_HOSTS])
-        reason = Reason(HOSTS_UNRESOLVED.code, causes=named, more=len(causes) - len(named) or None)
-        return Outcome(findings=[Finding(HOSTS_UNRESOLVED, reason, causes.keys(), objects=self._users_of(causes))])
+        reason = Reason(problem_type.code, causes=named, more=len(causes) - len(named) or None)
+        return Finding(problem_type, reason, causes.keys(), objects=self._users_of(causes))
 
     def _users_of(self, names: Collection[str]) -> Objects:
         """The flattened addresses with these hosts, and the names that may have an ALIAS record for one."""
-        usages = [self._hosts.usage[host] for host in self._hosts.incomplete if host.name in names]
+        usages = [usage for host, usage in self._hosts.usage.items() if host.name in names]
         return {
             Address.kind: {address for usage in usages for address in usage.addresses},
             DNS_NAME: {name for usage in usages if usage.has_alias for name in usage.names},

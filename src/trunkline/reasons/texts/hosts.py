@@ -95,8 +95,8 @@ TEXTS = {
     "alias_record": Text("the zone {zone} has an ALIAS record for {host}", "区域 {zone} 有指向 {host} 的 ALIAS 记录"),
     "resolved_at_location": Text("resolved at {location}", "由 {location} 解析"),
     "resolved_by_subnet": Text(
-        "resolved at {location} with a client subnet of the line",
-        "由 {location} 携带该线路的客户端子网解析",
+        "resolved at {location} with a client subnet of the line[ ({subnet})]",
+        "由 {location} 携带该线路的客户端子网[（{subnet}）]解析",
     ),
     "host_resolved": Text(
         "{host} {type} for the line {line}: {result}, {source}[, at {at}][; left out: {left_out:, }][; denied: "
@@ -115,7 +115,35 @@ TEXTS = {
         "ignores client subnets",
         "{lines:、} 没有单独的结果：{host} 对所有客户端返回相同的地址，或递归解析器忽略客户端子网",
     ),
-    # The problem of a node
+    "host_empty_for_lines": Text(
+        "{lines:, }: no separate result, because {host} has no address for these users",
+        "{lines:、} 没有单独的结果：{host} 在该线路上没有地址",
+    ),
+    # The problems of a node
+    "hosts_internal": Text(
+        "flattening: {causes:; }[; and {more} more] | use a resolver with the public view (--resolver); if the users "
+        "are internal too, name the network with --allow-destination",
+        "域名展平：{causes:；}[；另有 {more} 个] | 请使用返回公网结果的递归解析器（--resolver）；"
+        "如果用户也在内网，请用 --allow-destination 指明该网络",
+    ),
+    "host_internal": Text(
+        "{host} resolves to {ip}, which users on the internet cannot reach",
+        "{host} 解析为 {ip}，互联网上的用户无法访问该地址",
+    ),
+    "hosts_not_by_line": Text(
+        "flattening is not by line: users of {lines:, } get the same IP addresses of {hosts:, }[ and {more} more], "
+        "because the resolver drops client subnets or mixes up their answers | name a resolver that passes them on "
+        "(--resolver), or run an agent on each of these lines",
+        "域名展平未区分线路：递归解析器丢弃了客户端子网或混用了其应答，{lines:、} 的用户得到 {hosts:、}"
+        "[ 及另外 {more} 个主机] 的相同 IP 地址 | "
+        "请指定会转发客户端子网的递归解析器（--resolver），或在这些线路上分别运行探测程序",
+    ),
+    "lookups_late": Text(
+        "flattened hosts are looked up more than {seconds} s late, so users may get outdated IP addresses; the limit "
+        "is {rate} lookups a second | flatten fewer hosts, give them longer TTLs, or use a faster resolver",
+        "展平主机的解析已延迟超过 {seconds} 秒，用户可能解析到过期的 IP 地址；上限为每秒 {rate} 次解析 | "
+        "请减少展平的主机、加大其 TTL，或使用更快的递归解析器",
+    ),
     "hosts_unresolved": Text(
         "flattening: {causes:; }[; and {more} more] | check the host names, and the resolver (--resolver)",
         "域名展平：{causes:；}[；另有 {more} 个] | 请检查主机名和递归解析器（--resolver）",
