@@ -11,14 +11,11 @@ from collections import defaultdict
 from collections.abc import Callable, Hashable, Iterable, Mapping, Sequence
 from dataclasses import dataclass, field
 from functools import cache, cached_property, partial
-from operator import add, attrgetter
-from typing import NamedTuple
+from operator import add
 
-from trunkline.documents.access_domain import AccessDomain, SteeringSettings
+from trunkline.documents.access_domain import AccessDomain
 from trunkline.documents.capacity import wants_spill_over
 from trunkline.documents.config import Config
-from trunkline.documents.document import Document
-from trunkline.documents.pool import Pool
 from trunkline.health.availability import Availability, pool_status
 from trunkline.health.demand import Lines
 from trunkline.health.status import Status
@@ -29,18 +26,11 @@ from trunkline.policies import find_policy
 from trunkline.snapshot.compile import Choices
 from trunkline.snapshot.counted_clients import ClassesByView, CountedClients
 from trunkline.snapshot.views import View, Views, view_of
-from trunkline.steering.candidates import AnswerKey, Owner, active_member, answer_key, ranking_of
+from trunkline.steering.candidates import AnswerKey, answer_key
 from trunkline.steering.choose import choose_for_each, configured_lines, seen_by, split_lines
+from trunkline.steering.contents import Content, Contents
 from trunkline.steering.shares import Share, shares
 from trunkline.steering.spill_order import SpillOrder
-
-_WITHOUT_EFFECT_ON_CHOICES = {"ttl", "alert_mode", "alert_groups", "alert_events", *Document.model_fields}
-
-_domain_fields = attrgetter(*sorted(SteeringSettings.model_fields.keys() - _WITHOUT_EFFECT_ON_CHOICES - {"pools"}))
-_pool_fields = attrgetter(*sorted(Pool.model_fields.keys() - _WITHOUT_EFFECT_ON_CHOICES - {"addresses"}))
-_pool_order = attrgetter("serial", "pool")
-_address_order = attrgetter("serial", "address")
-
 
 Positions = tuple[int, ...]
 """The positions of the addresses that some clients can get. Only with spill-over there are several."""
@@ -261,13 +251,6 @@ class Group:
         counts[lines] = tuple(map(add, earlier, queries)) if earlier else queries
 
 
-class _PoolContent(NamedTuple):
-    """A pool without its name."""
-
-    settings: Hashable
-    addresses: tuple[str, ...]
-
-
 class Groups:
     """The groups of the access domains that have been added. For every group, the search also tries failures of the
     paths from `location_lines`."""
@@ -282,9 +265,9 @@ class Groups:
         self.clients = CountedClients(table)
         self.by_key: dict[str, Group] = {}
         self.layouts: dict[Hashable, Layout] = {}
-        self.by_content: dict[Hashable, Group] = {}
+        self.by_content: dict[Content, Group] = {}
         self._by_settings: dict[AnswerKey, Group] = {}
-        self._pool_contents: dict[str, _PoolContent] = {}
+        self._contents = Contents(config)
         self._address_traits: dict[str, Hashable] = {}
 
     def add(self, domain: AccessDomain) -> None:
@@ -304,24 +287,18 @@ class Groups:
 
     def _group_of(self, domain: AccessDomain) -> Group:
         """The group of an access domain. The group and its layout are created if they do not exist yet."""
-        refs = sorted(domain.pools, key=_pool_order)
-        pool_names = [ref.pool for ref in refs]
-        contents = tuple([self._content_of(name) for name in pool_names])  # a list is faster than a generator
-        members = tuple([(ref.weight, ref.lines) for ref in refs])
-        settings = _domain_fields(domain), members, self._stored_order(domain, pool_names)
-        stored = self.config.last_good.get(domain.key) if domain.all_down == "last_good" else None
-        last_good = stored.addresses if stored else None
-        group_key = settings, contents, last_good
-        group = self.by_content.get(group_key)
+        content, pool_names = self._contents.of(domain)
+        group = self.by_content.get(content)
         if group:
             return group
 
-        addresses = tuple(dict.fromkeys([name for content in contents for name in content.addresses]))
+        settings, pool_contents, last_good = content
+        addresses = tuple(dict.fromkeys([name for pool in pool_contents for name in pool.addresses]))
         positions = {name: position for position, name in enumerate(addresses)}
         endpoints = [self.config.addresses[name].endpoint for name in addresses]
         layout_key = (
             settings,
-            tuple([(content.settings, *map(positions.get, content.addresses)) for content in contents]),
+            tuple([(pool.settings, *map(positions.get, pool.addresses)) for pool in pool_contents]),
             tuple(map(self._traits_of, addresses)),
             tuple(map(endpoints.index, endpoints)),  # equal endpoints are answered once
             None if last_good is None else tuple(name in last_good for name in addresses),
@@ -329,34 +306,13 @@ class Groups:
         if layout_key not in self.layouts:
             self.layouts[layout_key] = Layout(domain, addresses, self)
         pools = {
-            frozenset(filter(self.can_fail, content.addresses)): name
-            for name, content in zip(pool_names, contents, strict=True)
+            frozenset(filter(self.can_fail, pool.addresses)): name
+            for name, pool in zip(pool_names, pool_contents, strict=True)
             if self.config.pools[name].enabled
         }
         group = Group(self.layouts[layout_key], addresses, pools)
-        self.by_content[group_key] = group
+        self.by_content[content] = group
         return group
-
-    def _content_of(self, name: str) -> _PoolContent:
-        content = self._pool_contents.get(name)
-        if content is None:
-            pool = self.config.pools[name]
-            refs = sorted(pool.addresses, key=_address_order)
-            addresses = tuple([ref.address for ref in refs])
-            members = tuple([(ref.weight, ref.lines) for ref in refs])
-            content = _PoolContent((_pool_fields(pool), members, self._stored_order(pool, addresses)), addresses)
-            self._pool_contents[name] = content
-        return content
-
-    def _stored_order(self, owner: Owner, members: Sequence[str]) -> Hashable:
-        """The active member and the ranking of a list, with positions in place of names."""
-        if not (self.config.active_members or self.config.rankings):
-            return None
-        positions: dict[str | None, int] = {name: position for position, name in enumerate(members)}
-        position_of = positions.get
-        orders = ranking_of(owner, self.config)
-        ranking = tuple((order.line, position_of(order.active), *map(position_of, order.members)) for order in orders)
-        return position_of(active_member(owner, self.config)), ranking
 
     def _traits_of(self, name: str) -> Hashable:
         """All properties of an address that affect the choice of answers, except its name and its endpoint."""
