@@ -103,6 +103,10 @@ BENCHMARKS = {
         "python -m compare.spill",
         (BUILD_LOAD_GENERATOR,),
     ),
+    "spill-failover": Benchmark(
+        "a failover of 10,000 names with shared and with own pools; fails if spill-over takes over 3 times as long",
+        "python -m compare.spill_failover",
+    ),
     "spill-model": Benchmark(
         "spill-over in all 210 single and double failures of 20 sites, with resolvers that cache; fails above a limit",
         "python -m spill_model",

@@ -11,7 +11,7 @@ from compare.columns import spread
 from compare.report import Table
 
 QUERY_COLUMNS = ("process", "spill-over", "moved", "instructions/query", "× off", "CPU µs/query", "× off, by round")
-FAILOVER_COLUMNS = ("names", "off, ms", "on, ms", "× off, by round")
+FAILOVER_COLUMNS = ("pools", "names", "off, ms", "on, ms", "× off, by round")
 
 
 @dataclass
@@ -41,6 +41,7 @@ class FailoverFigures:
     """For each round, the seconds from the report of a failure to the new answers, with spill-over off and on."""
 
     names: int
+    pools: str
     off: list[float]
     on: list[float]
 
@@ -48,7 +49,12 @@ class FailoverFigures:
     def row(self) -> list[str]:
         """The row in the table."""
         medians = [f"{1000 * statistics.median(seconds):.1f}" for seconds in (self.off, self.on)]
-        return [f"{self.names:,}", *medians, spread(_ratios(self.on, self.off), "{:.2f}")]
+        return [self.pools, f"{self.names:,}", *medians, spread(_ratios(self.on, self.off), "{:.2f}")]
+
+    @property
+    def ratio(self) -> float:
+        """How many times as long a failover takes with spill-over."""
+        return statistics.median(_ratios(self.on, self.off))
 
 
 @dataclass(frozen=True)
@@ -66,7 +72,7 @@ class SpillResults:
         rows = [figures.row(off_by_process.setdefault(figures.process, figures)) for figures in self.queries]
         return [
             Table("A query with spill-over", QUERY_COLUMNS, rows, 2),
-            Table("A failover with spill-over", FAILOVER_COLUMNS, [figures.row for figures in self.failovers], 0),
+            Table("A failover with spill-over", FAILOVER_COLUMNS, [figures.row for figures in self.failovers], 1),
         ]
 
     def record(self) -> None:

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections import Counter
+from dataclasses import replace
 from itertools import combinations
 from random import Random
 
@@ -21,6 +22,7 @@ from trunkline.reasons.reason import text
 from trunkline.snapshot.compile import Compiler, steered_key
 from trunkline.snapshot.spill import has_spill
 from trunkline.steering import spill_choices
+from trunkline.steering.contents import Contents
 from trunkline.steering.shares import shares
 from trunkline.steering.spill import Clients, divide_clients
 
@@ -102,16 +104,17 @@ def test_own_clients_stay_if_they_fit_and_the_displaced_can_go_anywhere():
 class Case:
     """A random configuration with capacities and spill-over, in which some servers are down for one carrier."""
 
-    def __init__(self, seed):
+    def __init__(self, seed, more_documents=lambda config: ()):
         self.chance = Random(seed)
         situation = random_situation(self.chance)
         limited = [
             address.model_copy(update={"capacity": self.chance.choice([None, 10, 50, 200])})
             for address in situation.config.addresses.values()
         ]
-        self.plain = given.config(situation.config.documents.values(), limited, Settings(by_line=True))
+        more = [*more_documents(situation.config)]
+        self.plain = given.config(situation.config.documents.values(), limited, more, Settings(by_line=True))
         self.config = Config.of([*self.plain.documents.values(), Settings(by_line=True, spill_over=True)])
-        self.availability = self.with_cuts(situation.availability)
+        self.availability = self.with_cuts(replace(situation, config=self.plain).availability)
         self.usual = COMPILER.compile(self.plain, self.availability)
 
     def with_cuts(self, availability):
@@ -160,7 +163,7 @@ def test_the_first_attempt_gives_the_same_shares_as_a_division_in_which_all_clie
         demand = case.demand(case.chance.choice([10, 30]))
         choices = case.compile(demand).choices
         with monkeypatch.context() as patch:
-            patch.setattr(spill_choices, "_all_found_room", lambda division: False)
+            patch.setattr(spill_choices, "_is_final", lambda division, may_leave: False)
             assert case.compile(demand).choices == choices, seed
 
 
@@ -198,8 +201,8 @@ def test_shares_depend_only_on_the_present_state_and_all_changes_are_reported():
             availability = availability.with_statuses(case.config, {name: status})
             keys = {key for kind, key in case.config.dependents([("address", name)]) if kind == "access_domain"}
             before = compiled
-            for portions in before.spill.portions.values() if seed % 2 else ():
-                portions.prepare(case.config, former_availability)
+            for claim in before.spill.claims.values() if seed % 2 else ():
+                claim.prepare(case.config, former_availability)
             compiled = COMPILER.recompile(before, case.config, availability, keys, demand)
             changed = {key for key, choices in compiled.choices.items() if choices != before.choices[key]}
             assert changed <= keys | compiled.spill_keys, seed
@@ -208,3 +211,32 @@ def test_shares_depend_only_on_the_present_state_and_all_changes_are_reported():
         assert compiled.spill.spilling == {key for key, choices in compiled.choices.items() if has_spill(choices)}
         spilling += bool(compiled.spill.spilling)
     assert spilling > 50
+
+
+def copies_with_own_pools(config):
+    """Two copies of the first name. Their pools have the contents of its pools, and names in the opposite order."""
+    domain = config.access_domains["x.example.com/A"]
+    for label in ("a", "z"):
+        names = {ref.pool: f"{label}{9 - number}" for number, ref in enumerate(domain.pools)}
+        yield from (config.pools[name].model_copy(update={"name": copy}) for name, copy in names.items())
+        pools = [{**ref.model_dump(), "pool": names[ref.pool]} for ref in domain.pools]
+        yield type(domain).model_validate({**domain.model_dump(), "name": f"{label}.example.com", "pools": pools})
+
+
+def test_names_with_equal_pools_get_the_shares_that_they_would_get_one_by_one(monkeypatch):
+    joined = 0
+    for seed in range(100):
+        case = Case(seed, copies_with_own_pools)
+        demand = case.demand(50)
+        before = COMPILER.compile(case.config, given.availability(case.config), demand)
+        compiled = COMPILER.recompile(before, case.config, case.availability, case.config.access_domains)
+        with monkeypatch.context() as patch:
+            patch.setattr(Contents, "of", lambda contents, domain: (domain.key, ()))
+            expected = case.compile(demand)
+        assert (compiled.choices, compiled.snapshot.steered) == (expected.choices, expected.snapshot.steered), seed
+        for key in ("a.example.com/A", "z.example.com/A"):
+            assert COMPILER.recompile(compiled, case.config, case.availability, [key]).choices == expected.choices, seed
+        competitors = [competitor for found in compiled.spill.competitions.all for competitor in found.competitors]
+        joined_keys = {competitor.keys[0] for competitor in competitors if len(competitor.variants) > 1}
+        joined += bool(joined_keys & compiled.spill.spilling)
+    assert joined > 10

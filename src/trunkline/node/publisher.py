@@ -188,7 +188,7 @@ class Publisher:
         resolutions and what the brake holds."""
         config = self.published.config
         names = {*addresses, *(self.held.statuses if self.held else ())}
-        work = self.compiled.spill.competitions.size + len(self.published.moves.by_key)
+        work = len(self.compiled.spill.competitions.by_key) + len(self.published.moves.by_key)
         if self.resolutions is not self.current.resolutions:
             names.update(config.addresses_with(self.resolutions.changed_since(self.current.resolutions)))
             work += len(config.aliases)

@@ -6,9 +6,8 @@ Spill-over treats each competition by itself, so a failure costs time only for t
 from __future__ import annotations
 
 from collections import defaultdict
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
-from functools import cached_property
 from math import fsum, inf
 from operator import is_
 from typing import NamedTuple
@@ -21,15 +20,27 @@ from trunkline.health.demand import Demand, Lines
 from trunkline.snapshot.counted_clients import CountedClients
 from trunkline.snapshot.views import View
 from trunkline.steering.candidates import AnswerKey, answer_key
+from trunkline.steering.contents import Content, Contents
 from trunkline.steering.spill_choices import Claim, Portions
+
+
+class Variant(NamedTuple):
+    """Access domains that always have the same choices. `domain` is the first of them."""
+
+    domain: AccessDomain
+    keys: Sequence[str]
+    pools: Sequence[str]
+    """The names of their pools. In all variants of a competitor, the pools at one position have equal contents."""
 
 
 @dataclass(frozen=True, slots=True)
 class Competitor:
-    """Access domains that always have the same answers. `domain` is one of them."""
+    """Access domains that always choose the same addresses, although perhaps through pools with other names. So their
+    shares are computed only for `domain`, which is that of the first variant."""
 
     domain: AccessDomain
     keys: Sequence[str]
+    variants: Sequence[Variant]
     _totals: WeakKeyDictionary[Demand, Mapping[Lines, Sequence[float]]] = field(
         default_factory=WeakKeyDictionary, compare=False, repr=False
     )
@@ -89,22 +100,15 @@ class Competitions:
     """All competitions of a configuration."""
 
     all: Sequence[Competition] = ()
+    by_key: Mapping[str, tuple[Competition, int]] = field(default_factory=dict)
+    """For each access domain: its competition, and the position of its competitor in it."""
     _sources: Sequence[object] = ()
     """The parts of the configuration that the competitions depend on. `of` uses them to notice a change."""
 
-    @cached_property
-    def size(self) -> int:
-        """The number of access domains in all competitions."""
-        return sum(len(competitor.keys) for competition in self.all for competitor in competition.competitors)
-
-    @cached_property
-    def by_key(self) -> Mapping[str, tuple[Competition, int]]:
-        """For each access domain: its competition, and the position of its competitor in it."""
-        positions: dict[str, tuple[Competition, int]] = {}
-        for competition in self.all:
-            for position, competitor in enumerate(competition.competitors):
-                positions |= dict.fromkeys(competitor.keys, (competition, position))
-        return positions
+    def with_any(self, keys: Iterable[str]) -> Collection[Competition]:
+        """The competitions in which any of these access domains takes part."""
+        found = (self.by_key[key][0] for key in keys if key in self.by_key)
+        return {id(competition): competition for competition in found}.values()
 
     def of(self, config: Config) -> Competitions:
         """The competitions of this configuration. Returns `self` if none of the parts in `_sources` has changed."""
@@ -114,7 +118,12 @@ class Competitions:
         )
         if self._sources and all(map(is_, sources, self._sources)):
             return self
-        return Competitions(tuple(_find_competitions(config)), sources)
+        competitions = tuple(_find_competitions(config))
+        by_key: dict[str, tuple[Competition, int]] = {}
+        for competition in competitions:
+            for position, competitor in enumerate(competition.competitors):
+                by_key |= dict.fromkeys(competitor.keys, (competition, position))
+        return Competitions(competitions, by_key, sources)
 
 
 def _find_competitions(config: Config) -> Iterator[Competition]:
@@ -143,7 +152,16 @@ def _competitors(addresses: set[str], config: Config) -> list[Competitor]:
         domain = config.access_domains[key]
         if domain.enabled:
             keys_by_answers[answer_key(domain, config)].append(key)
-    return [Competitor(config.access_domains[alike[0]], alike) for alike in keys_by_answers.values()]
+    contents = Contents(config)
+    variants_by_content: defaultdict[tuple[Content, int], list[Variant]] = defaultdict(list)
+    for alike in keys_by_answers.values():
+        domain = config.access_domains[alike[0]]
+        content, pool_names = contents.of(domain)
+        variants_by_content[content, domain.ttl].append(Variant(domain, alike, pool_names))
+    return [
+        Competitor(variants[0].domain, [key for variant in variants for key in variant.keys], variants)
+        for variants in variants_by_content.values()
+    ]
 
 
 def _addresses_of(domain: AccessDomain, config: Config) -> set[str]:

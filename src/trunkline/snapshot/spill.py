@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Collection, Mapping, Sequence
+from collections.abc import Callable, Collection, Mapping, Sequence, Set
 from dataclasses import dataclass, field
 from typing import NamedTuple
 
@@ -12,10 +12,10 @@ from trunkline.documents.field_problem import internal_error
 from trunkline.health.availability import Availability
 from trunkline.health.demand import NO_DEMAND, Demand
 from trunkline.reasons.reason import Reason
-from trunkline.snapshot.competitions import Competition, Competitions
+from trunkline.snapshot.competitions import Competition, Competitions, Competitor, Variant
 from trunkline.snapshot.counted_clients import CountedClients
 from trunkline.steering.candidates import AnswerKey, answer_key
-from trunkline.steering.spill_choices import Choices, Portions, spill_over
+from trunkline.steering.spill_choices import Choices, Claim, Portions, spill_over, with_shares_of
 
 
 @dataclass(frozen=True)
@@ -30,13 +30,14 @@ class SpillState:
     """Internal errors, by the key of a competition's first access domain. Such a competition has no spill-over."""
     clients: CountedClients | None = field(default=None, compare=False)
     """Relates the demand to classes of clients; None without a demand."""
-    portions: Mapping[str, Portions] = field(default_factory=dict, compare=False)
-    """The clients of each competitor without spill-over, by the key of its first access domain."""
+    claims: Mapping[str, Claim] = field(default_factory=dict, compare=False)
+    """The clients of each competitor without spill-over and their queries, by the key of its first access domain."""
 
     def portions_of(self, domain: AccessDomain, choices: Choices) -> Portions:
         """The clients of an access domain, as they are divided without spill-over. `choices` must be the access
         domain's choices in the compilation that this state belongs to."""
-        return self.portions.get(domain.key) or Portions(domain, without_spill(choices))
+        claim = self.claims.get(domain.key)
+        return claim.portions if claim else Portions(domain, without_spill(choices))
 
 
 class SpillChange(NamedTuple):
@@ -59,6 +60,10 @@ class SpillOver:
         """The choices of each competitor. `usual` has their clients without spill-over."""
         pairs = zip(competition.competitors, usual, strict=True)
         claims = [competitor.claim(portions, demand, self.clients) for competitor, portions in pairs]
+        return self.divide_claims(competition, claims, demand)
+
+    def divide_claims(self, competition: Competition, claims: Sequence[Claim], demand: Demand) -> list[Choices]:
+        """Like `divide`, with the claim of each competitor."""
         return spill_over(claims, competition.capacities(self.config, demand), self.config, self.availability)
 
     def update(
@@ -73,47 +78,102 @@ class SpillOver:
         choices of an access domain without spill-over."""
         if not demand:
             return SpillChange(SpillState(demand), {}, before.spilling)
-        keys = set(keys)
-        competitions = before.competitions.of(self.config)
-        keeps_others = competitions is before.competitions and demand is before.demand
-        spilling = set(before.spilling) if keeps_others else set()
-        failures = dict(before.failures) if keeps_others else {}
-        portions = dict(before.portions) if keeps_others else {}
-        choices_by_answers: dict[AnswerKey, Choices] = {}
-        changed: set[str] = set()
+        return _Update(self, before, former_choices, demand, set(keys), choose).run()
 
-        def usual_portions(domain: AccessDomain) -> Portions:
-            former = former_choices.get(domain.key)
-            if former and domain.key not in keys:
-                return before.portions_of(domain, former)
-            return Portions(domain, choose(domain))
 
-        for competition in competitions.all:
-            competitors = competition.competitors
-            if keeps_others and all(keys.isdisjoint(competitor.keys) for competitor in competitors):
-                continue
-            for competitor in competitors:
-                spilling.difference_update(competitor.keys)
-                portions.pop(competitor.domain.key, None)
-            first_key = competitors[0].domain.key
-            failures.pop(first_key, None)
+class _Update:
+    """One call of `SpillOver.update`. A failover waits for it, so it does as little as it can for each competitor whose
+    choices and shares stay the same."""
+
+    def __init__(
+        self,
+        spill_over: SpillOver,
+        before: SpillState,
+        former_choices: Mapping[str, Choices],
+        demand: Demand,
+        keys: Set[str],
+        choose: Callable[[AccessDomain], Choices],
+    ) -> None:
+        self._spill_over = spill_over
+        self._before = before
+        self._former_choices = former_choices
+        self._demand = demand
+        self._keys = keys
+        self._choose = choose
+        self._competitions = before.competitions.of(spill_over.config)
+        self._keeps_others = self._competitions is before.competitions and demand is before.demand
+        self._spilling = set(before.spilling) if self._keeps_others else set()
+        self._failures = dict(before.failures) if self._keeps_others else {}
+        self._claims = dict(before.claims) if self._keeps_others else {}
+        self._choices: dict[AnswerKey, Choices] = {}
+        self._changed: set[str] = set()
+
+    def run(self) -> SpillChange:
+        """Divides the clients of the competitions that the change touches."""
+        competitions = self._competitions
+        for competition in competitions.with_any(self._keys) if self._keeps_others else competitions.all:
+            first_key = competition.competitors[0].domain.key
+            self._failures.pop(first_key, None)
             try:
-                usual = [usual_portions(competitor.domain) for competitor in competitors]
-                divided = self.divide(competition, usual, demand)
+                self._divide(competition)
             except Exception as error:  # failover must work nevertheless
-                failures[first_key] = internal_error(error)
+                self._failures[first_key] = internal_error(error)
+                for competitor in competition.competitors:
+                    self._forget(competitor)
+        changed = self._changed | (self._before.spilling - self._spilling)
+        clients = self._spill_over.clients
+        state = SpillState(self._demand, competitions, frozenset(self._spilling), self._failures, clients, self._claims)
+        return SpillChange(state, self._choices, frozenset(changed))
+
+    def _divide(self, competition: Competition) -> None:
+        claims = [self._claim(competitor) for competitor in competition.competitors]
+        divided = self._spill_over.divide_claims(competition, claims, self._demand)
+        for competitor, claim, choices in zip(competition.competitors, claims, divided, strict=True):
+            if choices is not claim.portions.choices and has_spill(choices):
+                self._spilling.update(competitor.keys)
+                self._pass_on(competitor, choices)
                 continue
-            portions |= {clients.domain.key: clients for clients in usual}
-            for competitor, choices in zip(competitors, divided, strict=True):
-                spills = has_spill(choices)
-                if spills or competitor.domain.key in keys:
-                    choices_by_answers[answer_key(competitor.domain, self.config)] = choices
-                if spills:
-                    spilling.update(competitor.keys)
-                    changed.update(_with_other_choices(competitor.keys, former_choices, choices))
-        changed |= before.spilling - spilling
-        state = SpillState(demand, competitions, frozenset(spilling), failures, self.clients, portions)
-        return SpillChange(state, choices_by_answers, frozenset(changed))
+            key = competitor.keys[0]
+            if key in self._spilling:
+                self._spilling.difference_update(competitor.keys)
+            if key in self._keys:
+                self._choices[answer_key(competitor.domain, self._spill_over.config)] = choices
+
+    def _claim(self, competitor: Competitor) -> Claim:
+        key = competitor.keys[0]
+        if key in self._claims and key not in self._keys:
+            return self._claims[key]
+        domain = competitor.domain
+        former = None if key in self._keys else self._former_choices.get(key)
+        portions = self._before.portions_of(domain, former) if former else Portions(domain, self._choose(domain))
+        self._claims[key] = competitor.claim(portions, self._demand, self._spill_over.clients)
+        return self._claims[key]
+
+    def _pass_on(self, competitor: Competitor, choices: Choices) -> None:
+        """Gives all variants of a competitor the shares in `choices`, which are those of the first."""
+        config = self._spill_over.config
+        first = competitor.variants[0]
+        has_same_shares = first.keys[0] not in self._keys and choices == self._former_choices.get(first.keys[0])
+        for variant in competitor.variants:
+            if has_same_shares and self._keys.isdisjoint(variant.keys):
+                continue
+            own_choices = choices
+            if variant is not first:
+                pool_names = dict(zip(first.pools, variant.pools, strict=True))
+                own_choices = with_shares_of(choices, self._usual(variant), pool_names)
+            self._choices[answer_key(variant.domain, config)] = own_choices
+            self._changed.update(_with_other_choices(variant.keys, self._former_choices, own_choices))
+
+    def _usual(self, variant: Variant) -> Choices:
+        key = variant.keys[0]
+        former = None if key in self._keys else self._former_choices.get(key)
+        return without_spill(former) if former else self._choose(variant.domain)
+
+    def _forget(self, competitor: Competitor) -> None:
+        self._spilling.difference_update(competitor.keys)
+        self._claims.pop(competitor.keys[0], None)
+        for variant in competitor.variants:
+            self._choices.pop(answer_key(variant.domain, self._spill_over.config), None)
 
 
 def has_spill(choices: Choices) -> bool:

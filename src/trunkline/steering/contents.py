@@ -1,7 +1,7 @@
 """Describes access domains by the contents of their pools, in place of the pools' names.
 
 After an import, each name has its own pools, although many have the same servers in the same order. Access domains with
-equal contents always choose the same addresses, so what follows from a choice needs to be computed for only one of them.
+equal contents always choose the same addresses, so what follows from a choice is computed for only one of them.
 """
 
 from __future__ import annotations
@@ -32,7 +32,7 @@ class PoolContent(NamedTuple):
 
 
 class Content(NamedTuple):
-    """Everything that the choices of an access domain depend on, apart from its addresses and the names of its pools."""
+    """What decides the choices of an access domain, apart from the state of addresses and the names of pools."""
 
     settings: Hashable
     pools: tuple[PoolContent, ...]

@@ -3,10 +3,11 @@
 from __future__ import annotations
 
 from collections import defaultdict
-from collections.abc import Mapping, Sequence, Set
+from collections.abc import Iterable, Mapping, Sequence, Set
 from dataclasses import replace
+from itertools import chain
 from math import fsum
-from typing import NamedTuple
+from typing import NamedTuple, TypeVar
 
 from trunkline.documents.access_domain import AccessDomain
 from trunkline.documents.capacity import wants_spill_over
@@ -16,13 +17,15 @@ from trunkline.steering.choice import Choice, ChosenAddress, ChosenPool, Down, D
 from trunkline.steering.choose import seen_by
 from trunkline.steering.flatten import flatten, resolved_hosts, without_records
 from trunkline.steering.shares import Share, shares
-from trunkline.steering.spill import Clients, Division, divide_clients
-from trunkline.steering.spill_order import SpillOrder, Tiers
+from trunkline.steering.spill import Clients, Division, Tier, divide_clients
+from trunkline.steering.spill_order import SpillOrder, Target, Tiers
 
 View = tuple[str, ...]
 """The lines of a class of clients, the most specific first."""
 
 Choices = Mapping[View, Choice]
+
+K = TypeVar("K")
 
 WHOLE = 1000
 """Shares are whole numbers that add up to about this."""
@@ -63,17 +66,17 @@ class Portions:
             self._shares = by_view
         return self._shares
 
-    def prepare(self, config: Config, availability: Availability) -> None:
-        """Computes the portions in advance, so that they are ready if the server of another name fails."""
-        self.by_view(config.addresses.keys(), config, availability)
+    def leaving(self, may_leave: Set[str], config: Config, availability: Availability) -> frozenset[str]:
+        """The addresses in `may_leave` that have some of these clients."""
+        self.shares(config, availability)
+        return frozenset(filter(may_leave.__contains__, self._addresses))
 
     def by_view(
         self, may_leave: Set[str], config: Config, availability: Availability
     ) -> Mapping[View, Sequence[_Portion]]:
         """The portions of each class of clients. Clients without spill-over or without a working server cannot move.
         Clients at their own address can move only if that address is in `may_leave`."""
-        self.shares(config, availability)
-        leaving = frozenset(address for address in self._addresses if address in may_leave)
+        leaving = self.leaving(may_leave, config, availability)
         if leaving not in self._by_leaving:
             self._by_leaving[leaving] = self._split(leaving, config, availability)
         return self._by_leaving[leaving]
@@ -104,22 +107,46 @@ class Portions:
         return {view: [portion_of(share, view) for share in by_view[view]] for view in by_view}
 
 
-class Claim(NamedTuple):
-    """The clients of access domains with the same settings, and the queries per second from each class of them."""
+class Claim:
+    """The clients of access domains that choose alike, and the queries per second from each class of them. Results are
+    kept, as in `Portions`."""
 
-    portions: Portions
-    rates: Mapping[View, float]
+    def __init__(self, portions: Portions, rates: Mapping[View, float]) -> None:
+        self.portions = portions
+        self.rates = rates
+        self._loads: Sequence[tuple[str, float]] | None = None
+        self._by_leaving: dict[frozenset[str], Mapping[Clients, float]] = {}
+
+    def prepare(self, config: Config, availability: Availability) -> None:
+        """Computes the results in advance, so that they are ready if the server of another name fails."""
+        self.loads(config, availability)
+        self.by_clients(config.addresses.keys(), config, availability)
+        self.by_clients(frozenset(), config, availability)
+
+    def loads(self, config: Config, availability: Availability) -> Sequence[tuple[str, float]]:
+        """The address and the queries per second of each share of each class of clients."""
+        if self._loads is None:
+            shares_of = self.portions.shares(config, availability)
+            rates = self.rates.items()
+            self._loads = [(share.address, rate * share.part) for view, rate in rates for share in shares_of[view]]
+        return self._loads
+
+    def by_clients(self, may_leave: Set[str], config: Config, availability: Availability) -> Mapping[Clients, float]:
+        """The queries per second of the portions with the same order of addresses; see `Portions.by_view`."""
+        leaving = self.portions.leaving(may_leave, config, availability)
+        if leaving not in self._by_leaving:
+            by_view = self.portions.by_view(leaving, config, availability)
+            self._by_leaving[leaving] = _summed(
+                (portion.clients, self.rates.get(view, 0.0) * portion.share.part)
+                for view, portions in by_view.items()
+                for portion in portions
+            )
+        return self._by_leaving[leaving]
 
 
 def loads_of(claims: Sequence[Claim], config: Config, availability: Availability) -> dict[str, float]:
     """The queries per second of each address."""
-    rates: defaultdict[str, list[float]] = defaultdict(list)
-    for claim in claims:
-        shares_by_view = claim.portions.shares(config, availability)
-        for view, rate in claim.rates.items():
-            for share in shares_by_view[view]:
-                rates[share.address].append(rate * share.part)
-    return {address: fsum(address_rates) for address, address_rates in rates.items()}
+    return _summed(chain.from_iterable([claim.loads(config, availability) for claim in claims]))
 
 
 def spill_over(
@@ -133,19 +160,46 @@ def spill_over(
     # Clients that fit on their own address move only to make room for clients that find no room. That is rare, and
     # listing their other addresses would take most of the time of a failover. So the first attempt does not move them.
     for may_leave in (overloaded, set(capacities)):
-        portions_by_claim = [claim.portions.by_view(may_leave, config, availability) for claim in claims]
-        division = divide_clients(_rates_of_clients(claims, portions_by_claim), capacities)
-        if _all_found_room(division):
+        rates_by_claim = [claim.by_clients(may_leave, config, availability) for claim in claims]
+        division = divide_clients(_summed(chain.from_iterable([rates.items() for rates in rates_by_claim])), capacities)
+        if _is_final(division, may_leave):
             break
+    moving = _moving(division)
     divided: list[Choices] = []
-    for claim, portions in zip(claims, portions_by_claim, strict=True):
-        usual = claim.portions.choices
-        divided.append({view: _spilled(usual[view], portions[view], division, config) for view in portions})
+    for claim, rates in zip(claims, rates_by_claim, strict=True):
+        by_view = {} if moving.isdisjoint(rates) else claim.portions.by_view(may_leave, config, availability)
+        spilled = {
+            view: _spilled(claim.portions.choices[view], portions, division, config)
+            for view, portions in by_view.items()
+            if any(portion.clients in moving for portion in portions)
+        }
+        divided.append({**claim.portions.choices, **spilled} if spilled else claim.portions.choices)
     return divided
 
 
-def _all_found_room(division: Division) -> bool:
-    """Whether all clients that can move still have an address with room."""
+def with_shares_of(example: Choices, usual: Choices, pool_names: Mapping[str, str]) -> Choices:
+    """The `usual` choices of an access domain, with the shares of another one whose pools have equal contents.
+    `pool_names` has its pool for each pool in `example`."""
+    choices = dict(usual)
+    for view, choice in example.items():
+        if choice.spill:
+            pools = tuple([ChosenPool(pool_names[pool.name], *pool[1:]) for pool in choice.pools])
+            spill_shares = tuple([SpillShare(pool_names[share.pool], *share[1:]) for share in choice.spill.shares])
+            choices[view] = _with_spill(usual[view], pools, spill_shares)
+    return choices
+
+
+def _moving(division: Division) -> set[Clients]:
+    """The clients of which at least a thousandth, after rounding, leave their first address."""
+    staying = {clients: parts.get(clients.first, 0.0) for clients, parts in division.parts.items()}
+    return {clients for clients, part in staying.items() if round(part * WHOLE) < WHOLE}
+
+
+def _is_final(division: Division, may_leave: Set[str]) -> bool:
+    """Whether it would not help to let more clients leave their own address: those of all full addresses could leave,
+    or all clients that can move still have an address with room."""
+    if division.full <= may_leave:
+        return True
     return not any(division.full.issuperset(clients.addresses) for clients in division.parts if clients.later)
 
 
@@ -166,29 +220,26 @@ def _fixed(share: Share) -> _Portion:
 
 
 def _movable(share: Share, tiers: Tiers, *, is_own: bool) -> _Portion:
-    later = tuple([tuple([(target.address, target.weight) for target in tier]) for tier in tiers])
-    clients = Clients(share.address, is_own, later)
+    clients = Clients(share.address, is_own, tuple(map(_weighted, tiers)))
     pool_of = {target.address: target.pool for tier in tiers for target in tier}
     return _Portion(share, clients, {share.address: share.pool, **pool_of})
 
 
-def _rates_of_clients(
-    claims: Sequence[Claim], portions_by_claim: Sequence[Mapping[View, Sequence[_Portion]]]
-) -> dict[Clients, float]:
-    """Adds up all portions with the same order of addresses."""
-    rates: defaultdict[Clients, list[float]] = defaultdict(list)
-    for claim, portions_by_view in zip(claims, portions_by_claim, strict=True):
-        for view, portions in portions_by_view.items():
-            for portion in portions:
-                rates[portion.clients].append(claim.rates.get(view, 0.0) * portion.share.part)
-    return {clients: fsum(portion_rates) for clients, portion_rates in rates.items()}
+def _weighted(tier: Sequence[Target]) -> Tier:
+    """The weight of a single address has no effect. It is left out, so that more clients have the same order."""
+    return tuple([(target.address, target.weight if len(tier) > 1 else 1.0) for target in tier])
+
+
+def _summed(rates: Iterable[tuple[K, float]]) -> dict[K, float]:
+    """Adds up the rates with the same key. The result does not depend on their order, so all nodes round alike."""
+    by_key: defaultdict[K, list[float]] = defaultdict(list)
+    for key, rate in rates:
+        by_key[key].append(rate)
+    return {key: fsum(key_rates) for key, key_rates in by_key.items()}
 
 
 def _spilled(usual: Choice, portions: Sequence[_Portion], division: Division, config: Config) -> Choice:
-    """The choice for one class of clients; `usual` if none of them moves."""
-    staying = (division.parts[portion.clients].get(portion.share.address, 0.0) for portion in portions)
-    if all(round(part * WHOLE) == WHOLE for part in staying):
-        return usual
+    """The choice for a class of clients of which some move."""
     parts: defaultdict[tuple[str, str], float] = defaultdict(float)
     for share, _, _ in portions:
         parts[share.pool, share.address] = 0.0  # the usual addresses come first, even if all their clients leave
@@ -204,7 +255,11 @@ def _spilled(usual: Choice, portions: Sequence[_Portion], division: Division, co
     pools = _sticky_pools(spill_shares, config)
     if not pools:  # more than 2,000 addresses, each with too small a share
         return usual
-    return replace(usual, draw=Draw.STICKY, pools=pools, spill=Spill(usual, tuple(spill_shares)))
+    return _with_spill(usual, pools, tuple(spill_shares))
+
+
+def _with_spill(usual: Choice, pools: tuple[ChosenPool, ...], spill_shares: tuple[SpillShare, ...]) -> Choice:
+    return replace(usual, draw=Draw.STICKY, pools=pools, spill=Spill(usual, spill_shares))
 
 
 def _sticky_pools(spill_shares: Sequence[SpillShare], config: Config) -> tuple[ChosenPool, ...]:

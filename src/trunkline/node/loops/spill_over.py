@@ -148,10 +148,10 @@ class SpillPreparation(Loop):
         compiled = published.compiled
 
         def prepare() -> None:
-            for portions in compiled.spill.portions.values():
-                portions.prepare(compiled.config, published.availability)
+            for claim in compiled.spill.claims.values():
+                claim.prepare(compiled.config, published.availability)
 
-        await off_loop(prepare, len(compiled.spill.portions))
+        await off_loop(prepare, len(compiled.spill.claims))
         return Outcome()
 
 
