@@ -118,7 +118,10 @@ def _encode_documents(config: Config, caller: Principal, scope: Scope | None, *,
             visible_document = shown_to(caller, document, config) if secrets else without_secrets(document)
             if index:
                 body += b","
-            body += encode(visible_document, model)
+            if scope and scope.covers_only_records(document):  # an apply would take defaults for new settings
+                body += visible_document.model_dump_json(include={"name", "records"}).encode()
+            else:
+                body += encode(visible_document, model)
         body += b"]"
     body += b"}"
     return memoryview(body)

@@ -56,13 +56,17 @@ class Scope:
             return zone.model_copy(update={"records": records, "dynamic_records": ()})
         return Zone(name=zone.name, records=records) if records else None
 
+    def covers_only_records(self, document: Document) -> bool:
+        """Whether the object is a zone whose settings are outside the scope."""
+        return isinstance(document, Zone) and not (self.covers(document) or self._covers_settings(document))
+
     def completed(self, document: Document) -> Document:
         """The object as it is written: a zone keeps the record sets and settings outside the scope that it omits."""
         stored = self.config.zones.get(document.key)
         if not isinstance(document, Zone) or stored is None or self.covers(stored):
             return document
         zone = document
-        if not self._covers_settings(stored):
+        if self.covers_only_records(stored):
             omitted = _ZONE_SETTINGS - document.model_fields_set
             zone = zone.model_copy(update={field: getattr(stored, field) for field in omitted})
         if "records" not in document.model_fields_set:
@@ -73,8 +77,8 @@ class Scope:
         return with_records(zone, stored.records if differs_only_in_order else records)
 
     def _covers_settings(self, zone: Zone) -> bool:
-        """For a zone with several owners. Its settings affect them all, so they belong to no team."""
-        return None in self.owners and self.config.team_of(zone) is None
+        """The settings of a zone with several owners affect them all, so they belong to no team."""
+        return None in self.owners and len(owners_of(zone, self.config)) > 1
 
     def _record_sets(self, zone: Zone, *, are_inside: bool, unless_in: Zone | None = None) -> Iterator[RecordSet]:
         """The record sets inside or outside the scope, without those whose name and type the other zone has."""
