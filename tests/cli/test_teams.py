@@ -1,8 +1,11 @@
 """Teams on the command line."""
 
+import json
 from pathlib import Path
 
 from tests.cli.conftest import Run
+from tests.support.given import records
+from trunkline.client import Client
 
 
 def test_a_team_is_shown_and_survives_an_export(run: Run) -> None:
@@ -25,3 +28,47 @@ def test_a_team_is_shown_and_survives_an_export(run: Run) -> None:
     assert "web (team shop)" in run("show", "addresses", "--team", "shop").stdout
     assert "ping (team shop)" in run("show", "monitors").stdout
     assert "shop.example.com" in run("show", "teams").stdout
+
+
+def file_of(team: str, *ips: str) -> str:
+    servers = [{"name": f"{team}-{number}", "endpoint": ip} for number, ip in enumerate(ips, 1)]
+    sections = {
+        "addresses": servers,
+        "pools": [{"name": team, "addresses": [server["name"] for server in servers]}],
+        "access_domains": [{"name": f"www.{team}.example.com", "enabled": True, "pools": [team]}],
+        "zones": [{"name": "example.com", "records": [records(team, "MX", "10 mail.example.net.")]}],
+    }
+    return json.dumps(sections)
+
+
+def test_two_teams_work_side_by_side(run: Run, gtm: Client) -> None:
+    teams = [{"name": team, "names": [f"{team}.example.com"]} for team in ("shop", "video")]
+    zone = {"name": "example.com", "records": [records("@", "NS", "ns1.example.net.")]}
+    Path("platform.yaml").write_text(json.dumps({"teams": teams, "zones": [zone]}))
+    Path("shop.yaml").write_text(file_of("shop", "192.0.2.1"))
+    Path("video.yaml").write_text(file_of("video", "192.0.2.1", "192.0.2.2"))
+    assert run("apply", "platform.yaml").exit_code == 0
+    secrets = {team: run("token", "create", team, "--team", team).stdout.strip() for team in ("shop", "video")}
+
+    def run_as(team: str, *arguments: str) -> str:
+        result = run(*arguments, TRUNKLINE_TOKEN=secrets[team], TZ="UTC", COLUMNS="200")
+        assert result.exit_code == 0, result.output
+        return result.output
+
+    for team in secrets:
+        run_as(team, "apply", f"{team}.yaml", "--team", team, "--prune")
+    assert "the team shop loses the records shop.example.com MX" in run("plan", "platform.yaml").output
+    assert run("plan", "platform.yaml", "--team", "", "--detailed-exitcode").exit_code == 0
+    assert "video" not in run("export", "--team", "shop").stdout
+
+    run_as("shop", "drain", "shop-1", "--reason", "patches", "--at", "2090-01-01T02:00Z", "--for", "2h")
+    overlapping = "--at", "2090-01-01T03:00Z", "--for", "2h", "--refuse-harm"
+    assert "shop-1" in run_as("video", "drain", "video-2", "--reason", "disks", *overlapping)
+
+    assert "only the addresses of your team, not shop-1" in run_as("video", "drain", "192.0.2.1", "--reason", "disks")
+    assert [body["name"] for body in gtm.list("override").body] == ["video-1"]
+
+    run_as("shop", "undrain", "shop-1", "--planned")
+    Path("none.yaml").write_text("zones: [{name: example.com, records: []}]")
+    run_as("shop", "apply", "none.yaml", "--team", "shop")
+    assert {body["name"] for body in gtm.get("zone", "example.com").body["records"]} == {"@", "video"}

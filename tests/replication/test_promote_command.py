@@ -12,6 +12,7 @@ import pytest
 
 from tests.replication.replicated_stores import ACCOUNT, Connections, pools, promotion, write
 from tests.replication.two_writers import OpenedBy
+from tests.support.audit_lines import audit_lines
 from tests.support.in_process_node import NodeHarness, NodeWithoutLoops
 from trunkline.cli.commands.nodes import _render_promoted
 from trunkline.documents.node_documents import ClusterNode
@@ -84,6 +85,21 @@ async def test_node_that_cannot_be_asked_for_its_writes_is_not_ignored(
         await command.run()
     done = await command.run(force=True)
     assert (done.replaced, done.silent) == ("ns1", ("ns3",))
+
+
+async def test_a_promotion_has_an_audit_line_with_its_revision(
+    join: Callable[..., Any], connections: Connections, start_node: StartNode
+) -> None:
+    await start_primary(join)
+    second = await join("ns2", "ns1")
+    await second.catch_up()
+    connections.cut("ns1", "ns2")
+    command = Command(await start_node(second))
+    with audit_lines() as lines:
+        done = await command.run(force=True)
+    [line] = lines
+    assert (line["outcome"], line["user"], line["revision"]) == ("accepted", "ns2", done.revision)
+    assert "promotion primary" in line["objects"]
 
 
 async def test_node_that_was_there_a_moment_ago_with_more_writes_is_not_ignored(
