@@ -11,6 +11,12 @@ from tests.support.given import records
 
 Request = tuple[str, Any]
 
+SECRET_OF_A = "c2VjcmV0LW9mLWE="
+"""Every secret that team b must not see."""
+
+WINDOW = {"starts": "2090-01-01T00:00:00Z", "ends": "2090-01-02T00:00:00Z"}
+"""The time of all maintenance."""
+
 ROOTS = sorted({*NAMES["a"], *NAMES["b"], "example.net", "eu.example.com", "eu.example.org"})
 PREFIXES = ("", "", "www.", "www.", "*.", "ns1.", "new.", "deep.new.", "x.*.")
 ZONES = [body["name"] for body in configuration()["zones"]]
@@ -38,6 +44,7 @@ class Requests:
         makers: list[Callable[[], Request]] = [self.put, self.put, self.apply, self.patch, self.delete, self.drain]
         makers += [self.records] * 4 + [self.domain] * 3
         makers += [self.zone, self.rename, self.undo, self.rollback, self.prune, self.bulk, self.scenario, self.other]
+        makers += [self.own_records, self.prune_of_both]
         maker = self._choose(makers)
         return maker.__name__, maker()
 
@@ -45,7 +52,8 @@ class Requests:
         return self._random.random() < 0.3
 
     def _name(self) -> str:
-        return self._choose(PREFIXES) + self._choose(ROOTS if self._is_bold() else NAMES["a"])
+        own_roots = [root for root in self._node.stored.teams["a"].names if root in ROOTS]
+        return self._choose(PREFIXES) + self._choose(ROOTS if self._is_bold() else own_roots)
 
     def _key(self, kind: str) -> str:
         """The key of a stored object."""
@@ -56,7 +64,7 @@ class Requests:
 
     def _object(self) -> tuple[str, dict[str, Any]]:
         number = self._random.randrange(1, 250)
-        secret = self._choose(["(hidden)", "of-a"])
+        secret = self._choose(["(hidden)", SECRET_OF_A])
         section, kind, body = self._choose([
             ("addresses", "address", {"endpoint": f"203.0.113.{number}", "enabled": number > 30}),
             ("pools", "pool", {"addresses": [self._key("address")]}),
@@ -69,7 +77,10 @@ class Requests:
         return section, body
 
     def _domain(self) -> dict[str, Any]:
-        return {"name": self._name(), "enabled": self._random.random() < 0.8, "pools": [self._key("pool")]}
+        body = {"name": self._name(), "enabled": self._random.random() < 0.8, "pools": [self._key("pool")]}
+        if self._is_bold():
+            body |= {"alert_mode": "instance_config", "alert_groups": self._choose([[], ["a"], ["shared"]])}
+        return body
 
     def _revision(self) -> int:
         return max(1, self._node.stored.revision - self._choose([0, 0, 1, 2, 5, 20, 100]))
@@ -98,10 +109,11 @@ class Requests:
 
     def drain(self) -> Request:
         address = self._key("address")
-        window = {"starts": "2090-01-01T00:00:00Z", "ends": "2090-01-02T00:00:00Z", "reason": "by a"}
+        assumed = {"name": "daily-b", "state": "drain", "reason": "patches"}  # a plan may have it, but no write
         return self._choose([
             (f"PUT /overrides/{address}", {"state": self._choose(["down", "drain"]), "reason": "by a"}),
-            (f"PUT /maintenance/{address}", window),
+            (f"PUT /maintenance/{address}", WINDOW | {"reason": "by a"}),
+            ("POST /apply", {"overrides": [assumed]}),
             (f"DELETE /overrides/{address}", None),
             ("POST /undrain", {"addresses": [address], "planned": self._is_bold()}),
         ])  # fmt: skip
@@ -116,6 +128,13 @@ class Requests:
             type_ = self._choose([*RECORD_DATA, "A", "TXT", "TXT"])
             record_sets.append(records(f"{name}.", type_, RECORD_DATA[type_]))
         return f"PATCH /zones/{stored.name}", {"records": record_sets}
+
+    def own_records(self) -> Request:
+        name = self._name()
+        stored = self._node.stored.zone_of(name) or self._node.stored.zones["example.org"]
+        record_sets = [records(f"{name}.", "TXT", str(self._random.randrange(99)))]
+        team = self._choose(["a", "b", ""]) if self._is_bold() else "a"
+        return f"POST /apply?team={team}", {"zones": [{"name": stored.name, "records": record_sets}]}
 
     def zone(self) -> Request:
         name = self._name().replace("*.", "")
@@ -139,7 +158,13 @@ class Requests:
         first = configuration()
         sections = {name: [body for body in bodies if body.get("team") == "a"] for name, bodies in first.items()}
         sections["access_domains"] = first["access_domains"][:1]
+        sections["addresses"].append({"name": "daily-a", "endpoint": "192.0.2.13"})  # it has maintenance, so it must stay
         return "POST /apply?prune=true", sections
+
+    def prune_of_both(self) -> Request:
+        """A member of both teams sends the file of the team a."""
+        route, sections = self.prune()
+        return route + self._choose(["", "&team=a"]), sections
 
     def bulk(self) -> Request:
         edits = [{"ttl": self._random.randrange(1, 99)}, {"enabled": self._is_bold()}]
@@ -159,5 +184,7 @@ class Requests:
             ("POST /apply", {"settings": [{"name": "global"}]}),
             ("POST /apply", {"lines": [{"name": "office", "networks": ["192.0.2.0/24"]}]}),
             ("GET /documents", None),
+            (f"GET /documents?team={self._choose(['a', 'b', ''])}", None),
             ("GET /history?limit=20", None),
+            (f"GET /history?kind=zone&key={self._key('zone')}", None),
         ])  # fmt: skip

@@ -1,5 +1,8 @@
 """Whatever team a requests, no object of others changes, and no answer for the names of team b.
 
+Meanwhile names move between the teams, and both do their daily work. None of that is refused, no response has a present
+or former secret of the other team, and the alerts about a server reach its team.
+
 `TEAM_REQUESTS=10000 pytest tests/api/test_team_isolation.py -k random` sends more requests.
 """
 
@@ -14,7 +17,11 @@ import dns.message
 import pytest
 
 from tests.api.team_requests import PREFIXES, ROOTS, Requests
-from tests.api.two_teams import NAMES, SECRET, TwoTeams, two_teams
+from tests.api.team_routine import Routine
+from tests.api.two_teams import SECRET, TwoTeams, two_teams
+from tests.support.waiting import TIMEOUT
+from trunkline.alerts.delivery import Delivery
+from trunkline.alerts.text import Alert
 from trunkline.control.documents import prepare
 from trunkline.control.teams.names import NameRights
 from trunkline.documents.config import Config
@@ -27,18 +34,18 @@ REQUESTS_PER_NODE = 500
 """A new node starts after this many, so that the first configuration and its traps come back."""
 
 
-def team_of(name: str) -> str | None:
-    """The owner of a name, found without the code under test."""
-    owners = [(len(root), team) for team, roots in NAMES.items() for root in roots if f".{name}".endswith(f".{root}")]
-    return max(owners)[1] if owners else None
-
-
 QUERIES = {
     (name, type_): dns.message.make_query(name, type_, id=1).to_wire()
     for name in {prefix + root for root in ROOTS for prefix in PREFIXES}
     for type_ in ("A", "AAAA", "TXT")
-    if team_of(name) == "b"
 }
+
+
+def team_of(name: str, config: Config) -> str | None:
+    """The owner of a name, found without the code under test."""
+    roots = ((root, team.name) for team in config.teams.values() for root in team.names)
+    owners = [(len(root), team) for root, team in roots if f".{name}".endswith(f".{root}")]
+    return max(owners)[1] if owners else None
 
 
 def objects_of_others(config: Config) -> dict[object, object]:
@@ -48,16 +55,16 @@ def objects_of_others(config: Config) -> dict[object, object]:
         if kind in ("override", "maintenance", "silence"):
             is_own = config.addresses[key].team == "a"
         elif kind in ("access_domain", "zone", "zone_keys"):
-            is_own = team_of(document.name) == "a"
+            is_own = team_of(document.name, config) == "a"
         else:
             is_own = getattr(document, "team", None) == "a" or kind in ("zone_deletion", "kept_serial", "last_good")
         if kind == "zone":
             stored = config.zones[key]
             for name, by_type in stored.contents.sets.items():
-                if team_of(name.to_text(omit_final_dot=True)) != "a":
+                if team_of(name.to_text(omit_final_dot=True), config) != "a":
                     objects[key, name] = {type_: (data.ttl, data.rdatas) for type_, data in by_type.items()}
             document = stored.model_copy(update={"records": (), "dynamic_records": ()})
-            is_own = is_own and not any(root.endswith(f".{key}") for root in NAMES["b"])
+            is_own = is_own and not any(root.endswith(f".{key}") for root in config.teams["b"].names)
         if not is_own:
             objects[kind, key] = document
     return objects
@@ -68,7 +75,8 @@ class Answers:
 
     def __init__(self, teams: TwoTeams) -> None:
         self._engine = teams.harness.engine
-        self._responses = {question: self._ask(question) for question in QUERIES}
+        questions = [(name, type_) for name, type_ in QUERIES if team_of(name, teams.node.stored) == "b"]
+        self._responses = {question: self._ask(question) for question in questions}
 
     def _ask(self, question: tuple[str, str]) -> bytes:
         response = self._engine.answer(QUERIES[question], "192.0.2.200", tcp=True)
@@ -97,20 +105,31 @@ def _is_negative(response: bytes) -> bool:
     return response[6:12] == bytes([0, 0, 0, 1, 0, 0])
 
 
-async def send_requests(folder: Path, seed: int, counts: Counter[tuple[str, bool]]) -> None:
+async def send_requests(folder: Path, seed: int, counts: Counter[tuple[str, bool]], sent_alerts: list[Alert]) -> None:
     random = Random(seed)
+    sent_alerts.clear()
     async with two_teams(folder) as teams:
         requests = Requests(random, teams)
+        routine = Routine(random, teams)
+        await routine.set_up()
         for number in range(REQUESTS_PER_NODE):
             if number % 50 == 0:  # the team b works too, so that undo and rollback find revisions of it
                 await teams.do("b", "PATCH /addresses/b1", {"endpoint": f"198.51.100.{number // 50}"})
                 await teams.do("b", "PUT /overrides/b2", {"state": "drain", "reason": str(number)})
+                await routine.work("b", day=number // 50)
+                await routine.work("a", day=number // 50)
+                if number:
+                    await routine.move_a_name()
+                await settle(teams)
                 expected_objects = objects_of_others(teams.node.stored)
                 answers = Answers(teams)
             operation, (route, body) = requests.next()
+            token = "both" if operation == "prune_of_both" else "a"
             revision = teams.node.stored.revision
-            response = await teams.send("a", route, body)
-            assert await teams.node.revisions.wait_for(teams.node.stored.revision, within=10)
+            response = await teams.send(token, route, body)
+            await settle(teams)
+            if token == "both":  # it may delete a name of a although names of b depend on its existence
+                answers = Answers(teams)
 
             request = f"seed {seed}, request {number}: {route} {body}"
             assert response.status_code < 500, request
@@ -118,14 +137,28 @@ async def send_requests(folder: Path, seed: int, counts: Counter[tuple[str, bool
             assert not answers.changed(), f"an answer has changed; {request}"
             assert objects_of_others(teams.node.stored) == expected_objects, f"an object has changed; {request}"
             counts[operation, response.is_success and teams.node.stored.revision > revision] += 1
+        await routine.work("a", day=REQUESTS_PER_NODE // 50)
+        await routine.check_alerts(sent_alerts)
+
+
+async def settle(teams: TwoTeams) -> None:
+    assert await teams.node.revisions.wait_for(teams.node.stored.revision, within=TIMEOUT)
+
+
+@pytest.fixture
+def sent_alerts(monkeypatch: pytest.MonkeyPatch) -> list[Alert]:
+    """The alerts that nodes hand to their delivery, which sends none."""
+    alerts: list[Alert] = []
+    monkeypatch.setattr(Delivery, "take", lambda delivery, alert, groups: alerts.append(alert))
+    return alerts
 
 
 async def test_random_requests_change_nothing_of_others(
-    tmp_path_factory: pytest.TempPathFactory, capsys: pytest.CaptureFixture[str]
+    tmp_path_factory: pytest.TempPathFactory, capsys: pytest.CaptureFixture[str], sent_alerts: list[Alert]
 ) -> None:
     counts: Counter[tuple[str, bool]] = Counter()
     for seed in range(REQUESTS // REQUESTS_PER_NODE):
-        await send_requests(tmp_path_factory.mktemp("node"), seed, counts)
+        await send_requests(tmp_path_factory.mktemp("node"), seed, counts, sent_alerts)
 
     operations = sorted({operation for operation, _ in counts})
     if "TEAM_REQUESTS" in os.environ:
@@ -141,8 +174,8 @@ async def test_random_requests_change_nothing_of_others(
     [(prepare, "authorise_team"), (NameRights, "_foreign_for_wildcard"), (NameRights, "_foreign_for_existence")],
 )
 async def test_the_requests_find_a_missing_rule(
-    tmp_path: Path, monkeypatch: pytest.MonkeyPatch, owner: object, rule: str
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch, sent_alerts: list[Alert], owner: object, rule: str
 ) -> None:
     monkeypatch.setattr(owner, rule, lambda *arguments: None)
     with pytest.raises(AssertionError, match="has changed"):
-        await send_requests(tmp_path, 0, Counter())
+        await send_requests(tmp_path, 0, Counter(), sent_alerts)
