@@ -12,7 +12,6 @@ from pydantic import TypeAdapter
 from trunkline.api import activity, pagination
 from trunkline.checks.agent_protocol import MAX_REPORTS
 from trunkline.console.line_table import MAX_FILE_SIZE
-from trunkline.control.line_table.jobs import MAX_FILE_BYTES
 from trunkline.control.transfers.exchange import MAX_MEGABYTES
 from trunkline.documents.check import MAX_LIST_LENGTH
 from trunkline.documents.document import Name
@@ -21,6 +20,7 @@ from trunkline.documents.zones import reader, records
 from trunkline.line_tables.formats import text
 from trunkline.line_tables.formats.format import MAX_ROWS
 from trunkline.lines.layer import MAX_DISTINCT_FACTS
+from trunkline.results.line_table import MAX_FILE_BYTES
 
 ENGINE = Path(__file__).parents[1] / "engine" / "src"
 BOUNDS = ("ge", "gt", "le", "min_length", "max_length")

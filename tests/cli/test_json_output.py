@@ -10,6 +10,7 @@ import pytest
 import typer
 
 from tests.cli.conftest import Run
+from tests.support.generated_files import write_xdb
 from tests.support.given import override
 from trunkline.cli.errors import TEST_FAILED
 from trunkline.client import Client
@@ -74,6 +75,7 @@ TYPED = [
     "lines layers",
     "lines import list.txt --line unicom",
     "lines update --from-file networks.txt --dry-run",
+    "lines fetch-provinces --from-file provinces.xdb --dry-run",
     "lines rebuild --dry-run",
     "lines diff previous current",
     "lines compare list.txt --line unicom",
@@ -132,6 +134,7 @@ def test_logs_are_json(run_json: Any, typed: str) -> None:
 
 def test_line_table_commands_print_json(run_json: Any, gtm: Client) -> None:
     Path("list.txt").write_text("8.8.8.0/24\n")
+    write_xdb(Path("provinces.xdb"), [("14.18.0.0", "14.18.255.255", "中国|广东省|广州市|电信|CN")])
     Path("networks.txt").write_text("8.8.8.0/24 telecom\n")
     for typed in (typed for typed in TYPED if typed.startswith("lines")):
         if typed == "lines remove list --dry-run":

@@ -14,7 +14,9 @@ from trunkline.lines.networks import to_address
 
 
 def write_line_files(folder: Path) -> None:
-    write_xdb(folder / "ip2region.xdb", [("14.18.0.0", "14.18.255.255", "中国|0|广东省|广州市|电信")])
+    guangzhou = "中国|广东省|广州市|电信|CN"
+    write_xdb(folder / "ip2region_v4.xdb", [("14.18.0.0", "14.18.255.255", guangzhou)], version=3)
+    write_xdb(folder / "ip2region_v6.xdb", [("240e:3b0::", "240e:3b1::", guangzhou)], version=3, family=6)
     write_mmdb(folder / "GeoLite2-City.mmdb", {"8.8.8.0/24": {"country": {"iso_code": "JP"}}})
     write_mmdb(folder / "GeoLite2-ASN.mmdb", {"14.18.0.0/16": {"autonomous_system_number": 4134}})
     (folder / "crawlers.txt").write_text("220.181.108.0/24\n")

@@ -172,6 +172,12 @@ NOT_RUN = (
         checked_by="tests/cli/commands/test_line_table_jobs.py",
         instead="the command downloads from a local server; the page's next command imports such a file",
     ),
+    NotRun(
+        ("trunkline lines fetch-provinces",),
+        needs="GitHub",
+        checked_by="tests/cli/commands/test_line_table_provinces.py",
+        instead="the command downloads from a local server; the page's next command imports such files",
+    ),
 )
 
 

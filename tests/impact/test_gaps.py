@@ -214,6 +214,11 @@ CLOSED_ELSEWHERE: list[tuple[str, tuple[Plant, ...], str]] = [
     ("no_backup", (facts(nodes=(NS1, replace(NS2, upkeep=Upkeep()))),), ".backup --state /state"),
     ("no_backup", (facts(nodes=(NS1, replace(NS2, upkeep=Upkeep(NOW - 8 * DAY)))),), "trunkline backup"),
     ("old_line_table:asn", (facts(layers=[TableLayer("asn", 366)]),), "trunkline lines update --what asn"),
+    (
+        "old_line_table:ip2region-provinces",
+        (facts(layers=[TableLayer("ip2region-provinces", 366, is_imported=True)]),),
+        "trunkline lines fetch-provinces",
+    ),
     ("old_line_table:my", (facts(layers=[TableLayer("my", 366, True)]),), "lines import FILE --name=my"),
     ("plan_warning:window_ignored:settings global", (patch("settings", "global", brake={"window": 5}),), "change"),
 ]

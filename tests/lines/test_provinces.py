@@ -4,7 +4,8 @@ from tests.support.line_table import table
 from trunkline.lines.catalogue import catalogue
 from trunkline.lines.embedded import embedded, provinces, with_provinces
 from trunkline.lines.known_resolvers import check_resolvers, known_resolvers
-from trunkline.lines.provinces import UNRELIABLE_CITIES, known_shares, rows_of_provinces
+from trunkline.lines.province_shares import known_shares
+from trunkline.lines.provinces import UNRELIABLE_CITIES, rows_of_provinces
 
 
 def known_share(of):

@@ -30,7 +30,7 @@ from trunkline.documents.kinds import KINDS
 from trunkline.documents.line import CustomLine
 from trunkline.errors import DocumentError, Problem
 from trunkline.lines.catalogue import ALIASES, DEFAULT, Category, Line, catalogue
-from trunkline.lines.provinces import known_shares
+from trunkline.lines.province_shares import known_shares
 from trunkline.node.node import Node
 from trunkline.reasons.reason import Reason
 from trunkline.results.diagnostics import Explanation, ProbeRow, Simulation

@@ -9,8 +9,8 @@ from pathlib import Path
 
 from trunkline.client.http import HttpConnection, Json
 from trunkline.errors import LayerRefused
-from trunkline.reasons.reason import text
-from trunkline.results.line_table import JobStatus
+from trunkline.reasons.reason import Reason, text
+from trunkline.results.line_table import MAX_FILE_BYTES, JobStatus
 
 POLL_INTERVAL = 0.2
 """Seconds between two requests for the progress of a job."""
@@ -53,7 +53,14 @@ def layer_name(file: Path) -> str:
     return f"{name}-file" if name in EMBEDDED else name
 
 
+def check_size(name: str, size: int) -> None:
+    """Raises LayerRefused if nodes do not accept a file of this size."""
+    if size > MAX_FILE_BYTES:
+        raise LayerRefused(name, Reason("upload_too_large", gib=MAX_FILE_BYTES >> 30))
+
+
 def _upload(http: HttpConnection, path: str, file: Path, query: dict[str, Json], progress: Progress) -> JobStatus:
+    check_size(file.name, file.stat().st_size)
     return http.read(JobStatus, "POST", path, {"file": file.name, **query}, content=_chunks(file, progress))
 
 

@@ -23,10 +23,11 @@ from trunkline.errors import LineTableUnreadable
 from trunkline.lines.compose import SPECIAL
 from trunkline.lines.embedded import embedded_layers, embedded_sources, manifest
 from trunkline.lines.layer import Layer
+from trunkline.lines.provinces import PROVINCE
 from trunkline.lines.table import LineTable, separate_private
 from trunkline.lines.table_file import layer_from_bytes, layer_to_bytes, table_from_bytes, table_to_bytes
 from trunkline.reasons.reason import Reason, reason_of
-from trunkline.results.line_table import TableInfo
+from trunkline.results.line_table import FETCHED_PROVINCES, TableInfo
 from trunkline.runtime.disk import sync_folder
 
 Parsed = TypeVar("Parsed")
@@ -117,9 +118,16 @@ def stack(imported: Sequence[Layer]) -> tuple[Layer, ...]:
 
 
 def with_layer(imported: Sequence[Layer], layer: Layer) -> tuple[Layer, ...]:
-    """Adds a layer on top. If a layer with the same name exists, the new layer takes its position instead."""
+    """Adds a layer on top. If a layer with the same name exists, the new layer takes its position instead.
+
+    Fetched provinces go just above the built-in ones, so that they never overrule the operator's own files.
+    """
     if any(existing.name == layer.name for existing in imported):
         return tuple(layer if existing.name == layer.name else existing for existing in imported)
+    if layer.name == FETCHED_PROVINCES:
+        names = [existing.name for existing in imported]
+        position = names.index(PROVINCE) + 1 if PROVINCE in names else 0
+        return (*imported[:position], layer, *imported[position:])
     return (*imported, layer)
 
 

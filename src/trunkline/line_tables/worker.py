@@ -40,6 +40,7 @@ from trunkline.lines.provinces import PROVINCE, rows_of_provinces
 from trunkline.lines.table import LineTable, separate_private
 from trunkline.lines.table_diff import LineTableDiff, diff_tables, limited_to
 from trunkline.reasons.reason import Reason, reason_of
+from trunkline.results.line_table import FETCHED_PROVINCES
 
 EMBEDDED_NAMES = COUNTRY, ASN, SUPERNETS, SPECIAL
 
@@ -210,7 +211,18 @@ def _read_layer(request: JobRequest, options: ImportOptions) -> tuple[Layer, str
     layer = replace(layer, source=Source(format_.name, request.file, request.sha256, date))
     if request.only:
         layer = keep_fields(layer, request.only)
+    if request.name == FETCHED_PROVINCES:
+        _require_provinces(layer, request.file)
     return layer, format_.name, row_count
+
+
+def _require_provinces(layer: Layer, file: str) -> None:
+    """Refuses a layer with an address family without provinces, as from a file whose texts have an unknown layout."""
+    for family, ranges in zip((4, 6), layer.halves, strict=True):
+        classes = set(ranges.classes)
+        has_rows = classes != {0}
+        if has_rows and not any(layer.facts[number].province for number in classes):
+            raise LayerRefused(file, Reason("import_without_provinces", family=family))
 
 
 def _date(built_at: float, now: float) -> str:

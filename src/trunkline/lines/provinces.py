@@ -7,10 +7,8 @@ cities say nothing about the province, so their networks are skipped.
 from __future__ import annotations
 
 from bisect import bisect_right
-from collections import Counter
-from collections.abc import Iterable, Iterator, Mapping
+from collections.abc import Iterable, Iterator
 
-from trunkline.lines.catalogue import catalogue
 from trunkline.lines.layer import Facts, Row, merge_adjacent
 from trunkline.lines.table import LineTable
 
@@ -26,27 +24,6 @@ UNRELIABLE_CITIES = {
 
 The lists come from a comparison of DB-IP with ip2region in December 2026. Most addresses in these cities are really in
 another province, while 97 to 99 % of the addresses in other cities have the right province."""
-
-
-def known_shares(matched: Mapping[str, int]) -> Mapping[str, float]:
-    """The share of a carrier's IPv4 addresses whose province is known, from 0 to 1.
-
-    The result has this share for each line within the carrier, such as Telecom in Guangdong. `matched` has the number
-    of IPv4 addresses of each line.
-    """
-    # The carrier is the middle part of a code such as cn_telecom_guangdong.
-    carrier_by_line = {code: code.split("_")[1] for code in catalogue() if code.startswith("cn_")}
-    parents = {line.parent for line in catalogue().values()}
-    addresses_with_province: Counter[str] = Counter()
-    for code, carrier in carrier_by_line.items():
-        is_province = code not in parents
-        if is_province:
-            addresses_with_province[carrier] += matched.get(code, 0)
-    return {
-        code: addresses_with_province[carrier] / matched[carrier]
-        for code, carrier in carrier_by_line.items()
-        if matched.get(carrier)
-    }
 
 
 def rows_of_provinces(rows: Iterable[Row], table: LineTable) -> Iterator[Row]:

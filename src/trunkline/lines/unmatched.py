@@ -11,15 +11,17 @@ from trunkline.documents.field_problem import FieldProblem, FieldProblems
 from trunkline.documents.pool import Pool
 from trunkline.documents.reference import Share
 from trunkline.errors import Problem
-from trunkline.lines.catalogue import DEFAULT, LARGE_CARRIERS, ancestors, canonical, catalogue
+from trunkline.lines.catalogue import DEFAULT, ancestors, canonical, catalogue
+from trunkline.lines.province_shares import estimated_shares
 from trunkline.reasons.reason import Reason
 
 Unmatched = Mapping[str, int | None]
-"""For each line with few or no addresses, its number of IPv4 addresses; None if it has no addresses at all."""
+"""For each line that lacks most of its IPv4 addresses, the estimated percentage that it has; None if it has no
+addresses at all."""
 
-MIN_ADDRESSES = 1 << 16
-"""A large carrier's line for an area or province counts as incomplete if it has fewer IPv4 addresses than this. These
-carriers have millions in each province."""
+MIN_SHARE = 0.4
+"""A large carrier's line for an area or province counts as incomplete if its estimated share is lower. The estimate is
+rough: with a higher limit, more lines would count that are in fact nearly complete."""
 
 MAX_NAMED_LINES = 5
 """The maximum number of lines that are listed in one warning."""
@@ -29,12 +31,14 @@ _KINDS_WITH_LINES = (AccessDomain.kind, Pool.kind)
 
 def unmatched_lines(matched: Mapping[str, int]) -> Unmatched:
     """Built-in lines without addresses, and provinces of large carriers with few addresses; see LineTable.matched."""
-    counts = {code: matched.get(code) for code in catalogue()}
-    return {code: count for code, count in counts.items() if count is None or _is_sparse(code, count)}
-
-
-def _is_sparse(code: str, count: int) -> bool:
-    return count < MIN_ADDRESSES and any(ancestor in LARGE_CARRIERS for ancestor in ancestors(code))
+    shares = estimated_shares(matched)
+    unmatched: dict[str, int | None] = {}
+    for code in catalogue():
+        if code not in matched:
+            unmatched[code] = None
+        elif shares.get(code, 1.0) < MIN_SHARE:
+            unmatched[code] = round(100 * shares[code])
+    return unmatched
 
 
 def warn_of_unmatched(config: Config, unmatched: Unmatched, changed: Iterable[Key] | None = None) -> list[Problem]:
@@ -83,14 +87,16 @@ def _warnings(lines: Sequence[str], unmatched: Unmatched) -> Iterable[Reason]:
     sparse_lines = [code for code in lines if unmatched[code] is not None]
     if sparse_lines:
         named_lines = sparse_lines[:MAX_NAMED_LINES]
-        counts = tuple(Reason("line_addresses", line=code, count=unmatched[code]) for code in named_lines)
-        reason = Reason("lines_with_few_addresses", found=counts, more=_count_unnamed(sparse_lines))
+        shares = tuple(Reason("line_share", line=code, percent=unmatched[code]) for code in named_lines)
+        reason = Reason("lines_with_few_addresses", found=shares, more=_count_unnamed(sparse_lines))
         yield reason.with_remedy(_remedy(sparse_lines[0], unmatched))
 
 
 def _remedy(code: str, unmatched: Unmatched) -> Reason:
     """Suggests a wider line with addresses, if there is one, and an import of the missing networks."""
     wider = next((line for line in ancestors(code) if line not in unmatched and line != DEFAULT), None)
+    if unmatched[code] is not None:
+        return Reason("fetch_provinces", line=wider)
     narrower = next((line.code for line in catalogue().values() if line.parent == code), "")
     if wider:
         return Reason("add_wider_line", line=wider, name=narrower or code)

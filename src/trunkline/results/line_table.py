@@ -10,6 +10,12 @@ from trunkline.reasons.reason import Reason
 
 State = Literal["running", "done", "refused", "failed"]
 
+MAX_FILE_BYTES = 4 << 30
+"""The maximum size of an uploaded file."""
+
+FETCHED_PROVINCES = "ip2region-provinces"
+"""The name of the layer that `trunkline lines fetch-provinces` imports."""
+
 
 @dataclass(frozen=True)
 class LayerValue:
@@ -175,11 +181,20 @@ class LineCoverage:
 
 
 @dataclass(frozen=True)
+class KnownProvinces:
+    """The shares (0 to 1) of a carrier's IPv4 addresses and IPv6 /48 networks whose province is known."""
+
+    carrier: str
+    v4_share: float
+    v6_share: float
+
+
+@dataclass(frozen=True)
 class TableCoverage:
     """The coverage of each line, the largest first.
 
     `unknown_v4` and `unknown_v6` count the public IPv4 addresses and IPv6 /48 networks that match only `default`. Most
-    of the public IPv6 space is unassigned.
+    of the public IPv6 space is unassigned. `provinces` has the three large carriers, or only that of the given line.
     """
 
     version: str
@@ -188,6 +203,7 @@ class TableCoverage:
     unknown_v4: int
     unknown_v6: int
     lines: tuple[LineCoverage, ...]
+    provinces: tuple[KnownProvinces, ...] = ()
 
 
 @dataclass(frozen=True)

@@ -13,6 +13,7 @@ from rich.text import Text
 from rich.tree import Tree
 
 from trunkline.cli.commands.line_table_jobs import JOBS
+from trunkline.cli.commands.line_table_provinces import fetch_provinces, render_known_provinces
 from trunkline.cli.errors import TEST_FAILED
 from trunkline.cli.limited_file import read_limited
 from trunkline.cli.output import MAX_ROWS, Output, count, format_time, grid, more, table
@@ -50,7 +51,7 @@ def coverage(
     session: Session,
     line: Annotated[str | None, typer.Argument(help="Only this line, with those below it.")] = None,
 ) -> None:
-    """Show how much of the address space each line covers, and how much is unknown.
+    """Show how much of the address space each line covers, how much is unknown, and how much has a province.
 
     For example: trunkline lines coverage telecom
     """
@@ -154,6 +155,7 @@ def _render_coverage(result: TableCoverage, line: str | None) -> Output:
     unknown_v6_percent = 100 * result.unknown_v6 / result.v6
     v4_share = f"{unknown_v4_percent:.2f} % of the public IPv4 addresses"
     yield Text(f"unknown: {v4_share}, {unknown_v6_percent:.2f} % of IPv6, most of it unallocated")
+    yield from render_known_provinces(result)
 
 
 def _render_test(results: Sequence[TestedResolver]) -> Output:
@@ -287,6 +289,14 @@ def _names(line: CatalogueLine) -> list[str]:
 
 commands = create_group(
     "Show lines, which are sets of client networks, such as a carrier's; change the line table.",
-    {"tree": tree, "show": show_address, "coverage": coverage, "test": check_resolvers, "layers": layers, **JOBS},
+    {
+        "tree": tree,
+        "show": show_address,
+        "coverage": coverage,
+        "test": check_resolvers,
+        "layers": layers,
+        "fetch-provinces": fetch_provinces,
+        **JOBS,
+    },
     old_names={"compose": "rebuild", "agreement": "compare"},
 )

@@ -2,8 +2,6 @@
 
 from __future__ import annotations
 
-import gzip
-import shutil
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from datetime import date
 from enum import StrEnum
@@ -12,18 +10,16 @@ from pathlib import Path
 from tempfile import TemporaryDirectory
 from typing import Annotated
 
-import httpx
 import typer
 from rich.text import Text
 
+from trunkline.cli.downloads import download, unpacked
 from trunkline.cli.errors import TEST_FAILED
 from trunkline.cli.options import Reason as ReasonOption
 from trunkline.cli.output import MAX_ROWS, Output, count, more, table
 from trunkline.cli.progress import progress_bar
 from trunkline.cli.session import Command, Session
 from trunkline.client import Json, line_table
-from trunkline.errors import LayerRefused
-from trunkline.reasons.reason import Reason
 from trunkline.results.line_table import Difference, JobStatus, TableImpact, Used
 
 AS_NUMBERS_URL = "https://iptoasn.com/data/ip2asn-combined.tsv.gz"
@@ -82,12 +78,12 @@ def import_file(
 ) -> None:
     """Import a file into the line table. Its carriers, provinces and countries replace those of the built-in data.
 
-    For example: trunkline lines import ip2region.xdb --format xdb --name provinces
+    For example: trunkline lines import crawlers.txt --line baidu
     """
     name = name or line_table.layer_name(file)
     query = {"name": name, "format": format_, "line": line, "only": only or []}
-    query |= _change_options(dry_run, force, reason)
-    _follow(session, partial(line_table.import_file, session.client, file, query))
+    query |= change_options(dry_run, force, reason)
+    follow(session, partial(line_table.import_file, session.client, file, query))
 
 
 def update(
@@ -112,12 +108,12 @@ def update(
     url = from_url or default_urls.get(layer, "")
     if not from_file and not url:
         raise typer.BadParameter(f"--what {layer} needs --from-file or --from-url")
-    query = {"name": layer.value, "only": FIELDS_BY_LAYER[layer], **_change_options(dry_run, force, reason)}
+    query = {"name": layer.value, "only": FIELDS_BY_LAYER[layer], **change_options(dry_run, force, reason)}
     with TemporaryDirectory() as folder:
         with progress_bar() as progress:
             file = from_file or download(url, Path(folder), progress)
-        file = _unpacked(file, Path(folder))
-        _follow(session, partial(line_table.import_file, session.client, file, query))
+        file = unpacked(file, Path(folder))
+        follow(session, partial(line_table.import_file, session.client, file, query))
 
 
 def remove(
@@ -129,9 +125,9 @@ def remove(
 ) -> None:
     """Remove an imported layer from the line table.
 
-    For example: trunkline lines remove provinces
+    For example: trunkline lines remove crawlers
     """
-    _run(session, "DELETE", f"layers/{layer}", _change_options(dry_run, force, reason))
+    _run(session, "DELETE", f"layers/{layer}", change_options(dry_run, force, reason))
 
 
 def rebuild(session: Session, dry_run: DryRun = False, force: Force = False, reason: ReasonOption = "") -> None:
@@ -139,7 +135,7 @@ def rebuild(session: Session, dry_run: DryRun = False, force: Force = False, rea
 
     For example: trunkline lines rebuild --dry-run
     """
-    _run(session, "POST", "compose", _change_options(dry_run, force, reason))
+    _run(session, "POST", "compose", change_options(dry_run, force, reason))
 
 
 def rollback(session: Session, reason: ReasonOption = "") -> None:
@@ -175,57 +171,23 @@ def compare(session: Session, file: File, format_: Format = "", line: Line = "")
     session.print(result, _render_comparison(result))
 
 
-def _unpacked(file: Path, folder: Path) -> Path:
-    """Unpacks a compressed MaxMind database into the folder, and returns the new path.
-
-    The path of any other file is returned as it is, because nodes unpack compressed text files themselves.
-    """
-    if file.suffixes[-2:] != [".mmdb", ".gz"]:
-        return file
-    unpacked = folder / file.stem
-    with gzip.open(file) as source, unpacked.open("wb") as target:
-        shutil.copyfileobj(source, target)
-    return unpacked
-
-
-def _change_options(dry_run: bool, force: bool, reason: str) -> dict[str, Json]:
+def change_options(dry_run: bool, force: bool, reason: str) -> dict[str, Json]:
     """The query parameters that every change of the line table has."""
     return {"plan": dry_run, "anyway": force, "why": reason}
 
 
 def _run(session: Session, method: str, path: str, query: dict[str, Json]) -> None:
-    _follow(session, partial(line_table.run_job, session.client, method, path, query))
+    follow(session, partial(line_table.run_job, session.client, method, path, query))
 
 
-def _follow(session: Session, job: Callable[[line_table.Progress], JobStatus]) -> None:
-    """Shows the progress of a job, and then its result."""
+def follow(session: Session, job: Callable[[line_table.Progress], JobStatus]) -> JobStatus:
+    """Shows the progress of a job, and then its result. Exits if the safety checks fail."""
     with progress_bar() as progress:
         result = job(progress)
     session.print(result, _render_job(result))
     if result.state == "refused" or (result.plan and result.faults):
         raise typer.Exit(TEST_FAILED)
-
-
-DOWNLOAD_TIMEOUT = 60.0
-"""Seconds without any data after which a download fails."""
-
-
-def download(url: str, folder: Path, progress: line_table.Progress) -> Path:
-    """The downloaded file, in `folder`; raises LayerRefused."""
-    try:
-        path = folder / (Path(httpx.URL(url).path).name or "download")
-        with (
-            httpx.stream("GET", url, follow_redirects=True, timeout=DOWNLOAD_TIMEOUT) as response,
-            path.open("wb") as file,
-        ):
-            response.raise_for_status()
-            size = int(response.headers.get("content-length", 0))
-            for chunk in response.iter_bytes():
-                file.write(chunk)
-                progress("downloading", response.num_bytes_downloaded, size)
-    except (httpx.HTTPError, httpx.InvalidURL, OSError) as error:
-        raise LayerRefused(url, Reason("download_failed", error=str(error))) from None
-    return path
+    return result
 
 
 MAX_DIFFERENCES = 5

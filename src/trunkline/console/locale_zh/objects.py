@@ -270,6 +270,9 @@ WORDS = {
     "not used: higher layers take precedence": "未采用：上层数据优先",
     "Coverage": "线路覆盖",
     "{share} of the public IPv4 addresses are only on the default line.": "{share} 的公网 IPv4 地址只属于全局默认线路。",
+    "{carrier}: the province is known for {v4} of IPv4 and {v6} of IPv6.": (
+        "{carrier}：{v4} 的 IPv4 地址和 {v6} 的 IPv6 地址能识别省份。"
+    ),
     "Search lines": "搜索线路",
     "Share of IPv4": "IPv4 占比",
     "IPv4 addresses": "IPv4 地址数",

@@ -151,6 +151,14 @@ class Coverage:
             default_share = share(coverage.unknown_v4, coverage.v4)
             note = t("{share} of the public IPv4 addresses are only on the default line.", share=default_share)
             Text("p", note, "quiet")
+            for known in coverage.provinces:
+                note = t(
+                    "{carrier}: the province is known for {v4} of IPv4 and {v6} of IPv6.",
+                    carrier=t.line(known.carrier),
+                    v4=share(known.v4_share, 1),
+                    v6=share(known.v6_share, 1),
+                )
+                Text("p", note, "quiet")
             self._search = search_input(t("Search lines"), self._apply_search, search_text)
             titles = t("Line"), t("Share of IPv4"), t("IPv4 addresses"), t("IPv6 /48 networks")
             self._body = draw_table(titles, name=t("Coverage"), numbers=titles[-2:])

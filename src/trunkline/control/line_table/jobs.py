@@ -16,13 +16,10 @@ from trunkline.line_tables.jobs import Job, JobRequest, JobResult
 from trunkline.line_tables.tables import LoadedTable
 from trunkline.node.node import Node
 from trunkline.reasons.reason import Reason, reason_of
-from trunkline.results.line_table import JobStatus, State
+from trunkline.results.line_table import MAX_FILE_BYTES, JobStatus, State
 from trunkline.runtime.logs import log
 from trunkline.steering.choose import configured_lines
 from trunkline.store.contract import TABLE, LogEntry
-
-MAX_FILE_BYTES = 4 << 30
-"""The maximum size of an uploaded file."""
 
 _running_tasks: set[asyncio.Task[None]] = set()
 """The tasks of running jobs. The event loop keeps only weak references to tasks."""

@@ -10,15 +10,17 @@ from datetime import date
 from trunkline.control.lookup import line_code, read_parameter
 from trunkline.documents.config import Config
 from trunkline.line_tables.tables import LineTables
-from trunkline.lines.catalogue import DEFAULT, ancestors, canonical, find_line
+from trunkline.lines.catalogue import DEFAULT, LARGE_CARRIERS, ancestors, canonical, find_line
 from trunkline.lines.compose import SPECIAL, LayerMatch, explain_layers
-from trunkline.lines.coverage import AddressCount
+from trunkline.lines.coverage import AddressCount, Coverage
 from trunkline.lines.custom_lines import networks_of, top_layer_with_asns
 from trunkline.lines.known_resolvers import KnownResolver, check_resolvers
 from trunkline.lines.layer import LINE_FIELDS, Facts, Layer, Source
 from trunkline.lines.networks import IPAddress, parse_address, parse_network, to_address
+from trunkline.lines.province_shares import carrier_shares
 from trunkline.results.line_table import (
     ClientLines,
+    KnownProvinces,
     LayerStatus,
     LayerValue,
     LineCoverage,
@@ -69,7 +71,24 @@ def table_coverage(state: EngineState, line: str | None = None) -> TableCoverage
         rows.append(_line_coverage(top_line, AddressCount()))
     rows.sort(key=lambda row: (row.line != top_line, -row.v4, -row.v6, row.line))  # `top_line` first, then the largest
     return TableCoverage(
-        compiler.table.version, coverage.v4, coverage.v6, coverage.unknown_v4, coverage.unknown_v6, tuple(rows)
+        compiler.table.version,
+        coverage.v4,
+        coverage.v6,
+        coverage.unknown_v4,
+        coverage.unknown_v6,
+        tuple(rows),
+        _known_provinces(coverage, top_line),
+    )
+
+
+def _known_provinces(coverage: Coverage, top_line: str) -> tuple[KnownProvinces, ...]:
+    """The shares of all large carriers for `default`; otherwise of the large carrier that the line belongs to."""
+    v4_shares = carrier_shares({code: count.v4 for code, count in coverage.lines.items()})
+    v6_shares = carrier_shares({code: count.v6 for code, count in coverage.lines.items()})
+    return tuple(
+        KnownProvinces(carrier, v4_shares.get(carrier, 0.0), v6_shares.get(carrier, 0.0))
+        for carrier in LARGE_CARRIERS
+        if top_line in (DEFAULT, carrier) or carrier in ancestors(top_line)
     )
 
 

@@ -20,6 +20,7 @@ from trunkline.impact.gaps.installation import (
 )
 from trunkline.reasons.reason import Reason
 from trunkline.reasons.shell import shell_arguments, shell_word
+from trunkline.results.line_table import FETCHED_PROVINCES
 from trunkline.results.nodes import NodeRole
 
 NOTICE_DAYS = 30
@@ -121,6 +122,8 @@ def old_line_table(installation: Installation) -> Findings:
 
 
 def _update_command(layer: TableLayer) -> str:
+    if layer.name == FETCHED_PROVINCES:
+        return "trunkline lines fetch-provinces"
     if layer.is_imported:
         return f"trunkline lines import FILE --name={shell_word(layer.name)}"
     source = " --from-file FILE" if layer.name == "country" else ""  # that layer has no download

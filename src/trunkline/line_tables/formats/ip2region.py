@@ -2,13 +2,12 @@
 
 A file consists of:
 
-    header          little endian: u16 version, u16 policy, u32 build time, u32 offset of the first entry,
-                    u32 offset of the last entry, u16 address family (4 or 6), …
+    header          see `xdb_header.py`
     vector index    256 × 256 × 8 bytes, for lookups; not used here
     texts           UTF-8
     entries         first and last address (u32; 16 bytes big endian for IPv6), u16 text length, u32 text offset
 
-A file of version 2 is always IPv4. In version 3, the header gives the address family.
+The files for IPv4 and IPv6 may be joined, as by `cat`. Offsets then count from the start of each part.
 
 The texts have three layouts. A field that is `0` or empty means "unknown". Files that users build themselves can have
 more fields at the end.
@@ -20,7 +19,6 @@ more fields at the end.
 
 from __future__ import annotations
 
-import struct
 from collections.abc import Iterator
 from functools import lru_cache, partial
 from mmap import ACCESS_READ, mmap
@@ -29,14 +27,10 @@ from pathlib import Path
 from trunkline.errors import LayerRefused
 from trunkline.line_tables.formats.format import MAX_ROWS, Format, ImportOptions, Progress
 from trunkline.line_tables.formats.names import SEPARATE_REGIONS, country_code, owner_facts, region_codes
+from trunkline.line_tables.xdb_header import ENTRY_BY_FAMILY, HEADER_BYTES, XdbHeader, read_xdb_header
 from trunkline.lines.layer import Facts, Row, merge_adjacent
 from trunkline.reasons.reason import Reason, reason_of
 
-_HEADER = struct.Struct("<HHIIIHH")
-_TEXTS_OFFSET = 256 + 256 * 256 * 8
-"""Offset of the first text: it follows the header and the vector index."""
-
-_ENTRY_BY_BITS = {32: struct.Struct("<IIHI"), 128: struct.Struct("<16s16sHI")}
 _MAX_TEXT_BYTES = 2048
 """The maximum length of the text of a range."""
 
@@ -57,70 +51,72 @@ def read_xdb(path: Path, options: ImportOptions, progress: Progress) -> Iterator
 
 def looks_like_xdb(head: bytes, tail: bytes) -> bool:
     """Whether an uncompressed file begins with a valid header."""
+    return bool(tail) and _has_header(head)
+
+
+def _has_header(head: bytes) -> bool:
     try:
-        return bool(tail and _locate_entries(head))
+        read_xdb_header(head)
     except ValueError:
         return False
-
-
-def _locate_entries(content: mmap | bytes) -> tuple[int, int, int]:
-    """Reads the header. Returns (32 or 128 bits, offset of the first entry, offset after the last entry)."""
-    if len(content) < _HEADER.size:
-        raise ValueError(Reason("xdb_header_incomplete"))
-    version, _policy, _built_at, first_offset, last_offset, family, _width = _HEADER.unpack_from(content)
-    if version == 2:
-        family = 4
-    bits = {4: 32, 6: 128}.get(family)
-    if version not in (2, 3) or bits is None:
-        raise ValueError(Reason("xdb_version_unknown"))
-    entry_size = _ENTRY_BY_BITS[bits].size
-    are_in_order = _TEXTS_OFFSET <= first_offset <= last_offset
-    has_whole_entries = (last_offset - first_offset) % entry_size == 0
-    if not (are_in_order and has_whole_entries):
-        raise ValueError(Reason("xdb_header_offsets"))
-    return bits, first_offset, last_offset + entry_size
+    return True
 
 
 def _rows(content: mmap, progress: Progress) -> Iterator[Row]:
-    bits, begin, end = _locate_entries(content)
-    if end > len(content):
-        raise ValueError(Reason("import_incomplete"))
-    if (end - begin) // _ENTRY_BY_BITS[bits].size > MAX_ROWS:
+    parts = list(_parts(content))
+    row_count = sum((header.end - header.begin) // ENTRY_BY_FAMILY[header.family].size for _, header in parts)
+    if row_count > MAX_ROWS:
         raise ValueError(Reason("xdb_too_many_rows", count=MAX_ROWS))
-    facts_at = lru_cache(maxsize=1 << 17)(partial(_facts_at, content))
-    lowest_allowed = 0
-    for first, last, length, offset in _ranges(content, bits, begin, end, progress):
-        if not lowest_allowed <= first <= last:
-            raise ValueError(Reason("xdb_not_sorted"))
-        lowest_allowed = last + 1
-        yield bits, first, last, facts_at(offset, length)
+    for start, header in parts:
+        bits = 32 if header.family == 4 else 128
+        facts_at = lru_cache(maxsize=1 << 17)(partial(_facts_at, content, start, header.end))
+        lowest_allowed = 0
+        for first, last, length, offset in _ranges(content, start, header, progress):
+            if not lowest_allowed <= first <= last:
+                raise ValueError(Reason("xdb_not_sorted"))
+            lowest_allowed = last + 1
+            yield bits, first, last, facts_at(offset, length)
 
 
-def _ranges(content: mmap, bits: int, begin: int, end: int, progress: Progress) -> Iterator[tuple[int, int, int, int]]:
+def _parts(content: mmap) -> Iterator[tuple[int, XdbHeader]]:
+    """The offset and the header of each database in the file. Other bytes after a database are ignored."""
+    start = 0
+    while start == 0 or _has_header(content[start : start + HEADER_BYTES]):
+        header = read_xdb_header(content[start : start + HEADER_BYTES])
+        if start + header.end > len(content):
+            raise ValueError(Reason("import_incomplete"))
+        yield start, header
+        start += header.end
+
+
+def _ranges(content: mmap, start: int, header: XdbHeader, progress: Progress) -> Iterator[tuple[int, int, int, int]]:
     """(first address, last address, length of the text, offset of the text) of each entry."""
-    entry = _ENTRY_BY_BITS[bits]
-    part_size = _ENTRIES_PER_READ * entry.size
-    for position in range(begin, end, part_size):
+    entry = ENTRY_BY_FAMILY[header.family]
+    is_ipv4 = header.family == 4
+    block_size = _ENTRIES_PER_READ * entry.size
+    end = start + header.end
+    for position in range(start + header.begin, end, block_size):
         progress(position, len(content))
-        part = content[position : min(end, position + part_size)]
-        for first, last, length, offset in entry.iter_unpack(part):
-            if bits == 32:
+        block = content[position : min(end, position + block_size)]
+        for first, last, length, offset in entry.iter_unpack(block):
+            if is_ipv4:
                 yield first, last, length, offset
             else:
                 yield int.from_bytes(first, "big"), int.from_bytes(last, "big"), length, offset
 
 
-def _facts_at(content: mmap, offset: int, length: int) -> Facts:
-    if length > _MAX_TEXT_BYTES or offset + length > len(content):
+def _facts_at(content: mmap, start: int, size: int, offset: int, length: int) -> Facts:
+    """The facts in a text of the database that begins at `start` and has `size` bytes."""
+    if length > _MAX_TEXT_BYTES or offset + length > size:
         raise ValueError(Reason("xdb_text_offset"))
-    return facts_of_region(content[offset : offset + length].decode())
+    position = start + offset
+    return facts_of_region(content[position : position + length].decode())
 
 
 def xdb_built_at(path: Path) -> float:
-    """The time in the header."""
+    """The time in the first header."""
     with path.open("rb") as file:
-        _version, _policy, built_at, *_ = _HEADER.unpack(file.read(_HEADER.size))
-    return float(built_at)
+        return float(read_xdb_header(file.read(HEADER_BYTES)).built_at)
 
 
 FORMAT = Format("xdb", "ip2region, *.xdb", looks_like_xdb, read_xdb, xdb_built_at)

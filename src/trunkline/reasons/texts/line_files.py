@@ -24,6 +24,19 @@ TEXTS = {
     ),
     "import_unreadable": Text("it cannot be read: {error}", "无法读取：{error}"),
     "import_without_facts": Text("it has no carriers or countries", "文件中没有运营商或国家信息"),
+    "import_without_provinces": Text(
+        "it has no provinces of mainland China for IPv{family} | use the files that ip2region publishes",
+        "文件中没有中国内地 IPv{family} 地址的省份 | 请使用 ip2region 发布的文件",
+    ),
+    "xdb_family_twice": Text(
+        "it is for IPv{family}, like {file} | give one file for IPv4 and one for IPv6",
+        "该文件和 {file} 都是 IPv{family} 的 | 请为 IPv4 和 IPv6 各指定一个文件",
+    ),
+    "xdb_family_missing": Text(
+        "the provinces for IPv{family} that were fetched earlier would be lost | "
+        "give the files for both IPv4 and IPv6, or add --force",
+        "之前获取的 IPv{family} 省份数据将会丢失 | 请同时指定 IPv4 和 IPv6 的文件，或加上 --force",
+    ),
     "import_extra_words": Text("expected only a network and a line code", "每行只能有一个网段和一个线路代码"),
     "import_no_line_code": Text(
         "this network has no line code: set the line of the whole list (--line)",
@@ -55,6 +68,11 @@ TEXTS = {
     "xdb_header_offsets": Text("its header has invalid offsets", "文件头中的偏移量无效"),
     "import_incomplete": Text("it is incomplete", "文件不完整"),
     "xdb_too_many_rows": Text("more than {count:,} rows", "超过 {count:,} 条记录"),
+    "xdb_trailing_data": Text("it has more data after its end", "文件结束后还有多余的数据"),
+    "give_xdb_files": Text(
+        "give ip2region_v4.xdb and ip2region_v6.xdb themselves, each as a whole, unpacked file",
+        "请直接指定 ip2region_v4.xdb 和 ip2region_v6.xdb，各为一个完整且未压缩的文件",
+    ),
     "xdb_not_sorted": Text("its addresses are not in ascending order", "地址未按升序排列"),
     "xdb_text_offset": Text("it has an invalid text offset", "文本偏移量无效"),
     "import_too_few_fields": Text("this row has fewer than three fields", "这一行少于三个字段"),

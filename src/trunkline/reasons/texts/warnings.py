@@ -196,10 +196,15 @@ TEXTS = {
         "线路表中没有{lines:、}[和另外 {more} 条]线路的地址，因此不会匹配任何用户",
     ),
     "lines_with_few_addresses": Text(
-        "the line table has few IPv4 addresses for {found:, }[ and {more} more]",
-        "线路表中这些线路的 IPv4 地址很少：{found:、}[，另有 {more} 条]",
+        "the line table lacks the province of many IPv4 addresses, so by estimate "
+        "only a part of the clients match {found:, }[ and {more} more]",
+        "线路表缺少许多 IPv4 地址的省份，估计只有部分用户能匹配这些线路：{found:、}[，另有 {more} 条]",
     ),
-    "line_addresses": Text("{line} ({count:,})", "{line}（{count:,}）"),
+    "line_share": Text("{line} ({percent} %)", "{line}（{percent}%）"),
+    "fetch_provinces": Text(
+        "[add the wider line {line}, or ]fetch more provinces: `trunkline lines fetch-provinces`",
+        "请[添加上级线路 {line}，或]获取更多省份数据：`trunkline lines fetch-provinces`",
+    ),
     "import_networks": Text(
         "import networks: `trunkline lines import FILE --line {name}`",
         "请导入网段：`trunkline lines import FILE --line {name}`",

@@ -1,0 +1,57 @@
+"""Downloads and unpacks files for the line table, up to the size that nodes accept."""
+
+from __future__ import annotations
+
+import gzip
+import zlib
+from pathlib import Path
+from tempfile import mkdtemp
+
+import httpx
+
+from trunkline.client.line_table import CHUNK_BYTES, Progress, check_size
+from trunkline.errors import LayerRefused
+from trunkline.reasons.reason import Reason
+
+DOWNLOAD_TIMEOUT = 60.0
+"""Seconds without any data after which a download fails."""
+
+
+def download(url: str, folder: Path, progress: Progress) -> Path:
+    """The downloaded file, in a new folder within `folder`; raises LayerRefused."""
+    try:
+        path = Path(mkdtemp(dir=folder)) / (Path(httpx.URL(url).path).name or "download")
+        with (
+            httpx.stream("GET", url, follow_redirects=True, timeout=DOWNLOAD_TIMEOUT) as response,
+            path.open("wb") as file,
+        ):
+            if not response.is_success:
+                status = f"HTTP {response.status_code} {response.reason_phrase}".rstrip()
+                raise LayerRefused(url, Reason("download_failed", error=status))
+            size = int(response.headers.get("content-length", 0))
+            check_size(url, size)
+            for chunk in response.iter_bytes():
+                file.write(chunk)
+                check_size(url, file.tell())
+                progress("downloading", response.num_bytes_downloaded, size)
+    except (httpx.HTTPError, httpx.InvalidURL, OSError) as error:
+        raise LayerRefused(url, Reason("download_failed", error=str(error))) from None
+    return path
+
+
+def unpacked(file: Path, folder: Path) -> Path:
+    """Unpacks a compressed MaxMind database into the folder, and returns the new path; raises LayerRefused.
+
+    The path of any other file is returned as it is, because nodes unpack compressed text files themselves.
+    """
+    if file.suffixes[-2:] != [".mmdb", ".gz"]:
+        return file
+    path = folder / file.stem
+    try:
+        with gzip.open(file) as source, path.open("wb") as target:
+            while chunk := source.read(CHUNK_BYTES):
+                target.write(chunk)
+                check_size(file.name, target.tell())
+    except (OSError, EOFError, zlib.error) as error:
+        raise LayerRefused(file.name, Reason("import_unreadable", error=str(error))) from None
+    return path
