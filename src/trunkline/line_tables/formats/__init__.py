@@ -2,9 +2,10 @@
 
 The result is a sequence of rows. Each has a range of addresses and its "facts": carrier, province, country and so on.
 
-    format    the definition of a file format
-    names     finds carriers, cloud vendors, countries and provinces by name, code or AS number
-    text      the parts that the text formats have in common
+    format       the definition of a file format
+    list_syntax  finds the networks in the lists of other programs
+    names        finds carriers, cloud vendors, countries and provinces by name, code or AS number
+    text         the parts that the text formats have in common
 
 The other modules are the formats: cidr, ip2region, ip_location_db, iptoasn and mmdb.
 

@@ -11,10 +11,10 @@ from difflib import get_close_matches
 from functools import cache, lru_cache
 from itertools import chain
 from pathlib import Path
-from unicodedata import normalize
 
 from trunkline.errors import LayerRefused
 from trunkline.line_tables.formats.format import Format, ImportOptions, Progress
+from trunkline.line_tables.formats.list_syntax import NAMED_LIST, ListSyntax, is_network
 from trunkline.line_tables.formats.text import (
     HostBits,
     first_line,
@@ -101,7 +101,7 @@ def _header(path: Path) -> str | None:
     """The header row of a table; None if the first row has a network or begins a named list."""
     head, _ = sample(path)
     text = first_line(head)
-    return None if _DIGIT_OR_DOUBLE_COLON.search(text) or _NAMED_LIST.match(text) else text
+    return None if _DIGIT_OR_DOUBLE_COLON.search(text) or NAMED_LIST.match(text) else text
 
 
 def _is_prefix_length(words: list[str], length: str) -> bool:
@@ -247,143 +247,6 @@ def _facts_by_line() -> Mapping[str, Facts]:
         code = country_line(iso)
         facts[code] = Facts(country=iso, evidence=code)
     return facts
-
-
-_SEPARATORS = re.compile(r"""[\s,;|"'{}=\u3001\u3002]+""")  # the escapes are the Chinese comma and full stop
-_COMMENT = re.compile(
-    r"""
-    \# | //                   # anywhere in a row
-    | ^\s*```                 # a code fence of Markdown
-    | ^\s*;                   # at the start of a row
-    | ^\s*!(?!.*\d[.:])       # at the start of a row, unless an address follows: then the ! excludes that address
-    """,
-    re.VERBOSE,
-)
-"""Matches the start of a comment that extends to the end of the row."""
-_BLOCK_COMMENT = re.compile(r"/\*.*?\*/")
-_RANGE_DASH = re.compile(r"(?<=\S)\s+-\s+|\s*[~\u2013\u2014]\s*")  # " - ", a tilde, an en dash or an em dash
-_BULLET = re.compile(r"^\s*-\s+")
-_NETWORK = re.compile(r"[0-9a-fA-F]*[.:][0-9a-fA-F.:/-]*")
-
-_NAMED_LIST = re.compile(
-    r"""
-    \s*
-    (?:
-        (?:ip\s+|ipv6\s+)?
-        (?:
-            acl                               # BIND, Squid
-            | define | set                    # nftables
-            | object-group\s+network          # Cisco
-            | prefix-list                     # Cisco
-            | access-list(?:\s+standard)?     # Cisco
-            | add(?!\s+\w+=)                  # ipset
-        )
-        \s+
-        | add\s.*\blist=                      # RouterOS
-    )
-    "?(?P<name>[\w.-]+)
-    """,
-    re.VERBOSE,
-)
-"""Matches a statement that names a list, in the configuration of a name server, firewall or router."""
-
-_FAMILY_SUFFIX = re.compile(r"[-_]?(?:ip)?v?(?<!\d)[46]$")
-"""The suffix that distinguishes the IPv4 and IPv6 versions of a list, as in telecom_v4 and telecom6."""
-
-_STATEMENT_KEYWORDS = {
-    *("acl", "geo", "allow", "default", "ranges", "set_real_ip_from"),  # BIND, nginx, Squid
-    *("add", "create", "table", "set", "define", "type", "typeof", "flags", "interval", "auto-merge", "elements"),
-    *("ip", "ipv6", "/ip", "/ipv6", "access-list", "prefix-list", "permit"),  # Cisco, RouterOS
-    *("object-group", "network-object", "network", "remark"),
-    *("ip-cidr", "ip-cidr6", "payload:"),  # rules of proxies
-}
-"""The first words of configuration statements. From a row that begins with such a word, only the networks are used."""
-
-_EXCLUDING_WORDS = {
-    *("deny", "drop", "reject", "del", "delete", "destroy"),  # actions
-    *("no", "not", "!", "except", "exclude"),  # negations
-    *("route", "via"),  # routing tables
-}
-"""Words which mean that the networks in their row are not part of the list."""
-
-
-class ListSyntax:
-    """Extracts the networks from the rows of one file, which may be the configuration of another program."""
-
-    def __init__(self) -> None:
-        self._in_comment = False
-        self._current_list = ""
-        self._list_with_networks = ""
-
-    def words(self, text: str) -> list[str]:
-        """The networks in a row, and its line code if it has one. Raises ValueError if the row excludes networks."""
-        if not text.isascii():
-            text = normalize("NFKC", text)
-        text = self._without_block_comments(text)
-        text = _COMMENT.split(text, maxsplit=1)[0]
-        if named_list := _NAMED_LIST.match(text):
-            self._current_list = named_list["name"]
-        statement, brace, elements = text.rpartition("{")
-        if brace:
-            words = _words_of_statement(_words(statement)) + _words(elements)
-        else:
-            words = _words_of_statement(_words(text))
-        if any(map(is_network, words)):
-            self._refuse_another_list()
-        return words
-
-    def _refuse_another_list(self) -> None:
-        """Raises ValueError if a second list has networks, because two lists usually belong to different carriers."""
-        earlier = self._list_with_networks
-        current = self._current_list
-        if earlier and _FAMILY_SUFFIX.sub("", current) != _FAMILY_SUFFIX.sub("", earlier):
-            raise ValueError(Reason("import_several_lists", first=earlier, second=current))
-        self._list_with_networks = current
-
-    def _without_block_comments(self, text: str) -> str:
-        """The row without comments between /* and */. A comment may have begun in an earlier row."""
-        if self._in_comment:
-            self._in_comment = "*/" not in text
-            _, _, text = text.partition("*/")
-        if "/*" not in text:
-            return text
-        text = _BLOCK_COMMENT.sub(" ", text)
-        self._in_comment = "/*" in text
-        before_comment, _, _ = text.partition("/*")
-        return before_comment
-
-
-def is_network(word: str) -> bool:
-    """Whether a word has the form of a network, an address or a range, possibly an invalid one."""
-    return _NETWORK.fullmatch(word) is not None
-
-
-def _words(text: str) -> list[str]:
-    text = _BULLET.sub("", text)
-    text = _RANGE_DASH.sub("-", text)
-    text = text.replace("!", " ! ")
-    words = [word.strip("[]()") for word in _SEPARATORS.split(text)]
-    return [word for word in words if word]
-
-
-def _words_of_statement(words: list[str]) -> list[str]:
-    """Returns the networks of a configuration statement, or all words of any other row.
-
-    A statement begins with a keyword, or with the number of an entry and then a keyword. Raises ValueError if the
-    words exclude networks from the list.
-    """
-    if not words:
-        return []
-    lower_words = [word.lower() for word in words]
-    networks = [word for word in words if is_network(word)]
-    if networks:
-        words_before_networks = lower_words[: words.index(networks[0])]
-        if _EXCLUDING_WORDS.intersection(words_before_networks):
-            raise ValueError(Reason("import_excluded_network"))
-    leading_words = lower_words[:2] if lower_words[0].isdecimal() else lower_words[:1]
-    starts_with_keyword = bool(_STATEMENT_KEYWORDS.intersection(leading_words))
-    is_statement = starts_with_keyword or lower_words[0] in _EXCLUDING_WORDS
-    return networks if is_statement else words
 
 
 FORMAT = Format("cidr", "networks of one line, or each with a line's code", looks_like_cidr, read_cidr)
