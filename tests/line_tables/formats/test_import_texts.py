@@ -55,6 +55,13 @@ LISTS = {
     "BIND": 'acl "CNC" {\n\t1.24.0.0/13;\n\t/* 9.0.0.0/8; */ 1.56.0.0/13; // new\n};',
     "BIND in one line": "acl cnc2 { 1.24.0.0/13; 1.56.0.0/13; };",
     "comment of several lines": "1.24.0.0/13\n/* old:\n9.0.0.0/8\n*/ 1.56.0.0/13",
+    "BIND with short prefixes": "acl cnc {\n1.24/13; 1.56.0/13;\n};",
+    "ipset in a shell": "ipset create cnc hash:net\nipset flush cnc\n"
+    "ipset add cnc 1.24.0.0/13\nipset add cnc 1.56.0.0/13",
+    "RouterOS that ignores errors": "/ip firewall address-list\nremove [find list=CNC]\n"
+    ':do { add address=1.24.0.0/13 list=CNC comment="was 9.0.0.0/8" } on-error={}\n'
+    ":do { add address=1.56.0.0/13 list=CNC comment=v1.0 } on-error={}",
+    "header with a digit": "IPv4,line\n1.24.0.0/13,telecom\n1.56.0.0/13,telecom",
     "nginx allow": "allow 1.24.0.0/13;\nallow 1.56.0.0/13;\ndeny all;",
     "nginx geo": "geo $unicom {\n  default 0;\n  1.24.0.0/13 1;\n  1.56.0.0/13 1;\n}",
     "ipset": "create cnc hash:net family inet hashsize 1024 maxelem 65536\nadd cnc 1.24.0.0/13\nadd cnc 1.56.0.0/13",
@@ -113,12 +120,14 @@ REFUSED = {
     ("cidr", "!1.0.0.0/24;"): "given:2: only networks that belong to the list",
     ("cidr", "deny 1.0.0.0/24;"): "given:2: only networks that belong to the list",
     ("cidr", "ip route 1.0.0.0 255.255.255.0 192.0.2.1"): "given:2: only networks that belong to the list",
-    ("cidr", "1.0.0.0/24,telecom,No 7"): "given:2: expected only a network and a line code",
+    ("cidr", "1.0.0.0/24,telecom,Guangdong"): "given:2: expected only a network and a line code",
+    ("cidr", "1.0.0.0/24,telecom,1.0.2.0/24,unicom"): "given:2: expected only a network and a line code",
+    ("cidr", "/ip firewall address-list remove [find address=1.0.0.0/24]"): "given:2: only networks that belong",
     ("cidr", "1.0.0.1 24"): "given:2: 24 is not a built-in line",
-    ("cidr", "localnets;"): "given:2: not an IP address",
+    ("cidr", "another_acl;"): "given:2: not an IP address",
     ("cidr", "acl x { 1.0.0.0/24; other; };"): "given:2: ",
     ("cidr", "hello world"): "given:2: not an IP address: hello world",
-    ("cidr", "1.0.0.0/24 telecom 3"): "given:2: expected only a network and a line code",
+    ("cidr", "1.0.0.0/24 telecom unicom"): "given:2: expected only a network and a line code",
     ("cidr", "1.0.0.0/24 oversea"): "given:2: oversea combines narrower lines",
     ("iptoasn", "1.0.0.0\t1.0.0.255"): "given:2: this row does not have five fields",
     ("iptoasn", "1.0.0.0\t1.0.0.255\tx\tCN\tx"): "given:2: not an AS number",
@@ -164,6 +173,8 @@ def test_lists_of_other_programs_are_read(program: str, tmp_path: Path) -> None:
         'acl "CNC" {\n1.24.0.0/13;\n};\nacl "CTC" {\n1.56.0.0/13;\n};',
         "acl CNC { 1.24.0.0/13; };\nacl CTC { 1.56.0.0/13; };",
         "add CNC 1.24.0.0/13\nadd CTC 1.56.0.0/13",
+        "ipset add CNC 1.24.0.0/13\nipset add CTC 1.56.0.0/13",
+        ":do { add list=CNC address=1.24.0.0/13 } on-error={}\n/ip firewall address-list add list=CTC address=1.56.0.0",
         "add list=CNC address=1.24.0.0/13\nadd address=1.56.0.0/13 list=CTC",
         "ip prefix-list CNC permit 1.24.0.0/13\nip prefix-list CTC permit 1.56.0.0/13",
         "define CNC = { 1.24.0.0/13 }\ndefine CTC = { 1.56.0.0/13 }",
@@ -173,6 +184,32 @@ def test_lists_of_several_carriers_are_not_imported_as_one(text: str, tmp_path: 
     path = write_text(tmp_path / "given", text)
     with pytest.raises(LayerRefused, match="several lists, CNC and CTC: import each from its own file"):
         list(rows(path, "cidr", ImportOptions("unicom")))
+
+
+@pytest.mark.parametrize(
+    ("text", "skipped"),
+    [
+        ('acl "telecom" {\n  localhost;\n  1.0.0.0/24;\n};', "`localhost`"),
+        ('acl ct { !key "b"; key a; localnets; 1.0.0.0/24; none; };', '`!key "b"`, `key a`, `localnets`, `none`'),
+        ("any;\n1.0.0.0/24;", "`any`"),
+        ("network,line,remark\n1.0.0.0/24,telecom,new", "`new`"),
+        ("network,comment\n1.0.0.0/24,was unicom, like 9.0.0.0/8", "`was unicom like 9.0.0.0/8`"),
+        ('Note,First,Last\n# old,9.0.0.0,9.0.0.255\n"a, b",1.0.0.0,1.0.0.255', "`a, b`"),
+        ("网段\uff0c备注\n1.0.0.0/24\uff0c北京", "`北京`"),
+        ("1.0.0.0-1.0.0.255 telecom No 7", "`No 7`"),
+        ('/log info "IPv4 of 12:00:00"\nadd list=ct address=1.0.0.0/24', '`/log info "IPv4 of 12:00:00"`'),
+        ("echo done\nadd ct 1.0.0.0/24\necho 9.0.0.0/8", "`echo done`, `echo 9.0.0.0/8`"),
+        ("add address=9.0.0.0/8 disabled=yes\nadd address=1.0.0.0/24", "`add address=9.0.0.0/8 disabled=yes`"),
+        ("access-list 7 remark 9.0.0.0/8\naccess-list 7 permit 1.0.0.0 0.0.0.255", "`access-list 7 remark 9.0.0.0/8`"),
+    ],
+    ids=ascii,
+)
+def test_what_is_not_part_of_a_list_is_skipped_with_a_notice(text: str, skipped: str, tmp_path: Path) -> None:
+    path = write_text(tmp_path / "given", text)
+    options = ImportOptions("telecom")
+    assert sniff(path).name == "cidr"
+    assert by_range(rows(path, "cidr", options)) == {NETWORK: TELECOM}
+    assert options.notices[-1].endswith(f"not among the list's networks, such as {skipped}")
 
 
 def test_a_number_after_an_address_can_be_a_flag(tmp_path: Path) -> None:

@@ -5,16 +5,19 @@ In this module, a "line" is a set of clients such as `telecom`. A line of the fi
 
 from __future__ import annotations
 
+import csv
 import re
 from collections.abc import Iterator, Mapping
 from difflib import get_close_matches
 from functools import cache, lru_cache
 from itertools import chain
 from pathlib import Path
+from unicodedata import normalize
 
 from trunkline.errors import LayerRefused
 from trunkline.line_tables.formats.format import Format, ImportOptions, Progress
-from trunkline.line_tables.formats.list_syntax import NAMED_LIST, ListSyntax, is_network
+from trunkline.line_tables.formats.list_syntax import NAMED_LIST, ListSyntax, is_network, is_skipped
+from trunkline.line_tables.formats.names import province_code
 from trunkline.line_tables.formats.text import (
     HostBits,
     first_line,
@@ -39,13 +42,17 @@ from trunkline.lines.catalogue import (
 from trunkline.lines.layer import NO_FACTS, Facts, Row
 from trunkline.reasons.reason import Reason, reason_of
 
-_DIGIT_OR_DOUBLE_COLON = re.compile(r"\d|::")
-"""Every network contains a digit or `::`. The header of a table, such as `network,line`, contains neither."""
+_DIGIT_OR_DOUBLE_COLON = re.compile(r"(?<![vV])\d|::")
+"""Every network contains a digit or `::`. The header of a table has neither, except in a word such as IPv4."""
 _LIKE_NETWORK = re.compile(r"\d\.\d+\.\d|[0-9a-fA-F]:.*:|::")
 _MASK = re.compile(r"(255|0)(\.\d{1,3}){3}")
 _PREFIX_OR_RANGE_MARK = re.compile("[/-]")
 _MEMBERSHIP_FLAGS = ("1", "yes", "on", "true")
 """Values that may follow a network in place of a line code, and say only that the network is in the list."""
+
+_REMARK_HEADING = re.compile(r"(remark|comment|note|description|desc|memo)s?|备注|说明|描述|注释", re.IGNORECASE)
+_DELIMITERS = "\t,;|"
+_MAX_SKIPPED_EXAMPLES = 5
 
 
 def read_cidr(path: Path, options: ImportOptions, progress: Progress) -> Iterator[Row]:
@@ -54,15 +61,9 @@ def read_cidr(path: Path, options: ImportOptions, progress: Progress) -> Iterato
         default_facts = facts_of_line(options.line) if options.line else NO_FACTS
     except ValueError as error:
         raise LayerRefused(path.name, reason_of(error)) from error
-    parser = _RowParser(default_facts)
-    header = _header(path)
-
-    def parse_unless_header(text: str) -> list[Row]:
-        if header and text.strip() == header:
-            return []
-        return parser.parse(text)
-
-    yield from chain.from_iterable(read_lines(path, progress, parse_unless_header))
+    head, _ = sample(path)
+    parser = _RowParser(default_facts, _Header(head))
+    yield from chain.from_iterable(read_lines(path, progress, parser.parse))
     options.notices.extend(parser.notices())
 
 
@@ -71,9 +72,10 @@ def looks_like_cidr(head: bytes, tail: bytes) -> bool:
 
     The first row that has a network decides. That row must hold nothing but networks (valid or not) and one line code.
     """
-    text = first_line(head, _LIKE_NETWORK.search)
+    first_row = first_line(head, lambda text: _LIKE_NETWORK.search(text) and not is_skipped(text))
+    text, _ = _Header(head).split(first_row)
     try:
-        words = _with_code_last(ListSyntax().words(text))
+        words, _ = _without_remark(_with_code_last(ListSyntax().words(text)))
     except ValueError:  # the row excludes a network; `read_cidr` reports that
         return True
     # In a row of two words, the second may be any code, such as that of a country.
@@ -97,11 +99,47 @@ def _with_code_last(words: list[str]) -> list[str]:
     return words
 
 
-def _header(path: Path) -> str | None:
-    """The header row of a table; None if the first row has a network or begins a named list."""
-    head, _ = sample(path)
-    text = first_line(head)
-    return None if _DIGIT_OR_DOUBLE_COLON.search(text) or NAMED_LIST.match(text) else text
+def _without_remark(words: list[str]) -> tuple[list[str], list[str]]:
+    """Splits a row after the line code that follows its networks.
+
+    What follows is no remark if it has a network or a line, as in `telecom guangdong`. It then stays in the row.
+    """
+    if len(words) < 3:
+        return words, []
+    position = next((index for index, word in enumerate(words) if not is_network(word)), 0)
+    remark = words[position + 1 :]
+    follows_code = position > 0 and find_line(words[position])
+    if follows_code and not any(
+        _LIKE_NETWORK.search(word) or find_line(word) or province_code(word) for word in remark
+    ):
+        return words[: position + 1], remark
+    return words, []
+
+
+class _Header:
+    """The header row of a table. Its `text` is empty if the first row has a network or is a statement."""
+
+    def __init__(self, head: bytes) -> None:
+        text = first_line(head)
+        is_header = not _DIGIT_OR_DOUBLE_COLON.search(text) and not NAMED_LIST.match(text) and not is_skipped(text)
+        self.text = text if is_header else ""
+        plain_text = normalize("NFKC", self.text)
+        self._delimiter = max(_DELIMITERS, key=plain_text.count)
+        headings = [heading.strip('" ') for heading in plain_text.split(self._delimiter)]
+        self._last_column = len(headings) - 1
+        self._remark_columns = {index for index, heading in enumerate(headings) if _REMARK_HEADING.fullmatch(heading)}
+
+    def split(self, text: str) -> tuple[str, str]:
+        """A row without its columns of remarks, and the remarks. Surplus cells count as part of the last column."""
+        if not self._remark_columns or text.lstrip().startswith(("#", "//")):
+            return text, ""
+        (cells,) = csv.reader([normalize("NFKC", text)], delimiter=self._delimiter, skipinitialspace=True)
+        data_cells: list[str] = []
+        remarks: list[str] = []
+        for index, cell in enumerate(cells):
+            is_remark = min(index, self._last_column) in self._remark_columns
+            (remarks if is_remark else data_cells).append(cell)
+        return " ".join(data_cells), " ".join(remarks).strip()
 
 
 def _is_prefix_length(words: list[str], length: str) -> bool:
@@ -119,18 +157,26 @@ def _is_prefix_length(words: list[str], length: str) -> bool:
 
 
 class _RowParser:
-    """Parses the rows of one file. It counts the rows whose meaning it had to guess, for `notices`."""
+    """Parses the rows of one file. It counts the rows that it guessed or skipped, for `notices`."""
 
-    def __init__(self, default_facts: Facts) -> None:
+    def __init__(self, default_facts: Facts, header: _Header) -> None:
         self._default_facts = default_facts
-        self._syntax = ListSyntax()
+        self._header = header
+        self._syntax = ListSyntax(self._skip)
+        self._skipped_count = 0
+        self._skipped_examples: dict[str, None] = {}
         self._host_bits_count = 0
         self._host_bits_example = ""
         self._range_count = 0
 
     def parse(self, text: str) -> list[Row]:
         """The networks in one row, each with the carrier, province and country that the row's line code stands for."""
-        words = _with_code_last(self._syntax.words(text))
+        if text.strip() == self._header.text:
+            return []
+        text, remark = self._header.split(text)
+        words, remark_words = _without_remark(_with_code_last(self._syntax.words(text)))
+        if remark or remark_words:
+            self._skip(remark or " ".join(remark_words))
         if not words:
             return []
         code = ""
@@ -157,7 +203,16 @@ class _RowParser:
         if self._range_count:
             count = "1 row has" if self._range_count == 1 else f"{self._range_count:,} rows have"
             notices.append(f"{count} two addresses: everything from the first to the last one was imported")
+        if self._skipped_count:
+            count = "1 text that is" if self._skipped_count == 1 else f"{self._skipped_count:,} texts that are"
+            examples = ", ".join(f"`{example}`" for example in self._skipped_examples)
+            notices.append(f"skipped {count} not among the list's networks, such as {examples}")
         return notices
+
+    def _skip(self, text: str) -> None:
+        self._skipped_count += 1
+        if len(self._skipped_examples) < _MAX_SKIPPED_EXAMPLES:
+            self._skipped_examples[printable(text)] = None
 
     def _networks(self, words: list[str]) -> list[tuple[int, int, int]]:
         """The networks in the words of a row, each as (32 or 128 bits, first address, last address)."""

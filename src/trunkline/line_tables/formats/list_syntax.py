@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import re
+from collections.abc import Callable
 from unicodedata import normalize
 
 from trunkline.reasons.reason import Reason
@@ -34,10 +35,10 @@ NAMED_LIST = re.compile(
             | object-group\s+network          # Cisco
             | prefix-list                     # Cisco
             | access-list(?:\s+standard)?     # Cisco
-            | add(?!\s+\w+=)                  # ipset
+            | (?:ipset\s+)?add(?!\s+\w+=)     # ipset
         )
         \s+
-        | add\s.*\blist=                      # RouterOS
+        | (?:/ip[\w /-]*\s)?add\s.*\blist=    # RouterOS
     )
     "?(?P<name>[\w.-]+)
     """,
@@ -52,23 +53,53 @@ _STATEMENT_KEYWORDS = {
     *("acl", "geo", "allow", "default", "ranges", "set_real_ip_from"),  # BIND, nginx, Squid
     *("add", "create", "table", "set", "define", "type", "typeof", "flags", "interval", "auto-merge", "elements"),
     *("ip", "ipv6", "/ip", "/ipv6", "access-list", "prefix-list", "permit"),  # Cisco, RouterOS
-    *("object-group", "network-object", "network", "remark"),
+    *("object-group", "network-object", "network"),
+    *("ipset", "flush", "swap"),
     *("ip-cidr", "ip-cidr6", "payload:"),  # rules of proxies
 }
 """The first words of configuration statements. From a row that begins with such a word, only the networks are used."""
 
 _EXCLUDING_WORDS = {
-    *("deny", "drop", "reject", "del", "delete", "destroy"),  # actions
+    *("deny", "drop", "reject", "del", "delete", "destroy", "remove"),  # actions
     *("no", "not", "!", "except", "exclude"),  # negations
     *("route", "via"),  # routing tables
 }
 """Words which mean that the networks in their row are not part of the list."""
 
+_SKIPPED_ROW = re.compile(
+    r"""
+    \s*
+    (?:
+        [/:](?:log|put|delay|beep)\s                    # RouterOS
+        | (?:/ip[\w /-]*\s)?add\s.*\bdisabled=yes\b
+        | (?:echo|printf|logger|sleep)(?:\s|$)          # shells
+        | (?:\d+\s+|access-list\s+\S+\s+)?remark\s      # Cisco
+    )
+    """,
+    re.VERBOSE,
+)
+"""Matches a statement that adds nothing to the list, even if its text has a network."""
+
+_SKIPPED_ELEMENT = re.compile(
+    r"""(?:^|(?<=[{;]))\s*((?:!\s*)?(?:"?(?:any|none|localhost|localnets)"?|key\s+[^\s;]+))\s*;"""
+)
+"""Matches an element of BIND's `acl` that stands for no fixed networks: a built-in name, or a TSIG key."""
+
+_SHORT_PREFIX = re.compile(r"(?<![^\s{;!])(\d{1,3}(?:\.\d{1,3}){0,2})/(\d{1,2})(?=\s*;)")
+"""Matches a prefix of BIND that lacks its final zeros, such as 172.16/12."""
+
+_ROUTEROS_EXTRAS = re.compile(r"""^\s*:do\s*\{|\}\s*on-error=.*|\bcomment=(?:"[^"]*"?|\S*)""")
+"""Matches what may surround the address in a command of RouterOS: the handling of errors, and a comment."""
+
 
 class ListSyntax:
-    """Extracts the networks from the rows of one file, which may be the configuration of another program."""
+    """Extracts the networks from the rows of one file, which may be the configuration of another program.
 
-    def __init__(self) -> None:
+    `on_skip` is called with each part of a row that is neither a network, nor a comment, nor mere syntax.
+    """
+
+    def __init__(self, on_skip: Callable[[str], None] = lambda text: None) -> None:
+        self._on_skip = on_skip
         self._in_comment = False
         self._current_list = ""
         self._list_with_networks = ""
@@ -79,6 +110,14 @@ class ListSyntax:
             text = normalize("NFKC", text)
         text = self._without_block_comments(text)
         text = _COMMENT.split(text, maxsplit=1)[0]
+        if "=" in text:
+            text = _ROUTEROS_EXTRAS.sub(" ", text)
+        if _SKIPPED_ROW.match(text):
+            self._on_skip(text)
+            return []
+        if ";" in text:
+            text = _SKIPPED_ELEMENT.sub(self._skip_element, text)
+            text = _SHORT_PREFIX.sub(_full_prefix, text)
         if named_list := NAMED_LIST.match(text):
             self._current_list = named_list["name"]
         statement, brace, elements = text.rpartition("{")
@@ -89,6 +128,10 @@ class ListSyntax:
         if any(map(is_network, words)):
             self._refuse_another_list()
         return words
+
+    def _skip_element(self, element: re.Match[str]) -> str:
+        self._on_skip(element[1])
+        return " "
 
     def _refuse_another_list(self) -> None:
         """Raises ValueError if a second list has networks, because two lists usually belong to different carriers."""
@@ -114,6 +157,17 @@ class ListSyntax:
 def is_network(word: str) -> bool:
     """Whether a word has the form of a network, an address or a range, possibly an invalid one."""
     return _NETWORK.fullmatch(word) is not None
+
+
+def is_skipped(text: str) -> bool:
+    """Whether a row has nothing but a statement or an element that is skipped."""
+    return bool(_SKIPPED_ROW.match(text) or _SKIPPED_ELEMENT.fullmatch(text))
+
+
+def _full_prefix(prefix: re.Match[str]) -> str:
+    address, length = prefix.groups()
+    zeros = ".0" * (3 - address.count("."))
+    return f"{address}{zeros}/{length}"
 
 
 def _words(text: str) -> list[str]:
