@@ -17,6 +17,7 @@ from trunkline.documents.check import MAX_LIST_LENGTH
 from trunkline.documents.document import Name
 from trunkline.documents.reading import text_length, yaml_text
 from trunkline.documents.zones import reader, records
+from trunkline.importers.by_line import sheet_limits
 from trunkline.line_tables.formats import text
 from trunkline.line_tables.formats.format import MAX_ROWS
 from trunkline.lines.layer import MAX_DISTINCT_FACTS
@@ -85,6 +86,14 @@ def _tables() -> dict[str, dict[str, float | str]]:
             "records in a zone file": reader.MAX_RECORDS,
             "`$INCLUDE` in a zone file": reader.MAX_INCLUDES,
             "a transfer from a primary server": f"{MAX_MEGABYTES} MB",
+        },
+        "Exports of other providers": {
+            "a file": f"{text_length.MAX_BODY >> 20} MiB",
+            "an xlsx file after unpacking": f"{sheet_limits.MAX_UNPACKED_BYTES >> 20} MiB",
+            "rows of a table, without the empty rows of a CSV file": sheet_limits.MAX_ROWS,
+            "cells of a row": sheet_limits.MAX_COLUMNS,
+            "cells of an xlsx file": sheet_limits.MAX_XLSX_CELLS,
+            "cells of a CSV file": sheet_limits.MAX_CSV_CELLS,
         },
         "DNS messages": {
             "records in an answer of an access domain": _of_engine("snapshot/steered.rs", "MAX_STEERED_RECORDS"),

@@ -140,14 +140,27 @@ def test_files_with_too_many_rows_are_refused(tmp_path: Path, monkeypatch: pytes
             rows(path, "cidr")
     with monkeypatch.context() as changed:
         changed.setattr(text, "MAX_LINES", 2)
-        with pytest.raises(LayerRefused, match="given:3: more than 2 lines"):
+        with pytest.raises(LayerRefused, match="given: more than 2 lines"):
             rows(path, "cidr")
+
+
+@pytest.mark.parametrize(("encoding", "end"), [("utf-8", "\n"), ("utf-8", "\r"), ("utf-16", "\r\n")])
+def test_rows_are_counted_before_any_is_parsed(
+    encoding: str, end: str, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr(text, "MAX_ROWS", 3)
+    path = tmp_path / "given"
+    path.write_bytes(end.join(["1.0.0.0/24 telecom", "# 1.0.0.0/24", ""] * 3).encode(encoding))
+    assert len(rows(path, "cidr")) == 3
+    path.write_bytes(end.join(["1.0.0.0/33"] * 5).encode(encoding))
+    with pytest.raises(LayerRefused, match="given: more than 3 rows"):
+        rows(path, "cidr")
 
 
 def test_decompression_has_a_size_limit(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     (tmp_path / "lines").write_bytes(gzip.compress(b"# a long comment\n" * 1000) * 1000)
     monkeypatch.setattr(text, "MAX_SIZE", 1 << 20)
-    with pytest.raises(LayerRefused, match=r"lines:61681: more than 0 GiB of text"):
+    with pytest.raises(LayerRefused, match=r"lines: more than 0 GiB of text"):
         rows(tmp_path / "lines", "cidr")
     (tmp_path / "line").write_bytes(gzip.compress(bytes(1 << 24)))
     with pytest.raises(LayerRefused, match="line:1: a line of 65,536 bytes or more"):

@@ -29,7 +29,6 @@ _BYTE_ORDER_MARKS = (
 )
 _INNER_MARK = re.compile("(?<=[^\r\n\ufeff])\ufeff")
 _SAMPLE_BYTES = 4096
-_NON_ASCII = re.compile("[^\x00-\x7f]")
 _CHINESE_WORD = re.compile("[\u4e00-\u9fff]{2}")
 _END_OF_FILE = "\x1a"
 """Ctrl-Z, which marked the end of text in DOS; some editors still write it."""
@@ -153,15 +152,20 @@ def _as_chinese(data: bytes, text: str) -> str:
     `text` is the same data decoded as UTF-8. If most of its non-ASCII characters are valid, the data is damaged UTF-8.
     Text in a European encoding is rejected too: read as GB 18030, it is invalid or has mostly rare characters.
     """
-    valid_characters = _NON_ASCII.findall(SURROGATE.sub("", text))
-    if len(valid_characters) > len(SURROGATE.findall(text)):
+    invalid_count = len(data) - len(text.encode(errors="ignore"))
+    valid_count = len(text) - _count_ascii(text) - invalid_count
+    if valid_count > invalid_count:
         return ""
     try:
         chinese = data.decode("gb18030")
     except UnicodeDecodeError:
         return ""
-    letters = _NON_ASCII.findall(chinese)
+    ascii_count = _count_ascii(chinese)
     # GB 2312 has only the common characters, and needs two bytes for each.
-    common_letters = len("".join(letters).encode("gb2312", "ignore")) // 2
-    is_mostly_common = common_letters * 5 >= len(letters) * 4  # at least 80 %
+    common_count = (len(chinese.encode("gb2312", "ignore")) - ascii_count) // 2
+    is_mostly_common = common_count * 5 >= (len(chinese) - ascii_count) * 4  # at least 80 %
     return chinese if is_mostly_common and _CHINESE_WORD.search(chinese) else ""
+
+
+def _count_ascii(text: str) -> int:
+    return len(text.encode("ascii", "ignore"))

@@ -11,6 +11,7 @@ from collections.abc import Iterator, Sequence
 from contextlib import suppress
 from typing import NamedTuple
 
+from trunkline.documents.reading.filled_lines import filled_lines
 from trunkline.reasons.reason import Reason
 
 _TOKEN = re.compile(
@@ -64,7 +65,7 @@ def read_entries(text: str) -> Iterator[Entry]:
     words: list[str] = []
     open_parentheses = 0
     indented = False
-    for number, line in enumerate(text.split("\n"), start=1):
+    for number, line in filled_lines(text):
         if not open_parentheses:
             first_line = number
             words = []

@@ -4,23 +4,24 @@ from __future__ import annotations
 
 import csv
 import io
+import re
 import warnings
 import zipfile
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterable, Iterator, Sequence
+from itertools import islice
 from typing import NamedTuple
 
+from trunkline.documents.reading.filled_lines import filled_lines
 from trunkline.errors import DocumentError
+from trunkline.importers.by_line.sheet_limits import MAX_CSV_CELLS, MAX_ROWS, SMALLER_FILE, check_rows, check_workbook
 from trunkline.importers.export import ExportFile, refused
-
-MAX_UNPACKED_BYTES = 64 << 20
-"""The largest size of an xlsx file after unpacking. 20,000 records with five columns take less than 6 MiB."""
-
-MAX_CELLS = 3_000_000
-"""The most cells in an xlsx file. Empty cells within a row count too, although they take no room in the file."""
 
 DELIMITERS = "\t,;|"
 LINES_THAT_SHOW_THE_DELIMITER = 50
 MIN_COLUMNS = 3
+
+_CONTENT = re.compile(rf"[^\s{DELIMITERS}]")
+"""Matches a character that an empty row does not have."""
 
 ZIP_SIGNATURE = b"PK\x03\x04"
 OLD_EXCEL_SIGNATURE = b"\xd0\xcf\x11\xe0"
@@ -50,27 +51,60 @@ def read_sheets(file: ExportFile) -> list[Sheet]:
         raise refused(file, "it is in the old format .xls, or has a password", f"{SAVE_AGAIN} without a password")
     if file.data.startswith(ZIP_SIGNATURE):
         return _read_workbook(file)
-    return [Sheet("", _numbered(_read_csv(file)))]
+    return [Sheet("", _read_csv(file))]
 
 
-def _read_csv(file: ExportFile) -> list[list[str]]:
-    lines = io.StringIO(file.text).readlines()
-    first_lines = lines[:LINES_THAT_SHOW_THE_DELIMITER]
+def _read_csv(file: ExportFile) -> dict[int, list[str]]:
+    def lines() -> Iterator[str]:
+        return (line for _, line in filled_lines(file.text, _CONTENT))
+
+    first_lines = list(islice(lines(), LINES_THAT_SHOW_THE_DELIMITER))
     delimiter = max(DELIMITERS, key=lambda delimiter: _count_rows(first_lines, delimiter))
-    reader = csv.reader(lines, delimiter=delimiter, strict=True, skipinitialspace=True)
+    check_rows(file, (line.count(delimiter) + 1 for line in lines()), MAX_CSV_CELLS)
+    rows = _CsvRows(file.text, delimiter)
     try:
-        return list(reader)
+        return _filled(rows)
     except csv.Error as error:
         if delimiter == "\t":
             # DNSPod does not escape the quotes of TXT values.
-            return [line.split(delimiter) for line in lines]
-        cause = f"line {reader.line_num} is not valid CSV: {error}"
+            return _filled((number, line.split(delimiter)) for number, line in filled_lines(file.text, _CONTENT))
+        cause = f"line {rows.line_number} is not valid CSV: {error}"
         raise refused(file, cause, "correct its quotes, or export the records as xlsx") from None
+
+
+class _CsvRows:
+    """The numbers and cells of the rows in a text. Empty rows are passed over; empty lines within quotes are kept."""
+
+    def __init__(self, text: str, delimiter: str) -> None:
+        self._text = text
+        self._position = 0
+        self._reader = csv.reader(self._lines(), delimiter=delimiter, strict=True, skipinitialspace=True)
+        self._empty_count = 0
+
+    @property
+    def line_number(self) -> int:
+        """The number of the line that was read last."""
+        return self._reader.line_num + self._empty_count
+
+    def __iter__(self) -> Iterator[tuple[int, list[str]]]:
+        row_count = 0
+        while character := _CONTENT.search(self._text, self._position):
+            start = self._text.rfind("\n", 0, character.start()) + 1
+            self._empty_count += self._text.count("\n", self._position, start)
+            self._position = start
+            row_count += 1
+            yield row_count + self._empty_count, next(self._reader)
+
+    def _lines(self) -> Iterator[str]:
+        while self._position < len(self._text):
+            start = self._position
+            self._position = self._text.find("\n", start) + 1 or len(self._text)
+            yield self._text[start : self._position]
 
 
 def _count_rows(lines: Iterable[str], delimiter: str) -> int:
     """The number of lines that this delimiter splits into enough columns for a record."""
-    return sum(len(line.split(delimiter)) >= MIN_COLUMNS for line in lines)
+    return sum(line.count(delimiter) + 1 >= MIN_COLUMNS for line in lines)
 
 
 def _read_workbook(file: ExportFile) -> list[Sheet]:
@@ -85,32 +119,30 @@ def _read_workbook(file: ExportFile) -> list[Sheet]:
 
 
 def _check_archive(file: ExportFile) -> None:
-    """Refuses ZIP files that are not xlsx, and workbooks that are too large.
-
-    The stated sizes can be trusted, because `zipfile` never reads beyond them.
-    """
+    """Refuses ZIP files that are not xlsx, and workbooks that are too large."""
     with zipfile.ZipFile(io.BytesIO(file.data)) as archive:
-        members = archive.infolist()
-    if not any(member.filename == "[Content_Types].xml" for member in members):
-        raise refused(file, "it is a ZIP archive, but not an xlsx file", "unpack it, and give the xlsx or CSV files")
-    if sum(member.file_size for member in members) > MAX_UNPACKED_BYTES:
-        raise refused(file, f"it has more than {MAX_UNPACKED_BYTES >> 20} MiB after unpacking", "save it as CSV")
+        if "[Content_Types].xml" not in archive.namelist():
+            remedy = "unpack it, and give the xlsx or CSV files"
+            raise refused(file, "it is a ZIP archive, but not an xlsx file", remedy)
+        check_workbook(file, archive)
 
 
 def _worksheets(file: ExportFile) -> Iterator[Sheet]:
     import openpyxl  # it loads slowly, and only xlsx files need it
 
     workbook = openpyxl.load_workbook(io.BytesIO(file.data), read_only=True, data_only=True, keep_links=False)
-    cell_count = 0
     for worksheet in workbook.worksheets:
         worksheet.reset_dimensions()  # some programs state too few rows
-        rows = []
-        for values in worksheet.iter_rows(values_only=True):
-            cell_count += len(values) or 1
-            if cell_count > MAX_CELLS:
-                raise refused(file, f"it has more than {MAX_CELLS:,} cells", "save it as CSV")
-            rows.append([_cell_text(value) for value in values])
-        yield Sheet(worksheet.title, _numbered(rows))
+        yield Sheet(worksheet.title, _filled(_worksheet_rows(file, worksheet.iter_rows(values_only=True))))
+
+
+def _worksheet_rows(file: ExportFile, rows: Iterable[Sequence[object]]) -> Iterator[tuple[int, list[str]]]:
+    """The numbers and cells of the rows. They include those that the file omits because they are empty."""
+    for number, values in enumerate(rows, start=1):
+        if number > MAX_ROWS:
+            raise refused(file, f"it has more than {MAX_ROWS:,} rows", SMALLER_FILE)
+        if values:
+            yield number, [_cell_text(value) for value in values]
 
 
 def _cell_text(value: object) -> str:
@@ -119,6 +151,6 @@ def _cell_text(value: object) -> str:
     return "" if value is None else str(value)
 
 
-def _numbered(rows: Iterable[list[str]]) -> dict[int, list[str]]:
-    stripped_rows = ([cell.strip() for cell in row] for row in rows)
-    return {number: row for number, row in enumerate(stripped_rows, start=1) if any(row)}
+def _filled(rows: Iterable[tuple[int, list[str]]]) -> dict[int, list[str]]:
+    stripped_rows = ((number, [cell.strip() for cell in row]) for number, row in rows)
+    return {number: row for number, row in stripped_rows if any(row)}

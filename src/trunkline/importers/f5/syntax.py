@@ -9,6 +9,7 @@ import re
 from dataclasses import dataclass, field
 from typing import Any, NamedTuple
 
+from trunkline.documents.reading.filled_lines import filled_lines
 from trunkline.importers.export import ExportFile, refused
 
 Block = dict[str, Any]
@@ -74,9 +75,9 @@ def parse(file: ExportFile) -> ParsedFile:
             raise refused(file, f"the object in line {line_number} {error}", "export it again") from None
         line_number += part.count("\n")
         first_line_of_rest = line_number - rest.count("\n")
-        for number, line in enumerate(rest.split("\n"), start=first_line_of_rest):
+        for number, line in filled_lines(rest):
             if not _COMMENT_OR_PROMPT.match(line):
-                parsed.stray_lines.append(number)
+                parsed.stray_lines.append(first_line_of_rest + number - 1)
     return parsed
 
 

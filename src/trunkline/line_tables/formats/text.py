@@ -6,9 +6,10 @@ This module has its own parsers for addresses and networks, because `ipaddress` 
 
 from __future__ import annotations
 
+import re
 import zlib
 from collections.abc import Callable, Iterator
-from contextlib import contextmanager
+from contextlib import contextmanager, suppress
 from gzip import GzipFile
 from io import BufferedReader, TextIOWrapper
 from pathlib import Path
@@ -40,6 +41,10 @@ _MAX_QUOTED_LENGTH = 60
 """Maximum number of characters of a file that a message quotes."""
 
 _GZIP_MAGIC = b"\x1f\x8b"
+
+_BLOCK_BYTES = 1 << 20
+_ROW_START = re.compile(rb"\n(?=[^\n#/;!\d]{0,60}+\d)")
+"""Matches the line end before a row with a network: it has a digit, and no comment begins before that."""
 
 _PROGRESS_STEP = 1 << 16
 _GZIP_ERRORS = (EOFError, zlib.error)
@@ -115,8 +120,9 @@ def printable(text: str) -> str:
 
 def _numbered_lines(path: Path, progress: Progress) -> Iterator[tuple[int, str]]:
     """Yields the number of each line of a file, counted from 1, and the line without its line end."""
+    _check_limits(path)
     size = path.stat().st_size
-    number = total_length = 0
+    number = 0
     with _opened(path) as (file, content):
         try:
             encoding = encoding_of(content.peek(ENCODING_SAMPLE_BYTES)[:ENCODING_SAMPLE_BYTES])
@@ -124,9 +130,8 @@ def _numbered_lines(path: Path, progress: Progress) -> Iterator[tuple[int, str]]
             text = TextIOWrapper(content, encoding, errors)
             while line := text.readline(MAX_LINE_BYTES):
                 number += 1
-                total_length += len(line)
-                if limit := _exceeded_limit(number, len(line), total_length):
-                    raise LayerRefused(f"{path.name}:{number}", limit.with_remedy(Reason("import_smaller_file")))
+                if len(line) == MAX_LINE_BYTES:
+                    raise _too_large(f"{path.name}:{number}", Reason("import_line_too_long", size=MAX_LINE_BYTES))
                 decoded = line if line.isascii() else _decoded(line)
                 yield number, decoded.rstrip("\n")
                 if number % _PROGRESS_STEP == 0:
@@ -157,13 +162,31 @@ def _opened(path: Path) -> Iterator[tuple[BufferedReader, BufferedReader[Any]]]:
             yield file, content
 
 
-def _exceeded_limit(number: int, length: int, total_length: int) -> Reason | None:
-    """Describes the limit that a file exceeds at this line; None if the file is still within all limits."""
-    if length == MAX_LINE_BYTES:
-        return Reason("import_line_too_long", size=MAX_LINE_BYTES)
-    if number > MAX_LINES:
-        return Reason("import_too_many_lines", count=MAX_LINES)
-    return Reason("import_too_much_text", gib=MAX_SIZE >> 30) if total_length > MAX_SIZE else None
+def _check_limits(path: Path) -> None:
+    """Refuses too much text, and too many lines or rows, before they are parsed, which would take minutes.
+
+    A damaged file and a line that is too long are left to the parser, which knows the line's number.
+    """
+    size = line_count = row_count = 0
+    with _opened(path) as (_, content), suppress(OSError, *_GZIP_ERRORS):
+        while block := content.read(_BLOCK_BYTES):
+            size += len(block)
+            if b"\r" in block or b"\0" in block:  # UTF-16 has zeros; a line may end with CR LF, or with CR
+                block = block.replace(b"\0", b"").replace(b"\r\n", b"\n").replace(b"\r", b"\n")
+            if b"\n" not in block:
+                return
+            line_count += block.count(b"\n")
+            row_count += len(_ROW_START.findall(block))
+            if size > MAX_SIZE:
+                raise _too_large(path.name, Reason("import_too_much_text", gib=MAX_SIZE >> 30))
+            if line_count > MAX_LINES:
+                raise _too_large(path.name, Reason("import_too_many_lines", count=MAX_LINES))
+            if row_count > MAX_ROWS:
+                raise _too_large(path.name, Reason("import_too_many_rows", count=MAX_ROWS))
+
+
+def _too_large(place: str, limit: Reason) -> LayerRefused:
+    return LayerRefused(place, limit.with_remedy(Reason("import_smaller_file")))
 
 
 def _reason(error: Exception) -> str:
