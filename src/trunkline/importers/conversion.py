@@ -11,7 +11,7 @@ from functools import lru_cache
 from ipaddress import ip_address
 from typing import Any, NamedTuple
 
-from trunkline.documents.dns_name import normalize_name, with_parents
+from trunkline.documents.dns_name import normalize_hosted_name, with_parents
 from trunkline.documents.endpoint import is_one_host, normalize_endpoint
 from trunkline.documents.ip_text import read_network
 from trunkline.documents.monitors.monitor import Monitor
@@ -242,9 +242,15 @@ class Conversion(Listing):
             self.differs(subject, f"{left_out}, because of an internal error ({error!r})", "please report it")
 
 
-def full_name(relative: str, zone: str) -> str:
-    """The normalized name for `www` in a zone; `@` is the zone itself."""
-    return normalize_name(zone if relative in ("@", "") else f"{relative}.{zone}")
+def full_name(host: str, zone: str) -> str:
+    """The normalized name for `www` in a zone. `@` is the zone itself, and a name with a final dot is absolute."""
+    if not host.endswith("."):
+        return normalize_hosted_name(zone if host in ("@", "") else f"{host}.{zone}")
+    name = normalize_hosted_name(host)
+    if not zone_of(name, [zone]):
+        remedy = "remove its final dot if it is in this zone, or else import it with its own zone"
+        raise Unusable(f"{host} is outside the zone {zone}", remedy)
+    return name
 
 
 def zone_of(name: str, zones: Container[str]) -> str:

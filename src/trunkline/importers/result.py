@@ -26,6 +26,8 @@ from trunkline.importers.answers import Body
 from trunkline.importers.conversion import BY_HAND, Conversion
 from trunkline.importers.zones import Zones
 from trunkline.lines.catalogue import published_codes
+from trunkline.lines.embedded import manifest
+from trunkline.lines.unmatched import line_warnings
 
 KINDS = {
     "zones": "zone",
@@ -95,9 +97,20 @@ def result_of(conversion: Conversion, nameservers: Sequence[str] = ()) -> Result
         _remove_unused(sections, generated)
         config, problems = _validate(sections)
         if not problems:
+            _list_unmatched_lines(config, conversion)
             filled_sections = {section: bodies for section, bodies in sections.items() if bodies}
             return Result(filled_sections, config, conversion)
         _leave_out(problems, sections, conversion)
+
+
+def _list_unmatched_lines(config: Config, conversion: Conversion) -> None:
+    """Lists the names with a line on which the provider finds clients, but the built-in line table few or none."""
+    unmatched = manifest()["unmatched_lines"]
+    for domain in config.access_domains.values():
+        members = [member for reference in domain.pools for member in config.pools[reference.pool].addresses]
+        lines = [line for reference in (*domain.pools, *members) for line in reference.lines]
+        for warning in line_warnings(lines, unmatched):
+            conversion.differs(domain.name, *warning.parts)
 
 
 def _validate(sections: Sections) -> tuple[Config, list[Problem]]:

@@ -72,12 +72,13 @@ def _share_warnings(field: str, shares: Sequence[Share], unmatched: Unmatched) -
     for index, share in enumerate(shares):
         if unmatched.keys().isdisjoint(map(canonical, share.lines)):
             continue
-        lines = [code for code in dict.fromkeys(map(canonical, share.lines)) if code in unmatched]
-        for reason in _warnings(lines, unmatched):
+        for reason in line_warnings(share.lines, unmatched):
             yield FieldProblem(f"{field}.{index}.lines", reason)
 
 
-def _warnings(lines: Sequence[str], unmatched: Unmatched) -> Iterable[Reason]:
+def line_warnings(used_lines: Iterable[str], unmatched: Unmatched) -> Iterable[Reason]:
+    """A warning for those of the lines that have no addresses, and one for those that have few."""
+    lines = [code for code in dict.fromkeys(map(canonical, used_lines)) if code in unmatched]
     empty_lines = [code for code in lines if unmatched[code] is None]
     if empty_lines:
         reason = Reason(

@@ -3,6 +3,7 @@
 import io
 import subprocess
 import sys
+import tracemalloc
 import zipfile
 
 import openpyxl
@@ -11,7 +12,10 @@ import pytest
 from tests.importers.by_line.exports import ONE, TWO, WWW, ZONE, always, drawn, listed
 from tests.importers.imported import imported
 from trunkline.errors import DocumentError
-from trunkline.importers.by_line.sheets import MAX_UNPACKED_BYTES, OLD_EXCEL_SIGNATURE
+from trunkline.importers.by_line import sheet_limits
+from trunkline.importers.by_line.sheet_limits import MAX_COLUMNS, MAX_UNPACKED_BYTES
+from trunkline.importers.by_line.sheets import OLD_EXCEL_SIGNATURE, read_sheets
+from trunkline.importers.export import ExportFile
 
 ALIBABA = f"""\
 记录类型,主机记录,解析线路,记录值,MX优先级,TTL值,状态(暂停/正常),备注
@@ -170,6 +174,61 @@ def test_other_files_are_refused_with_what_to_do(message):
     source, content = REFUSED[message]
     with pytest.raises(DocumentError, match=message):
         imported(source, {"export": content()})
+
+
+def test_empty_rows_take_no_memory_and_keep_their_numbers():
+    text = "Host,Type,Value\n" + "\n,,\n" * 100_000 + '@,TXT,"a\n\nb"\n\n' + f"www,A,{ONE}"
+    file = ExportFile("a.csv", text.encode())
+    tracemalloc.start()
+    try:
+        (sheet,) = read_sheets(file)
+        _, peak = tracemalloc.get_traced_memory()
+    finally:
+        tracemalloc.stop()
+    assert sheet.rows == {1: ["Host", "Type", "Value"], 200_002: ["@", "TXT", "a\n\nb"], 200_004: ["www", "A", ONE]}
+    assert peak < 4 * len(text)
+
+
+def unparsable_workbook(xml):
+    """Only a check that comes before the parser can report a limit for this file."""
+    return archive({"[Content_Types].xml": "", "xl/worksheets/sheet1.xml": xml})
+
+
+@pytest.mark.parametrize(
+    ("content", "message"),
+    [
+        (lambda: 'a,"b"c,' + "," * MAX_COLUMNS, "a row with more than 16,384 cells"),
+        (lambda: 'a,"b"c,d\n' * 1001, "more than 1,000 rows"),
+        (lambda: ("a" + "," * (MAX_COLUMNS - 1) + "\n") * 1000, "more than 16,000,000 cells"),
+        (lambda: unparsable_workbook("<row>" + "<c/>" * (MAX_COLUMNS + 1)), "a row with more than 16,384 cells"),
+        (lambda: unparsable_workbook(("<x:row/>" * 1001).encode("utf-16")), "more than 1,000 rows"),
+        (lambda: unparsable_workbook('<row><c t="n" r="XFD1"/></row>' * 200), "more than 3,000,000 cells"),
+        (lambda: unparsable_workbook('<!DOCTYPE a [<!ENTITY b "c">]>'), "XML entities"),
+    ],
+)
+def test_limits_are_checked_before_a_table_is_parsed(content, message, monkeypatch):
+    monkeypatch.setattr(sheet_limits, "MAX_ROWS", 1000)
+    with pytest.raises(DocumentError, match=message):
+        imported("alidns", {"export": content()}, [ZONE])
+
+
+def test_a_host_with_a_final_dot_is_absolute():
+    table = f"Host,Type,Value\n{WWW}.,A,{ONE}\n{ZONE}.,A,{TWO}\nwww.example.org.,A,{TWO}\n"
+    result = imported("alidns", {"a.csv": table}, [ZONE])
+    assert (result.answers(WWW), result.answers(ZONE)) == (always(ONE), always(TWO))
+    assert list(result.differences) == ["a.csv, row 4"]
+    assert "www.example.org. is outside the zone example.com" in listed(result, "a.csv, row 4")
+
+
+@pytest.mark.parametrize(
+    ("line", "message"),
+    [("百度", "no addresses for baidu"), ("中国移动_四川", "only a part of the clients match cn_mobile_sichuan")],
+)
+def test_a_line_that_the_line_table_lacks_is_a_difference(line, message):
+    table = f"Host,Type,Line,Value\nwww,A,默认,{ONE}\nwww,A,{line},{TWO}\napi,A,默认,{ONE}\napi,A,电信,{TWO}\n"
+    result = imported("alidns", {"a.csv": table}, [ZONE])
+    assert list(result.differences) == [WWW]
+    assert message in listed(result, WWW)
 
 
 @pytest.mark.slow

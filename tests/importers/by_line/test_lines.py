@@ -59,12 +59,16 @@ def test_no_two_lines_have_the_same_name():
     assert {name: built_in_line(name) for name in names} == names
 
 
+def differs_only_by_the_line_table(result):
+    return all(text.startswith("the line table ") for texts in result.differences.values() for text in texts)
+
+
 def test_every_province_can_have_its_own_servers_for_each_carrier():
     codes = [code for code in catalogue() if code.startswith(("cn_telecom", "cn_unicom", "cn_mobile"))]
     addresses = {code: f"198.51.100.{number}" for number, code in enumerate(codes)}
     result = from_records("alidns", f"www|A|{ONE}", *(f"www|A|{address}|{code}" for code, address in addresses.items()))
     assert all(result.answers(WWW, client=[code]) == always(addresses[code]) for code in codes[::10])
-    assert not result.differences
+    assert differs_only_by_the_line_table(result)
 
 
 def test_an_order_of_dnspod_that_no_line_can_keep_is_listed():
@@ -154,7 +158,7 @@ def test_every_client_gets_the_records_of_its_first_line_at_the_provider(source,
         for line, value in by_line.items()
     ]
     result = from_records(source, *records)
-    assert not result.differences
+    assert differs_only_by_the_line_table(result)
     for host, by_line in zone.items():
         for codes, order in all_clients:
             expected = next(by_line[line] for line in order if line in by_line)

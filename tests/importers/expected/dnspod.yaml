@@ -85,11 +85,12 @@ lines:
   networks: [10.0.0.0/22, 10.1.0.1/32, 10.1.0.2/32]
 
 # Messages:
-# 6 names read: 3 answer the same, 3 differ
+# 6 names read: 2 answer the same, 4 differ
 # written: 5 record sets, 2 access domains, 10 lines
 # differences:
 #   api.example.com  is checked by D-Monitor (now OK), whose checks and spare servers are not in the export; make it an access domain with a monitor, or it never fails over
 #   go.example.com  is forwarded to https://www.example.net/, which has no equivalent; let a web server redirect it
 #   txt.example.com  has TXT records of its own on mobile: all clients get those of default; only A, AAAA and CNAME records can depend on the line, so choose records that suit all clients
+#   www.example.com  the line table has no addresses for search, so no client matches; import networks: `trunkline lines import FILE --line google`
 # notes:
 #   example.com  its NS record is f1g1ns1.dnspod.net.: name your own name servers with --nameserver

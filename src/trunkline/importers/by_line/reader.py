@@ -8,11 +8,11 @@ from collections.abc import Iterable, Sequence
 from ipaddress import IPv4Address, IPv6Address
 from typing import ClassVar, NamedTuple
 
-from trunkline.documents.dns_name import normalize_hosted_name, normalize_name
+from trunkline.documents.dns_name import normalize_name
 from trunkline.documents.endpoint import endpoint_type
 from trunkline.importers.by_line.record_data import TYPES_WITH_PRIORITY, record_data
 from trunkline.importers.by_line.steering import HOST_TYPES, LineRecord, convert_name
-from trunkline.importers.conversion import Conversion
+from trunkline.importers.conversion import Conversion, full_name
 from trunkline.importers.settings import Settings, Unusable
 from trunkline.lines.catalogue import DEFAULT
 
@@ -112,7 +112,7 @@ class RecordReader(ABC):
         for entry in entries:
             with self.conversion.reading_object(entry.settings.label):
                 host = entry.settings.text(self.host_field).strip()
-                name = entry.zone if host in ("@", "") else normalize_hosted_name(f"{host}.{entry.zone}")
+                name = full_name(host, entry.zone)
                 by_name[name].append(entry)
         parents_first = sorted(by_name, key=lambda name: name.split(".")[::-1])
         return {name: by_name[name] for name in parents_first}
