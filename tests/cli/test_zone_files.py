@@ -10,7 +10,7 @@ import pytest
 from tests.cli.conftest import Run
 from tests.support.given import records, zone
 from trunkline.cli.commands.check import check_paths
-from trunkline.cli.files import read_paths
+from trunkline.cli.files import read_paths, reading_warnings
 from trunkline.client import Client
 from trunkline.errors import DocumentError
 
@@ -127,3 +127,36 @@ def test_settings_can_be_checked_alone(capsys: pytest.CaptureFixture[str], tmp_p
     (tmp_path / "settings.yaml").write_text(SETTINGS)
     check_paths([tmp_path / "settings.yaml"], None, known_lines=(), warn_of_lines=lambda config: (), as_json=False)
     assert "settings.yaml:2: zone example.org: records: these files have no records" in capsys.readouterr().out
+
+
+@pytest.mark.parametrize(
+    ("names", "zone_name"),
+    [
+        (["example.com.telecom", "example.com.ct", "example.com_cnc", "example.com-beijing"], "example.com"),
+        (["example.com.cn.unicom", "example.com.cn.view2"], "example.com.cn"),
+        (["example.de.internal"], "example.de"),
+        (["telecom.example.com", "unicom.example.com"], "example.com"),
+        (["example.com.au", "example.cn.com", "mobile.example.com", "a.net.example.org", "corp.internal"], None),
+    ],
+)
+def test_files_that_are_named_after_views_cause_a_warning(
+    names: list[str], zone_name: str | None, tmp_path: Path
+) -> None:
+    for name in names:
+        (tmp_path / f"{name}.zone").write_text("@ 60 NS ns.example.info.\n")
+    warnings = reading_warnings(read_paths([tmp_path]))
+    assert len(warnings) == (len(names) if zone_name else 0)
+    assert all(warning.message.endswith(f"a view or a part of {zone_name}") for warning in warnings)
+    for name in names:
+        (tmp_path / f"{name}.zone").write_text(f"$ORIGIN {name}.\n@ 60 NS ns.example.info.\n")
+    assert reading_warnings(read_paths([tmp_path])) == []
+
+
+@pytest.mark.parametrize("name", ["{view}/example.com.zone", "example.com.{view}.zone"])
+def test_the_refusal_of_views_says_how_to_move_them(name: str, tmp_path: Path) -> None:
+    for view in ("telecom", "unicom"):
+        path = tmp_path / name.format(view=view)
+        path.parent.mkdir(exist_ok=True)
+        path.write_text(f"$ORIGIN example.com.\n{FILE}")
+    with pytest.raises(DocumentError, match="Move from BIND's views"):
+        read_paths([tmp_path])

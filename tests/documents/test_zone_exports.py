@@ -235,7 +235,18 @@ def test_entries_that_only_the_exporting_server_understands_stop_no_others(type_
     zone_file = read_zone_file(text, "example.com", "db")
     assert [record.type for record in zone_file.zone.records] == ["NS", "A"]
     (warning,) = zone_file.warnings
-    assert (warning.place, "is skipped" in warning.message, bool(warning.remedy)) == ("db:2", True, True)
+    assert (warning.place, bool(warning.remedy)) == ("db:2", True)
+    assert "so old.example.com gets no answer from this entry" in warning.message
+
+
+@pytest.mark.parametrize(
+    "entry",
+    ["LUA A \"ifportup(443, {'192.0.2.1'})\"", "DYNA geoip!web", "60 dync geoip!web", "600/30 IN DYNA multifo!web"],
+)
+def test_steering_entries_of_other_servers_point_to_access_domains(entry: str) -> None:
+    (warning,) = read_zone_file(f"@ 60 NS ns.example.net.\nwww {entry}", "example.com", "db").warnings
+    assert "www.example.com gets no answer" in warning.message
+    assert warning.remedy.startswith("write an access domain")
 
 
 @pytest.mark.parametrize(

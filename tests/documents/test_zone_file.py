@@ -116,7 +116,7 @@ SKIPPED = [
         "www.example.org. A 192.0.2.1\n TXT x",
         "www.example.org is outside the zone example.com, so it is skipped (import",
     ),
-    ("@ 0 WINS 192.0.2.10", "WINS is skipped: WINS is specific to Windows DNS servers (write the names as A records)"),
+    ("@ 0 WINS 192.0.2.10", "WINS is skipped: WINS is specific to Windows DNS servers, so example.com gets no answer"),
     ("@ 60 AWS ALIAS MX mail $self false", "AWS ALIAS is skipped: only aliases for A and AAAA can become an ALIAS"),
     ("@ 60 AZURE ALIAS A /subscriptions/1/lb", "AZURE ALIAS is skipped: it names a resource of Azure, not a host"),
     ('@ 60 AWS ALIAS A lb.example.net. Z1 true ; AWS routing="FAILOVER"', "an alias of example.com is skipped"),

@@ -24,6 +24,7 @@ SERVERS = {
     r"trunkline agent ": "",
     r"trunkline drill ": "in all caches at",
     r"dnsdist ": "Marking downstream .* as 'up'",
+    r"named ": "running\n",
     r"etcd ": "serving insecure client requests",
     r"python -m http.server ": "Serving HTTP",
     r"python \S+/carrier_queries.py": "sending",

@@ -256,6 +256,31 @@ def lines(reader: Reader) -> None:
 
 
 @story
+def move_from_bind(reader: Reader) -> None:
+    """BIND runs with the page's views. A client in each view gets the same answer from it and from the node."""
+    if not shutil.which("named") or not shutil.which("named-compilezone"):
+        pytest.skip("needs BIND: `make tools` installs it")
+    views, acl = reader.page.files("text")
+    answers = {"office": "10.0.0.80", "telecom": "203.0.113.2", "others": "203.0.113.1"}
+    for view, address in answers.items():
+        reader.write(f"example.com.{view}.zone", f"{ZONE_FILE}www A {address}\n")
+    reader.write("telecom.acl", acl)
+    reader.write("views.yaml", reader.page.files()[0])
+    options = "listen-on { 198.51.100.53; }; listen-on-v6 { none; }; recursion no; notify no; dnssec-validation no;"
+    reader.write("named.conf", f"options {{ {options} }};\ncontrols {{ }};\n{views}")
+    reader.run("ip address add 198.51.100.53/32 dev lo")
+    reader.run("named -g -n 1 -c named.conf")
+    start_node(reader, options="--dns 192.0.2.1:53")
+    reader.paste_rest()
+    # A route makes a sender local without an interface address, which BIND would count as `localhost`.
+    senders = {"10.0.0.1": "office", "1.2.5.9": "telecom", "202.96.128.86": "telecom", "210.21.196.6": "others"}
+    for sender, view in senders.items():
+        reader.run(f"ip route replace local {sender} dev lo")
+        for server in ("198.51.100.53", "192.0.2.1"):
+            reader.wait_for(f"dig @{server} -b {sender} www.example.com +short", f"{answers[view]}\n")
+
+
+@story
 def move_from_f5(reader: Reader) -> None:
     reader.write("bigip_gtm.conf", (ROOT / "tests/importers/exports/bigip_gtm.conf").read_text())
     reader.paste("trunkline import")

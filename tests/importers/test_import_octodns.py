@@ -274,12 +274,44 @@ def test_what_the_configuration_adds_to_a_zone_is_listed(old, new, message):
         (["example.com.d/$example.com.yaml", "example.com.d/www.yaml"], ()),
         (["example.com.d/a.b.yaml", "example.com.d/www.yaml"], ["example.com"]),
         (["example.com.yaml", "shared.yaml"], ["example.com"]),
+        (["example.com._0_web.yaml", "example.com._1_mail.yaml"], ["example.com"]),
+        (["example.com-web.yaml", "example.com.10.mail.yaml"], ["example.com"]),
     ],
 )
 def test_a_zone_may_be_in_several_files(names, zones):
     result = imported("octodns", {names[0]: f"a.b: {A}", names[1]: f"www: {A}"}, zones)
     assert list(result.config.zones) == ["example.com"]
     assert [result.records(name, "A") for name in ("a.b.example.com", WWW)] == [{"192.0.2.1"}] * 2
+
+
+@pytest.mark.parametrize(
+    ("names", "named_zones", "zones", "listed"),
+    [
+        (["example.com", "example.com.cn"], ["example.com"], ["example.com", "example.com.cn"], []),
+        (
+            ["example.com.a", "example.com.cn.a"],
+            ["example.com", "example.com.cn"],
+            ["example.com", "example.com.cn"],
+            [],
+        ),
+        (
+            ["example.com", "example.com.lan"],
+            ["example.com", "example.com.lan"],
+            ["example.com", "example.com.lan"],
+            [],
+        ),
+        (["example.com", "example.com.mail"], [], ["example.com", "example.com.mail"], ["example.com.mail"]),
+        (["a.example", "b.example"], ["example.com"], ["a.example", "b.example", "example.com"], ["example.com"]),
+    ],
+)
+def test_a_doubtful_name_of_a_file_is_listed(names, named_zones, zones, listed):
+    result = imported("octodns", {f"{name}.yaml": f"www: {A}" for name in names}, named_zones)
+    assert (sorted(result.config.zones), list(result.differences)) == (zones, listed)
+
+
+def test_the_configuration_names_the_zone_of_parts():
+    files = {"config.yaml": CONFIGURATION.replace("'*'", "example.com."), "example.com.web.yaml": f"www: {A}"}
+    assert imported("octodns", files).records(WWW, "A") == {"192.0.2.1"}
 
 
 def test_a_shared_file_that_is_imported_with_the_zone_is_not_listed():

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterable, Iterator, Mapping, Sequence
+from dataclasses import replace
 from functools import partial
 from pathlib import Path
 
@@ -17,10 +18,11 @@ from trunkline.documents.field_problem import problems_of, run_rule
 from trunkline.documents.kinds import SECTIONS
 from trunkline.documents.reading.decode import Decoded, decode, guess_warning, is_packed
 from trunkline.documents.reading.read import ParsedDocument, duplicate, read_texts
+from trunkline.documents.zones.file_names import zones_of_views
 from trunkline.documents.zones.secondary_zone import zone_problems
 from trunkline.documents.zones.zone import Zone
 from trunkline.errors import DocumentError, Problem
-from trunkline.reasons.reason import text
+from trunkline.reasons.reason import Reason, text
 from trunkline.runtime.memory import gc_paused
 
 ZONE_SUFFIX = ".zone"
@@ -49,13 +51,15 @@ def read_paths(paths: Sequence[Path], origin: str | None = None) -> tuple[Parsed
     zone_files = _zone_files(files, set(paths), origin)
     yaml_files = [path for path in files if path not in set(zone_files)]
     parsed = list(_read_yaml(yaml_files, problems))
+    views = {} if origin else zones_of_views(path.stem for path in zone_files)
     for path in zone_files:
         if decoded := _decode_file(path, problems, keep_bytes=True):
+            view_warnings = _view_warnings(path, views, decoded.text)
             try:
                 zone = read_zone(path, origin or path.stem, decoded.text)
-                parsed += _with_warnings((zone,), guess_warning(decoded, name_of(path)))
+                parsed += _with_warnings((zone,), [*view_warnings, *guess_warning(decoded, name_of(path))])
             except Exception as error:
-                problems += problems_of(error, name_of(path))
+                problems += [*view_warnings, *problems_of(error, name_of(path))]
     if zone_files:
         parsed = list(merge_zone_settings(parsed))
         problems += _duplicates(parsed)
@@ -147,6 +151,14 @@ def _zone_files(files: Sequence[Path], named_paths: set[Path], origin: str | Non
     return zone_files
 
 
+def _view_warnings(path: Path, views: Mapping[str, str], content: str) -> list[Problem]:
+    """A warning if the name of a zone file is among the `views`, unless its content confirms that zone."""
+    name = path.stem
+    if name not in views or re.search(rf"^(\$ORIGIN\s+)?{re.escape(name)}\.\s", content, re.MULTILINE | re.IGNORECASE):
+        return []
+    return [Problem(name_of(path), "", Reason("zone_named_after_view", name=name, zone=views[name]))]
+
+
 def _read_yaml(files: Iterable[Path], problems: list[Problem]) -> tuple[ParsedDocument, ...]:
     texts = []
     warnings: list[Problem] = []
@@ -219,7 +231,11 @@ def _duplicates(parsed: Iterable[ParsedDocument]) -> Iterator[Problem]:
         document = item.document
         earlier = first_by_key.setdefault((document.kind, document.key), item)
         if earlier is not item:
-            yield duplicate(document, item.locate(()), earlier)
+            problem = duplicate(document, item.locate(()), earlier)
+            are_zone_files = item.only_records and earlier.only_records
+            yield (
+                replace(problem, reason=problem.reason.with_remedy(Reason("move_views"))) if are_zone_files else problem
+            )
 
 
 def _zone_problems(parsed: Iterable[ParsedDocument]) -> Iterator[Problem]:

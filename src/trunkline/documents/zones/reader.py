@@ -216,7 +216,7 @@ class ZoneReader:
         try:
             head = read_head(words)
         except UnsupportedRecord as error:
-            self._skip(f"{to_text(owner)} {error.type}", reason_of(error))
+            self._skip(f"{to_text(owner)} {error.type}", error.warning(to_text(owner)))
             return
         type_ = head.type
         data = head.data

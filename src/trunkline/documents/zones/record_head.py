@@ -16,6 +16,10 @@ _TTL = re.compile(r"\d{1,10}|(?:\d{1,10}[wdhms])+", re.IGNORECASE)
 _TTL_PART = re.compile(r"(\d+)([wdhms]?)")
 _SECONDS = {"": 1, "s": 1, "m": 60, "h": 3600, "d": 86_400, "w": 604_800}
 
+_TTL_RANGE = re.compile(r"\d\w*/\d\w*")
+_DYNAMIC_TYPES = {"DYNA", "DYNC"}
+"""The entries of gdnsd's plugins. They may have a highest and a lowest TTL, as in 600/30."""
+
 _INTERNET = ("IN", "CLASS1")
 _CLASS = re.compile(r"CH|CHAOS|HS|HESIOD|CS|ANY|CLASS\d+")
 
@@ -23,7 +27,8 @@ _UNSUPPORTED: Mapping[str, tuple[str, str]] = {
     "WINS": ("windows_only", "write_a"),
     "WINSR": ("windows_only", "write_ptr"),
     "WINS-R": ("windows_only", "write_ptr"),
-    **dict.fromkeys(("LUA", "PROXY"), ("extension", "write_addresses")),
+    "PROXY": ("extension", "write_addresses"),
+    **dict.fromkeys(("LUA", "DYNA", "DYNC"), ("computed_entry", "write_access_domain")),
     "AWS ALIAS": ("alias_of_other_type", "write_target_records"),
     "AZURE ALIAS": ("alias_of_resource", "write_alias"),
     **dict.fromkeys(
@@ -59,9 +64,13 @@ class UnsupportedRecord(Exception):
     """An entry that only the exporting server supports."""
 
     def __init__(self, type_: str) -> None:
-        cause, remedy = map(Reason, _UNSUPPORTED.get(type_, _UNKNOWN))
+        super().__init__(type_)
         self.type = type_
-        super().__init__(Reason("record_skipped", type=type_, cause=cause, remedy=remedy))
+
+    def warning(self, name: str) -> Reason:
+        """Says that this entry of `name` is skipped, and what to write instead."""
+        cause, remedy = map(Reason, _UNSUPPORTED.get(self.type, _UNKNOWN))
+        return Reason("record_skipped", name=name, type=self.type, cause=cause, remedy=remedy)
 
 
 def read_head(words: Sequence[str]) -> Head:
@@ -73,6 +82,8 @@ def read_head(words: Sequence[str]) -> Head:
             ttl = read_ttl(word)
         elif not has_class and word.upper() in _INTERNET:
             has_class = True
+        elif _TTL_RANGE.fullmatch(word) and not _DYNAMIC_TYPES.isdisjoint(map(str.upper, words)):
+            continue
         elif word.upper() == "AWS":
             return _route53_alias(ttl, words[index + 1 :])
         elif word.upper() == "AZURE":

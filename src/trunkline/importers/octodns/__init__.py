@@ -26,6 +26,7 @@ from trunkline.importers.octodns.zone_files import (
     ZoneOptions,
     files_by_zone,
     is_configuration,
+    list_doubtful_zones,
 )
 from trunkline.importers.settings import ANY_VALUE, Settings, Unusable
 
@@ -66,8 +67,9 @@ def _read(files: Sequence[ExportFile], conversion: Conversion) -> None:
             raise refused(file, "not an octoDNS zone", FILE_NAMES)
     if not contents:
         raise refused(files[0], "it is the configuration of octoDNS", "name the files of the zones after it")
-    extensions = configuration.split_extensions if configuration else []
-    files_of_zones = files_by_zone(list(contents), sorted(conversion.zones), extensions)
+    named_zones = sorted(conversion.zones)
+    files_of_zones = files_by_zone(list(contents), named_zones, configuration)
+    list_doubtful_zones(files_of_zones, named_zones, configuration, conversion)
     conversion.zones.update(files_of_zones)
     for zone, zone_files in files_of_zones.items():
         options = ZoneOptions()

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Sequence
+from collections.abc import Collection, Sequence
 from dataclasses import dataclass
 from fnmatch import fnmatch
 from functools import cached_property
@@ -11,6 +11,7 @@ from pathlib import Path
 from typing import Any
 
 from trunkline.documents.dns_name import normalize_name
+from trunkline.documents.zones.file_names import zone_before_suffix, zone_of_part
 from trunkline.importers.conversion import Conversion
 from trunkline.importers.export import ExportFile, refused
 from trunkline.importers.octodns.values import host_name
@@ -48,13 +49,16 @@ def is_configuration(data: Any) -> bool:
 
 
 def files_by_zone(
-    files: Sequence[ExportFile], named_zones: Sequence[str], extensions: Sequence[str]
+    files: Sequence[ExportFile], named_zones: Sequence[str], configuration: Configuration | None
 ) -> dict[str, list[ExportFile]]:
     """The files of each zone. `named_zones` are those of --zone.
 
     A split zone is a folder with a file for each name. The folder is called `example.com.`, or has one of the
-    `extensions` in place of the final dot, or has a file `$example.com.yaml`.
+    `extensions` in place of the final dot, or has a file `$example.com.yaml`. A file such as
+    `example.com.mail.yaml` is a part of `example.com`, if --zone or the configuration names that zone.
     """
+    extensions = configuration.split_extensions if configuration else []
+    known_zones = {*named_zones, *(configuration.zones if configuration else ())}
     paths = [Path(file.name).absolute() for file in files]
     zone_of_folder = {path.parent: path.stem.removeprefix("$") for path in paths if path.stem.startswith("$")}
     only_zone = named_zones[0] if len(named_zones) == 1 else ""
@@ -65,10 +69,28 @@ def files_by_zone(
         if only_zone and fits_only_zone:
             zone = only_zone
         else:
-            written = zone_of_folder.get(path.parent) or _zone_in_folder_name(folder, extensions) or path.stem
-            zone = _zone_name(file, written, named_zones)
+            written = zone_of_folder.get(path.parent) or _zone_in_folder_name(folder, extensions)
+            if not written and path.stem.lower() not in known_zones:
+                written = zone_of_part(path.stem, known_zones)
+            zone = _zone_name(file, written or path.stem, named_zones)
         by_zone.setdefault(zone, []).append(file)
     return by_zone
+
+
+def list_doubtful_zones(
+    zones: Collection[str], named_zones: Sequence[str], configuration: Configuration | None, conversion: Conversion
+) -> None:
+    """Lists the `zones` that probably come from a misread file name, and the named zones that have no file."""
+    known_zones = {*named_zones, *(configuration.zones if configuration else ())}
+    unnamed_zones = [zone for zone in zones if zone not in known_zones]
+    for zone in unnamed_zones:
+        if whole_zone := zone_before_suffix(zone):
+            difference = f"is a zone by its file's name, but looks like a part of {whole_zone}"
+            conversion.differs(zone, difference, f"add --zone {whole_zone} if it is, or else --zone {zone}")
+    for zone in named_zones:
+        if unnamed_zones and zone not in zones:
+            difference = f"has no file: the files' names make them other zones, such as {unnamed_zones[0]}"
+            conversion.differs(zone, difference, f"put its files into a folder that is named `{zone}.`")
 
 
 def _zone_in_folder_name(folder: str, extensions: Sequence[str]) -> str:
@@ -98,6 +120,11 @@ class Configuration:
 
     def __init__(self, data: dict[str, Any]) -> None:
         self._settings = Ledger().add(data, "the configuration of octoDNS")
+
+    @property
+    def zones(self) -> list[str]:
+        """The keys under `zones`, without their final dots."""
+        return [key.lower().removesuffix(".") for key in self._settings.peek("zones")]
 
     @property
     def split_extensions(self) -> list[str]:

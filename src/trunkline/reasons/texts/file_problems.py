@@ -222,12 +222,39 @@ TEXTS = {
         "if the rest belongs to the text, put the whole text in double quotes",
         "文本在 {given} 处结束，因为 ; 之后是注释 | 如果其余内容也属于文本，请将整个文本用双引号括起",
     ),
-    "record_skipped": Text("{type} is skipped: {cause}", "已跳过 {type}：{cause}"),
+    "record_skipped": Text(
+        "{type} is skipped: {cause}, so {name} gets no answer from this entry",
+        "已跳过 {type}：{cause}，因此 {name} 不会得到该条目的应答",
+    ),
+    "computed_entry": Text(
+        "it needs a script or a plugin of the server that exported this file",
+        "该条目需要导出该文件的服务器的脚本或插件",
+    ),
+    "write_access_domain": Text(
+        "write an access domain for this name, which chooses addresses by line and health",
+        "请为该域名编写接入域名，按线路和健康状态选择地址",
+    ),
+    "zone_named_after_view": Text(
+        "the file's name makes this the zone {name}, but it looks like a view or a part of {zone} | "
+        "write one zone file for {zone}, and access domains for the names that differ between views "
+        "(in the manual: Move from BIND's views); if the zone is {name}, begin the file with `$ORIGIN {name}.`",
+        "按文件名，这是区域 {name}，但该文件像是 {zone} 的一个视图或一部分 | "
+        "请为 {zone} 只写一个区域文件，各视图不同的域名写成接入域名（见手册“从 BIND 视图迁入”）；"
+        "如果区域确实是 {name}，请在文件开头写上 `$ORIGIN {name}.`",
+    ),
+    "move_views": Text(
+        "keep one zone file; if these are views, write access domains for the names that differ "
+        "(in the manual: Move from BIND's views)",
+        "请只保留一个区域文件；如果这些文件是视图，请把不同的域名写成接入域名（见手册“从 BIND 视图迁入”）",
+    ),
     "unknown_entry": Text(
         "it is not a DNS record type; probably only the server that exported this file knows it",
         "这不是 DNS 记录类型，可能只有导出该文件的服务器才支持",
     ),
-    "correct_type": Text("if it is a typo, correct it", "如果是输入错误，请改正"),
+    "correct_type": Text(
+        "if it is a typo, correct it; if it steers clients, write an access domain",
+        "如果是输入错误，请改正；如果该条目用于调度，请编写接入域名",
+    ),
     "write_mx": Text("write an MX record and the address of its host", "请改写为 MX 记录及其主机的地址"),
     "windows_only": Text("WINS is specific to Windows DNS servers", "WINS 仅用于 Windows DNS 服务器"),
     "extension": Text(
