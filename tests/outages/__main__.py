@@ -41,6 +41,8 @@ def read_options():
     options = parser.parse_args()
     if options.program not in PEERS and not shutil.which(options.program):
         parser.error(f"{options.program} is no program: give the path of a trunkline, or one of: {', '.join(PEERS)}")
+    if options.program in PEERS and any(ROWS[row].layout.has_cdn for row in options.rows or ()):
+        parser.error("the rows with a CDN are only for trunkline")
     if options.save and options.program not in (THIS_PROGRAM, *PEERS):
         parser.error("the page Performance has no figures of another trunkline: leave out SAVE or PROGRAM")
     return options

@@ -55,7 +55,7 @@ def run_batch(runs, subject, setup_turn, results):
             try:
                 if installation is None:
                     with setup_turn:
-                        world = World(Path(folder), stack, layout.node_count)
+                        world = World(Path(folder), stack, layout.node_count, has_cdn=layout.has_cdn)
                         installation = _install(world, layout, run.within, subject)
                     wait_until(installation.is_settled, "the first checks")
                 _measure(run, world, installation, outcome)
@@ -87,7 +87,7 @@ def _measure(run, world, installation, outcome):
         for step in row.steps:
             start = time.monotonic()
             step.act(world, installation)
-            visits = _watch(users, start, run.within + WATCHED_BEYOND)
+            visits = _watch(users, start, run.within + WATCHED_BEYOND + step.longer_by)
             _log_failures(world.folder, run, visits, start)
             outcome.add(judge(step, moves, visits, start, run.within))
             moves = step.moves

@@ -16,6 +16,7 @@ import yaml
 from namespaces import BACKBONE
 from network import NAME, SERVERS
 
+from tests.outages.cdn import CDN_HOST, ORIGIN
 from tests.outages.world import (
     AGENTS,
     NODES,
@@ -41,6 +42,7 @@ class Layout:
     node_count: int = 2
     has_agents: bool = True
     has_hanging_servers: bool = False
+    has_cdn: bool = False
 
 
 @dataclass(frozen=True)
@@ -76,7 +78,10 @@ class Installation:
         self._apply(self._surroundings())
         if can_join:
             self._invite_members()
-        self._create_name(within)
+        if layout.has_cdn:
+            self._apply(_cdn_before_origin(world.nodes, within))
+        else:
+            self._create_name(within)
         if layout.has_hanging_servers:
             self._apply(_hanging_servers())
         if not can_join:
@@ -98,14 +103,15 @@ class Installation:
         return output
 
     def is_settled(self):
-        """Whether each node knows that all locations find all three servers up, and answers accordingly."""
+        """Whether each node knows that all locations find all servers up, and answers accordingly."""
         return self._world.steers_all_users_home() and all(map(self._knows_all_up, self._world.nodes))
 
     def _knows_all_up(self, node):
         location_count = len(self._carriers) + len(self._world.nodes)
         addresses = self._get(node, f"/v1/status/addresses?limit={len(SERVERS)}")
-        reports = [report for address in addresses for task in address["tasks"] for report in task["places"]]
-        return sum(report["state"] == "ok" and report["counts"] for report in reports) == location_count * len(SERVERS)
+        tasks = [task for address in addresses for task in address["tasks"]]
+        up_counts = {sum(report["state"] == "ok" and report["counts"] for report in task["places"]) for task in tasks}
+        return len(tasks) >= len(SERVERS) and up_counts == {location_count}
 
     def _get(self, node, path):
         """The JSON of a successful response, or else an empty dictionary."""
@@ -213,6 +219,22 @@ def _has_within(program):
 
 def _is_current(program):
     return program == THIS_PROGRAM
+
+
+def _cdn_before_origin(nodes, within):
+    """As in docs/host-names.md, with the timing of `scenario --within`."""
+    timing = timing_within(within)
+    records = [{"type": "NS", "data": nodes}, *({"name": node, "type": "A", "data": NODES[node]} for node in nodes)]
+    return {
+        "zones": [{"name": ZONE, "records": records}],
+        "monitors": [{"name": "web", "protocol": "http", "host": NAME, **timing.monitor_fields()}],
+        "addresses": [
+            {"name": "cdn", "endpoint": CDN_HOST, "flatten": True, "monitors": ["web"]},
+            {"name": "origin", "endpoint": ORIGIN, "monitors": ["web"]},
+        ],
+        "pools": [{"name": "Shop", "policy": "sequence", "addresses": ["cdn", "origin"]}],
+        "access_domains": [{"name": STEERED_NAME, "enabled": True, "ttl": timing.ttl, "pools": ["Shop"]}],
+    }
 
 
 def _hanging_servers():

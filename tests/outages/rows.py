@@ -9,6 +9,7 @@ from dataclasses import dataclass, field
 
 from network import SERVERS
 
+from tests.outages.cdn import LIFETIME
 from tests.outages.installation import Layout
 from tests.outages.world import wait_until
 
@@ -22,12 +23,14 @@ class Step:
     afterwards. If it is None, users may get any server.
 
     A planned step allows no failed request. In a hopeless one no server works, and answers must have all of them.
+    Users are watched for `longer_by` more seconds than usual.
     """
 
     act: Callable
     moves: Mapping[str, str] | None = field(default_factory=dict)
     is_planned: bool = False
     is_hopeless: bool = False
+    longer_by: float = 0
 
 
 @dataclass(frozen=True)
@@ -57,8 +60,17 @@ def cut_from_mobile(*machines):
     return lambda world, _: world.cut(["users-mobile", "agent-mobile"], machines)
 
 
-def hang(world, _):
-    world.programs["server-mobile"].process.send_signal(signal.SIGSTOP)
+def hang(*machines):
+    def act(world, _):
+        for machine in machines:
+            world.programs[machine].process.send_signal(signal.SIGSTOP)
+
+    return act
+
+
+def leave_cdn(act, *carriers):
+    """The users of these carriers must move to the origin, and stay there while the CDN changes its IP addresses."""
+    return (Step(act, dict.fromkeys(carriers, "origin"), longer_by=6 * LIFETIME),)
 
 
 def answer_502(world, _):
@@ -114,7 +126,7 @@ ALL_SERVERS = [f"server-{carrier}" for carrier in SERVERS]
 
 ROWS = {
     "refuses": Row("a server refuses connections", (Step(stop("server-mobile"), MOBILE_MOVES),)),
-    "hangs": Row("a server hangs", (Step(hang, MOBILE_MOVES),)),
+    "hangs": Row("a server hangs", (Step(hang("server-mobile"), MOBILE_MOVES),)),
     "off": Row("a server is powered off", (Step(power_off("server-mobile"), MOBILE_MOVES),)),
     "502": Row("a server answers 502 for the users' name", (Step(answer_502, MOBILE_MOVES),)),
     "site-primary": Row("site lost: server and primary", (Step(power_off("server-mobile", "ns1"), MOBILE_MOVES),)),
@@ -148,6 +160,18 @@ ROWS = {
         "a server is powered off while 600 others hang",
         (Step(power_off("server-mobile"), MOBILE_MOVES),),
         Layout(has_hanging_servers=True),
+    ),
+    "cdn": Row("a CDN with changing IP addresses hangs", leave_cdn(hang(*ALL_SERVERS), *SERVERS), Layout(has_cdn=True)),
+    "cdn-carrier": Row("it hangs for one carrier", leave_cdn(hang("server-mobile"), "mobile"), Layout(has_cdn=True)),
+    "cdn-path": Row(
+        "a carrier loses its path to the CDN",
+        leave_cdn(lambda world, _: world.cut_from_cdn("mobile"), "mobile"),
+        Layout(has_cdn=True),
+    ),
+    "cdn-no-agents": Row(
+        "the CDN hangs for one carrier, without agents",
+        leave_cdn(hang("server-mobile"), "mobile"),
+        Layout(has_agents=False, has_cdn=True),
     ),
     "drain": Row("drain --wait, then the server stops", (drain("ns1"),), undo=undrain),
     "drain-no-primary": Row(

@@ -1,6 +1,7 @@
 """Users who resolve the name and fetch a page twice a second. They know nothing of the nodes."""
 
 import asyncio
+import re
 import socket
 import time
 from contextlib import suppress
@@ -8,8 +9,9 @@ from dataclasses import dataclass
 from threading import Event, Thread
 
 import dns.message
-from network import NAME, SERVERS, USERS
+from network import NAME, USERS
 
+from tests.outages.cdn import server_at
 from tests.outages.world import wait_until
 
 USERS_PER_CARRIER = 6
@@ -24,6 +26,9 @@ FETCH_TIMEOUT = 2
 FIRST_PORT = 5301
 
 QUERY = dns.message.make_query(NAME, "A").to_wire()
+A_RECORD = re.compile(rb"\x00\x01\x00\x01.{4}\x00\x04(.{4})", re.DOTALL)
+"""Type, class, TTL, length and address. Searching is much faster than parsing."""
+
 REQUEST = f"GET / HTTP/1.0\r\nHost: {NAME}\r\n\r\n".encode()
 
 
@@ -66,23 +71,24 @@ class User:
 
     async def _visit(self, request):
         """Tries the servers of an answer in their order, as browsers do."""
+        addresses = ()
         for _ in range(LOOKUP_ATTEMPTS):
             with suppress(OSError):
                 async with asyncio.timeout(LOOKUP_TIMEOUT):
-                    request.servers = await self._resolve()
+                    addresses = await self._resolve()
                 break
         request.lookup_seconds = time.monotonic() - request.start
-        for server in request.servers:
+        request.servers = tuple(dict.fromkeys(map(server_at, addresses)))
+        for address in addresses:
             with suppress(OSError):
                 async with asyncio.timeout(FETCH_TIMEOUT):
-                    request.is_served = await _fetch(SERVERS[server])
+                    request.is_served = await _fetch(address)
                 return
         request.is_served = False
 
     async def _resolve(self):
         response = await _exchange(socket.SOCK_DGRAM, ("127.0.0.1", self._port), QUERY)
-        positions = {server: response.find(socket.inet_aton(address)) for server, address in SERVERS.items()}
-        return tuple(sorted((server for server in SERVERS if positions[server] >= 0), key=positions.get))
+        return [socket.inet_ntoa(data) for data in A_RECORD.findall(response)]
 
 
 async def _fetch(address):

@@ -20,6 +20,8 @@ import dns.query
 from namespaces import BACKBONE, Host, ip, leave_network, unshare
 from network import NAME, SERVERS, USERS
 
+from tests.outages.cdn import EDGE_NETWORKS, ORIGIN, server_at, start_resolver
+
 ZONE = "gtm.example.com"
 STEERED_NAME = f"www.{ZONE}"
 """The users' name stays in the parent zone, with a CNAME record that leads here."""
@@ -131,7 +133,7 @@ class Webhook(BaseHTTPRequestHandler):
 class World:
     """It moves this process to a new network. `programs` has what runs on each machine, by the machine's name."""
 
-    def __init__(self, folder, stack, node_count):
+    def __init__(self, folder, stack, node_count, *, has_cdn):
         self.folder = folder
         self.nodes = list(NODES)[:node_count]
         self.programs = {}
@@ -146,6 +148,8 @@ class World:
         self.hosts = {name: Host(name, address) for name, address in addresses.items()}
         for carrier in SERVERS:
             self._start_web_server(f"server-{carrier}")
+        if has_cdn:
+            self._start_cdn()
         self._start_parent()
         webhook = ThreadingHTTPServer((BACKBONE, WEBHOOK_PORT), Webhook)
         self.alerts = webhook.titles = []
@@ -171,6 +175,10 @@ class World:
         """The backbone drops all packets between each of these machines and each of the others."""
         pairs = [(self.hosts[near].address, self.hosts[far].address) for near in machines for far in others]
         self._drop(f"from {source} to {target}" for pair in pairs for source, target in (pair, pair[::-1]))
+
+    def cut_from_cdn(self, carrier):
+        """The backbone drops all packets from the users and the agent of a carrier to the CDN's server for them."""
+        self._drop(f"from {source} to {EDGE_NETWORKS[carrier]}" for source in (USERS[carrier], AGENTS[carrier]))
 
     def disconnect(self, *machines):
         """The backbone drops all packets from and to these machines."""
@@ -209,16 +217,16 @@ class World:
 
     def steers_all_users_home(self):
         """Whether each node answers each carrier with only that carrier's server."""
-        return all(self._answer(carrier, node) == [SERVERS[carrier]] for carrier in USERS for node in self.nodes)
+        return all(self._servers_for(carrier, node) == {carrier} for carrier in USERS for node in self.nodes)
 
     def ttl(self):
         """The TTL of the first node's answers."""
         return self._ask("mobile", self.nodes[0], PATIENCE).answer[0].ttl
 
-    def _answer(self, carrier, node):
+    def _servers_for(self, carrier, node):
         with suppress(OSError, dns.exception.Timeout):
-            return [record.address for records in self._ask(carrier, node, 1).answer for record in records]
-        return []
+            return {server_at(record.address) for records in self._ask(carrier, node, 1).answer for record in records}
+        return set()
 
     def _ask(self, carrier, node, timeout):
         query = dns.message.make_query(STEERED_NAME, "A")
@@ -248,6 +256,16 @@ class World:
         folder.mkdir()
         (folder / "nginx.conf").write_text(NGINX.format(folder=folder, name=NAME))
         self.start(machine, "nginx", "-e", "stderr", "-c", folder / "nginx.conf")
+
+    def _start_cdn(self):
+        """The carriers' servers become those of the CDN, and the origin gets a machine of its own."""
+        for carrier, network in EDGE_NETWORKS.items():
+            ip(f"route add {network} via {SERVERS[carrier]}")
+            self.hosts[f"server-{carrier}"].run(lambda network=network: ip(f"route add local {network} dev lo"))
+        for machine in (*self.nodes, *(f"agent-{carrier}" for carrier in AGENTS)):
+            start_resolver(self.hosts[machine])
+        self.hosts["server-origin"] = Host("server-origin", ORIGIN)
+        self._start_web_server("server-origin")
 
     def _start_parent(self):
         """The root zone delegates the zone to the nodes."""
