@@ -19,6 +19,7 @@ from trunkline.control.diagnostics.engine_query import query_engine
 from trunkline.control.diagnostics.explain import explain
 from trunkline.control.diagnostics.simulate import Failing, simulate
 from trunkline.control.dns_requests.transfer import Copies
+from trunkline.control.documents import new_hosts
 from trunkline.documents.host import Host
 from trunkline.documents.monitors.monitor import Location
 from trunkline.documents.settings import Brake, Settings
@@ -248,7 +249,8 @@ async def test_ipv6_fails_over_alone_and_is_resolved_as_soon_as_a_pool_needs_it(
         await answers_become(harness, set(), type_="AAAA")
 
 
-async def test_a_new_host_is_resolved_before_it_is_published_and_failover_does_not_wait_for_it(tmp_path):
+async def test_a_new_host_is_resolved_before_it_is_published_and_failover_does_not_wait_for_it(tmp_path, monkeypatch):
+    monkeypatch.setattr(new_hosts, "LOOKUP_TIMEOUT", 0)
     harness = NodeHarness(tmp_path)
     harness.prober.set_result("192.0.2.1", UP)
     first, second = given.addresses("first", "second", monitors=["web"])
@@ -259,6 +261,8 @@ async def test_a_new_host_is_resolved_before_it_is_published_and_failover_does_n
         await harness.first_checks()
         preview = await plan(harness.node, with_failover())
         assert [change.after for change in preview.answers] == [(f"ALIAS {CDN}",)]
+        assert "hosts_not_looked_up" in {warning.reason.code for warning in preview.warnings}
+        harness.resolver.questions.clear()
         revision = await harness.store.write([edit_of(document) for document in with_failover()], by="", why="", at=0)
         await wait_until(lambda: harness.resolver.questions)
         harness.prober.set_result("192.0.2.1", DOWN)

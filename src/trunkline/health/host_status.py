@@ -12,6 +12,7 @@ from trunkline.documents.host import Host
 from trunkline.health.resolution import HostResult, Resolution, Resolutions
 from trunkline.health.status import Health, Status, split_status
 from trunkline.health.tally import NOT_CHECKED
+from trunkline.lines.catalogue import DEFAULT
 from trunkline.reasons.reason import Reason, several
 
 MAX_NAMED_IPS = 5
@@ -107,6 +108,18 @@ def why_without_ips(host: Host, result: HostResult) -> Reason | None:
     if not result.ips and host.type == "A":
         return Reason("host_without_address", host=host.name)
     return None
+
+
+def why_unresolved(hosts: Sequence[Host], resolutions: Resolutions) -> Reason | None:
+    """Why a host name has no IP address of any of these types; None if it has one, or is not looked up yet."""
+    if any(resolutions.of(host).ips for host in hosts):
+        return None
+    host = hosts[0]
+    resolution = resolutions.of(host)
+    if resolution.failure:
+        return Reason("host_never_resolved", host=host.name, cause=resolution.failure)
+    result = resolution.on((DEFAULT,))
+    return why_without_ips(host, result) if result else None
 
 
 def _why_down(host: Host, result: HostResult, checked: IpStatuses) -> Reason | None:

@@ -85,6 +85,10 @@ class Resolutions:
         """The resolution of a host; PENDING if it has none yet."""
         return self.hosts.get(host, PENDING)
 
+    def with_further(self, hosts: Mapping[Host, Resolution]) -> Resolutions:
+        """These resolutions, and those of the `hosts` that have none yet."""
+        return replace(self, hosts={**hosts, **self.hosts}) if hosts else self
+
     def only_default(self, hosts: Collection[Host]) -> Resolutions:
         """The resolutions of these hosts, with only the result for the line `default`."""
         return Resolutions({host: replace(self.of(host), results=self.of(host).results[-1:]) for host in hosts})

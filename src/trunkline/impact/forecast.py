@@ -74,12 +74,19 @@ def _publish(present: Present, config: Config) -> Transition:
     """Publishes the configuration. Then the brake judges the verdicts that this has changed, and what it holds."""
     before = present.state
     health = present.health.copy()
-    expected = expected_of(config, present.location, resolutions=before.current.resolutions)
+    resolutions = present.resolutions
+    expected = expected_of(config, present.location, resolutions=resolutions)
     _, rejudged = health.expect(expected, present.now)
     rejudged |= before.undecided
     demand = _demand_for(present, config)
     step = advance(
-        before, config=config, verdicts=health.verdicts, undecided=rejudged, demand=demand, monotonic=present.monotonic
+        before,
+        config=config,
+        verdicts=health.verdicts,
+        undecided=rejudged,
+        resolutions=resolutions,
+        demand=demand,
+        monotonic=present.monotonic,
     )
     keys = step.keys
     if rejudged or step.state.held:

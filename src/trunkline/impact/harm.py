@@ -25,9 +25,17 @@ MAX_EXAMPLES = 20
 MAX_LINES = 5
 """The maximum number of client lines that one sentence lists."""
 
+_EFFECTS: Mapping[Service, Effect] = {
+    Service.NO_ANSWER: "no_answer",
+    Service.NO_SERVER: "no_server",
+    Service.NO_HOST: "no_host",
+}
+"""From the worst to the mildest. A name is listed only with its worst effect."""
+
 _CODES: Mapping[Effect, tuple[str, str]] = {
     "no_answer": ("name_stops_resolving", "names_stop_resolving"),
     "no_server": ("name_loses_server", "names_lose_server"),
+    "no_host": ("name_gets_unresolved_host", "names_get_unresolved_host"),
 }
 """For each effect, two reason codes: the sentence about one name, and the sentence about several names."""
 
@@ -40,16 +48,14 @@ def find_harm(transitions: Sequence[Transition], changes: Iterable[DocumentChang
         return None
     before = transitions[0].before.state
     counted = transitions[0].before.counted
-    unanswered = {key: loss for key, loss in losses.by_key.items() if loss.service is Service.NO_ANSWER}
-    unanswered_names = names_of(unanswered)
-    without_server = {
-        key: loss for key, loss in losses.by_key.items() if key.rpartition("/")[0] not in unanswered_names
-    }
     groups = []
-    if unanswered:
-        groups.append(_group("no_answer", unanswered, before, counted, lists_types=losses.keep_other_types))
-    if without_server:
-        groups.append(_group("no_server", without_server, before, counted))
+    remaining = losses.by_key
+    for service, effect in _EFFECTS.items():
+        if worst := {key: loss for key, loss in remaining.items() if loss.service is service}:
+            lists_types = service is Service.NO_ANSWER and losses.keep_other_types
+            groups.append(_group(effect, worst, before, counted, lists_types=lists_types))
+            names = names_of(worst)
+            remaining = {key: loss for key, loss in remaining.items() if key.rpartition("/")[0] not in names}
     count = sum(group.count for group in groups)
     first_name, _, _ = groups[0].examples[0].rpartition("/")
     return Harm(count, first_name if count == 1 else str(count), tuple(groups))

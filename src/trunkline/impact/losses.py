@@ -1,4 +1,5 @@
-"""Finds the names that a change makes worse off: they stop resolving, or lose their last working server.
+"""Finds the names that a change makes worse off: they stop resolving, lose their last working server, or get a host
+without IP addresses.
 
 Names and their record types are written as the keys of access domains, such as www.example.com/A.
 """
@@ -22,6 +23,7 @@ from trunkline.documents.zones.zone import changed_names
 from trunkline.impact.analyses import dead_ends_of
 from trunkline.impact.dead_ends import has_dead_end
 from trunkline.impact.resolvable import Resolvable
+from trunkline.impact.unresolved_hosts import may_change_hosts, new_uses, unresolved_hosts
 from trunkline.snapshot.changes import Comparison
 from trunkline.snapshot.compile import Choices
 from trunkline.snapshot.state import EngineState
@@ -39,8 +41,9 @@ class Service(IntEnum):
     """What clients get, from the best to the worst."""
 
     WORKS = 0
-    NO_SERVER = 1
-    NO_ANSWER = 2
+    NO_HOST = 1
+    NO_SERVER = 2
+    NO_ANSWER = 3
 
 
 class Loss(NamedTuple):
@@ -72,6 +75,9 @@ def find_losses(before: EngineState, after: EngineState, keys: Iterable[str], zo
         lost_keys = _lost_records(zone_name, before.config, after.config, new_names)
         by_key |= dict.fromkeys(lost_keys, TOTAL_LOSS)
     by_key |= dict.fromkeys(_new_dead_ends(before, after, old_names), TOTAL_LOSS)
+    for key, loss in _losses_of_hosts(before, after, old_names):
+        if key not in by_key or loss.service > by_key[key].service:
+            by_key[key] = loss
     unanswered = [key.rpartition("/") for key, loss in by_key.items() if loss.service is Service.NO_ANSWER]
     steered = after.compiled.choices
 
@@ -197,6 +203,16 @@ def _new_dead_ends(before: EngineState, after: EngineState, old_names: Resolvabl
         name, _, type_ = key.rpartition("/")
         if old_names.has_answer(name, type_):
             yield key
+
+
+def _losses_of_hosts(before: EngineState, after: EngineState, old_names: Resolvable) -> Iterator[tuple[str, Loss]]:
+    """The names that begin to use a host without IP addresses. An ALIAS record has nothing else to answer with."""
+    if not may_change_hosts(before.config, after.config):
+        return
+    causes = unresolved_hosts(after.config, after.current.resolutions)
+    for use, key in new_uses(before.config, after.config, causes) if causes else ():
+        stops_resolving = use.alias and old_names.has_answer(use.alias, "CNAME")
+        yield key, TOTAL_LOSS if stops_resolving else Loss(Service.NO_HOST)
 
 
 def _losses_of_cnames(targets: Mapping[str, Loss], config: Config) -> Iterator[tuple[str, Loss]]:

@@ -7,7 +7,9 @@ from dataclasses import dataclass, field
 from functools import cached_property
 
 from trunkline.documents.config import Config
+from trunkline.documents.host import Host
 from trunkline.health.health_state import HealthState
+from trunkline.health.resolution import Resolution, Resolutions
 from trunkline.impact.assumed_checks import AssumedChecks
 from trunkline.impact.counted import NO_QUERIES, Counted
 from trunkline.snapshot.state import EngineState
@@ -31,6 +33,13 @@ class Present:
     """The stored configuration, while a staged rollout holds it back at this node."""
     learned: Mapping[str, float] = field(default_factory=dict)
     """See `learned_capacities`."""
+    new_hosts: Mapping[Host, Resolution] = field(default_factory=dict)
+    """The hosts that a change adds, as they resolve now."""
+
+    @property
+    def resolutions(self) -> Resolutions:
+        """The resolutions of the present hosts and the new ones."""
+        return self.state.current.resolutions.with_further(self.new_hosts)
 
     @cached_property
     def checks(self) -> AssumedChecks:

@@ -16,6 +16,7 @@ from dataclasses import replace
 from trunkline.checks.host_query import HostResponse, Question, Resolve
 from trunkline.checks.lookup_scheduler import LookupScheduler
 from trunkline.checks.numbering import Numbering
+from trunkline.checks.subnet_round import attempt
 from trunkline.documents.config import Config
 from trunkline.documents.endpoint import is_one_host
 from trunkline.documents.host import Host
@@ -108,6 +109,23 @@ class HostLookups:
             if response := ask_engine(self._engine, question, own_subnet):
                 return response
         return await self._ask_resolver(question)
+
+    async def resolve_once(self, host: Host) -> Resolution:
+        """What a host that is not in use resolves to at this node now. The result is neither kept nor passed on."""
+        response = await attempt(self.resolve, Question(host))
+        if isinstance(response, Reason):
+            return Resolution(failure=response)
+        now = time.time()
+        lookup = Lookup(
+            host,
+            self._location,
+            ips=response.ips,
+            ttl=response.ttl,
+            exists=response.exists,
+            resolved=now,
+            attempted=now,
+        )
+        return resolution_of([self._checked(lookup)], (), {}, {})
 
     def lookups_of(self, host: Host) -> Collection[Lookup]:
         """The latest lookups of a host."""

@@ -12,6 +12,7 @@ from trunkline.line_tables.folder import WaitingTable
 from trunkline.node.node import Node
 from trunkline.node.staged_documents import WaitingRevision
 from trunkline.reasons.reason import Reason, text
+from trunkline.replication.host_check import HostCheck
 from trunkline.replication.members import Members
 from trunkline.results.nodes import Member
 from trunkline.runtime.logs import log
@@ -33,6 +34,7 @@ class Rollout:
     def __init__(self, node: Node, members: Members) -> None:
         self._node = node
         self._members = members
+        self._hosts = HostCheck(node)
         self._last_waiting_table: WaitingTable | None = None
         self._skipped_for_table: Collection[str] = ()
         """The first nodes that were unreachable when the waiting line table was chosen."""
@@ -68,8 +70,8 @@ class Rollout:
             await self._node.change_feed.wait_for_change(changes, delay)
 
     async def _check(self) -> bool:
-        """Tests this node's answers with DNS queries, if it is a first node and has published something new. Returns
-        False if the test failed and has to be repeated."""
+        """Tests this node's answers with DNS queries, and its new hosts, if it is a first node and has published
+        something new. Returns False if the test failed and has to be repeated."""
         if self._node.place not in self._first_nodes:
             self._members.failure = ""
             return True
@@ -80,6 +82,7 @@ class Rollout:
         if not failure and in_use != (members.checked, members.table_checked):
             try:
                 await query_self(self._node.network, self._node.publisher)
+                await self._hosts.check(member for member in members.others() if member.name not in self._first_nodes)
             except NotReady as error:
                 failure = str(error)
             if not failure and self._in_use == in_use:  # nothing newer was published during the queries

@@ -7,7 +7,7 @@ from typing import Literal
 
 from trunkline.reasons.reason import Reason
 
-Effect = Literal["no_answer", "no_server", "no_alerts", "no_sign_in", "no_by_line", "no_rate_limit"]
+Effect = Literal["no_answer", "no_server", "no_host", "no_alerts", "no_sign_in", "no_by_line", "no_rate_limit"]
 
 LOST_SETTINGS = "settings"
 """The confirmation of a change that loses settings, and harms no name."""
@@ -19,6 +19,7 @@ class HarmedNames:
 
     no_answer  they stop resolving: NXDOMAIN, NODATA, SERVFAIL or REFUSED, or a CNAME that leads to one of these
     no_server  they lose their last working server, so that clients get the fallback
+    no_host    they begin to use a flattened host that has no IP address
 
     The other effects are lost settings, and have no names: no_alerts, no_sign_in, no_by_line and no_rate_limit.
 
@@ -43,7 +44,7 @@ class HarmedNames:
 
 @dataclass(frozen=True)
 class Harm:
-    """The `count` names that stop resolving or lose their last working server. Each is in one of the `groups`.
+    """The `count` names that the change makes worse off. Each is in one of the `groups`.
     Each lost setting has a group too.
 
     `confirmation` is what a user types to agree: the name if there is only one, the number of names if there are

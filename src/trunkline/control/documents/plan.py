@@ -10,10 +10,11 @@ from operator import attrgetter
 
 from trunkline.control.documents.change import Change
 from trunkline.control.documents.differences import document_changes
+from trunkline.control.documents.new_hosts import warn_of_unknown_hosts, with_new_hosts
 from trunkline.control.documents.prepare import PreparedChange, prepare, with_serials
 from trunkline.control.documents.record_changes import zone_changes
 from trunkline.control.documents.rename import rename
-from trunkline.control.documents.warnings import find_warnings, warn_of_other_ways
+from trunkline.control.documents.warnings import find_warnings, warn_of_other_ways, warn_of_unresolved_hosts
 from trunkline.control.present import read_present
 from trunkline.control.roles import Principal
 from trunkline.documents.config import Key, affected_domains
@@ -57,6 +58,7 @@ async def plan(node: Node, change: Change, principal: Principal) -> Plan:
             principal.sign(entry)
             entry.dry_run = True
             raise
+    present = await with_new_hosts(present, node.hosts, prepared)
     return await asyncio.to_thread(_plan, present, prepared)
 
 
@@ -80,6 +82,8 @@ def _plan(present: Present, prepared: PreparedChange) -> Plan:
         *_warn_of_held_rollout(expected, prepared),
         *_warn_of_fallbacks(first.before.state.compiled, first.after.state.compiled),
         *find_warnings(with_serials(prepared).after, present.state.table, changes),
+        *warn_of_unresolved_hosts(prepared.after, present.resolutions, changes),
+        *warn_of_unknown_hosts(present, prepared),
         *warn_of_other_ways(prepared.after, present.state.availability.resolutions, changes),
         *_warn_of_dead_ends(last.before.state, last.after.state),
         *_warn_of_total_capacities(last.before.state.compiled, last.after.state.compiled),

@@ -21,6 +21,7 @@ from functools import partial
 
 from trunkline.control.documents.change import NO_PRECONDITION, Change
 from trunkline.control.documents.differences import document_changes, written_changes
+from trunkline.control.documents.new_hosts import with_new_hosts
 from trunkline.control.documents.new_problems import check_again, work_for
 from trunkline.control.documents.plan import harm_done
 from trunkline.control.documents.prepare import PreparedChange, key_of, prepare, with_serials
@@ -88,11 +89,14 @@ async def _submit(node: Node, change: Change, principal: Principal, entry: Entry
         result = replace(result, published=await node.revisions.wait_for(result.revision, within=PUBLISH_TIMEOUT))
     if not _is_large(result.documents):  # a large change has got its warnings before the write
         result = await _with_warnings(result, node, node.stored)
-    if node.hosts.usage:
-        unresolved = warn_of_unresolved_hosts(node.stored, node.hosts.resolutions, result.documents)
+    prepared = submission.prepared
+    if earlier and prepared:  # a node that waits for a rollout has not looked up the new hosts
+        earlier = await with_new_hosts(earlier, node.hosts, prepared)
+    resolutions = node.hosts.resolutions.with_further(earlier.new_hosts if earlier else {})
+    if resolutions.hosts:
+        unresolved = warn_of_unresolved_hosts(node.stored, resolutions, result.documents)
         internal = warn_of_internal_ips(node.stored, node.hosts.internal_ips, result.documents)
         result = replace(result, warnings=(*result.warnings, *unresolved, *internal))
-    prepared = submission.prepared
     if earlier and prepared and result.documents:
         if counted is None:
             counted = await asyncio.to_thread(node.queries.read)

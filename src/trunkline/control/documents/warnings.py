@@ -13,9 +13,8 @@ from trunkline.documents.pool import Address, Override
 from trunkline.documents.warn import warn
 from trunkline.documents.zones.zone import Zone
 from trunkline.errors import Problem
-from trunkline.health.host_status import why_without_ips
+from trunkline.health.host_status import why_unresolved
 from trunkline.health.resolution import Resolutions
-from trunkline.lines.catalogue import DEFAULT
 from trunkline.lines.custom_lines import unknown_asns
 from trunkline.lines.table import LineTable
 from trunkline.lines.unmatched import warn_of_unmatched
@@ -51,33 +50,21 @@ def warn_of_unresolved_hosts(
 ) -> Iterator[Problem]:
     """Checks the hosts in changed addresses and zones, and warns of each host that has no IP addresses.
 
-    Call it after the publication, when new hosts have been looked up.
+    `resolutions` must include the new hosts.
     """
     for change in changes:
         source = f"{change.kind} {change.key}"
         if change.kind == Address.kind and change.key in config.flattened:
             hosts = config.hosts_of(config.flattened[change.key])
-            if cause := _why_unresolved(hosts, resolutions):
+            if cause := why_unresolved(hosts, resolutions):
                 yield Problem(source, "endpoint", Reason("address_unresolved", cause=cause))
         elif change.kind == Zone.kind and change.key in config.zones:
             hosts_by_field: dict[str, list[Host]] = {}
             for alias in config.zones[change.key].aliases.values():
                 hosts_by_field.setdefault(alias.field, []).append(alias.host)
             for field, alias_hosts in hosts_by_field.items():
-                if cause := _why_unresolved(alias_hosts, resolutions):
+                if cause := why_unresolved(alias_hosts, resolutions):
                     yield Problem(source, field, Reason("alias_unresolved", cause=cause))
-
-
-def _why_unresolved(hosts: Sequence[Host], resolutions: Resolutions) -> Reason | None:
-    """Why a host name has no IP address of any of these types; None if it has one, or is not looked up yet."""
-    if any(resolutions.of(host).ips for host in hosts):
-        return None
-    host = hosts[0]
-    resolution = resolutions.of(host)
-    if resolution.failure:
-        return Reason("host_never_resolved", host=host.name, cause=resolution.failure)
-    result = resolution.on((DEFAULT,))
-    return why_without_ips(host, result) if result else None
 
 
 def warn_of_internal_ips(

@@ -31,6 +31,14 @@ TEXTS = {
         "{count:,} names will have no working server" + _OF_MANY,
         "{count:,} 个域名将" + _LINES + "没有可用的服务器" + _TYPES + _PARTLY + _RATE,
     ),
+    "name_gets_unresolved_host": Text(
+        "{name} will use a host that has no IP address" + _OF_ONE,
+        "{name} 将" + _LINES + "使用没有 IP 地址的主机" + _TYPES + _RATE,
+    ),
+    "names_get_unresolved_host": Text(
+        "{count:,} names will use a host that has no IP address" + _OF_MANY,
+        "{count:,} 个域名将" + _LINES + "使用没有 IP 地址的主机" + _TYPES + _PARTLY + _RATE,
+    ),
     "recipients_lost": Text(
         "the settings will send no more alerts to {groups:, }: {field} becomes empty",
         "全局设置将不再向 {groups:、} 发送告警：{field} 将变为空",

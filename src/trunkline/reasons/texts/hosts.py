@@ -68,6 +68,15 @@ TEXTS = {
         "correct the host name or the resolver (--resolver), or undo this change",
         "该 ALIAS 记录无法返回任何地址，因为 {cause} | 请更正主机名或递归解析器（--resolver），或撤销此变更",
     ),
+    "hosts_not_looked_up": Text(
+        "it is not known whether {hosts:, }[ and {more} more] can be resolved: the lookups did not end in time | "
+        "try again, or check the resolver (--resolver)",
+        "无法确定 {hosts:、}[ 等另外 {more} 个主机]能否解析：解析未能按时完成 | 请重试，或检查递归解析器（--resolver）",
+    ),
+    "new_hosts_unresolved": Text(
+        "a new host has no IP address: {causes:; }[; and {more} more]",
+        "新主机没有 IP 地址：{causes:；}[；另有 {more} 个]",
+    ),
     # Lookups
     "no_resolver": Text(
         "no resolver is known: add one to /etc/resolv.conf, or start the process with --resolver",
