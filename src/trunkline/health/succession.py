@@ -100,7 +100,8 @@ class Succession(Generic[State]):
     ) -> Known[State] | None:
         host = _host_of(task)
         own_past = _if_recent(self._failed_ips.get(host, {}).pop(task.ip, None), now)
-        candidates = [known for line in lines if (known := self._last_on(host, line, best_by_line, now))]
+        last_states = (self._last_on(host, line, best_by_line, now) for line in lines)
+        candidates = [known for known in last_states if known]
         if not candidates:
             return own_past
         best = self._healthiest(candidates)
