@@ -23,6 +23,7 @@ from trunkline.documents.config import Config
 from trunkline.documents.kinds import KINDS
 from trunkline.documents.node_documents import Promotion
 from trunkline.errors import BadRequest, Conflict, LineTableUnreadable, StoreUnreadable
+from trunkline.node.sent_changes import SENT_CHANGES, SentChange
 from trunkline.reasons.reason import Reason, reason_of
 from trunkline.replication.demand_messages import (
     DEMAND_NEWS,
@@ -50,7 +51,7 @@ from trunkline.replication.membership import join_with_replica
 from trunkline.replication.promote import roles_of
 from trunkline.replication.remote_node import DIFFS_HEADER, MEMBER, PROMOTION, REPORTS, SINCE_HEADER, TAKE_OVER_HEADER
 from trunkline.replication.source import SENT_REQUEST, Copy, DiffRequest, SentWrite, Writes
-from trunkline.replication.unwritten_messages import SENT_CHANGES, SentChange, changes_to_send, take_changes
+from trunkline.replication.unwritten_messages import changes_to_send, take_changes
 from trunkline.results.nodes import Member, NodeRole
 from trunkline.runtime.threads import is_set_within
 from trunkline.store.contract import Edit, IdempotencyKey, Revision, Write
