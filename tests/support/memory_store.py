@@ -160,9 +160,11 @@ class MemoryStore:
         key: str | None = None,
         limit: int = 100,
         before: Revision | None = None,
+        after: Revision | None = None,
         since: float | None = None,
         until: float | None = None,
         by: str | None = None,
+        by_ending: str | None = None,
         not_by: str | None = None,
         changes: int | None = None,
         contains: str | None = None,
@@ -173,9 +175,11 @@ class MemoryStore:
             write.written(kind, key)
             for write in reversed(self._writes)
             if (before is None or write.revision < before)
+            and (after is None or after < write.revision)
             and (since is None or since <= write.at)
             and (until is None or write.at <= until)
             and by in (None, write.by)
+            and write.by.endswith(by_ending or "")
             and write.by != not_by
         )
         if contains is not None:

@@ -52,7 +52,7 @@ async def read_history(
     kind: Annotated[str | None, Query(description="only changes of this kind")] = None,
     key: Annotated[str | None, Query(description="only changes of this object")] = None,
     contains: Annotated[Contains, Query(description="only changes of objects with this text in the name")] = None,
-    by: Annotated[str | None, Query(description="only changes made with the token of this name")] = None,
+    by: Annotated[str | None, Query(description="only changes by this token, or by this user under any name")] = None,
     since: Since = None,
     until: Until = None,
     limit: Limit = 100,

@@ -263,11 +263,17 @@ async def take_demand(request: Request, node: ThisNode) -> KnownDemand:
     return known_demand(node)
 
 
-@router.add("POST /replication/unwritten", REPLICAS, "Exchange the overrides that the store lacks", audit=None)
-async def exchange_unwritten(request: Request, node: ThisNode) -> tuple[SentChange, ...]:
-    """Of two changes of an override, the later one is kept. The response has what this node has afterwards."""
+@router.add("POST /replication/unwritten", REPLICAS, "Exchange the changes that the store lacks", audit=None)
+async def exchange_unwritten(
+    request: Request,
+    node: ThisNode,
+    after: Annotated[
+        int | None, Query(ge=0, lt=2**63, description="also return the revocations that are stored after this revision")
+    ] = None,
+) -> tuple[SentChange, ...]:
+    """These are overrides, sign-ins and revocations. The response has what this node has afterwards."""
     await take_changes(node, await _read(request, SENT_CHANGES))
-    return changes_to_send(node)
+    return await changes_to_send(node, after)
 
 
 @router.add(

@@ -2,23 +2,25 @@
 
 from __future__ import annotations
 
+import asyncio
 import time
 from contextlib import suppress
 from dataclasses import replace
-from typing import Any
+from typing import Annotated, Any
 
-from fastapi import Request, Response
+from fastapi import Header, Request, Response
 from pydantic import Field
 
 from trunkline.api.access import Caller, ThisNode
 from trunkline.api.audit import audit_login
-from trunkline.api.bodies import read_json
+from trunkline.api.bodies import read_json, respond
 from trunkline.api.change_request import Writing
 from trunkline.api.errors import client_address
+from trunkline.api.nodes import members_of
 from trunkline.api.router import JSON, Schemas, V1Router, allowed_routes
-from trunkline.control.documents.submit import catch_up
+from trunkline.control.documents.submit import TOKEN_TIMEOUT, catch_up
 from trunkline.control.roles import ADMINS, ALL, VIEWERS, writable_kinds
-from trunkline.control.tokens import create_token, has_secret, list_tokens, new_secret, revoke_token
+from trunkline.control.tokens import create_token, has_secret, list_tokens, new_secret, revoke_token, tokens_named
 from trunkline.documents.check import invisible_characters
 from trunkline.documents.config import Config
 from trunkline.documents.document import Name, Part
@@ -26,6 +28,8 @@ from trunkline.documents.reading.read import read_document
 from trunkline.documents.role import ROLES_WITH_TEAMS, Role
 from trunkline.errors import DocumentError, Problem, StoreUnreadable
 from trunkline.reasons.reason import Reason
+from trunkline.replication.revocations import confirm_revocation
+from trunkline.results.documents import ApplyResult
 from trunkline.results.security import Holder, MadeToken, Permissions, TokenInfo
 
 router = V1Router("tokens")
@@ -33,6 +37,9 @@ router = V1Router("tokens")
 
 MAX_EXPIRES = 250_000_000_000
 """The latest allowed expiry, in seconds since the epoch: the year 9892. A larger value is probably in milliseconds."""
+
+WITH_RESULT = "return=representation"
+"""The value of the header `Prefer` (RFC 7240) that asks for a body in the response."""
 
 
 class NewToken(Part):
@@ -105,12 +112,32 @@ async def make_token(request: Writing) -> MadeToken:
     return MadeToken(token.name, token.expires, returned_secret, token.role, token.place, token.teams)
 
 
-@router.add("DELETE /tokens/{name}", ADMINS, "Revoke a token", status_code=204, response_class=Response)
-async def end_token(request: Writing, name: str) -> None:
-    """The token is invalid from now on. The name of a user who has signed in stands for all tokens of that user."""
-    with suppress(StoreUnreadable):  # if the store is unreadable, the write below reports that
-        await catch_up(request.node)  # the user may have just signed in at another node
-    await request.submit(revoke_token(name))
+@router.add(
+    "DELETE /tokens/{name}",
+    ADMINS,
+    "Revoke a token",
+    status_code=204,
+    response_class=Response,
+    responses={200: {"model": ApplyResult, "description": f"With `Prefer: {WITH_RESULT}`"}},
+)
+async def end_token(
+    request: Writing,
+    name: str,
+    prefer: Annotated[
+        str, Header(description=f"`{WITH_RESULT}`: wait for the other nodes, and warn of those that do not confirm")
+    ] = "",
+) -> Response:
+    """The token is invalid from now on, also while the store fails. The name of a user who has signed in stands for all
+    tokens of that user."""
+    with suppress(StoreUnreadable, TimeoutError):  # the revocation does not need the store
+        async with asyncio.timeout(TOKEN_TIMEOUT):
+            await catch_up(request.node)  # the user may have just signed in at another node
+    names = tokens_named(request.node.stored, name)
+    result = await request.submit(revoke_token(name))
+    if WITH_RESULT not in prefer:
+        return Response(status_code=204)
+    warnings = await confirm_revocation(members_of(request.http), names)
+    return respond(replace(result, warnings=warnings))
 
 
 def _read_new_token(data: Any, config: Config) -> NewToken:

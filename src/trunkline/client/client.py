@@ -18,7 +18,7 @@ from trunkline.client.keywords import also_named
 from trunkline.client.sign_in import SignInClient
 from trunkline.documents.kind_names import SECTION_OF
 from trunkline.documents.role import Role
-from trunkline.errors import NotFound
+from trunkline.errors import NotFound, Problem
 from trunkline.reasons.reason import Reason
 from trunkline.results.series import DEFAULT_RANGE, Day
 
@@ -369,9 +369,16 @@ class Client(DocumentClient, SignInClient, DoctorClient):
             body["teams"] = list(teams)
         return self.write(results.security.MadeToken, "POST", "/v1/tokens", json=body)
 
-    def revoke_token(self, name: str) -> None:
-        """Revokes a token, or all tokens of the user with this name; raises NotFound."""
-        self.request("DELETE", f"/v1/tokens/{segment(name)}", headers=idempotency_key())
+    def revoke_token(self, name: str) -> tuple[Problem, ...]:
+        """Revokes a token, or all tokens of the user with this name; raises NotFound.
+
+        Returns warnings, such as about nodes that may still accept the token.
+        """
+        headers = idempotency_key() | {"Prefer": "return=representation"}
+        response = self.request("DELETE", f"/v1/tokens/{segment(name)}", headers=headers)
+        if not response.content:  # the node runs an earlier release
+            return ()
+        return self.decode(response, results.documents.ApplyResult).warnings
 
     @also_named(place="location")
     def assignments(self, location: str, *, known: str = "", wait: float = 0.0) -> tuple[Json, str] | None:

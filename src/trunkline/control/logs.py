@@ -20,6 +20,7 @@ from trunkline.documents.role import Role
 from trunkline.documents.secrets import body_without_private_key, body_without_secrets
 from trunkline.documents.sign_in import SIGN_IN_AUTHOR
 from trunkline.documents.team import Team
+from trunkline.documents.token import identity_ending
 from trunkline.documents.zones.zone import Zone
 from trunkline.node.events.moments import moment_entry
 from trunkline.node.store_session import StoreSession
@@ -174,6 +175,7 @@ async def history(
     documents: StoreSession, *, reader: Principal, changes: int | None = None, **filters: Any
 ) -> tuple[HistoryEntry, ...]:
     """The last writes, newest first. The `filters` are those of `Store.history`. Sign-ins are left out.
+    A user as `by` also stands for the names that the user had before and after.
 
     Tokens, internal objects and objects that the `reader` may not read are listed without their contents. Secrets are
     hidden unless the `reader` may read them. `changes` limits the number of changes for each write, and reduces each
@@ -186,6 +188,8 @@ async def history(
             visible_changes = [_without_equal_fields(change) for change in visible_changes]
         return HistoryEntry(write.revision, write.at, write.by, write.why, tuple(visible_changes), write.left_out)
 
+    if ending := identity_ending(filters.get("by") or ""):
+        filters |= {"by": None, "by_ending": ending}
     writes = await documents.store.history(changes=changes, not_by=SIGN_IN_AUTHOR, **filters)
     config = documents.config
     owners = await FormerOwners.read(documents.store, config) if reader.is_team_operator else FormerOwners(config)

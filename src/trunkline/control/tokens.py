@@ -121,14 +121,18 @@ def revoke_token(name: str) -> Change:
     def derive(present: Config) -> Draft:
         if name == LOCAL:
             raise StillReferenced(Reason("folder_token_not_revocable", name=LOCAL))
-        names = _tokens_of_user(present, name)
-        if name in present.tokens:
-            names.append(name)
+        names = tokens_named(present, name)
         if not names:
             raise _nothing_to_revoke(present, name)
         return Draft(deleted=[(Token.kind, token_name) for token_name in names])
 
-    return Change(derive, reason=str(Reason("change_token_revoked")), revision_only=True)
+    return Change(derive, reason=str(Reason("change_token_revoked")), is_urgent=True, revision_only=True)
+
+
+def tokens_named(config: Config, name: str) -> list[str]:
+    """The names of the tokens that a name stands for: one token, or all tokens of a user."""
+    names = _tokens_of_user(config, name)
+    return [*names, name] if name in config.tokens else names
 
 
 def _nothing_to_revoke(config: Config, name: str) -> NotFound:

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from typing import ClassVar, Self
 
 from pydantic import Field, model_validator
@@ -12,6 +13,13 @@ from trunkline.reasons.reason import Reason
 
 MAX_SUBJECT_LENGTH = 255
 """The limit of OpenID Connect."""
+
+
+def identity_ending(author: str) -> str:
+    """The end of a user's name that stays when the provider renames the user, such as #4c2e8f0c; empty for other
+    authors."""
+    match = re.search(r"#[0-9a-f]{8}$", author)
+    return match[0] if match else ""
 
 
 class User(Part):
@@ -25,6 +33,10 @@ class User(Part):
     def identity(self) -> tuple[str, str]:
         """What identifies the user. The name does not: it can change."""
         return self.issuer, self.subject
+
+    def token_name(self, secret_hash: str) -> str:
+        """The name of the user's token with this hash."""
+        return f"{self.name}-{secret_hash[:8]}"
 
 
 class Token(Document):

@@ -11,6 +11,8 @@ from dataclasses import dataclass
 
 from trunkline.documents.config import Config, Key
 from trunkline.documents.pool import Override
+from trunkline.documents.sign_in import SIGN_IN_AUTHOR
+from trunkline.documents.token import Token
 from trunkline.node.unwritten_changes import StoredVersion, UnwrittenChange, UnwrittenChanges
 from trunkline.reasons.reason import Reason
 from trunkline.runtime.audit import AUDIT_LOG, Entry
@@ -54,7 +56,7 @@ async def read_last_writes(store: Store, changes: Sequence[UnwrittenChange], at:
 def is_orphan(change: UnwrittenChange, config: Config) -> bool:
     """Whether a shared change is about an address that has been deleted or renamed since."""
     _, address = change.key
-    return change.document is not None and address not in config.addresses
+    return change.document is not None and change.token is None and address not in config.addresses
 
 
 def next_write(unwritten: UnwrittenChanges, checked: Sequence[UnwrittenChange], config: Config) -> LateWrite | None:
@@ -74,6 +76,8 @@ def next_write(unwritten: UnwrittenChanges, checked: Sequence[UnwrittenChange], 
         why = ended[0].reason
         edits = [edit_of(override) for override in ended if (override.by, override.reason) == (by, why)]
         return LateWrite(edits, by, why, config.revision)
+    if expired := [token for change in changes if (token := _expired_copy(change, unwritten))]:
+        return LateWrite([*map(edit_of, expired)], SIGN_IN_AUTHOR, str(Reason("change_signed_in")), config.revision)
     first = changes[0]
     group = [change for change in changes if (change.by, change.why) == (first.by, first.why)]
     edits = [_edit(change, unwritten.stored[change.key]) for change in group]
@@ -87,6 +91,17 @@ def _never_stored(change: UnwrittenChange, unwritten: UnwrittenChanges, config: 
     if change.document or unwritten.stored[change.key].document or address not in config.addresses:
         return None
     return next((version for version in change.superseded if isinstance(version, Override)), None)
+
+
+def _expired_copy(change: UnwrittenChange, unwritten: UnwrittenChanges) -> Token | None:
+    """For the revocation of a sign-in that the store has never had: its token, expired.
+
+    Like an ended override, it must appear in the history. But it must not be valid in the store even for a moment.
+    """
+    token = change.token
+    if not (change.is_revocation and token and token.user) or unwritten.stored[change.key].document:
+        return None
+    return token.model_copy(update={"expires": 0.0})
 
 
 def _edit(change: UnwrittenChange, stored: StoredVersion) -> Edit:

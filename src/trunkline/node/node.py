@@ -42,6 +42,7 @@ from trunkline.node.change_feed import ChangeFeed
 from trunkline.node.cluster import Alone, Cluster
 from trunkline.node.disk.documents_file import DOCUMENTS, DocumentsFile
 from trunkline.node.disk.restart_state import RestartState
+from trunkline.node.disk.revocations_file import REVOCATIONS, RevocationsFile
 from trunkline.node.disk.state_file import HealthChange
 from trunkline.node.engine_update import EngineUpdate
 from trunkline.node.events.alert_situation import live_situation
@@ -145,7 +146,8 @@ class Node:
 
         # Documents
         documents_file = DocumentsFile(saved.with_name(DOCUMENTS), self.problems)
-        self.documents = StoreSession(open_store, documents_file, self.problems)
+        revocations_file = RevocationsFile(saved.with_name(REVOCATIONS))
+        self.documents = StoreSession(open_store, documents_file, revocations_file, self.problems)
         """The store and its newest documents."""
         self.writing = WriteLock(self.problems)
         """Hold this lock to write documents."""

@@ -1,4 +1,4 @@
-"""The message in which a node passes on the overrides that the store does not have yet."""
+"""The form in which a node passes on and saves the changes that the store does not have yet."""
 
 from __future__ import annotations
 
@@ -9,6 +9,8 @@ from typing import Any
 from pydantic import FiniteFloat, TypeAdapter
 
 from trunkline.documents.document import Document
+from trunkline.documents.sign_in import USER_ROLES
+from trunkline.documents.token import Token
 from trunkline.errors import StoreUnreadable
 from trunkline.node.unwritten_changes import SHARED_KINDS, Stamp, UnwrittenChange
 from trunkline.runtime.logs import log
@@ -43,7 +45,7 @@ def read_changes(messages: Iterable[SentChange]) -> list[UnwrittenChange]:
         try:
             changes.append(_received(message))
         except (StoreUnreadable, ValueError) as error:
-            log.warning(f"another node's change of {message.kind} {message.name} is ignored: {error}")
+            log.warning(f"a change of {message.kind} {message.name} made without the store is ignored: {error}")
     return changes
 
 
@@ -61,7 +63,18 @@ def _received(message: SentChange) -> UnwrittenChange:
     document, *superseded = (_document(message, body) for body in (message.body, *message.superseded))
     key = message.kind, message.name
     stamp = Stamp(message.at, message.nonce)
-    return UnwrittenChange(key, document, message.base, stamp, message.by, message.why, tuple(superseded))
+    change = UnwrittenChange(key, document, message.base, stamp, message.by, message.why, tuple(superseded))
+    if message.kind == Token.kind and not (change.is_revocation or _is_sign_in(change)):
+        raise ValueError("it is neither a sign-in nor a revocation")
+    return change
+
+
+def _is_sign_in(change: UnwrittenChange) -> bool:
+    """Whether the change adds a user's token. Tokens of programs, agents and nodes come only from the store."""
+    token = change.document
+    if not (isinstance(token, Token) and token.user and token.expires is not None):
+        return False
+    return token.role in USER_ROLES and token.name == token.user.token_name(token.hash) and change.base == 0
 
 
 def _document(message: SentChange, body: SentBody) -> Document | None:

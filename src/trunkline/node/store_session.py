@@ -18,6 +18,7 @@ from trunkline.documents.config import Config, Key
 from trunkline.documents.document import Document
 from trunkline.errors import Conflict, StoreInUse, StoreNotWritable, StoreReplaced, StoreUnreadable
 from trunkline.node.disk.documents_file import DocumentsFile
+from trunkline.node.disk.revocations_file import RevocationsFile
 from trunkline.node.late_writes import is_orphan, next_write, read_last_writes
 from trunkline.node.problems import Problems
 from trunkline.node.unwritten_changes import SYSTEM_USER as SYSTEM_USER
@@ -87,7 +88,13 @@ class StoreSession:
     follower: Follower
     """Set this before `run`. It is not an argument of the constructor, because creating it needs the session."""
 
-    def __init__(self, open_store: Callable[[], Awaitable[Store]], saved: DocumentsFile, problems: Problems) -> None:
+    def __init__(
+        self,
+        open_store: Callable[[], Awaitable[Store]],
+        saved: DocumentsFile,
+        revocations: RevocationsFile,
+        problems: Problems,
+    ) -> None:
         self.config = Config()
         """The newest documents, with the changes that were made without the store."""
         self.unwritten = UnwrittenChanges()
@@ -102,6 +109,7 @@ class StoreSession:
         """Whether another process uses the state folder."""
         self._open_store = open_store
         self._saved = saved
+        self._revocations = revocations
         self._problems = problems
         self._store: Store | None = None
         self._failure = StoreUnreadable(Reason("store_not_open"))
@@ -218,6 +226,11 @@ class StoreSession:
     async def _apply_unwritten(self) -> None:
         self.config = self.unwritten.applied_to(self.config)
         await self.follower.documents_changed()
+        await self._save_revocations()
+
+    async def _save_revocations(self) -> None:
+        if not self.is_used_elsewhere:
+            await self._revocations.keep(self.unwritten.revocations)
 
     @asynccontextmanager
     async def released(self) -> AsyncIterator[None]:
@@ -331,6 +344,7 @@ class StoreSession:
         """Writes the changes that were made without the store."""
         while True:
             self._has_new_changes.clear()
+            await self._save_revocations()
             if not self.unwritten.by_key:
                 await self._has_new_changes.wait()
                 continue
@@ -418,7 +432,10 @@ class StoreSession:
     async def _adopt(self, contents: Contents) -> None:
         """Replaces `config`, and applies the changes that are not yet in the store."""
         config = await asyncio.to_thread(config_reusing, contents, self.config)
+        revocations = await self._revocations.read()
         self.unwritten.note_all_stored(config)
+        if self.unwritten.merge(revocations, config):
+            self._has_new_changes.set()
         self.config = self.unwritten.applied_to(config)
         self._followed.notify()
         self.has_documents = True

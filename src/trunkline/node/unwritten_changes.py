@@ -4,6 +4,11 @@ Nodes pass some of them on to each other, so two rules decide which change of a 
 
 - Of two unwritten changes, the later one counts.
 - A write to the store that the change's author did not know takes precedence over the change.
+
+Tokens have stricter rules, which need neither clocks nor revisions. Both may differ between nodes after a promotion.
+
+- A sign-in gives way to every other change of its token, written or not. So it replaces and restores no token.
+- A revocation is about one secret. It lasts as long as the store has that secret under the token's name.
 """
 
 from __future__ import annotations
@@ -19,13 +24,14 @@ from trunkline.documents.config import Config, Key
 from trunkline.documents.document import Document
 from trunkline.documents.maintenance import Maintenance
 from trunkline.documents.pool import Override
+from trunkline.documents.token import Token
 from trunkline.runtime.logs import log
 from trunkline.store.contract import Revision
 
 SYSTEM_USER = "trunkline"
 """The author of changes that the node itself writes, as shown in the history."""
 
-SHARED_KINDS = frozenset({Override.kind, Maintenance.kind})
+SHARED_KINDS = frozenset({Override.kind, Maintenance.kind, Token.kind})
 """The kinds whose unwritten changes are passed on to other nodes. Maintenance is among them, so that a node does not
 start an occurrence again that has been started and ended elsewhere."""
 
@@ -49,7 +55,7 @@ class UnwrittenChange:
 
     `document` is None for a deletion. `base` is the revision of the store that its author knew. `superseded` has
     earlier unwritten versions of the document, the newest first. One of them may still reach the store, from another
-    node or through a request that timed out.
+    node or through a request that timed out. For a revocation, it has the revoked token.
     """
 
     key: Key
@@ -66,6 +72,17 @@ class UnwrittenChange:
         kind, _ = self.key
         return kind in SHARED_KINDS
 
+    @property
+    def token(self) -> Token | None:
+        """The token that it issues or revokes; None if it is about another kind."""
+        version = self.document or next(filter(None, self.superseded), None)
+        return version if isinstance(version, Token) else None
+
+    @property
+    def is_revocation(self) -> bool:
+        """Whether it deletes a token."""
+        return self.document is None and self.token is not None
+
     def superseding(self, earlier: UnwrittenChange) -> UnwrittenChange:
         """This change, with the versions of an earlier change among those that it supersedes."""
         versions = list(self.superseded)
@@ -76,9 +93,12 @@ class UnwrittenChange:
 
     def is_outdated_by(self, stored: StoredVersion) -> bool:
         """Whether others have written the document since. The expiry of an earlier override does not count."""
+        if self.is_revocation:
+            revoked_hashes = {version.hash for version in self.superseded if isinstance(version, Token)}
+            return isinstance(stored.document, Token) and stored.document.hash not in revoked_hashes
         if stored.revision <= self.base or stored.document in (self.document, *self.superseded):
             return False
-        is_expiry = self.is_shared and stored.document is None and stored.by == SYSTEM_USER
+        is_expiry = self.is_shared and not self.token and stored.document is None and stored.by == SYSTEM_USER
         return not is_expiry
 
     def is_written_as(self, stored: StoredVersion) -> bool:
@@ -117,6 +137,11 @@ class UnwrittenChanges:
         return [change for change in self.by_key.values() if change.is_shared]
 
     @property
+    def revocations(self) -> list[UnwrittenChange]:
+        """The changes that delete tokens."""
+        return [change for change in self.by_key.values() if change.is_revocation]
+
+    @property
     def has_just_ended(self) -> bool:
         """Whether changes have ended since the last call of `applied_to`."""
         return len(self.stored) > len(self.by_key)
@@ -133,11 +158,17 @@ class UnwrittenChanges:
         A change is later than the one that it replaces, whatever the clocks say.
         """
         for key, document in documents.items():
+            replaced = config.documents.get(key)
+            kind, _ = key
+            if kind == Token.kind and document == replaced:
+                continue  # a write that timed out has arrived after all
             earlier = self.by_key.get(key)
             just_after_earlier = math.nextafter(earlier.stamp.at, math.inf) if earlier else 0.0
-            stamp = Stamp(max(at, just_after_earlier), secrets.token_hex(8))
-            base = max(config.revision, earlier.base if earlier else 0)
-            change = UnwrittenChange(key, document, base, stamp, by, why)
+            is_sign_in = isinstance(document, Token)
+            stamp = Stamp(max(0.0 if is_sign_in else at, just_after_earlier), secrets.token_hex(8))
+            base = 0 if is_sign_in else max(config.revision, earlier.base if earlier else 0)
+            superseded = (replaced,) if isinstance(replaced, Token) else ()
+            change = UnwrittenChange(key, document, base, stamp, by, why, superseded)
             self._keep(change.superseding(earlier) if earlier else change, config)
 
     def merge(self, changes: Iterable[UnwrittenChange], config: Config) -> bool:

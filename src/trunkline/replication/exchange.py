@@ -27,6 +27,7 @@ from trunkline.results.nodes import Member, NodeRole
 from trunkline.results.problem_types import NAME_TAKEN
 from trunkline.runtime.logs import log
 from trunkline.runtime.supervise import restart_on_error
+from trunkline.store.contract import Revision
 
 DEMAND_INTERVAL = 0.2
 """The shortest time in seconds between two messages with query counts."""
@@ -63,6 +64,10 @@ class Exchange:
         self._sent_reading: Reading | None = None
         self._others_version: tuple[int, int] = NOTHING_AGREED.version
         """The version of the agreed demand that the other node had at the last message."""
+        self._behind_at: Revision | None = None
+        """The lower of the two nodes' revisions at the last status message; None if they were equal."""
+        self._compared_revisions = 0, 0
+        """The revisions of both nodes when they last exchanged stored revocations."""
 
     async def run(self) -> None:
         """Runs until cancelled."""
@@ -122,8 +127,8 @@ class Exchange:
             self._has_demand_feature.set()
         else:
             self._has_demand_feature.clear()
-        if sender.unwritten not in ("", self._node.documents.unwritten.digest):
-            await take_changes(self._node, await self._other.exchange_unwritten(changes_to_send(self._node)))
+        if sender.unwritten:
+            await self._exchange_unwritten(sender)
         await self._share_table(sender.table_since)
         is_settled = not self._members.lagging(self._node.stored.revision)
         timeout = HEARTBEAT if is_settled else self._lag_interval
@@ -133,6 +138,24 @@ class Exchange:
         else:
             self._lag_interval = min(1.2 * self._lag_interval, MAX_LAG_INTERVAL)
         await asyncio.sleep(MIN_STATUS_INTERVAL)
+
+    async def _exchange_unwritten(self, other: Member) -> None:
+        """Makes both nodes have the same changes that the store lacks.
+
+        If one of the two stays behind for two status messages, it may have lost the store alone. It then also gets the
+        revocations that the other has stored since.
+        """
+        revisions = self._node.stored.revision, other.revision
+        behind_at = min(revisions) if min(revisions) < max(revisions) else None
+        stays_behind = behind_at is not None and behind_at == self._behind_at
+        self._behind_at = behind_at
+        after = behind_at if stays_behind and revisions != self._compared_revisions else None
+        if after is None and other.unwritten == self._node.documents.unwritten.digest:
+            return
+        own_changes = await changes_to_send(self._node, after)
+        await take_changes(self._node, await self._other.exchange_unwritten(own_changes, after))
+        if after is not None:
+            self._compared_revisions = revisions
 
     async def _send_own_status(self) -> tuple[Member, ...]:
         """Sends this node's status, and returns the statuses in the response; see RemoteNode.note.

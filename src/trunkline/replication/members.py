@@ -196,6 +196,7 @@ class Members:
             agents=self._direct_agents(),
             configuration_digest=self._configuration_digest if self._digested_config is compiled.config else "",
             unwritten=node.documents.unwritten.digest,
+            revoked_tokens=tuple(change.token.name for change in node.documents.unwritten.revocations if change.token),
             drains=self.drains,
             dns=tuple(DnsListener(host, port) for host, port in node.network.dns),
             problems=self._problems.describe(node.problem_sources),

@@ -225,11 +225,15 @@ class RemoteNode:
         content = MEMBER.dump_json(status)
         return await self._request(self._http, MEMBERS, "POST", "/nodes", content=content, headers=JSON_CONTENT)
 
-    async def exchange_unwritten(self, changes: tuple[SentChange, ...]) -> tuple[SentChange, ...]:
-        """Sends the overrides that the store lacks. Returns those that the other node has afterwards."""
+    async def exchange_unwritten(
+        self, changes: tuple[SentChange, ...], after: Revision | None
+    ) -> tuple[SentChange, ...]:
+        """Sends the changes that the store lacks. Returns those that the other node has afterwards, and the revocations
+        that it has stored `after` a revision."""
+        query = {} if after is None else {"after": after}
         content = SENT_CHANGES.dump_json(changes)
         return await self._request(
-            self._http, SENT_CHANGES, "POST", "/unwritten", content=content, headers=JSON_CONTENT
+            self._http, SENT_CHANGES, "POST", "/unwritten", params=query, content=content, headers=JSON_CONTENT
         )
 
     async def line_table(self) -> tuple[bytes, float]:

@@ -15,9 +15,11 @@ from trunkline.documents.kind_names import SECTION_OF
 from trunkline.documents.sign_in import SIGN_IN_AUTHOR
 from trunkline.documents.token import Token
 from trunkline.errors import Conflict
+from trunkline.node.disk.revocations_file import REVOCATIONS, read_revocations, save_revocations
 from trunkline.reasons.reason import Reason
 from trunkline.replication.remote_node import RemoteNode
 from trunkline.replication.replicated_store import ReplicatedStore
+from trunkline.replication.revocations import revocations_in
 from trunkline.replication.source import digest_of
 from trunkline.runtime.logs import log
 from trunkline.store.contract import Body, StoredChange, Write
@@ -46,9 +48,18 @@ async def give_up_own_writes(store: ReplicatedStore, primary: RemoteNode) -> boo
             continue  # the promotion comes with the next writes
         copy = await primary.copy()  # fetched before the file is saved; otherwise each failed fetch would leave a file
         await asyncio.to_thread(save_writes, store.local.path.parent, writes, primary.name)
+        await asyncio.to_thread(_keep_revocations, store.local.path.with_name(REVOCATIONS), writes)
         await store.local_copy.replace(copy)
         return True
     return False
+
+
+def _keep_revocations(path: Path, writes: Sequence[Write]) -> None:
+    """Saves the revocations among the writes. The node reads the file with the new documents, and revokes the tokens
+    again. A token that was deleted together with its node or agent stays, as these do."""
+    writes_of_tokens = [write for write in writes if all(change.kind == Token.kind for change in write.changes)]
+    if revocations := list(revocations_in(writes_of_tokens)):
+        save_revocations(path, [*read_revocations(path), *revocations])
 
 
 async def _history_around(store: ReplicatedStore, promotion: Write) -> tuple[Write, Sequence[Write]] | None:

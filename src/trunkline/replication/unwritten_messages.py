@@ -6,11 +6,17 @@ from collections.abc import Iterable
 
 from trunkline.node.node import Node
 from trunkline.node.sent_changes import SentChange, as_sent, read_changes
+from trunkline.replication.revocations import stored_revocations
+from trunkline.store.contract import Revision
 
 
-def changes_to_send(node: Node) -> tuple[SentChange, ...]:
-    """All shared changes that this node has, also those from other nodes."""
-    return tuple(map(as_sent, node.documents.unwritten.shared))
+async def changes_to_send(node: Node, after: Revision | None = None) -> tuple[SentChange, ...]:
+    """All shared changes that this node has, also those from other nodes.
+
+    `after` is the revision of a node that cannot follow the store. It also gets the revocations that are stored.
+    """
+    stored = () if after is None else await stored_revocations(node, after)
+    return tuple(map(as_sent, (*stored, *node.documents.unwritten.shared)))
 
 
 async def take_changes(node: Node, messages: Iterable[SentChange]) -> None:

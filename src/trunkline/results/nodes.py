@@ -94,7 +94,8 @@ class Member:
     `schema_digest`  a digest of the fields and values that it can read; empty if it does not announce them
     `configuration_digest`  a digest of the configuration that it answers from; empty unless the nodes' answers differ
     `agents`         the locations whose agents report to it directly; None for an earlier release
-    `unwritten`      a digest of its overrides that the store lacks; empty if its release does not pass them on
+    `unwritten`      a digest of its changes that the store lacks; empty if its release does not pass them on
+    `revoked_tokens`  the tokens that it refuses although its store has no revocation of them
     `drains`         the drains that it has applied, by the name of the address
     `dns`            where it answers DNS queries
     `problems`       its own worst problems; None if it cannot be reached, or runs an earlier release
@@ -125,6 +126,7 @@ class Member:
     configuration_digest: str = ""
     agents: tuple[str, ...] | None = None
     unwritten: str = ""
+    revoked_tokens: tuple[str, ...] = ()
     drains: Mapping[str, AppliedDrain] = field(default_factory=dict)
     dns: tuple[DnsListener, ...] = ()
     upkeep: Upkeep | None = None

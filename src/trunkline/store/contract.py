@@ -267,19 +267,22 @@ class Store(Protocol):
         key: str | None = None,
         limit: int = 100,
         before: Revision | None = None,
+        after: Revision | None = None,
         since: float | None = None,
         until: float | None = None,
         by: str | None = None,
+        by_ending: str | None = None,
         not_by: str | None = None,
         changes: int | None = None,
         contains: str | None = None,
     ) -> tuple[Write, ...]:
-        """The last `limit` writes, newest first. With `before`, only writes below that revision are returned.
+        """The last `limit` writes, newest first. `before` and `after` are exclusive limits of the revision.
 
         `since` and `until` are inclusive times; `by` is the author. `kind`, `key` and `contains` select documents: only
         writes that changed such a document are returned, and their changes of other documents are omitted. `contains`
         matches any part of the key, ignoring the case of ASCII letters. `changes` is the maximum number of changes that
-        are returned for each write. The writes of the author `not_by` are left out.
+        are returned for each write. `by_ending` is the end of the author's name. The writes of the author `not_by`
+        are left out.
         """
         ...
 

@@ -43,7 +43,9 @@ def history(
     before: Annotated[int | None, typer.Option("--before", min=1, help="Only before this revision.")] = None,
     since: Since = None,
     until: Until = None,
-    by: Annotated[str | None, typer.Option("--by", help="Only writes by the token of this name.")] = None,
+    by: Annotated[
+        str | None, typer.Option("--by", help="Only writes by this token, or by this user under any name.")
+    ] = None,
 ) -> None:
     """Show who changed what, when and why, newest first.
 

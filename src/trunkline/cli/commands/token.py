@@ -86,7 +86,8 @@ def revoke(
     For example: trunkline token revoke alice
     """
     is_user = any(token.user == name for token in session.client.tokens())
-    session.client.revoke_token(name)
+    for warning in session.client.revoke_token(name):
+        print_error(f"warning: {warning.reason}")
     outcome = f"all tokens of the user {name} are revoked" if is_user else f"the token {name} is revoked"
     session.print({"revoked": name}, [Text(outcome)])
 

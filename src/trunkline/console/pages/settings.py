@@ -30,7 +30,7 @@ from trunkline.console.teams import with_team
 from trunkline.documents.monitors.monitor import Location
 from trunkline.documents.role import ROLES_WITH_TEAMS, MemberRole
 from trunkline.documents.team import Team
-from trunkline.errors import Conflict, DocumentError, Problem
+from trunkline.errors import Conflict, DocumentError, Problem, TrunklineError
 from trunkline.reasons.reason import reason_of
 from trunkline.results.checks import LocationStatus
 from trunkline.results.security import MadeToken, TokenInfo
@@ -279,8 +279,17 @@ class Tokens:
         if self._is_in_use(name):
             warning += " " + t("You are logged in with this token.")
         confirmed = await confirm_by_name(t, t("Revoke {name}", name=name), warning, name, t("Revoke"))
-        if confirmed and await self._ctx.try_call(self._ctx.client.revoke_token, name):
-            self._refresh.request()
+        if not confirmed:
+            return
+        try:
+            warnings = await self._ctx.call(self._ctx.client.revoke_token, name)
+        except TrunklineError as error:
+            self._ctx.show_error(error)
+            return
+        for problem in warnings:
+            ui.notify(t.problem(problem), type="warning", multi_line=True, close_button=t("Close"), timeout=0)
+        self._ctx.feed.refresh_now()
+        self._refresh.request()
 
     async def _create(self) -> None:
         token = await ask_new_token(self._ctx)

@@ -100,7 +100,8 @@ class Change:
     """Whether the change depends on all objects, as a rollback does. Then the node first reads the newest writes of the
     other nodes, and validates all objects."""
     is_urgent: bool = False
-    """Whether the change only sets or clears overrides, which must not wait for a slow store."""
+    """Whether the change must not wait for a slow store. It may only set or clear overrides, or else sign a user in or
+    revoke tokens."""
     is_undoable: bool = True
     """Whether an undo can revert the change. An undo never changes the records from dynamic updates."""
     revision_only: bool = False

@@ -31,11 +31,13 @@ from trunkline.control.roles import Principal, authorise, is_owned
 from trunkline.control.teams.rights import authorise_team
 from trunkline.documents.access_domain import AccessDomain
 from trunkline.documents.config import Config, Key
+from trunkline.documents.document import Document
 from trunkline.documents.kind_names import OPERATIONS
 from trunkline.documents.line import CustomLine
 from trunkline.documents.monitors.monitor import Location
 from trunkline.documents.pool import Address, Override, Pool
 from trunkline.documents.settings import Settings
+from trunkline.documents.token import Token
 from trunkline.errors import Conflict, NotReady, Problem, StoreUnreadable, TrunklineError
 from trunkline.impact.harm import with_lost_settings
 from trunkline.impact.present import Present
@@ -53,6 +55,9 @@ RETRY_TIMEOUT = 20.0
 
 URGENT_TIMEOUT = 0.6
 """Seconds that an override waits for the store before it takes effect without it."""
+
+TOKEN_TIMEOUT = 5.0
+"""The same for a sign-in or a revocation. They wait longer, because the store protects them from simultaneous ones."""
 
 PUBLISH_TIMEOUT = 10.0
 """Seconds that a change waits until the engine answers from it. The change is already stored when this wait begins."""
@@ -137,12 +142,13 @@ class _Submission:
         self.prepared: PreparedChange | None = None
         """The change of the latest attempt, once it is valid and authorised."""
         self.is_stored = True
-        """False if overrides have taken effect without the store, and so have no revision of their own yet."""
+        """False if the change has taken effect without the store, and so has no revision of their own yet."""
         self._has_caught_up = False
         """Whether the node has asked the other nodes for their newest writes since the request arrived."""
 
     async def store(self) -> ApplyResult:
-        """Stores the change. If the store fails, the change takes effect only if it consists of overrides."""
+        """Stores the change. If the store fails, the change takes effect only if it consists of overrides, or is an
+        urgent change of tokens."""
         try:
             async with self._deadline_if_urgent(), self._node.writing:
                 return await self._write_with_retries()
@@ -151,10 +157,18 @@ class _Submission:
             if prepared is None and self._is_urgent():
                 prepared = await self._prepare(self._node.stored)
                 self.prepared = prepared
-            if prepared is None or not _has_only_overrides(prepared):
+            if prepared is None or not self._works_without_store(prepared):
                 raise
             self.is_stored = False
+            if _has_only(Token.kind, prepared):
+                return await self._change_tokens_without_store(prepared)
             return await self._override_without_store(prepared, failure)
+
+    def _works_without_store(self, prepared: PreparedChange) -> bool:
+        if _has_only(Token.kind, prepared):
+            # A process that hands the store over is about to end, and the change would end with it.
+            return self._change.is_urgent and not self._node.documents.is_used_elsewhere
+        return _has_only(Override.kind, prepared)
 
     def _is_urgent(self) -> bool:
         """Whether the change may bypass a slow store. It may not if it has a precondition, which needs the store."""
@@ -163,7 +177,8 @@ class _Submission:
     def _deadline_if_urgent(self) -> AbstractAsyncContextManager[None]:
         if not self._is_urgent():
             return nullcontext()
-        return deadline(URGENT_TIMEOUT, lambda: StoreUnreadable(self._node.documents.cause_of_delay()))
+        seconds = TOKEN_TIMEOUT if self._change.revision_only else URGENT_TIMEOUT
+        return deadline(seconds, lambda: StoreUnreadable(self._node.documents.cause_of_delay()))
 
     async def _write_with_retries(self) -> ApplyResult:
         """Attempts the change.
@@ -203,7 +218,7 @@ class _Submission:
         self.prepared = None
         prepared = await self._prepare(self._node.stored)
         self.prepared = prepared
-        if _has_only_overrides(prepared):
+        if _has_only(Override.kind, prepared) or _has_only(Token.kind, prepared):
             self._node.documents.require_written(_keys_of(prepared))
         result = await self._describe(prepared)
         if _is_large(result.documents):
@@ -300,10 +315,7 @@ class _Submission:
         overrides = prepared.draft.written
         if self._principal.teams:  # an unchanged override may be another team's, and would replace a newer one later
             overrides = [override for override in overrides if is_owned(override, self._principal.teams, node.stored)]
-        await node.documents.change_without_store(
-            overrides, prepared.draft.deleted, by=self._principal.name, why=self._change.reason
-        )
-        self._entry.name_objects(prepared.changed_keys)
+        await self._apply_without_store(overrides, prepared)
         is_published = await node.revisions.wait_until_published(node.allowed, within=PUBLISH_TIMEOUT)
         reason = Reason("override_not_stored", error=reason_of(failure))
         warnings = tuple(Problem(f"{kind} {name}", "", reason) for kind, name in sorted(_keys_of(prepared)))
@@ -312,6 +324,17 @@ class _Submission:
             warnings += tuple(Problem(warning.place, "", not_passed_on) for warning in warnings)
         changes = document_changes(prepared.before, prepared.after)
         return ApplyResult(node.stored.revision, changes, is_published, warnings)
+
+    async def _change_tokens_without_store(self, prepared: PreparedChange) -> ApplyResult:
+        """Applies a sign-in or a revocation in the same way: in an outage the person on call needs a token."""
+        await self._apply_without_store(prepared.draft.put, prepared)
+        return ApplyResult(self._node.stored.revision, (), published=False)
+
+    async def _apply_without_store(self, put: Sequence[Document], prepared: PreparedChange) -> None:
+        await self._node.documents.change_without_store(
+            put, prepared.draft.deleted, by=self._principal.name, why=self._change.reason
+        )
+        self._entry.name_objects(prepared.changed_keys)
 
 
 async def catch_up(node: Node) -> None:
@@ -344,8 +367,8 @@ def _keys_of(prepared: PreparedChange) -> list[Key]:
     return [*map(key_of, prepared.draft.written), *prepared.draft.deleted]
 
 
-def _has_only_overrides(prepared: PreparedChange) -> bool:
-    return {kind for kind, _ in _keys_of(prepared)} == {Override.kind}
+def _has_only(wanted_kind: str, prepared: PreparedChange) -> bool:
+    return {kind for kind, _ in _keys_of(prepared)} == {wanted_kind}
 
 
 def _size_of(prepared: PreparedChange) -> int:

@@ -11,7 +11,7 @@ from trunkline.documents.config import Config
 from trunkline.documents.role import Role
 from trunkline.documents.sign_in import SIGN_IN_AUTHOR, Rights
 from trunkline.documents.token import Token, User
-from trunkline.errors import Conflict, Unauthorized
+from trunkline.errors import Conflict, NotReady, Unauthorized
 from trunkline.node.node import Node
 from trunkline.reasons.reason import Reason
 
@@ -20,11 +20,14 @@ WRITER = Principal(SIGN_IN_AUTHOR, Role.ADMIN)
 MAX_TOKENS_PER_USER = 20
 """At this limit, a new sign-in deletes the user's oldest token, so that no user can fill the store."""
 
+MAX_UNWRITTEN_PER_USER = 100
+"""At this number of a user's sign-ins and sign-outs that wait for the store, a further sign-in is refused."""
+
 
 async def issue_token(
     node: Node, user: User, rights: Rights, secret_hash: str, expires: float, confirmed_with: Token | None = None
 ) -> Token:
-    """Stores a token for the user.
+    """Stores a token for the user. While the store fails, the token is valid at once and is stored later.
 
     For a sign-in at a terminal, `confirmed_with` is the token with which the user has confirmed it in the console. The
     terminal gets the rights of that token.
@@ -32,8 +35,11 @@ async def issue_token(
     Raises Conflict if a token already has that secret, Unauthorized if `confirmed_with` has been revoked, and any error
     of `submit`.
     """
+    unwritten_users = [change.token.user for change in node.documents.unwritten.shared if change.token]
+    if sum(other.identity == user.identity for other in unwritten_users if other) >= MAX_UNWRITTEN_PER_USER:
+        raise NotReady(Reason("sign_ins_unwritten", user=user.name))
     token = Token(
-        name=f"{user.name}-{secret_hash[:8]}",
+        name=user.token_name(secret_hash),
         hash=secret_hash,
         created=time.time(),
         expires=expires,
@@ -54,7 +60,9 @@ async def issue_token(
         # The remaining tokens are written unchanged, so that the write conflicts with a revocation at another node.
         return Draft(put=[token], carried_over=remaining, deleted=[(Token.kind, other.name) for other in surplus])
 
-    await submit(node, Change(derive, reason=str(Reason("change_signed_in")), revision_only=True), WRITER)
+    await submit(
+        node, Change(derive, reason=str(Reason("change_signed_in")), is_urgent=True, revision_only=True), WRITER
+    )
     return token
 
 
@@ -64,7 +72,9 @@ async def remove_token(node: Node, name: str) -> None:
     def derive(present: Config) -> Draft:
         return Draft(deleted=[(Token.kind, name)] if name in present.tokens else [])
 
-    await submit(node, Change(derive, reason=str(Reason("change_signed_out")), revision_only=True), WRITER)
+    await submit(
+        node, Change(derive, reason=str(Reason("change_signed_out")), is_urgent=True, revision_only=True), WRITER
+    )
 
 
 def has_token(config: Config, secret_hash: str) -> bool:

@@ -29,6 +29,23 @@ TEXTS = {
         "there are too many attempts to sign in | try again in a minute, or use a token",
         "登录尝试过多 | 请一分钟后重试，或使用令牌",
     ),
+    "sign_ins_unwritten": Text(
+        "{user} has signed in too often while the store fails | use an earlier login, or a token",
+        "存储故障期间 {user} 登录次数过多 | 请使用此前的登录，或使用令牌",
+    ),
+    "revocation_not_stored": Text(
+        "the store takes no writes now; the nodes pass the revocation on, and write it later",
+        "存储目前无法写入；各节点会相互传递此吊销，并在稍后写入",
+    ),
+    "revocation_unconfirmed": Text(
+        "not confirmed by {nodes:, } | if such a node runs but is cut off from the others, repeat the revocation there",
+        "尚未得到 {nodes:、} 的确认 | 如果这些节点仍在运行但与其他节点失去联系，请在这些节点上重复吊销",
+    ),
+    "revocation_not_passed_on": Text(
+        "the token stays valid at {nodes:, }, whose release gets revocations only from the store | "
+        "repair the store, or block the API of that node",
+        "该令牌在 {nodes:、} 上仍然有效：其版本只能从存储获得吊销 | 请修复存储，或封锁这些节点的 API",
+    ),
     "console_not_listed": Text(
         "sign-in is not set up for the console at {url} | "
         "open {listed}, or ask an admin to add this URL to `sign_in.console_urls`",

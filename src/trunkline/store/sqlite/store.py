@@ -271,15 +271,25 @@ class SqliteStore:
         key: str | None = None,
         limit: int = 100,
         before: Revision | None = None,
+        after: Revision | None = None,
         since: float | None = None,
         until: float | None = None,
         by: str | None = None,
+        by_ending: str | None = None,
         not_by: str | None = None,
         changes: int | None = None,
         contains: str | None = None,
     ) -> tuple[Write, ...]:
         """See Store.history."""
-        write_filter = {"revision < ?": before, "at >= ?": since, "at <= ?": until, "by = ?": by, "by != ?": not_by}
+        write_filter = {
+            "revision < ?": before,
+            "revision > ?": after,
+            "at >= ?": since,
+            "at <= ?": until,
+            "by = ?": by,
+            f"substr(by, -{len(by_ending or '')}) = ?": by_ending,
+            "by != ?": not_by,
+        }
         change_filter = {"kind = ?": kind, "key = ?": key, "instr(lower(key), lower(?))": contains}
         return await self._run(lambda: self._history.search(write_filter, change_filter, limit, changes))
 

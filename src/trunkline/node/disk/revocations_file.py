@@ -1,0 +1,65 @@
+"""Saves the revocations that the store lacks, so that a restart does not make a revoked token valid again."""
+
+from __future__ import annotations
+
+import asyncio
+from collections.abc import Sequence
+from concurrent.futures import ThreadPoolExecutor
+from pathlib import Path
+
+from trunkline.node.disk.journal import write_whole
+from trunkline.node.sent_changes import SENT_CHANGES, as_sent, read_changes
+from trunkline.node.unwritten_changes import Stamp, UnwrittenChange
+from trunkline.runtime.logs import log
+
+REVOCATIONS = "revocations.json"
+"""The name of the file in the state folder. It exists only while there are such revocations."""
+
+SAVE_TIMEOUT = 5.0
+"""Seconds that a revocation waits for a disk that hangs. It is already in effect then."""
+
+
+class RevocationsFile:
+    """Keeps the file equal to a node's unwritten revocations. Use it only in the event loop's thread."""
+
+    def __init__(self, path: Path) -> None:
+        self._path = path
+        self._saved: set[Stamp] = set()
+        self._thread = ThreadPoolExecutor(1, thread_name_prefix="revocations")
+
+    async def read(self) -> Sequence[UnwrittenChange]:
+        """The saved revocations."""
+        revocations = await asyncio.to_thread(read_revocations, self._path)
+        self._saved = {change.stamp for change in revocations}
+        return revocations
+
+    async def keep(self, revocations: Sequence[UnwrittenChange]) -> None:
+        """Saves these revocations, unless the file has exactly these."""
+        stamps = {change.stamp for change in revocations}
+        if stamps != self._saved:
+            self._saved = stamps
+            saving = asyncio.get_running_loop().run_in_executor(self._thread, save_revocations, self._path, revocations)
+            await asyncio.wait({saving}, timeout=SAVE_TIMEOUT)
+
+
+def read_revocations(path: Path) -> Sequence[UnwrittenChange]:
+    """The revocations in the file; none if it is missing or damaged. Blocks."""
+    try:
+        changes = read_changes(SENT_CHANGES.validate_json(path.read_bytes()))
+    except FileNotFoundError:
+        return ()
+    except (OSError, ValueError) as error:
+        log.error(f"{path} cannot be read, so tokens that were revoked without the store may be valid again: {error}")
+        return ()
+    return [change for change in changes if change.is_revocation]
+
+
+def save_revocations(path: Path, revocations: Sequence[UnwrittenChange]) -> None:
+    """Replaces the file. Blocks."""
+    try:
+        if revocations:
+            write_whole(path, SENT_CHANGES.dump_json(tuple(map(as_sent, revocations))))
+        else:
+            path.unlink(missing_ok=True)
+    except OSError as error:
+        log.error(f"{path} cannot be saved, so a restart may make revoked tokens valid again: {error.strerror}")
