@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from contextlib import ExitStack
+from dataclasses import replace
 from pathlib import Path
 
 import pytest
@@ -18,7 +19,7 @@ from trunkline.control.logs import history
 from trunkline.control.sign_in.provider import connect
 from trunkline.control.sign_in.terminal import Ticket, invite, read_ticket
 from trunkline.control.sign_in.user_tokens import MAX_TOKENS_PER_USER, issue_token
-from trunkline.control.tokens import authenticate, hash_of, revoke_token
+from trunkline.control.tokens import authenticate, create_token, hash_of, revoke_token
 from trunkline.documents.config import Config
 from trunkline.documents.node_documents import CookieSecret
 from trunkline.documents.role import Role
@@ -235,3 +236,15 @@ async def test_a_provider_at_a_denied_address_is_not_contacted() -> None:
         with pytest.raises(NotReady) as refusal:
             await provider.describe()
     assert reason_of(refusal.value).code == "provider_denied"
+
+
+@pytest.mark.anyio
+async def test_the_history_of_a_user_has_the_changes_under_former_names(tmp_path: Path) -> None:
+    async with healthy(NodeHarness(tmp_path)) as harness:
+        node = harness.node
+        authors = ["alice#4c2e8f0c", "alice#00000000", "a.smith#4c2e8f0c"]
+        for number, author in enumerate(authors):
+            await submit(node, create_token(f"token-{number}", author), replace(ANN, name=author))
+        entries = await history(node.documents, reader=ANN, by="a.smith#4c2e8f0c")
+        assert [entry.by for entry in entries] == ["a.smith#4c2e8f0c", "alice#4c2e8f0c"]
+        assert await history(node.documents, reader=ANN, by="4c2e8f0c") == ()

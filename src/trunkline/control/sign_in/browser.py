@@ -11,16 +11,27 @@ import hashlib
 import secrets
 import time
 from collections.abc import Sequence
+from contextlib import suppress
 from typing import NamedTuple
 
 import httpx
 
-from trunkline.control.sign_in.id_token import groups_in, has_too_many_groups, user_of, verify
+from trunkline.control.sign_in.id_token import (
+    VERIFICATIONS,
+    claim_value,
+    groups_in,
+    has_too_many_groups,
+    is_unverified,
+    name_in,
+    user_of,
+    verify,
+    with_user_info,
+)
 from trunkline.control.sign_in.provider import JsonObject, Provider, quoted
 from trunkline.documents.config import Config
 from trunkline.documents.sign_in import Rights, SignIn, rights_of
 from trunkline.documents.token import User
-from trunkline.errors import BadRequest, Forbidden, NotFound
+from trunkline.errors import BadRequest, Forbidden, NotFound, NotReady, Unauthorized
 from trunkline.reasons.reason import Reason
 from trunkline.results.sign_in import RETURN_PATH, SignInStart
 
@@ -31,7 +42,7 @@ MAX_NAMED_GROUPS = 10
 
 
 class Identified(NamedTuple):
-    """A user whom the provider vouches for. `groups` is None if the provider has not sent the user's groups."""
+    """A user whom the provider vouches for. `groups` is None if the provider has sent no readable groups."""
 
     user: User
     groups: Sequence[str] | None
@@ -79,20 +90,32 @@ async def identify(provider: Provider, code: str, verifier: str, redirect_uri: s
     tokens = await provider.exchange(description, code, verifier, redirect_uri)
     keys = await provider.keys(description)
     claims = verify(tokens["id_token"], keys, settings, _nonce(verifier), time.time())
-    lacks_groups = groups_in(claims, settings.groups_claim) is None
-    if lacks_groups and not has_too_many_groups(claims, settings.groups_claim):
-        user_info = await provider.user_info(description, tokens)
-        if user_info.get("sub") == claims["sub"]:
-            claims = {**user_info, **claims}
+    if _lacks_groups(claims, settings.groups_claim):
+        claims = with_user_info(claims, await provider.user_info(description, tokens))
+    elif name_in(claims) is None:
+        with suppress(NotReady, Unauthorized):  # the subject can serve as the name
+            claims = with_user_info(claims, await provider.user_info(description, tokens))
     return Identified(user_of(claims), groups_in(claims, settings.groups_claim), claims)
+
+
+def _lacks_groups(claims: JsonObject, claim: str) -> bool:
+    """Whether the user's rights depend on claims that only the UserInfo endpoint may have."""
+    if claim_value(claims, claim) is None:
+        return not has_too_many_groups(claims, claim)
+    return claim in VERIFICATIONS and VERIFICATIONS[claim] not in claims
 
 
 def require_rights(identified: Identified, settings: SignIn) -> Rights:
     """The rights of the user's groups. Raises Forbidden if they give none."""
     user, groups, claims = identified
+    claim = settings.groups_claim
+    if groups is None and claim_value(claims, claim) is not None:
+        raise Forbidden(Reason("groups_unreadable", user=user.name, claim=claim))
     if groups is None:
-        code = "groups_too_many" if has_too_many_groups(claims, settings.groups_claim) else "groups_missing"
-        raise Forbidden(Reason(code, user=user.name, claim=settings.groups_claim))
+        code = "groups_too_many" if has_too_many_groups(claims, claim) else "groups_missing"
+        raise Forbidden(Reason(code, user=user.name, claim=claim))
+    if is_unverified(claims, claim):
+        raise Forbidden(Reason("claim_unverified", user=user.name, claim=claim, verification=VERIFICATIONS[claim]))
     rights = rights_of(frozenset(groups), settings.groups)
     if rights is None:
         named_groups = tuple(map(quoted, groups[:MAX_NAMED_GROUPS]))

@@ -10,7 +10,7 @@ from collections.abc import Sequence
 from contextlib import suppress
 from typing import Any
 
-from trunkline.control.sign_in.provider import JsonObject, json_object, quoted
+from trunkline.control.sign_in.provider import MAX_RESPONSE, JsonObject, json_object, quoted
 from trunkline.documents.sign_in import SignIn
 from trunkline.documents.token import MAX_SUBJECT_LENGTH, User
 from trunkline.errors import Unauthorized
@@ -25,8 +25,11 @@ CLOCK_TOLERANCE = 120
 MAX_TIME = 2**40
 """The latest time that a claim may state, in seconds since the epoch."""
 
-NAME_CLAIMS = ("preferred_username", "email", "name", "sub")
-"""The first of these claims that a token has gives the user's name."""
+NAME_CLAIMS = ("preferred_username", "email", "name", "upn", "unique_name")
+"""The first of these claims that a user has gives the name. Without any, the subject does."""
+
+VERIFICATIONS = {"email": "email_verified", "phone_number": "phone_number_verified"}
+"""Claims that users can set themselves, each with the claim that says whether the provider has checked the value."""
 
 MAX_NAME_LENGTH = 64
 
@@ -60,6 +63,10 @@ def _signed_claims(id_token: str, keys: Sequence[JsonObject]) -> JsonObject:
     if header.get("alg") not in ALGORITHMS:
         raise Unauthorized(Reason("id_token_algorithm", algorithm=quoted(header.get("alg"))))
     registry = jws.JWSRegistry(algorithms=list(ALGORITHMS), strict_check_header=False)
+    # The library's limits are too low for a header with certificates (`x5c`), many groups, or a large key.
+    registry.max_header_length = MAX_RESPONSE
+    registry.max_payload_length = MAX_RESPONSE
+    registry.max_signature_length = MAX_RESPONSE
     for key in keys:
         if header.get("kid") not in (None, key.get("kid")):
             continue
@@ -103,24 +110,57 @@ def user_of(claims: JsonObject) -> User:
     """
     identity = json.dumps([claims["iss"], claims["sub"]])
     digest = hashlib.sha256(identity.encode()).hexdigest()[:8]
-    names = [claims.get(claim) for claim in NAME_CLAIMS]
-    name = next(name for name in names if name and isinstance(name, str))
+    name = name_in(claims) or claims["sub"]
     plain_name = re.sub(r"[^\w.@+-]|^-", "_", name[:MAX_NAME_LENGTH])
     return User(issuer=claims["iss"], subject=claims["sub"], name=f"{plain_name}#{digest}")
 
 
-def groups_in(claims: JsonObject, claim: str) -> tuple[str, ...] | None:
-    """The groups that a claim lists; None if the claim is missing.
+def name_in(claims: JsonObject) -> str | None:
+    """The user's name at the provider; None if the claims have none."""
+    names = [claims.get(claim) for claim in NAME_CLAIMS]
+    return next((name for name in names if name and isinstance(name, str)), None)
 
-    A name with dots, such as `realm_access.roles`, refers to a nested claim.
+
+def with_user_info(claims: JsonObject, user_info: JsonObject) -> JsonObject:
+    """The claims of an ID token, and those that only the UserInfo endpoint has.
+
+    A verification counts only for the value that it came with.
     """
+    if user_info.get("sub") != claims["sub"]:
+        return claims
+    merged = {**user_info, **claims}
+    for claim, verification in VERIFICATIONS.items():
+        sources = [source for source in (claims, user_info) if source.get(claim) == merged.get(claim)]
+        merged[verification] = next((source[verification] for source in sources if verification in source), None)
+    return merged
+
+
+def claim_value(claims: JsonObject, claim: str) -> object:
+    """The value of a claim; None if it is missing. A name with dots, such as `realm_access.roles`, is a nested one."""
     value: Any = claims
     path = [claim] if claim in claims else claim.split(".")
     for step in path:
         value = value.get(step) if isinstance(value, dict) else None
+    return value
+
+
+def groups_in(claims: JsonObject, claim: str) -> tuple[str, ...] | None:
+    """The groups in a claim: a text, a list of texts, or the keys of an object. None if it is missing or unreadable."""
+    value = claim_value(claims, claim)
+    if isinstance(value, dict):
+        return tuple(group for group, details in value.items() if details not in (None, False, "false"))
     if isinstance(value, list):
-        return tuple(group for group in value if isinstance(group, str))
+        groups = tuple(group for group in value if isinstance(group, str))
+        return groups if groups or not value else None
     return (value,) if isinstance(value, str) else None
+
+
+def is_unverified(claims: JsonObject, claim: str) -> bool:
+    """Whether users can set this claim themselves, and the provider does not say that it has checked the value."""
+    if claim not in VERIFICATIONS:
+        return False
+    verification = claims.get(VERIFICATIONS[claim])
+    return verification is not True and verification != "true"  # Amazon Cognito sends a text
 
 
 def has_too_many_groups(claims: JsonObject, claim: str) -> bool:

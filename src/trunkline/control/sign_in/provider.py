@@ -12,11 +12,12 @@ from collections.abc import AsyncIterator, Mapping, Sequence
 from contextlib import asynccontextmanager, suppress
 from dataclasses import dataclass
 from functools import lru_cache
-from typing import Any
+from typing import Any, NamedTuple
 from urllib.parse import quote_plus
 
 import httpx
 
+from trunkline.documents.reading.secret_values import HIDDEN
 from trunkline.documents.sign_in import SignIn, is_provider_url
 from trunkline.errors import NotReady, Unauthorized, Unreachable
 from trunkline.reasons.reason import Reason, reason_of
@@ -77,7 +78,6 @@ class Provider:
 
     async def exchange(self, description: JsonObject, code: str, verifier: str, redirect_uri: str) -> JsonObject:
         """The tokens for an authorization code. Raises Unauthorized if the provider refuses the code."""
-        settings = self.settings
         url = description["token_endpoint"]
         form = {
             "grant_type": "authorization_code",
@@ -85,33 +85,43 @@ class Provider:
             "code_verifier": verifier,
             "redirect_uri": redirect_uri,
         }
-        methods = description.get("token_endpoint_auth_methods_supported")
-        credentials = None
-        if not settings.client_secret:
-            form["client_id"] = settings.client_id
-        elif isinstance(methods, list) and "client_secret_basic" not in methods:
-            form |= {"client_id": settings.client_id, "client_secret": settings.client_secret}
-        else:  # RFC 6749 section 2.3.1
-            credentials = quote_plus(settings.client_id), quote_plus(settings.client_secret)
-        status, body = await self._request("POST", url, data=form, auth=credentials)
-        if status == httpx.codes.OK and isinstance(body.get("id_token"), str):
-            return body
-        error = body.get("error")
-        if error in CLIENT_ERRORS or (status == httpx.codes.UNAUTHORIZED and error != "invalid_grant"):
-            raise NotReady(Reason("provider_refuses_client", client=settings.client_id))
-        if error and httpx.codes.is_client_error(status):
-            raise Unauthorized(Reason("code_refused", error=quoted(body.get("error_description") or error)))
-        raise NotReady(Reason("provider_bad_response", url=shown_url(url), status=status))
+        explanations = []
+        for credentials in _credentials(self.settings, description):
+            status, body = await self._request("POST", url, data=form | credentials.form, auth=credentials.basic)
+            if status == httpx.codes.OK and isinstance(body.get("id_token"), str):
+                return body
+            if _refuses_client(status, body):
+                explanations.append(self._explanation(body))
+            elif body.get("error") and httpx.codes.is_client_error(status):
+                raise Unauthorized(Reason("code_refused", error=self._explanation(body)))
+            else:
+                raise NotReady(Reason("provider_bad_response", url=shown_url(url), status=status))
+        errors = tuple(dict.fromkeys(filter(None, explanations)))
+        raise NotReady(Reason("provider_refuses_client", client=self.settings.client_id, errors=errors or None))
 
     async def user_info(self, description: JsonObject, tokens: JsonObject) -> JsonObject:
-        """The claims from the provider's UserInfo endpoint; empty if the provider refuses, or has no such endpoint."""
+        """The claims from the provider's UserInfo endpoint; empty if it has none.
+
+        Raises Unauthorized if the endpoint refuses this sign-in.
+        """
         url = str(description.get("userinfo_endpoint"))
         access_token = str(tokens.get("access_token", ""))
         fits_in_header = access_token and access_token.isascii() and access_token.isprintable()
         if not (is_provider_url(url) and fits_in_header):
             return {}
         status, claims = await self._request("GET", url, headers={"Authorization": f"Bearer {access_token.strip()}"})
-        return claims if status == httpx.codes.OK else {}
+        if status == httpx.codes.OK and claims:
+            return claims
+        if httpx.codes.is_client_error(status) and status != httpx.codes.TOO_MANY_REQUESTS:
+            raise Unauthorized(Reason("user_info_refused", url=shown_url(url), status=status))
+        raise NotReady(Reason("provider_user_info_fails", url=shown_url(url), status=status))
+
+    def _explanation(self, body: JsonObject) -> str:
+        """What the provider says about an error. Anybody can see this text, so it must not repeat the secret."""
+        text = str(body.get("error_description") or body.get("error") or "")
+        if secret := self.settings.client_secret:
+            text = text.replace(secret, HIDDEN).replace(quote_plus(secret), HIDDEN)
+        return quoted(text)
 
     async def _read(self, url: str) -> JsonObject:
         status, body = await self._request("GET", url)
@@ -154,6 +164,37 @@ class Provider:
                 address = str(socket_address[0])
                 if network := self.destinations.network_that_denies(address):
                     raise NotReady(Reason("provider_denied", host=host, network=str(network)))
+
+
+class _Credentials(NamedTuple):
+    """One way in which a client identifies itself: by fields of the form, or by HTTP Basic."""
+
+    form: dict[str, str]
+    basic: tuple[str, str] | None = None
+
+
+def _credentials(settings: SignIn, description: JsonObject) -> Sequence[_Credentials]:
+    """The ways to try, the most likely first.
+
+    The description lists the methods of all clients, and this one may be registered for only one of them. Some
+    providers do not undo the encoding that RFC 6749 section 2.3.1 requires for HTTP Basic.
+    """
+    client_id = settings.client_id
+    secret = settings.client_secret
+    if not secret:
+        return [_Credentials({"client_id": client_id})]
+    in_form = _Credentials({"client_id": client_id, "client_secret": secret})
+    encoded = _Credentials({}, (quote_plus(client_id), quote_plus(secret)))
+    unencoded = _Credentials({}, (client_id, secret))
+    methods = description.get("token_endpoint_auth_methods_supported")
+    prefers_form = isinstance(methods, list) and "client_secret_basic" not in methods
+    ways = [in_form, encoded] if prefers_form else [encoded, in_form]
+    return ways if unencoded == encoded else [*ways, unencoded]
+
+
+def _refuses_client(status: int, body: JsonObject) -> bool:
+    error = body.get("error")
+    return error in CLIENT_ERRORS or (status == httpx.codes.UNAUTHORIZED and error != "invalid_grant")
 
 
 def json_object(content: bytes) -> JsonObject:

@@ -18,7 +18,14 @@ CHECK_INTERVAL = 60.0
 """Seconds between two requests for the provider's description and keys."""
 
 SETUP_FAULTS = frozenset(
-    {"provider_refuses_client", "id_token_algorithm", "id_token_issuer", "id_token_expired", "id_token_early"}
+    {
+        "provider_refuses_client",
+        "provider_user_info_fails",
+        "id_token_algorithm",
+        "id_token_issuer",
+        "id_token_expired",
+        "id_token_early",
+    }
 )
 """The reason codes of faults that affect all users, but that only a real sign-in reveals."""
 

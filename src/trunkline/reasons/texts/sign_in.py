@@ -51,6 +51,18 @@ TEXTS = {
         "open {listed}, or ask an admin to add this URL to `sign_in.console_urls`",
         "位于 {url} 的控制台未配置单点登录 | 请打开 {listed}，或请管理员将该 URL 加入 `sign_in.console_urls`",
     ),
+    "host_changed": Text(
+        "the console has received the header Host: {host}, which differs from this page's address | "
+        "have the proxy pass Host on unchanged, with the port; in nginx: `proxy_set_header Host $http_host`",
+        "控制台收到的请求头是 Host: {host}，与本页面的地址不一致 | "
+        "请让代理原样转发 Host（包括端口）；nginx 的写法是 `proxy_set_header Host $http_host`",
+    ),
+    "origin_differs": Text(
+        "this was sent by a page of {origin}, but to the host {host} | if that page is the console, have its proxy "
+        "pass Host on unchanged, with the port; in nginx: `proxy_set_header Host $http_host`",
+        "该请求来自 {origin} 的页面，目标主机却是 {host} | 如果该页面就是控制台，"
+        "请让代理原样转发 Host（包括端口）；nginx 的写法是 `proxy_set_header Host $http_host`",
+    ),
     "sign_in_not_started": Text(
         "this browser has not begun that sign-in, or began it too long ago | log in again, and allow cookies",
         "本次登录不是由此浏览器发起的，或已超时 | 请允许 Cookie 并重新登录",
@@ -95,9 +107,21 @@ TEXTS = {
         "身份提供商在 {url} 没有列出任何密钥 | 请为身份提供商配置 RS256 或 ES256 密钥",
     ),
     "provider_refuses_client": Text(
-        "the identity provider refuses the client {client} | "
+        "the identity provider refuses the client {client}[: {errors:; }] | "
         "an admin can correct `sign_in.client_id` and `sign_in.client_secret`",
-        "身份提供商拒绝了客户端 {client} | 管理员可更正 `sign_in.client_id` 和 `sign_in.client_secret`",
+        "身份提供商拒绝了客户端 {client}[：{errors:；}] | 管理员可更正 `sign_in.client_id` 和 `sign_in.client_secret`",
+    ),
+    "provider_user_info_fails": Text(
+        "the identity provider fails to return the user's claims at {url} (HTTP {status}) | "
+        "try again later, or use a token; an admin can check the provider, which must return unsigned JSON there",
+        "身份提供商未能在 {url} 返回用户的声明（HTTP {status}） | 请稍后重试或使用令牌；"
+        "管理员可检查身份提供商，该端点须返回未签名的 JSON",
+    ),
+    "user_info_refused": Text(
+        "the ID token lacks the claims that give rights, and the identity provider refuses them at {url} "
+        "(HTTP {status}) | an admin can have `sign_in.groups_claim` sent in the ID token, or check `sign_in.scopes`",
+        "ID 令牌中没有用于授权的声明，身份提供商也拒绝在 {url} 提供（HTTP {status}） | "
+        "管理员可让 ID 令牌包含 `sign_in.groups_claim` 指定的声明，或检查 `sign_in.scopes`",
     ),
     "user_refused": Text(
         "the identity provider has not signed you in[: {error}] | try again, or ask its admin for access",
@@ -150,6 +174,18 @@ TEXTS = {
         "an admin can check `sign_in.groups_claim`, `sign_in.scopes` and the provider's claims",
         "身份提供商没有发送 {user} 的 {claim} 声明 | 请申请加入用户组；如果已经加入，"
         "管理员可检查 `sign_in.groups_claim`、`sign_in.scopes` 和身份提供商的声明配置",
+    ),
+    "groups_unreadable": Text(
+        "the claim {claim} of {user} is not a text, a list of texts, or an object with the groups as keys | "
+        "an admin can correct `sign_in.groups_claim`, or the provider's claims",
+        "{user} 的 {claim} 声明不是文本、文本列表，也不是以用户组为键的对象 | "
+        "管理员可更正 `sign_in.groups_claim` 或身份提供商的声明配置",
+    ),
+    "claim_unverified": Text(
+        "the identity provider has not verified the claim {claim} of {user}, so it gives no rights | verify it at the "
+        "provider; if that never sends {verification}, an admin must choose another `sign_in.groups_claim`",
+        "身份提供商未验证 {user} 的 {claim} 声明，因此不能据此授权 | 请在身份提供商处完成验证；"
+        "如果身份提供商从不发送 {verification}，管理员须改用其他 `sign_in.groups_claim`",
     ),
     "groups_too_many": Text(
         "{user} is in so many groups that the identity provider has left out the claim {claim} | in Microsoft Entra, "
