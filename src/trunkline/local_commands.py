@@ -38,6 +38,7 @@ from trunkline.serve.options import (
     TlsCertificate,
     TlsClientCa,
     TlsKey,
+    TrustedProxies,
     read_destinations,
     read_listen,
     read_references,
@@ -45,6 +46,7 @@ from trunkline.serve.options import (
     read_store,
     read_tls,
 )
+from trunkline.serve.proxy_options import read_proxy_networks
 from trunkline.serve.saved_options import with_saved_options
 from trunkline.serve.settings import Settings
 
@@ -187,6 +189,7 @@ def console(
     tls_cert: TlsCertificate = None,
     tls_key: TlsKey = None,
     tls_client_ca: TlsClientCa = None,
+    trusted_proxy: TrustedProxies = None,
     child: Annotated[
         bool,
         typer.Option("--child", help="Stop when standard input closes, and wait for the port; for a parent process."),
@@ -204,13 +207,24 @@ def console(
     """
     address = read_listen(listen)
     tls = read_tls(tls_cert, tls_key, tls_client_ca)
+    proxies = read_proxy_networks("--trusted-proxy", trusted_proxy)
     with _logged_errors(log_format):
         require_console()
         from trunkline.console.process import Settings, run_console  # slow to import
 
         node = find_node(context, url, state)
         folder = state / "console"
-        run_console(Settings(address, node.url, folder, log_format.value, child=child, tls=tls, insecure=insecure))
+        settings = Settings(
+            address,
+            node.url,
+            folder,
+            log_format.value,
+            child=child,
+            tls=tls,
+            insecure=insecure,
+            trusted_proxies=proxies,
+        )
+        run_console(settings)
 
 
 def demo(

@@ -105,6 +105,11 @@ def test_requests_from_other_sites_are_refused(console: TutorialConsole, path: s
     assert sent.status_code == 403
 
 
+def test_a_proxy_may_add_the_default_port_to_the_host(console: TutorialConsole) -> None:
+    headers = {"Origin": "https://gtm.example.com", "Host": "gtm.example.com:443", "X-Forwarded-Proto": "https"}
+    assert httpx.post(f"{console.url}/session", data={"token": console.token}, headers=headers).status_code == 303
+
+
 @pytest.mark.parametrize("then", ["//evil.example/", "https://evil.example/", "/\\evil.example"])
 def test_a_link_cannot_lead_elsewhere_after_the_log_in(console: TutorialConsole, then: str) -> None:
     sent = httpx.post(f"{console.url}/session", data={"token": console.token, "then": then})

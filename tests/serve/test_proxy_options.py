@@ -8,6 +8,7 @@ from ipaddress import ip_network
 import pytest
 import typer
 
+from trunkline.runtime.trusted_proxies import trusted_peers
 from trunkline.serve.settings import Settings
 
 
@@ -47,3 +48,14 @@ def test_addresses_that_do_not_overlap_are_accepted(dns: str, dns_proxy: str) ->
     options = settings(dns, dns_proxy, "127.0.0.1 10.0.0.0/28").dns_proxy
     assert options.addresses
     assert options.networks == (ip_network("127.0.0.1/32"), ip_network("10.0.0.0/28"))
+
+
+@pytest.mark.parametrize("text", ["proxy.example.com", "10.0.0.5/8", "0.0.0.0/0", "*"])
+def test_a_trusted_proxy_is_an_address_or_a_limited_network(text: str) -> None:
+    with pytest.raises(typer.BadParameter, match="--trusted-proxy"):
+        Settings(trusted_proxy=[text])
+
+
+def test_a_trusted_proxy_also_counts_at_a_socket_for_both_ip_versions() -> None:
+    peers = trusted_peers(Settings(trusted_proxy=["10.0.0.0/24"]).trusted_proxies)
+    assert {"127.0.0.1", "10.0.0.0/24", "::ffff:10.0.0.0/120"} <= set(peers)

@@ -165,7 +165,7 @@ def _response(status: HTTPStatus, body: ErrorBody, headers: Mapping[str, str] | 
 
 
 def client_address(request: Request) -> str:
-    """The IP address of the client; empty if it is unknown. If a proxy or console on this machine forwards the request,
+    """The IP address of the client; empty if it is unknown. If a trusted proxy or console forwards the request,
     this is the address of the original client."""
     try:
         return str(unmap_ipv4(ip_address(request.client.host))) if request.client else ""

@@ -117,7 +117,7 @@ class HttpConnection:
     def act_for(self, address: str) -> None:
         """Makes the node log later requests as coming from `address`, the IP address of the user.
 
-        A node accepts this only from a client on its own machine.
+        A node accepts this only from a client on its own machine, or from one that --trusted-proxy names.
         """
         self._http.headers["X-Forwarded-For"] = address
 

@@ -7,8 +7,9 @@ event handlers that were injected into a page do not run. The policy has two exc
 
 from __future__ import annotations
 
+import json
+from collections.abc import Callable
 from secrets import token_urlsafe
-from urllib.parse import urlsplit
 
 from jinja2 import FunctionLoader
 from nicegui import context
@@ -18,6 +19,9 @@ from starlette.status import WS_1008_POLICY_VIOLATION
 from starlette.types import ASGIApp, Message, Receive, Scope, Send
 from starlette.websockets import WebSocketClose
 
+from trunkline.reasons.reason import Reason
+from trunkline.runtime.logs import LogLimit, log
+
 NONCE = "nonce"
 """The key of the nonce in the ASGI scope of a request."""
 
@@ -26,6 +30,19 @@ POLICY = (
     "img-src 'self' data:; font-src 'self'; connect-src 'self'; form-action 'self'; frame-ancestors 'none'; "
     "base-uri 'none'"
 )
+
+MAX_HOST_LENGTH = 300
+"""The most characters of a header that a message repeats."""
+
+HOST_SCRIPT = """<script>
+addEventListener("DOMContentLoaded", () => {
+    const [host, explanation] = %s;
+    const fallback = document.getElementById("esm-fallback");
+    if (fallback && host !== location.host) fallback.textContent = explanation;
+});
+</script>"""
+"""Replaces the framework's advice to allow scripts if a proxy has changed the header Host. The scripts of the page are
+then refused as requests of another site, and only the browser can see why."""
 
 
 def policy_for(scope: Scope) -> bytes:
@@ -40,6 +57,15 @@ def with_nonce(script: str) -> str:
     request = context.client.request
     assert request is not None
     return script.replace("<script", f'<script nonce="{request.scope[NONCE]}"')
+
+
+def host_script(translate: Callable[[Reason], str]) -> str:
+    """HOST_SCRIPT for the current page."""
+    request = context.client.request
+    assert request is not None
+    host = host_of(request.scope)
+    explanation = translate(Reason("host_changed", host=host[:MAX_HOST_LENGTH]))
+    return HOST_SCRIPT % json.dumps([host, explanation]).replace("<", r"\u003c")
 
 
 def allow_framework_scripts() -> None:
@@ -72,12 +98,15 @@ class SecurityMiddleware:
 
     def __init__(self, app: ASGIApp) -> None:
         self._app = app
+        self._log_limit = LogLimit()
 
     async def __call__(self, scope: Scope, receive: Receive, send: Send) -> None:
         """The ASGI interface."""
-        if scope["type"] in ("http", "websocket") and not _same_origin(scope):
+        if scope["type"] in ("http", "websocket") and (refusal := _other_origin(scope)):
+            if self._log_limit.allows(str(refusal)):
+                log.warning(f"refused a request: {refusal}")
             if scope["type"] == "http":
-                await PlainTextResponse("this was sent by a page of another site\n", 403)(scope, receive, send)
+                await PlainTextResponse(f"{refusal}\n", 403)(scope, receive, send)
             else:
                 await WebSocketClose(WS_1008_POLICY_VIOLATION)(scope, receive, send)
             return
@@ -108,12 +137,21 @@ def is_https(scope: Scope) -> bool:
     return scope["scheme"] == "https" or dict(scope["headers"]).get(b"x-forwarded-proto") == b"https"
 
 
-def _same_origin(scope: Scope) -> bool:
-    """Whether the request comes from a page of the console itself, or has no Origin header.
+def host_of(scope: Scope) -> str:
+    """The header Host as browsers write it: in lower case, and without the default port, which proxies may add."""
+    host: str = dict(scope["headers"]).get(b"host", b"").decode("latin-1")
+    is_secure = is_https(scope) or scope["scheme"] == "wss"
+    return host.lower().removesuffix(":443" if is_secure else ":80")
 
-    Browsers send that header with WebSockets and with requests that change something (RFC 6454).
+
+def _other_origin(scope: Scope) -> Reason | None:
+    """The refusal of a request that does not come from a page of the console itself; None if it does, or has no Origin.
+
+    Browsers send that header with WebSockets, script modules and requests that change something (RFC 6454).
     """
-    headers = dict(scope["headers"])
-    origin = headers.get(b"origin", b"").decode("latin-1")
-    host = headers.get(b"host", b"").decode("latin-1")
-    return not origin or urlsplit(origin).netloc == host
+    origin = dict(scope["headers"]).get(b"origin", b"").decode("latin-1")
+    _, separator, origin_host = origin.partition("://")
+    host = host_of(scope)
+    if not origin or (separator and origin_host == host):
+        return None
+    return Reason("origin_differs", origin=origin[:MAX_HOST_LENGTH], host=host[:MAX_HOST_LENGTH])

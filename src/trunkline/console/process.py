@@ -25,6 +25,7 @@ from trunkline.runtime.logs import log, set_up_logs
 from trunkline.runtime.memory import tune_gc
 from trunkline.runtime.tls import Certificate
 from trunkline.runtime.tls_files import TlsFiles
+from trunkline.runtime.trusted_proxies import ProxyNetworks, trusted_peers
 
 MAX_REQUESTS = 32
 """The maximum number of simultaneous requests to the node. Further requests wait."""
@@ -59,6 +60,8 @@ class Settings:
     insecure: bool = False
     """Suppresses the warning that is logged if `url` is plain HTTP to another machine."""
     pacing: Pacing = field(default_factory=Pacing)
+    trusted_proxies: ProxyNetworks = ()
+    """The proxies that may name the browser's address."""
 
 
 def run_console(settings: Settings) -> None:
@@ -92,6 +95,7 @@ def run_console(settings: Settings) -> None:
             log_level="warning",
             access_log=False,
             server_header=False,
+            forwarded_allow_ips=trusted_peers(settings.trusted_proxies),
             timeout_graceful_shutdown=1,
         )
         config.load()

@@ -20,7 +20,7 @@ from starlette.responses import HTMLResponse, RedirectResponse, Response
 
 from trunkline.client import Client
 from trunkline.console.browser_login import REFUSED, resume_tabs, store_login
-from trunkline.console.content_policy import is_https
+from trunkline.console.content_policy import host_of, is_https
 from trunkline.console.login import MAX_LENGTH, START_PATH, local_path
 from trunkline.console.page import browser_storage, client_host
 from trunkline.errors import TrunklineError
@@ -37,8 +37,8 @@ MAX_AGE = 900
 MAX_TARGET_LENGTH = 1500
 """The longest path to return to. It must fit into a cookie."""
 
-REQUEST_TIMEOUT = 30.0
-"""Seconds to wait for the node's response. The node may first have to send up to four requests to the provider."""
+REQUEST_TIMEOUT = 45.0
+"""Seconds to wait for the node's response. The node may first have to send up to six requests to the provider."""
 
 NOT_STORED = {"cache-control": "no-store"}
 
@@ -78,7 +78,7 @@ def sign_in_routes(url: str) -> APIRouter:
     async def start(request: Request, then: str = "/") -> Response:
         then = local_path(then) if len(quote(then)) <= MAX_TARGET_LENGTH else "/"
         scheme = "https" if is_https(request.scope) else "http"
-        console_url = f"{scheme}://{request.url.netloc}".lower()
+        console_url = f"{scheme}://{host_of(request.scope)}"
         try:
             started = await call_node(request, lambda client: client.start_sign_in(console_url))
         except TrunklineError as error:

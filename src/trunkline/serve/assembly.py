@@ -93,12 +93,14 @@ def run(
         _log_addresses(network, http, metrics, settings)
         old_process = await ProcessChannel.over(socket.socket(fileno=inherited.channel)) if inherited else None
         url_file = UrlFile(settings.state, url, inherited.url_lock if inherited else None)
-        console = console_running(settings.console, url, settings.state, settings.log_format, settings.console_tls)
+        console = console_running(
+            settings.console, url, settings.state, settings.log_format, settings.console_tls, settings.trusted_proxies
+        )
         async with url_file.written(), console:
             parts = create_parts(node, settings.process)
             parts.members.upkeep.certificate = settings.tls.certificate if settings.tls else None
             jobs = _connect(parts, _share(settings, url, parts.members), xdp)
-            http_server = HttpServer(create_app(parts), sockets, parts.stopping)
+            http_server = HttpServer(create_app(parts), sockets, parts.stopping, settings.trusted_proxies)
             server = Server(node, http_server, sockets, jobs, systemd, url_file)
             await server.run(old_process)
 

@@ -12,6 +12,7 @@ from trunkline.documents.ip_text import join_host_port
 from trunkline.runtime.logs import log
 from trunkline.runtime.supervise import restart_on_error
 from trunkline.runtime.tls_files import TlsFiles
+from trunkline.runtime.trusted_proxies import ProxyNetworks
 
 RETRY_DELAY = 5.0
 """Seconds until a console that exited is started again."""
@@ -22,7 +23,12 @@ STOP_TIMEOUT = 5.0
 
 @asynccontextmanager
 async def console_running(
-    listen: tuple[str, int] | None, url: str, state: Path, log_format: str, tls: TlsFiles | None = None
+    listen: tuple[str, int] | None,
+    url: str,
+    state: Path,
+    log_format: str,
+    tls: TlsFiles | None = None,
+    proxies: ProxyNetworks = (),
 ) -> AsyncIterator[None]:
     """Runs a console at the address `listen` until the block ends. Does nothing if `listen` is None.
 
@@ -36,6 +42,8 @@ async def console_running(
         options += ["--tls-cert", str(tls.certificate), "--tls-key", str(tls.key)]
         if tls.client_ca:
             options += ["--tls-client-ca", str(tls.client_ca)]
+    for network in proxies:
+        options += ["--trusted-proxy", str(network)]
     command = [sys.executable, "-m", "trunkline", "console", "--child", *options]
     console_task = asyncio.create_task(restart_on_error(lambda: _run(command), "the process of the console"))
     try:

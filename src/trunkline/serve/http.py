@@ -25,6 +25,7 @@ from trunkline.api.bodies import encode
 from trunkline.api.errors import ErrorBody, error_body
 from trunkline.reasons.reason import Reason
 from trunkline.runtime.tls import Certificate
+from trunkline.runtime.trusted_proxies import ProxyNetworks, trusted_peers
 from trunkline.serve.listening import BACKLOG
 
 _DESCRIPTOR_LIMIT, _ = resource.getrlimit(resource.RLIMIT_NOFILE)
@@ -57,7 +58,7 @@ class HttpSockets:
         return [listener for listener in (self.plain, self.secure, self.metrics) if listener]
 
 
-def _config(app: FastAPI) -> uvicorn.Config:
+def _config(app: FastAPI, proxies: ProxyNetworks = ()) -> uvicorn.Config:
     return uvicorn.Config(
         app,
         http=Connection,
@@ -67,6 +68,7 @@ def _config(app: FastAPI) -> uvicorn.Config:
         log_level="warning",
         access_log=False,
         lifespan="off",
+        forwarded_allow_ips=trusted_peers(proxies),
         timeout_graceful_shutdown=DRAIN_TIMEOUT,
     )
 
@@ -74,8 +76,10 @@ def _config(app: FastAPI) -> uvicorn.Config:
 class HttpServer(uvicorn.Server):
     """A uvicorn server that leaves signals to the node's process, which has to stop more than the HTTP server."""
 
-    def __init__(self, app: FastAPI, sockets: HttpSockets, stopping: asyncio.Event) -> None:
-        super().__init__(_config(app))
+    def __init__(
+        self, app: FastAPI, sockets: HttpSockets, stopping: asyncio.Event, proxies: ProxyNetworks = ()
+    ) -> None:
+        super().__init__(_config(app, proxies))
         self.stopping = stopping
         """Is set when the server stops."""
         self._sockets = sockets

@@ -77,6 +77,16 @@ Resolvers = Annotated[
     ),
 ]
 
+TrustedProxies = Annotated[
+    list[str] | None,
+    typer.Option(
+        envvar="TRUNKLINE_TRUSTED_PROXY",
+        metavar="NETWORK",
+        help="The address or network of HTTP proxies whose header X-Forwarded-For names the client; repeatable. "
+        "127.0.0.1 and ::1 are trusted without this option.",
+    ),
+]
+
 Denied = Annotated[
     list[str] | None,
     typer.Option(

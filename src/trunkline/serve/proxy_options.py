@@ -1,4 +1,4 @@
-"""Reads the start options for the PROXY protocol: --dns-proxy and --dns-proxy-from."""
+"""Reads the start options for proxies: --dns-proxy and --dns-proxy-from for DNS, and --trusted-proxy for HTTP."""
 
 from __future__ import annotations
 
@@ -31,7 +31,7 @@ def read_proxy_options(address_texts: list[str], network_texts: list[str], dns: 
         raise typer.BadParameter("--dns-proxy needs --dns-proxy-from with the addresses of the proxies")
     if network_texts and not address_texts:
         raise typer.BadParameter("--dns-proxy-from needs --dns-proxy with an address such as 127.0.0.1:5301")
-    networks = tuple(dict.fromkeys(map(_read_network, network_texts)))
+    networks = read_proxy_networks("--dns-proxy-from", network_texts)
     addresses: list[Endpoint] = []
     for text in address_texts:
         endpoints = _read_endpoints(text, networks)
@@ -40,6 +40,11 @@ def read_proxy_options(address_texts: list[str], network_texts: list[str], dns: 
                 raise typer.BadParameter(f"--dns-proxy {text} overlaps with {option}: give it a port of its own")
         addresses += endpoints
     return ProxyOptions(tuple(addresses), networks)
+
+
+def read_proxy_networks(option: str, texts: list[str] | None) -> tuple[IPv4Network | IPv6Network, ...]:
+    """The networks of the proxies that an option names; a usage error for any other text."""
+    return tuple(dict.fromkeys(_read_network(option, text) for text in texts or ()))
 
 
 def _read_endpoints(text: str, networks: Sequence[IPv4Network | IPv6Network]) -> tuple[Endpoint, ...]:
@@ -55,19 +60,17 @@ def _read_endpoints(text: str, networks: Sequence[IPv4Network | IPv6Network]) ->
     return endpoints
 
 
-def _read_network(text: str) -> IPv4Network | IPv6Network:
+def _read_network(option: str, text: str) -> IPv4Network | IPv6Network:
     try:
         interface = ip_interface(text)
     except ValueError:
-        raise typer.BadParameter(
-            f"--dns-proxy-from {text!r} is not an IP address or a network such as 192.0.2.0/28"
-        ) from None
+        raise typer.BadParameter(f"{option} {text!r} is not an IP address or a network such as 192.0.2.0/28") from None
     network = interface.network
     if int(interface.ip) != int(network.network_address):
-        raise typer.BadParameter(f"--dns-proxy-from {text} is ambiguous: write {interface.ip} or {network}")
+        raise typer.BadParameter(f"{option} {text} is ambiguous: write {interface.ip} or {network}")
     if network.prefixlen == 0:
         raise typer.BadParameter(
-            f"--dns-proxy-from {text} would let every host claim any client address: give the networks of your proxies"
+            f"{option} {text} would let every host claim any client address: give the networks of your proxies"
         )
     return network
 

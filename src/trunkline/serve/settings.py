@@ -14,7 +14,7 @@ from trunkline.runtime.trusted_authority import TrustedAuthority
 from trunkline.serve import options
 from trunkline.serve.dnstap_option import read_dnstap
 from trunkline.serve.own_hosts import https_url, url_for_members
-from trunkline.serve.proxy_options import read_proxy_options
+from trunkline.serve.proxy_options import read_proxy_networks, read_proxy_options
 
 DEFAULT_DNS = "127.0.0.1:5300"
 
@@ -96,6 +96,7 @@ class Settings:
         tls_cert: options.TlsCertificate = None,
         tls_key: options.TlsKey = None,
         tls_client_ca: options.TlsClientCa = None,
+        trusted_proxy: options.TrustedProxies = None,
         threads: Annotated[int, typer.Option(min=1, max=256, help="Threads for each DNS address.")] = 1,
         place: Annotated[
             str | None,
@@ -184,6 +185,7 @@ class Settings:
         self.dnstap = read_dnstap(dnstap)
         self.http = options.read_http(http)
         self.https = options.read_listen(https) if https else None
+        self.trusted_proxies = read_proxy_networks("--trusted-proxy", trusted_proxy)
         self.console = options.read_listen(console) if console else None
         self.metrics = options.read_listen(metrics) if metrics else None
         self.dns_xdp = options.read_xdp(dns_xdp)
