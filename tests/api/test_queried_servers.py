@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import math
 from collections.abc import Iterator
 from contextlib import contextmanager, suppress
 from dataclasses import dataclass, field
@@ -14,7 +15,9 @@ from tests.support import given
 from tests.support.name_server import name_server, response
 from tests.support.processes import running_node
 from tests.support.waiting import eventually
+from trunkline.__main__ import main
 from trunkline.client import Client
+from trunkline.control.delegation.moves import watch
 from trunkline.documents.zones.primaries import read_primary
 from trunkline.documents.zones.zone import Zone
 from trunkline.errors import DocumentError, NotFound
@@ -78,6 +81,12 @@ def signed_zone(name: str, name_server_host: str, **fields: Any) -> Zone:
     return given.zone(name, given.records("ns1", "A", name_server_host), dnssec=True, **fields)
 
 
+def serve_without_checks_of_moves() -> None:
+    """The node's own checks would mix their queries with those of the routes."""
+    watch.FIRST_DELAY = math.inf
+    main()
+
+
 @pytest.fixture(scope="module")
 def running(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Setup]:
     state = tmp_path_factory.mktemp("queried") / "state"
@@ -85,7 +94,9 @@ def running(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Setup]:
         server_at(DENIED) as resolver,
         server_at(DENIED) as denied,
         server_at(ALLOWED) as allowed,
-        running_node(state, "--deny-destination", DENIED, "--resolver", resolver.address) as node,
+        running_node(
+            state, "--deny-destination", DENIED, "--resolver", resolver.address, entry=serve_without_checks_of_moves
+        ) as node,
     ):
         eventually(node.is_fresh)
         with node.client() as client:

@@ -12,7 +12,7 @@ import sys
 import threading
 import urllib.error
 import urllib.request
-from collections.abc import Iterator, Mapping
+from collections.abc import Callable, Iterator, Mapping
 from contextlib import contextmanager, suppress
 from pathlib import Path
 from typing import IO, Any
@@ -24,6 +24,7 @@ import dns.query
 
 from tests.support.forked import ForkedProcess, run
 from tests.support.waiting import TIMEOUT, eventually
+from trunkline.__main__ import main
 from trunkline.client import Client
 from trunkline.demo import processes as demo
 
@@ -42,8 +43,11 @@ class Node:
 
     host = "127.0.0.1"
 
-    def __init__(self, state: Path, *more: str, dns: int = 0, http: int = 0, wait: bool = True) -> None:
+    def __init__(
+        self, state: Path, *more: str, dns: int = 0, http: int = 0, wait: bool = True, entry: Callable[[], None] = main
+    ) -> None:
         self.state = state
+        self._entry = entry
         self.dns = dns
         self.http = http
         self.log: list[str] = []
@@ -62,7 +66,7 @@ class Node:
             self._find_ports()
 
     def _begin(self, arguments: list[str], log: int) -> Any:
-        return ForkedProcess(arguments, environment(), log, log)
+        return ForkedProcess(arguments, environment(), log, log, entry=self._entry)
 
     def _read_log(self, log: IO[str]) -> None:
         with log:

@@ -187,6 +187,12 @@ TRANSFER_FAILS = ProblemType("zone_transfer", kinds.NODE)
 COPIES_OUTDATED = ProblemType("zone_copies", kinds.NODE)
 """Other name servers do not have the newest version of a zone."""
 
+MOVE_BROKEN = ProblemType("move_broken", kinds.BROKEN_DELEGATION, shared=True)
+"""Validating resolvers may reject the answers of a zone that moves from or to another provider."""
+
+MOVE_FAULTY = ProblemType("move_faulty", kinds.DELEGATION, shared=True)
+"""The other provider of a move has a new key, or the move could not be checked for a long time."""
+
 MOVE_OVERDUE = ProblemType("move_overdue", kinds.NODE, shared=True)
 """The move of a signed zone from or to another provider was never finished."""
 

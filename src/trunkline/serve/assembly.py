@@ -15,6 +15,7 @@ from trunkline.api.app import create_app
 from trunkline.api.parts import Parts
 from trunkline.checks.host_query import HostResolver
 from trunkline.checks.prober import NetworkProber
+from trunkline.control.delegation.moves.watch import MoveWatch
 from trunkline.control.delegation.watch import DelegationWatch
 from trunkline.control.dns_client import DnsClient
 from trunkline.control.dns_requests.dispatch import Dispatch
@@ -189,7 +190,8 @@ def _connect(parts: Parts, sharing: Mesh | ReplicaSet, xdp: XdpInterfaces) -> Jo
     drains = DrainWatch(members)
     node.join(KnownNodes(members, rollout, drains))
     copy_watch = CopyWatch(node.documents, lambda: node.published, node.hosts, parts.dns_client)
-    node.loops.add(copy_watch, parts.delegations, parts.provider_watch)
+    move_watch = MoveWatch(node.documents, parts.dns_client, node.cluster.is_responsible)
+    node.loops.add(copy_watch, move_watch, parts.delegations, parts.provider_watch)
     secondary_zones = SecondaryZones(node, parts.dns_client, members.is_alerting)
     notified = NotifiedZones(members, secondary_zones.notify, node.send_status)
     dns_requests = DnsRequests(node.engine, node.documents, Dispatch(node, notified.notify))

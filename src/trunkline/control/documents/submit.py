@@ -142,7 +142,7 @@ class _Submission:
         self.prepared: PreparedChange | None = None
         """The change of the latest attempt, once it is valid and authorised."""
         self.is_stored = True
-        """False if the change has taken effect without the store, and so has no revision of their own yet."""
+        """False if the change has taken effect without the store, and so has no revision of its own yet."""
         self._has_caught_up = False
         """Whether the node has asked the other nodes for their newest writes since the request arrived."""
 

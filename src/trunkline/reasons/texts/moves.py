@@ -88,6 +88,22 @@ TEXTS = {
         "区域的 NS 记录中有对方服务商的 {names:、}，会把递归解析器引回对方 | 请改为您的节点；"
         "如果您的节点沿用这些名称，请在 move.nameservers 中填写对方的 IP 地址",
     ),
+    "move_broken": Text(
+        "the move of zone {name} has a fault: {cause} | `trunkline dnssec {name}` shows the next step",
+        "区域 {name} 的迁移有误：{cause} | `trunkline dnssec {name}` 会给出下一步",
+    ),
+    "move_new_key": Text(
+        "the other provider of zone {name} has the new key {tags:, }, which the nodes do not publish | "
+        "do not change the NS records yet; `trunkline dnssec {name}` shows the records to add to move.keys",
+        "区域 {name} 的对方服务商有了新密钥 {tags:、}，而节点尚未发布 | "
+        "请暂勿修改 NS 记录；`trunkline dnssec {name}` 会给出需要加入 move.keys 的记录",
+    ),
+    "move_unchecked": Text(
+        "the move of zone {name} could not be checked for an hour, so no wait begins and no fault is noticed: "
+        "{cause} | set the zone's parent_server, or the node's --resolver",
+        "区域 {name} 的迁移已有一小时无法检查，因此等待不会开始计时，故障也无法发现：{cause} | "
+        "请设置区域的 parent_server，或节点的 --resolver",
+    ),
     "move_overdue": Text(
         "zone {names:, }[ and {more:,} more] has been moving between providers for more than {days} days; until the "
         "move is finished, the other provider's keys stay valid, and the zone's key cannot be replaced | "
@@ -240,7 +256,8 @@ TEXTS = {
         "对方已删除的密钥只需保留到其签名在缓存中过期",
     ),
     "move_wait_not_stored": Text(
-        "this wait has not begun, because the check was not stored | run `trunkline dnssec {name}` as an operator",
-        "本次检查没有保存，因此等待尚未开始计时 | 请以操作员身份执行 `trunkline dnssec {name}`",
+        "this wait has not begun, because the check was not stored | "
+        "wait for the node's own check, or run `trunkline dnssec {name}` as an operator",
+        "本次检查没有保存，因此等待尚未开始计时 | 请等待节点自行检查，或以操作员身份执行 `trunkline dnssec {name}`",
     ),
 }

@@ -31,13 +31,16 @@ class CheckedMove(NamedTuple):
 
     result: ParentDs
     change: Change | None = None
+    situation: Situation | None = None
+    """None if the check has failed."""
+    progress: MoveProgress | None = None
 
 
 async def check_move(config: Config, zone: Zone, lookup: Lookup, *, stores: bool) -> CheckedMove:
     """Checks the move of a zone.
 
-    Pass `stores=True` if the caller will submit the returned change. Without that change no wait begins, and the result
-    has a warning that says so. Raises DocumentError if the zone is not moving.
+    Pass `stores=True` if the caller will submit the returned change. Otherwise the result has a warning if a new wait
+    has yet to be stored. Raises DocumentError if the zone is not moving.
     """
     name = zone.name
     keys = parent_zone.keys_in_use(config, zone)
@@ -56,7 +59,7 @@ async def check_move(config: Config, zone: Zone, lookup: Lookup, *, stores: bool
     has_new_wait = progress.ready != old_progress.ready or progress.drained != old_progress.drained
     result = describe(situation, progress, now, is_wait_stored=stores or not has_new_wait)
     change = _store_progress(zone, keys, progress) if progress != keys.move else None
-    return CheckedMove(result, change)
+    return CheckedMove(result, change, situation, progress)
 
 
 def describe(situation: Situation, progress: MoveProgress, now: float, *, is_wait_stored: bool = True) -> ParentDs:
