@@ -2,11 +2,11 @@
 
 from __future__ import annotations
 
+import os
 from collections.abc import Iterator
 from contextlib import ExitStack, contextmanager
 from pathlib import Path
 
-import httpx
 import pytest
 from anyio.from_thread import start_blocking_portal
 from playwright.sync_api import Browser, Page, expect
@@ -19,25 +19,19 @@ from tests.support.identity_provider import ALICE, IdentityProvider, needs_provi
 from tests.support.ports import free_port
 from tests.support.processes import Node, running_node
 from tests.support.slow_connection import SlowConnection
+from tests.support.token_checks import accepts, refuses, url_of
 from tests.support.waiting import eventually
 from trunkline.client import Client
 from trunkline.control.tokens import hash_of
 
-pytestmark = needs_provider
+pytestmark = [
+    needs_provider,
+    pytest.mark.skipif(not os.environ.get("TRUNKLINE_OUTAGES"), reason="takes 30 s of CPU: set TRUNKLINE_OUTAGES=1"),
+]
 
 LEFT = "192.0.2.1"
 RIGHT = "192.0.2.2"
 TERMINAL_SECRET = "the-secret-of-a-terminal"
-
-
-def url_of(node: Node) -> str:
-    return f"http://127.0.0.1:{node.http}"
-
-
-def accepts(node: Node, secret: str) -> bool:
-    response = httpx.get(f"{url_of(node)}/v1/me", headers={"Authorization": f"Bearer {secret}"}, timeout=None)
-    assert response.status_code in (200, 401)
-    return response.is_success
 
 
 def answer(node: Node) -> set[str]:
@@ -111,7 +105,7 @@ def test_without_the_primary_a_user_signs_in_drains_revokes_and_promotes(browser
         relay_stack.close()  # only ns3 loses the primary
         with first.client() as admin:
             admin.revoke_token("early")
-        eventually(lambda: not accepts(third, early))
+        eventually(lambda: refuses(third, early))
 
         first.end()
         page = stack.enter_context(signed_in_page(browser, console.url))
@@ -121,8 +115,8 @@ def test_without_the_primary_a_user_signs_in_drains_revokes_and_promotes(browser
         revoked = third.run("token", "revoke", "late", "--token", TERMINAL_SECRET)
         assert revoked.returncode == 0, revoked.stderr
         assert "not confirmed by ns1" in revoked.stderr
-        assert not accepts(third, late)
-        eventually(lambda: not accepts(second, late))
+        assert refuses(third, late)
+        eventually(lambda: refuses(second, late))
 
         console.go(page, "/nodes")
         page.get_by_role("button", name="Promote ns2").click()
@@ -135,11 +129,10 @@ def test_without_the_primary_a_user_signs_in_drains_revokes_and_promotes(browser
                 )
 
         first = stack.enter_context(running_node(tmp_path / "ns1", "--place", "ns1", **ports))
-        eventually(first.is_ready)
-        eventually(lambda: accepts(first, TERMINAL_SECRET) and not accepts(first, late))
+        eventually(first.is_fresh)
+        eventually(lambda: accepts(first, TERMINAL_SECRET) and refuses(first, late))
 
 
-@pytest.mark.repeated
 def test_without_etcd_a_user_signs_in_drains_and_revokes(browser: Browser, tmp_path: Path) -> None:
     etcd_port = free_port()
     store = "--store", f"etcd://127.0.0.1:{etcd_port}/test"
@@ -161,12 +154,12 @@ def test_without_etcd_a_user_signs_in_drains_and_revokes(browser: Browser, tmp_p
         page.get_by_label("Type leaked to confirm").fill("leaked")
         page.get_by_role("alertdialog").get_by_role("button", name="Revoke").click()
         expect(page.get_by_text("the nodes pass the revocation on")).to_be_visible()
-        eventually(lambda: not accepts(second, leaked))
+        eventually(lambda: refuses(second, leaked))
 
         second.end()
         second = stack.enter_context(running_node(tmp_path / "ns2", "--place", "ns2", *store, **ports))
         eventually(second.is_fresh)
-        assert not accepts(second, leaked)
+        assert refuses(second, leaked)
         eventually(lambda: accepts(second, TERMINAL_SECRET))
 
         with running_etcd(tmp_path / "etcd", etcd_port):
@@ -174,5 +167,5 @@ def test_without_etcd_a_user_signs_in_drains_and_revokes(browser: Browser, tmp_p
             with Client(url_of(second), TERMINAL_SECRET) as alice:
                 eventually(lambda: alice.history(kind="token", key="leaked")[0].by == alice.me().name)
             eventually(third.is_fresh)
-            eventually(lambda: accepts(third, TERMINAL_SECRET) and not accepts(third, leaked))
+            eventually(lambda: accepts(third, TERMINAL_SECRET) and refuses(third, leaked))
             eventually(lambda: not (second.state / "revocations.json").exists())

@@ -76,7 +76,8 @@ def next_write(unwritten: UnwrittenChanges, checked: Sequence[UnwrittenChange], 
         why = ended[0].reason
         edits = [edit_of(override) for override in ended if (override.by, override.reason) == (by, why)]
         return LateWrite(edits, by, why, config.revision)
-    if expired := [token for change in changes if (token := _expired_copy(change, unwritten))]:
+    expired_copies = (_expired_copy(change, unwritten) for change in changes)
+    if expired := [token for token in expired_copies if token]:
         return LateWrite([*map(edit_of, expired)], SIGN_IN_AUTHOR, str(Reason("change_signed_in")), config.revision)
     first = changes[0]
     group = [change for change in changes if (change.by, change.why) == (first.by, first.why)]

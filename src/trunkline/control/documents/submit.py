@@ -57,7 +57,8 @@ URGENT_TIMEOUT = 0.6
 """Seconds that an override waits for the store before it takes effect without it."""
 
 TOKEN_TIMEOUT = 5.0
-"""The same for a sign-in or a revocation. They wait longer, because the store protects them from simultaneous ones."""
+"""Seconds that a sign-in or a revocation waits for the store before it takes effect without it. They wait longer than
+overrides, because only the store can order them against simultaneous ones."""
 
 PUBLISH_TIMEOUT = 10.0
 """Seconds that a change waits until the engine answers from it. The change is already stored when this wait begins."""

@@ -34,11 +34,11 @@ TEXTS = {
         "存储故障期间 {user} 登录次数过多 | 请使用此前的登录，或使用令牌",
     ),
     "revocation_not_stored": Text(
-        "the store takes no writes now; the nodes pass the revocation on, and write it later",
+        "the store does not accept writes now; the nodes pass the revocation on, and write it later",
         "存储目前无法写入；各节点会相互传递此吊销，并在稍后写入",
     ),
     "revocation_unconfirmed": Text(
-        "not confirmed by {nodes:, } | if such a node runs but is cut off from the others, repeat the revocation there",
+        "not confirmed by {nodes:, } | if such a node runs but is cut off, repeat the revocation at that node",
         "尚未得到 {nodes:、} 的确认 | 如果这些节点仍在运行但与其他节点失去联系，请在这些节点上重复吊销",
     ),
     "revocation_not_passed_on": Text(
@@ -113,7 +113,7 @@ TEXTS = {
     ),
     "provider_user_info_fails": Text(
         "the identity provider fails to return the user's claims at {url} (HTTP {status}) | "
-        "try again later, or use a token; an admin can check the provider, which must return unsigned JSON there",
+        "try again later, or use a token; an admin can check the provider, which must return unsigned JSON",
         "身份提供商未能在 {url} 返回用户的声明（HTTP {status}） | 请稍后重试或使用令牌；"
         "管理员可检查身份提供商，该端点须返回未签名的 JSON",
     ),
