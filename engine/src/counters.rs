@@ -44,7 +44,7 @@ pub struct Counts {
     /// Queries by steered name and line, and answers by their first record.
     pub by_name: NameCounters,
     /// The queries in `by_name` whose response was dropped or truncated, at the same indexes.
-    withheld: OnceLock<NameCounters>,
+    withheld: OnceLock<Box<NameCounters>>,
 }
 
 impl Counts {
@@ -55,11 +55,10 @@ impl Counts {
     }
 
     /// Counts a steered answer that the client does not get.
+    #[cold]
     #[inline(never)]
     pub fn count_withheld(&self, answer: AnswerCounters) {
-        self.withheld
-            .get_or_init(NameCounters::default)
-            .count(answer.line);
+        self.withheld.get_or_init(Box::default).count(answer.line);
     }
 
     /// Counts a message by its outcome. `None` means that the message was not answered.
@@ -171,9 +170,9 @@ pub struct Totals {
 pub struct Counters {
     threads: Mutex<Vec<Arc<Counts>>>,
     /// For each counter in `by_name`: how much of its sum has been taken.
-    taken: NameCounters,
+    taken: Box<NameCounters>,
     /// At the counter of a name's first line: the queries that the name had while it had other lines.
-    earlier: NameCounters,
+    earlier: Box<NameCounters>,
 }
 
 impl Counters {

@@ -9,9 +9,9 @@ use std::sync::OnceLock;
 
 use prefetch_index::prefetch_index;
 
-const COUNTERS_PER_CHUNK: usize = 4096;
+const COUNTERS_PER_CHUNK: usize = 8192;
 /// Enough for 67 million counters.
-const MAX_CHUNKS: usize = 16_384;
+const MAX_CHUNKS: usize = 8192;
 
 /// Counters that are allocated together. A name has few counters, which usually share a cache line.
 #[repr(align(64))]
@@ -19,7 +19,8 @@ struct Chunk([AtomicU64; COUNTERS_PER_CHUNK]);
 
 /// Counters by index. A chunk is allocated when one of its counters is first used.
 pub struct NameCounters {
-    chunks: Box<[OnceLock<Box<Chunk>>]>,
+    /// Not in a box, because a query looks here three times.
+    chunks: [OnceLock<Box<Chunk>>; MAX_CHUNKS],
 }
 
 impl std::fmt::Debug for NameCounters {
@@ -31,7 +32,7 @@ impl std::fmt::Debug for NameCounters {
 impl Default for NameCounters {
     fn default() -> Self {
         Self {
-            chunks: (0..MAX_CHUNKS).map(|_| OnceLock::new()).collect(),
+            chunks: [const { OnceLock::new() }; MAX_CHUNKS],
         }
     }
 }

@@ -47,9 +47,11 @@ impl<'w> Walk<'w, '_> {
                 let rng = &mut self.worker.rng;
                 let selection = answer.select(rotation as u32, ClientNetwork::of(address), rng)?;
                 let max_records = if selection.cname { 1 } else { steered.max_records() };
-                let (first_index, records) = selection.records(max_records, rng);
+                let mut first_index = None;
+                let records = selection.records(max_records, rng, &mut first_index);
                 let start = self.response.require(Section::Answer, step.owner(), records);
-                (start, selection.cname, steered.answers().counter_of(first_index))
+                let record = first_index.map(|index| steered.answers().counter_of(index));
+                (start, selection.cname, record.unwrap_or(NameCounters::END))
             }
         };
         self.worker.note_answer(AnswerCounters { line, record });

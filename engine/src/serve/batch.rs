@@ -161,7 +161,7 @@ fn answer_on_fast_path(
         outcome,
         Transport::Udp,
         client_address,
-        datagram.response(),
+        || datagram.response(),
         worker,
     );
     if action == Action::Send {

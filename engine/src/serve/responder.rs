@@ -127,7 +127,7 @@ impl<'a> Responder<'a> {
             worker.count_answers(true);
             return Disposition::PythonAnswers;
         }
-        let action = self.limit_and_count(outcome, client.transport, || client.address, response, worker);
+        let action = self.limit_and_count(outcome, client.transport, || client.address, || response, worker);
         // After a truncated response the client asks again, and that answer is counted.
         worker.count_answers(action == Action::Send && !outcome.truncated);
         let length = action.apply_to(response);
@@ -149,15 +149,15 @@ impl<'a> Responder<'a> {
         }
     }
 
-    /// Decides whether a response is sent, truncated or dropped, and counts it. `client_address` is called only if there
-    /// are rate limits.
+    /// Decides whether a response is sent, truncated or dropped, and counts it. `client_address` and `response` are
+    /// called only if there are rate limits.
     #[inline(always)]
-    pub fn limit_and_count(
+    pub fn limit_and_count<'r>(
         &self,
         outcome: Outcome,
         transport: Transport,
         client_address: impl FnOnce() -> IpAddr,
-        response: &[u8],
+        response: impl FnOnce() -> &'r [u8],
         worker: &mut Worker,
     ) -> Action {
         let counts = &self.context.counts;
@@ -167,7 +167,10 @@ impl<'a> Responder<'a> {
         }
         let action = if self.is_limited {
             let limits = self.snapshot.limits();
-            match worker.limiter.check(limits, client_address(), outcome, response) {
+            match worker
+                .limiter
+                .check(limits, client_address(), outcome, response())
+            {
                 Action::Drop if self.is_forwarded => Action::Slip,
                 action => action,
             }

@@ -1,7 +1,6 @@
 //! Precomputed answers, and the selection of records for one query.
 
 use std::collections::HashSet;
-use std::iter;
 use std::ops::Range;
 
 use crate::rng::Rng;
@@ -31,23 +30,6 @@ struct Member {
     bytes: Range<usize>,
     /// Their indexes among the group's records.
     indexes: Range<usize>,
-}
-
-/// The records of a group that one query gets.
-struct Drawn<'a> {
-    /// The records of the group, or of one member.
-    bytes: &'a [u8],
-    span: Span,
-    /// The index of the record that comes first.
-    index: u32,
-}
-
-impl<'a> Drawn<'a> {
-    #[inline(always)]
-    fn records(self) -> impl Iterator<Item = &'a [u8]> {
-        let from_start = split_records(self.bytes).skip(self.span.start);
-        from_start.chain(split_records(self.bytes)).take(self.span.count)
-    }
 }
 
 impl Group {
@@ -84,9 +66,14 @@ impl Group {
         }
     }
 
-    /// The records for one query. The records of a member rotate.
+    /// The index of the record that comes first, and the records for one query. The records of a member rotate.
     #[inline(always)]
-    fn draw_records(&self, rotation: u32, network: ClientNetwork, rng: &mut Rng) -> Drawn<'_> {
+    fn select<'a>(
+        &'a self,
+        rotation: u32,
+        network: ClientNetwork,
+        rng: &mut Rng,
+    ) -> (u32, impl Iterator<Item = &'a [u8]> + use<'a>) {
         let mut bytes = &self.records.bytes[..];
         let mut span = self.draw.select(self.records.count(), rotation, network, rng);
         let mut position = span.start;
@@ -95,8 +82,9 @@ impl Group {
             span = Span::rotated(member.indexes.len(), rotation);
             position = member.indexes.start + span.start;
         }
-        let index = self.first_index.wrapping_add(position as u32);
-        Drawn { bytes, span, index }
+        let from_start = split_records(bytes).skip(span.start);
+        let records = from_start.chain(split_records(bytes)).take(span.count);
+        (self.first_index.wrapping_add(position as u32), records)
     }
 
     /// The indexes of the records that belong to the member at this position.
@@ -233,12 +221,13 @@ impl<'a> Selection<'a> {
     /// The selected records, at most `max_count`, without duplicates: pools may share an address, but a record set has
     /// each record once (RFC 2181 section 5).
     ///
-    /// The first value is the index of the first record; see `Answer::index_records`.
+    /// `first_index` gets the index of the first record when that is read; see `Answer::index_records`.
     pub fn records<'c>(
         &self,
         max_count: usize,
         rng: &'c mut Rng,
-    ) -> (u32, impl Iterator<Item = &'a [u8]> + use<'a, 'c>) {
+        first_index: &'c mut Option<u32>,
+    ) -> impl Iterator<Item = &'a [u8]> + use<'a, 'c> {
         let span = self.span;
         let rotation = self.inner_rotation;
         let network = self.network;
@@ -246,15 +235,14 @@ impl<'a> Selection<'a> {
         let groups = &self.answer.groups;
         let overlaps = self.answer.overlaps;
         let mut seen: Vec<&[u8]> = Vec::new();
-        let first_drawn = groups[span.start].draw_records(rotation, network, rng);
-        let first_index = first_drawn.index;
-        let other_drawn = (1..span.count)
+        (0..span.count)
             .map(move |step| &groups[(span.start + step) % groups.len()])
             .filter(move |group| group.cname == cname)
-            .map(move |group| group.draw_records(rotation, network, rng));
-        let records = iter::once(first_drawn)
-            .chain(other_drawn)
-            .flat_map(Drawn::records)
+            .flat_map(move |group| {
+                let (index, records) = group.select(rotation, network, rng);
+                first_index.get_or_insert(index);
+                records
+            })
             .filter(move |record| {
                 if !overlaps {
                     return true;
@@ -265,8 +253,7 @@ impl<'a> Selection<'a> {
                 }
                 is_new
             })
-            .take(max_count);
-        (first_index, records)
+            .take(max_count)
     }
 }
 
@@ -286,8 +273,10 @@ mod tests {
         let selection = answer
             .select(rotation, ClientNetwork::default(), &mut rng)
             .unwrap();
-        let (_, records) = selection.records(50, &mut rng);
-        records.map(|record| record[13]).collect()
+        selection
+            .records(50, &mut rng, &mut None)
+            .map(|record| record[13])
+            .collect()
     }
 
     #[test]
@@ -348,6 +337,6 @@ mod tests {
         let mut rng = Rng::from_seed(1);
         let selection = answer.select(0, ClientNetwork::default(), &mut rng).unwrap();
         assert!(selection.cname);
-        assert_eq!(selection.records(1, &mut rng).1.count(), 1);
+        assert_eq!(selection.records(1, &mut rng, &mut None).count(), 1);
     }
 }

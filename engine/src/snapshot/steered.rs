@@ -149,7 +149,7 @@ impl Steered {
 
     /// The index of the counter for the matched line.
     pub fn counter_of(&self, matched: Match) -> u32 {
-        self.first_counter.saturating_add(u32::from(matched.line))
+        self.first_counter + u32::from(matched.line)
     }
 
     /// Selects the records of the matched answer for the client with this address. `rotation` is the number

@@ -217,8 +217,9 @@ mod tests {
             Selected::Draw(answer) => {
                 let mut rng = Rng::from_seed(1);
                 let selection = answer.select(0, ClientNetwork::of(address), &mut rng).unwrap();
-                let (_, records) = selection.records(50, &mut rng);
-                records.for_each(|record| out.extend_from_slice(record));
+                selection
+                    .records(50, &mut rng, &mut None)
+                    .for_each(|record| out.extend_from_slice(record));
             }
             Selected::Nothing => {}
         }
