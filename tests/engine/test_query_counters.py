@@ -2,9 +2,12 @@
 
 from __future__ import annotations
 
+import socket
+from collections import Counter
 from collections.abc import Iterator
 
 import dns.edns
+import dns.message
 import pytest
 
 from tests.engine.published import Published
@@ -13,6 +16,7 @@ from tests.support.hosting import Host
 from trunkline.documents.dns_name import text_to_wire
 from trunkline.documents.document import Document
 from trunkline.engine import Engine
+from trunkline.snapshot.snapshot import Change, Limits
 
 GTM = text_to_wire("gtm.example.com"), 1
 MOBILE = "10.1.2.0/24"
@@ -86,3 +90,23 @@ def test_top_names_are_listed_and_the_others_added_up(published: Published, host
     host.ask("rare.example.com")
     named, others = published.engine.top_names(1)
     assert (named, others) == ([(*GTM, 2)], 1)
+
+
+@pytest.mark.parametrize("policy", ["round_robin", "weight"], ids=["fast path", "slow path"])
+@pytest.mark.parametrize("slip", [0, 2])
+def test_only_the_answers_that_a_rate_limit_lets_through_are_counted(
+    published: Published, host: Host, policy: str, slip: int
+) -> None:
+    published.change(pool("D", ["m", "d"], policy=policy))
+    published.engine.publish(Change(limits=Limits(identical=5, slip=slip)))
+    query = dns.message.make_query("gtm.example.com", "A").to_wire()
+    with socket.socket(type=socket.SOCK_DGRAM) as client:
+        for _ in range(40):
+            client.sendto(query, host.address)
+        published.engine.stop()
+        sent_count = 40 - published.engine.counters().limited_dropped
+        responses = [dns.message.from_wire(client.recv(512, socket.MSG_DONTWAIT)) for _ in range(sent_count)]
+    first_records = Counter(response.answer[0][0].to_wire() for response in responses if response.answer)
+    (counts,), _ = published.engine.take_counts(10)
+    assert dict(counts.answers) == first_records
+    assert 5 <= sum(counts.queries) == first_records.total() < 40

@@ -82,15 +82,15 @@ def test_another_figure_is_no_reason_to_publish() -> None:
     assert health.add_reports([report("1.5"), report("nan"), report("")], START) == set()
 
 
-async def test_an_overload_needs_a_second_check_and_ends_well_below_the_limit() -> None:
+async def test_an_overload_needs_a_second_check_and_ends_below_the_limit() -> None:
     watch = Watch()
-    checks = {0: "1.5", 9: None, 10: "1", 20: "1.2", 30: "1.3", 35: None, 40: "0.95", 50: "0.9"}
+    checks = {0: "1.5", 9: None, 10: "1", 20: "1.2", 30: "1.3", 35: None, 40: "0.96", 50: "0.95"}
     warnings = {}
     for second, load in checks.items():
         await watch.step(second, load)
         for overload in watch.loop.overloads:
             warnings[second] = str(overload.warning)
-    assert warnings == {35: "left states a utilisation of 130 %", 40: "left states a utilisation of 95 %"}
+    assert warnings == {35: "left states a utilisation of 130 %", 40: "left states a utilisation of 96 %"}
 
 
 async def test_with_spill_over_an_overload_begins_above_110_percent_and_ends_at_105() -> None:

@@ -13,11 +13,19 @@ from pydantic import ValidationError
 from tests.replication.in_process_cluster import Cluster, Member
 from tests.support.waiting import wait_until
 from trunkline.health.demand import Demand
+from trunkline.health.given import Given
 from trunkline.impact.counted import Counted
 from trunkline.node.loops.loop import Outcome
 from trunkline.node.loops.query_readings import QueryReadings
 from trunkline.node.traffic.query_sum import Reading
-from trunkline.replication.demand_messages import DEMAND_NEWS, DemandNews, known_demand, news_for, take_news
+from trunkline.replication.demand_messages import (
+    DEMAND_NEWS,
+    DemandNews,
+    KnownDemand,
+    known_demand,
+    news_for,
+    take_news,
+)
 from trunkline.replication.schema import DEMAND
 
 pytestmark = pytest.mark.anyio
@@ -46,6 +54,25 @@ async def test_counts_and_demand_are_relayed_once_whatever_the_clocks_say(
         assert third.node.queries.silences()["ns1"] == 1
         assert third.node.queries.read().counts == {key: list(counts) for key, counts in COUNTS.items()}
         await wait_until(lambda: third.node.publisher.compiled.demand.capacities == {"a": 1 / 3})
+
+
+async def test_answers_arrive_with_their_reading_which_is_also_valid_without_them(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr(QueryReadings, "step", AsyncMock(return_value=Outcome()))
+    given = Given({"a": 3.0}, began=88.0, seconds=12.0, is_current=True, is_restarted=True)
+    answers = {"gtm.example.com/A": given}
+    async with Cluster(tmp_path).running() as (first, second, _):
+        first.node.queries.clock = lambda: 100.0
+        second.node.queries.clock = lambda: 500.0
+        first.node.queries.take([Reading("ns1", 1, 100.0, 2.0, Counted(60, COUNTS, 0, answers=answers))])
+        news = await news_for(first.node, KnownDemand(), 100.0)
+        take_news(second.node, DEMAND_NEWS.validate_json(DEMAND_NEWS.dump_json(news)))
+        assert second.node.queries.readings["ns1"].counted.answers == {"gtm.example.com/A": given._replace(began=488.0)}
+    message = DEMAND_NEWS.dump_python(news, mode="json")
+    (reading,) = message["readings"]
+    reading["of_a_later_release"] = reading.pop("answers")
+    assert DEMAND_NEWS.validate_json(json.dumps(message)).readings[0].answers is None
 
 
 async def test_a_node_of_an_older_release_does_not_count_as_having_the_feature(tmp_path: Path) -> None:

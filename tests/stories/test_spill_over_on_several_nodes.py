@@ -120,7 +120,7 @@ def are_alike(answers: list[list[set[str]]], count: int) -> bool:
 def has_settled(loads: Loads) -> bool:
     """Whether the queries of all nodes are known, and spill-over has brought the address down to its capacity."""
     (load,) = loads.addresses
-    return bool(loads.total and not loads.total.missing and loads.sticky) and load.used < 1.04
+    return bool(loads.total and not loads.total.missing) and 0.5 < load.used < 1.1
 
 
 def kept(answers: list[set[str]]) -> int:

@@ -25,7 +25,7 @@ def present_loads(
         for name in names:
             if (kind, name) not in config.documents:
                 raise NotFound(Reason("not_found", kind=kind, name=name))
-    present = Distribution.of(queries.read(), published.compiled, published.compiler.table)
+    present = Distribution.present(queries.read(), published)
     if addresses or pools:
         members = [ref.address for pool in pools for ref in config.pools[pool].addresses]
         addresses = [*addresses, *members]

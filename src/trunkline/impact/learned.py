@@ -23,7 +23,7 @@ def learned_capacities(state: EngineState, counted: Counted, utilisation: Mappin
     telling = [name for name, used in utilisation.items() if used >= MIN_UTILISATION and name not in learned]
     if not telling or counted.missing:  # partial figures would make every server look too small
         return learned
-    present = Distribution.of(counted, state.compiled, state.compiler.table)
+    present = Distribution.present(counted, state)
     for name in telling:
         rate = present.address(name).summed.now
         if rate * counted.seconds >= MIN_QUERIES:

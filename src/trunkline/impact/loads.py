@@ -2,11 +2,13 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Mapping
+from collections.abc import Callable, Iterable, Mapping
 from dataclasses import dataclass, replace
+from math import sqrt
 
 from trunkline.documents.capacity import states_utilisation
 from trunkline.impact.counted import Counted
+from trunkline.impact.counted_loads import divide_as_counted
 from trunkline.impact.traffic import Divided, divide
 from trunkline.lines.table import LineTable
 from trunkline.results.traffic import Load, Loads, Rates, Total
@@ -25,20 +27,29 @@ class Distribution:
     compiled: Compiled
     local: Divided
     total: Divided
+    computed: Distribution | None = None
+    """If the figures are counted: the computed ones, with which a forecast can be compared."""
 
     @classmethod
     def of(cls, counted: Counted, compiled: Compiled, table: LineTable) -> Distribution:
-        """Divides the queries. Blocks, so call it in a thread."""
+        """Divides the queries by computation, as a forecast must. Blocks, so call it in a thread."""
         total = divide(counted.counts, compiled, table)
         local = divide(counted.local.counts, compiled, table) if counted.sources else total
         return cls(counted, compiled, local, total)
 
+    @classmethod
+    def present(cls, counted: Counted, state: EngineState, *, for_forecast: bool = False) -> Distribution:
+        """Divides the queries as the engine has counted them. `state` has the present answers. Blocks."""
+        compiled = state.compiled
+        table = state.compiler.table
+        total = divide_as_counted(counted, compiled, table)
+        local = divide_as_counted(counted.local, compiled, table) if counted.sources else total
+        return cls(counted, compiled, local, total, cls.of(counted, compiled, table) if for_forecast else None)
+
     def address(self, name: str, after: Distribution | None = None) -> Load:
         """The load of an address now. If `after` is given, the result also has the load after that change."""
-        sides = [self, after] if after else [self]
-        local = Rates(*(side.counted.local.rate(side.local.addresses.get(name, 0)) for side in sides))
-        total = Rates(*(side.counted.rate(side.total.addresses.get(name, 0)) for side in sides))
-        compiled = sides[-1].compiled
+        local, total = self._rates(lambda divided: divided.addresses.get(name, 0), after)
+        compiled = (after or self).compiled
         config = compiled.config
         capacity = config.addresses[name].capacity if name in config.addresses else None
         has_spill_over = bool(capacity) and name in compiled.spill_addresses
@@ -46,10 +57,29 @@ class Distribution:
 
     def pool(self, name: str, after: Distribution | None = None) -> Load:
         """The load of a pool now. If `after` is given, the result also has the load after that change."""
-        sides = [self, after] if after else [self]
-        local = Rates(*(side.counted.local.rate(side.local.pools.get(name, 0)) for side in sides))
-        total = Rates(*(side.counted.rate(side.total.pools.get(name, 0)) for side in sides))
+        local, total = self._rates(lambda divided: divided.pools.get(name, 0), after)
         return Load(name, local.now, local.then, total=total if self.counted.sources else None)
+
+    def _rates(self, queries_in: Callable[[Divided], float], after: Distribution | None) -> tuple[Rates, Rates]:
+        """The rates at this node, and at all nodes."""
+
+        def rates_in(side: Distribution) -> tuple[float, float]:
+            return side.counted.local.rate(queries_in(side.local)), side.counted.rate(queries_in(side.total))
+
+        local, total = rates_in(self)
+        if after is None:
+            return Rates(local), Rates(total)
+        local_before, total_before = rates_in(self.computed or self)
+        local_after, total_after = rates_in(after)
+        return _forecast(local, local_before, local_after), _forecast(total, total_before, total_after)
+
+    def chance_error(self, load: Load) -> float:
+        """The share of its capacity by which the present load of an address may be too high by chance, because its
+        answers have only been counted for a short time: two standard deviations."""
+        counted, divided = (
+            (self.counted.local, self.local) if load.is_judged_at_one_node else (self.counted, self.total)
+        )
+        return counted.rate(2 * sqrt(divided.variances.get(load.name, 0))) / load.limit if load.limit else 0.0
 
     def loads(self, addresses: Iterable[Load], pools: Iterable[Load], after: Distribution | None = None) -> Loads:
         """Sorts these loads, and adds the period and the nodes for which queries were counted."""
@@ -77,6 +107,16 @@ class Distribution:
         )
 
 
+def _forecast(now: float, computed_before: float, computed_after: float) -> Rates:
+    """Applies a computed change to a counted rate. A loss takes its part of the rate. A gain is added, but gives at
+    least the computed rate, because the large networks that are missing now may be among those that come."""
+    if abs(computed_after - computed_before) <= ROUNDING_ERROR:
+        return Rates(now, now)
+    if computed_after < computed_before:
+        return Rates(now, round(now * computed_after / computed_before, 3))
+    return Rates(now, round(max(now + computed_after - computed_before, computed_after), 3))
+
+
 def with_learned(load: Load, compiled: Compiled, learned: Mapping[str, float]) -> Load:
     """The load of an address with its `learned` capacity, if its server states its load."""
     address = compiled.config.addresses.get(load.name)
@@ -90,7 +130,7 @@ def with_learned(load: Load, compiled: Compiled, learned: Mapping[str, float]) -
 
 def changed_loads(counted: Counted, old: EngineState, new: EngineState, learned: Mapping[str, float]) -> Loads:
     """The addresses and pools whose query rate or capacity would change if the answers changed from `old` to `new`."""
-    before = Distribution.of(counted, old.compiled, old.compiler.table)
+    before = Distribution.present(counted, old, for_forecast=True)
     after = Distribution.of(counted, new.compiled, new.compiler.table)
     address_loads = []
     for name in before.total.addresses.keys() | after.total.addresses.keys():

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections import defaultdict
 from collections.abc import Iterable, Mapping, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 
 from trunkline.health.demand import Counts, Lines
 from trunkline.lines.catalogue import DEFAULT
@@ -22,6 +22,8 @@ class Divided:
     pools: Mapping[str, float]
     estimated: float
     sticky: float = 0.0
+    variances: Mapping[str, float] = field(default_factory=dict)
+    """For addresses whose queries are extrapolated from a shorter time: the variance of that figure."""
 
 
 def divide(counts: Counts, compiled: Compiled, table: LineTable) -> Divided:

@@ -68,6 +68,7 @@ from trunkline.node.loops.query_readings import QueryReadings
 from trunkline.node.loops.rankings import Rankings
 from trunkline.node.loops.retention import Retention
 from trunkline.node.loops.runner import LoopRunner
+from trunkline.node.loops.sampling import QuerySampling
 from trunkline.node.loops.serials import SerialCorrections
 from trunkline.node.loops.signing_keys import SigningKeys
 from trunkline.node.loops.spill_over import DemandSteps, MissingDemandWatch, SpillPreparation, SpillWatch
@@ -235,7 +236,8 @@ class Node:
         """Finds the lines of locations from their addresses."""
         self.rankings = Rankings(self.publisher, self.health)
         """Orders the members of lists with the policy `fastest`."""
-        self._disabled_names = DisabledNameWatch(engine, lambda: self.answering)
+        self._disabled_names = DisabledNameWatch(lambda: self.answering)
+        self._sampling = QuerySampling(engine, lambda: self.answering, [self._disabled_names, self.overload.senders])
         self._active_members = ActiveMembers(self.publisher)
         self._serials = SerialCorrections(self.documents, lacks_writes=is_restored)
         writer = DerivedWriter(self.documents, self.staged, self.writing, self.write)
@@ -307,9 +309,10 @@ class Node:
             DemandSteps(self.agreement, self.queries, self._engine_state, lambda: self.stated_loads.utilisation),
             SpillPreparation(self._engine_state),
             MissingDemandWatch(self.queries, self._engine_state),
-            SpillWatch(self._engine_state),
+            SpillWatch(self._engine_state, lambda: self.overload.main_senders),
             self.overload,
             self._disabled_names,
+            self._sampling,
             LostQueryWatch(partial(lost_queries, self.engine)),
             ProxyDropWatch(self.engine.proxy_drops),
             self.alert_watch,
@@ -334,7 +337,7 @@ class Node:
             "the loops that derive state": self.loops.run,
             "the delivery of alerts": self._delivery.run,
             "the lookups of hosts": self.hosts.scheduler.run,
-            "the query log": partial(write_query_log, self.engine, self._disabled_names.examine),
+            "the query log": partial(write_query_log, self.engine, self._sampling.examine),
             "the saving of the state": self._restart_state.file.save_loop,
             "the sampling for charts": self.recorder.run,
             "the sampling of query rates": self.recorder.run_meter,
@@ -419,6 +422,7 @@ class Node:
             node_problems=self.problems.present,
             overloads=self.overload.present,
             flapping=self.flapping,
+            senders=self.overload.main_senders,
         )
 
     @property

@@ -5,7 +5,7 @@ from __future__ import annotations
 import time
 from collections import Counter
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from functools import cache, partial
 from threading import Lock
 
@@ -40,6 +40,8 @@ class ProblemSources:
     node_problems: Sequence[NodeProblem]
     overloads: Sequence[Overload]
     flapping: Mapping[str, Flaps]
+    senders: Mapping[str, Reason] = field(default_factory=dict)
+    """By address: the sender that makes most of its demand."""
 
     def node_problem(self, problem_type: ProblemType) -> NodeProblem | None:
         """The node's problem of this type, if it exists."""
@@ -152,17 +154,19 @@ def _overloads(sources: ProblemSources) -> Iterator[ListedProblem]:
     for load in sources.overloads:
         if load.warning:
             is_overridden = load.name in sources.config.overrides
+            sender = sources.senders.get(load.name)
             yield OVERLOAD.kind.problem(
-                load.name, load.warning, since=since, addresses=[load.name], overridden=is_overridden
+                load.name, load.warning, sender, since=since, addresses=[load.name], overridden=is_overridden
             )
 
 
 def _spills(sources: ProblemSources) -> Iterator[ListedProblem]:
     if spills := spills_of(sources.published):
+        sender = next(filter(None, map(sources.senders.get, spills.full_addresses)), None)
         yield SPILLING.kind.problem(
             SPILLING.code,
             spills.reason,
-            SPILLING.advice,
+            sender or SPILLING.advice,
             since=sources.since(SPILLING),
             addresses=spills.full_addresses,
             access_domains=len(spills.keys),

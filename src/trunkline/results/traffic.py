@@ -9,14 +9,14 @@ from trunkline.reasons.reason import Reason
 NEARLY_FULL = 0.8
 """An address gets a warning when its queries reach this share of its capacity."""
 
-RECOVERY_SHARE = 0.9
-"""An overload ends below this share of the capacity, so that a load near the capacity is a single problem."""
-
 SPILL_OVERLOAD_SHARE = 1.1
 """Spill-over fills an address to about its capacity on purpose, so its overload only begins above this share."""
 
-SPILL_RECOVERY_SHARE = 1.05
-"""With spill-over, an overload ends below this share of the capacity, and only a higher load gets a warning."""
+RECOVERY_MARGIN = 0.05
+"""An overload ends this far below the share at which it begins, so that a load near that share is a single problem."""
+
+SPILL_TOLERANCE = SPILL_OVERLOAD_SHARE - RECOVERY_MARGIN
+"""With spill-over, an address up to this share of its capacity is merely full."""
 
 MAX_NAMED = 5
 """The most addresses that a note names."""
@@ -48,7 +48,7 @@ class Rates:
 class Load:
     """The queries per second whose answer begins with this address, or with an address from this pool.
 
-    `now` is the current rate at this node. `then` is the projected rate after a planned change or a simulated failure;
+    `now` is the counted rate at this node. `then` is the computed rate after a planned change or a simulated failure;
     it is null if nothing is projected. `total` has both rates for all nodes together; it is null on a single node.
 
     Only an address has a `capacity`. If an access domain with `spill_over` uses the address, the capacity is for the
@@ -71,7 +71,7 @@ class Load:
     warning: Reason | None = field(default=None, init=False)
 
     def __post_init__(self) -> None:
-        if self.used >= (SPILL_RECOVERY_SHARE if self.spill_over else NEARLY_FULL):
+        if self.used >= (SPILL_TOLERANCE if self.spill_over else NEARLY_FULL):
             rate = rate_text(self._judged_rate)
             figures = {"rate": rate, "percent": round(100 * self.used), "capacity": self.capacity}
             if self.is_judged_by_learned:
@@ -119,7 +119,7 @@ class Load:
     @property
     def is_over_capacity(self) -> bool:
         """Whether the address gets more than its capacity, beyond what spill-over tolerates."""
-        return self.used > (SPILL_RECOVERY_SHARE if self.spill_over else 1)
+        return self.used > (SPILL_TOLERANCE if self.spill_over else 1)
 
     @property
     def _judged_rate(self) -> float:
@@ -152,8 +152,11 @@ class Loads:
     `estimated`  the rate from lines whose clients get different answers; it is split among these answers in proportion
                  to the size of the clients' networks
     `left_out`   the rate for access domains beyond the 10,000 with the most queries
-    `sticky`     the rate for sticky lists and spill-over; it is split by weight or share, although each client network
+    `sticky`     the rate for sticky lists and spill-over that is split by weight or share, although each client network
                  gets only one member
+
+    Present rates are counted. So `estimated` and `sticky` concern forecasts, the time just after a change of answers,
+    and nodes of older releases.
     """
 
     seconds: float = 0.0
@@ -202,9 +205,8 @@ class Loads:
 def overload_threshold(*, spill_over: bool, is_overloaded: bool) -> float:
     """The share of its capacity above which an address counts as overloaded. The share is lower for an address that is
     already overloaded."""
-    if spill_over:
-        return SPILL_RECOVERY_SHARE if is_overloaded else SPILL_OVERLOAD_SHARE
-    return RECOVERY_SHARE if is_overloaded else 1
+    threshold = SPILL_OVERLOAD_SHARE if spill_over else 1
+    return threshold - RECOVERY_MARGIN if is_overloaded else threshold
 
 
 def rate_text(rate: float) -> str:

@@ -2,113 +2,30 @@
 
 from __future__ import annotations
 
-import socket
-import time
-from collections import Counter
-from collections.abc import AsyncIterator, Mapping
-from contextlib import asynccontextmanager
+from collections.abc import Mapping
 from pathlib import Path
 from typing import Any
 
-import dns.message
 import pytest
 
 from tests.node.carrier_probes import ONE, alerts, all_up, cut_mobile, started
+from tests.node.traffic.clients import ABROAD, ADDRESSES, BY_CARRIER, GTM, UNICOM, Clients, rates, serving
 from tests.support import given
 from tests.support.changes import plan, plan_rename
-from tests.support.in_process_node import DOWN, MOBILE, TELECOM, UP, NodeHarness, web
+from tests.support.in_process_node import DOWN, MOBILE, TELECOM
 from tests.support.line_table import table
 from tests.support.waiting import wait_until
-from trunkline.control.diagnostics.engine_query import client_query
 from trunkline.control.diagnostics.simulate import Failing, simulate
-from trunkline.control.traffic import present_loads
-from trunkline.documents.document import Document
 from trunkline.documents.node_documents import ClusterNode
 from trunkline.errors import NotFound
 from trunkline.node.loops.loop import Now
 from trunkline.node.traffic import query_rates
 from trunkline.node.traffic.query_sum import Reading
 from trunkline.results.series import SeriesKind
-from trunkline.results.traffic import Load, Loads, Rates
+from trunkline.results.traffic import Load, Rates
 from trunkline.store.contract import ALERT
 
 pytestmark = pytest.mark.anyio
-
-UNICOM = "10.3.0.1"
-ABROAD = "198.51.100.1"
-ADDRESSES = given.addresses(*"abcd", monitors=["web"])
-NAMES = {address.endpoint: address.name for address in ADDRESSES}
-GTM = "gtm.example.com"
-
-BY_CARRIER = [
-    given.pool("Mobile", ["a"]),
-    given.pool("Telecom", ["b"]),
-    given.pool("Global", ["c", "d"], policy="round_robin"),
-    given.domain(
-        GTM,
-        [{"pool": pool, "lines": [pool.lower()]} for pool in ("Mobile", "Telecom")]
-        + [{"pool": "Global", "lines": ["default"]}],
-        policy="source_nearest",
-    ),
-]
-
-
-class Clients:
-    """Sends queries over UDP. The node's meter gets its times from here: they are ahead of the real clock."""
-
-    def __init__(self, harness: NodeHarness, server: tuple[str, int]) -> None:
-        self.harness = harness
-        self.node = harness.node
-        self._server = server
-        self._now = round(time.monotonic()) + 1000  # with a fraction, a minute could be rounded to less than 60 s
-        self.wait(0)
-        self.wait(60)
-
-    def wait(self, seconds: float) -> None:
-        self._now += seconds
-        self.node.recorder.meter.sample(self._now)
-
-    def minute(self, rates: Mapping[str, int], name: str = GTM) -> dict[str, float]:
-        """A minute with so many queries per second from each client. Returns how often each address came first."""
-        responses = Counter[bytes]()
-        with socket.socket(type=socket.SOCK_DGRAM) as sender:
-            sender.settimeout(30)
-            for client, rate in rates.items():
-                query = client_query(name, "A", client).to_wire()
-                for _ in range(60 * rate):
-                    sender.sendto(query, self._server)
-                    responses[sender.recv(1500)] += 1
-        self.wait(60)
-        first = Counter[str]()
-        for response, times in responses.items():
-            first[NAMES[str(dns.message.from_wire(response).answer[0][0])]] += times
-        return {name: times / 60 for name, times in first.items()}
-
-    def loads(self, addresses: str = "", *pools: str) -> Loads:
-        return present_loads(self.node.queries, self.node.published, [*addresses], pools)
-
-
-@asynccontextmanager
-async def serving(folder: Path, *documents: Document) -> AsyncIterator[Clients]:
-    harness = NodeHarness(folder)
-    (server,) = harness.engine.bind([("127.0.0.1", 0)])
-    for endpoint in NAMES:
-        harness.prober.set_result(endpoint, UP)
-    await harness.put(
-        *{
-            (document.kind, document.key): document for document in (web(), given.zone(), *ADDRESSES, *documents)
-        }.values()
-    )
-    try:
-        async with harness.running():
-            await harness.first_checks()
-            yield Clients(harness, server)
-    finally:
-        harness.engine.stop()
-
-
-def rates(loads: tuple[Load, ...]) -> dict[str, float]:
-    return {load.name: load.rate for load in loads}
 
 
 def weighted(kind: str, **weights: int) -> list[dict[str, Any]]:
@@ -148,13 +65,10 @@ SETUPS = {
 
 @pytest.mark.parametrize("setup", SETUPS)
 async def test_the_figures_are_those_of_the_real_answers(setup: str, tmp_path: Path) -> None:
-    is_random = "weights" in setup  # 3 of 60 queries/s are six times the standard deviation
     async with serving(tmp_path, *SETUPS[setup]) as clients:
-        first = clients.minute(
-            {MOBILE: 30, TELECOM: 20, ABROAD: 10} if is_random else {MOBILE: 3, TELECOM: 2, ABROAD: 1}
-        )
+        first = clients.minute({MOBILE: 3, TELECOM: 2, ABROAD: 1})
         printed = clients.loads()
-    assert rates(printed.addresses) == pytest.approx(first, abs=3 if is_random else 0.001)
+    assert rates(printed.addresses) == pytest.approx(first, abs=0.001)
     assert sum(rates(printed.pools).values()) == pytest.approx(sum(first.values()), abs=0.01)
     assert (printed.seconds, printed.estimated, printed.left_out) == (60, 0, 0)
 
@@ -196,6 +110,20 @@ async def test_an_overloaded_survivor_is_a_problem_and_is_named_in_the_alert_of_
         assert await problems({TELECOM: 4, ABROAD: 1}) == [f"overload: {warning}"]
         assert await problems({TELECOM: 4}) == ["overload: c gets 2 queries/s, 100 % of its capacity of 2"]
         assert await problems({TELECOM: 3}) == []
+
+
+async def test_a_large_network_overloads_its_server_whatever_the_weights_say_and_is_named(tmp_path: Path) -> None:
+    limited = [address.model_copy(update={"capacity": 3}) for address in ADDRESSES[:2]]
+    pool = given.pool("P", weighted("address", a=1, b=1), policy="weight", sticky=True)
+    async with serving(tmp_path, *limited, pool, given.domain(GTM, ["P"])) as clients:
+        node = clients.node
+        (busy,) = clients.minute({MOBILE: 4})
+        await wait_until(lambda: node.engine.default_sampling)
+        clients.minute({MOBILE: 4})
+        await wait_until(lambda: node.overload.main_senders)
+        (row,) = [row for row in node.problem_lister.list(node.problem_sources).problems if row.kind == "overload"]
+    assert row.summary == f"{busy} gets 4 queries/s, 133 % of its capacity of 3"
+    assert row.because.startswith(f"127.0.0.1 sends about 100 % of this node's queries for {busy}")
 
 
 async def test_a_plan_has_the_figures_of_the_real_change(tmp_path: Path) -> None:

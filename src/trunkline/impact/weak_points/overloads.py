@@ -203,7 +203,7 @@ class Overloads:
 
     @cached_property
     def _distribution(self) -> Distribution:
-        return Distribution.of(self._counted, self._state.compiled, self._state.compiler.table)
+        return Distribution.present(self._counted, self._state, for_forecast=True)
 
     def _present_load(self, name: str) -> Load:
         if name not in self._present_loads:
@@ -214,7 +214,8 @@ class Overloads:
     @property
     def notes(self) -> tuple[Reason, ...]:
         """Notes for users on what the counted queries cover, and on unknown capacities."""
-        return self._distribution.loads(map(self._present_load, self._with_limit), ()).notes
+        distribution = self._distribution
+        return distribution.loads(map(self._present_load, self._with_limit), (), distribution.computed).notes
 
 
 def percent_before(load: Load) -> int:

@@ -10,14 +10,16 @@ from trunkline.documents.capacity import is_spill_address
 from trunkline.documents.pool import Address
 from trunkline.engine import Engine
 from trunkline.health.utilisation import Overload, StatedOverload
+from trunkline.impact.analyses import spills_of
 from trunkline.impact.loads import Distribution
 from trunkline.node.loops.loop import WATCH_CPU_SHARE, Loop, Now, Outcome
+from trunkline.node.loops.senders import Senders, first_sender, main_senders
 from trunkline.node.problems import Finding
 from trunkline.node.traffic.query_rates import MIN_COUNTED_SECONDS
 from trunkline.node.traffic.query_sum import QuerySum
 from trunkline.reasons.reason import Reason
 from trunkline.results.problem_types import DNS_OVERLOAD, OVERLOAD
-from trunkline.results.traffic import Load, overload_threshold
+from trunkline.results.traffic import NEARLY_FULL, Load, overload_threshold
 from trunkline.snapshot.state import EngineState
 
 MAX_NAMED_ADDRESSES = 5
@@ -31,8 +33,8 @@ as one problem."""
 class OverloadWatch(Loop):
     """Reports addresses whose load is above their capacity.
 
-    To find the loads, the queries of the last minute are divided among the addresses according to the current answers.
-    See Load for the nodes whose queries count. `stated` returns the overloads that servers state themselves.
+    The loads are the counted answers; see Load for the nodes whose answers count.
+    `stated` returns the overloads that servers state themselves.
     """
 
     name = "overload"
@@ -51,6 +53,11 @@ class OverloadWatch(Loop):
         self._published = published
         self.present: Sequence[Overload] = ()
         """The loads above capacity at the last step, the worst first."""
+        self.senders = Senders(self._is_any_address_busy)
+        """The senders of recent queries. They are noted before an overload begins, so that its alert can name one."""
+        self.main_senders: Mapping[str, Reason] = {}
+        """For overloaded and full addresses: the sender that makes most of their demand."""
+        self._is_nearly_full = False
         self._overloaded: frozenset[str] = frozenset()
         self._capacity_cache: tuple[Mapping[str, Address], dict[str, int]] = ({}, {})
 
@@ -59,6 +66,7 @@ class OverloadWatch(Loop):
         loads = await asyncio.to_thread(self.overloads)
         self.present = loads
         self._overloaded = frozenset(load.name for load in loads)
+        self.main_senders = await self._find_main_senders(now.monotonic)
         if not loads:
             return Outcome()
         named = loads[:MAX_NAMED_ADDRESSES]
@@ -66,7 +74,13 @@ class OverloadWatch(Loop):
         unnamed = loads[MAX_NAMED_ADDRESSES:]
         config = self._published().compiled.config
         without_spill = tuple(load.name for load in named if not is_spill_address(load.name, config))
-        reason = Reason(OVERLOAD.code, causes=warnings, more=len(unnamed) or None, without_spill=without_spill or None)
+        reason = Reason(
+            OVERLOAD.code,
+            causes=warnings,
+            more=len(unnamed) or None,
+            sender=first_sender(self.main_senders, (load.name for load in named)),
+            without_spill=without_spill or None,
+        )
         return Outcome(findings=[Finding(OVERLOAD, reason, self._overloaded, objects={Address.kind: self._overloaded})])
 
     def overloads(self) -> list[Overload]:
@@ -79,17 +93,35 @@ class OverloadWatch(Loop):
         published = self._published()
         capacities = self._capacities_of(published.compiled.config.addresses)
         if not capacities:
+            self._is_nearly_full = False
             return []
         counted = self._queries.read()
         if counted.local.seconds < MIN_COUNTED_SECONDS:
             return []
-        distribution = Distribution.of(counted, published.compiled, published.compiler.table)
+        distribution = Distribution.present(counted, published)
         queried_names = capacities.keys() & distribution.total.addresses.keys()
         loads = [distribution.address(name) for name in queried_names]
-        return [load for load in loads if self._is_overloaded(load)]
+        self._is_nearly_full = any(load.used >= NEARLY_FULL for load in loads)
+        return [load for load in loads if self._is_overloaded(load, distribution.chance_error(load))]
 
-    def _is_overloaded(self, load: Load) -> bool:
-        return load.used > overload_threshold(spill_over=load.spill_over, is_overloaded=load.name in self._overloaded)
+    async def _find_main_senders(self, now: float) -> Mapping[str, Reason]:
+        samples = self.senders.recent(now)
+        published = self._published()
+        overloaded = self._overloaded
+
+        def find() -> Mapping[str, Reason]:
+            spills = spills_of(published)
+            return main_senders(samples, overloaded.union(spills.full_addresses if spills else ()), published.compiled)
+
+        return await asyncio.to_thread(find) if samples and (overloaded or published.compiled.spill.spilling) else {}
+
+    def _is_any_address_busy(self) -> bool:
+        return bool(self._is_nearly_full or self.present or self._published().compiled.spill.spilling)
+
+    def _is_overloaded(self, load: Load, chance_error: float) -> bool:
+        was_overloaded = load.name in self._overloaded
+        threshold = overload_threshold(spill_over=load.spill_over, is_overloaded=was_overloaded)
+        return load.used > threshold + (0 if was_overloaded else chance_error)
 
     def _capacities_of(self, addresses: Mapping[str, Address]) -> dict[str, int]:
         """The capacities by address. They are cached, because most nodes have many addresses and no capacity."""

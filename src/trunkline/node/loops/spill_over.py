@@ -11,6 +11,7 @@ from trunkline.documents.pool import Address
 from trunkline.health.demand import NO_DEMAND, Demand, Lines, Rates
 from trunkline.impact.analyses import spills_of
 from trunkline.node.loops.loop import WATCH_CPU_SHARE, Loop, Now, Outcome, Trigger
+from trunkline.node.loops.senders import first_sender
 from trunkline.node.problems import Finding
 from trunkline.node.traffic.agreed_demand import Agreement
 from trunkline.node.traffic.query_rates import MIN_COUNTED_SECONDS, WINDOW
@@ -180,16 +181,19 @@ class SpillWatch(Loop):
     """Reports that spill-over moves clients.
 
     An alert is sent when spill-over starts, when another address becomes full, and when spill-over ends. Other changes
-    of the shares cause no alert.
+    of the shares cause no alert. `senders` returns the sender that makes most of the demand, by address.
     """
 
     name = "spills"
     interval = 1.0
     max_cpu_share = WATCH_CPU_SHARE
 
-    def __init__(self, published: Callable[[], EngineState]) -> None:
+    def __init__(
+        self, published: Callable[[], EngineState], senders: Callable[[], Mapping[str, Reason]] = dict
+    ) -> None:
         super().__init__()
         self._published = published
+        self._senders = senders
 
     async def step(self, now: Now) -> Outcome:
         """Reports the full addresses, with the shares."""
@@ -197,7 +201,7 @@ class SpillWatch(Loop):
         spills = await off_loop(lambda: spills_of(published), len(published.compiled.spill.spilling))
         if spills is None:
             return Outcome()
-        reason = Reason(SPILLING.code, cause=spills.reason)
+        reason = Reason(SPILLING.code, cause=spills.reason, sender=first_sender(self._senders(), spills.full_addresses))
         objects = {Address.kind: spills.full_addresses, AccessDomain.kind: spills.keys}
         return Outcome(findings=[Finding(SPILLING, reason, spills.full_addresses, objects=objects)])
 

@@ -17,7 +17,7 @@ from trunkline.node.loops.loop import WATCH_CPU_SHARE, Loop, Now, Outcome
 from trunkline.node.problems import Finding
 from trunkline.reasons.reason import Reason
 from trunkline.results.problem_types import LOAD_IGNORED
-from trunkline.results.traffic import RECOVERY_SHARE, overload_threshold
+from trunkline.results.traffic import NEARLY_FULL, overload_threshold
 from trunkline.runtime.memory import Latest
 from trunkline.runtime.threads import off_loop
 
@@ -114,7 +114,7 @@ class StatedLoads(Loop):
         full_since = {}
         overloads = []
         for name, load in loads.items():
-            if load.utilisation is None or load.utilisation <= RECOVERY_SHARE:
+            if load.utilisation is None or load.utilisation < NEARLY_FULL:
                 continue
             spill_over = is_spill_address(name, self._config())
             if load.utilisation <= overload_threshold(spill_over=spill_over, is_overloaded=name in overloaded_before):

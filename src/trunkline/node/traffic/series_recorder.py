@@ -17,10 +17,9 @@ from typing import NamedTuple
 
 from trunkline.documents.line_names import lines_in
 from trunkline.engine import Engine
-from trunkline.health.demand import Counts
 from trunkline.health.recent import CheckCounts, Recent
 from trunkline.impact.counted import Counted
-from trunkline.impact.traffic import divide
+from trunkline.impact.counted_loads import divide_as_counted
 from trunkline.node.disk.journal import write_whole
 from trunkline.node.traffic.query_rates import SAMPLE_INTERVAL, name_text, type_text
 from trunkline.node.traffic.query_sum import QuerySum
@@ -120,7 +119,7 @@ class SeriesRecorder:
             seconds = at - previous.traffic.at
             sums |= query_sums(previous.traffic, current.traffic)
             sums |= check_sums(previous.checks, current.checks)
-            sums |= divided_sums(by_line.counts, self._published(), seconds)
+            sums |= divided_sums(by_line, self._published(), seconds)
             if self._queries.other_nodes:
                 sums |= total_sums(self._queries.read(), self._published(), seconds)
         ranges_with_new_step = []
@@ -151,19 +150,18 @@ def _seconds_until_next_sample(now: float) -> float:
     return 1 + (SAMPLE_SECOND - earliest) % 60
 
 
-def divided_sums(counts: Counts, published: EngineState, seconds: float) -> dict[SeriesKind, Sums]:
-    """The queries of each access domain by line, and the queries that each address and pool gets with the present
-    answers.
+def divided_sums(counted: Counted, published: EngineState, seconds: float) -> dict[SeriesKind, Sums]:
+    """The queries of each access domain by line, and the answers with each address and pool.
 
     For each kind, only the MAX_SERIES keys with the most queries are returned.
     """
     lines = defaultdict[str, float](float)
-    for (key, codes), queries in counts.items():
+    for (key, codes), queries in counted.counts.items():
         for code, count in zip(codes, queries, strict=True):
             if count:
                 line, *_ = lines_in(code)
                 lines[f"{key}/{line}"] += count
-    divided = divide(counts, published.compiled, published.compiler.table)
+    divided = divide_as_counted(counted, published.compiled, published.compiler.table)
     queries_by_kind: dict[SeriesKind, Mapping[str, float]] = {
         SeriesKind.ACCESS_DOMAIN_LINE_QUERIES: lines,
         SeriesKind.ADDRESS_QUERIES: divided.addresses,
@@ -178,7 +176,7 @@ def total_sums(counted: Counted, published: EngineState, seconds: float) -> dict
     """The queries that each address and pool gets from all nodes in `seconds`. Empty if any node is missing."""
     if counted.missing:
         return {}
-    divided = divide(counted.counts, published.compiled, published.compiler.table)
+    divided = divide_as_counted(counted, published.compiled, published.compiler.table)
     queries_by_kind = {
         SeriesKind.ADDRESS_TOTAL_QUERIES: divided.addresses,
         SeriesKind.POOL_TOTAL_QUERIES: divided.pools,

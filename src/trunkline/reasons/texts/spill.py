@@ -36,8 +36,8 @@ TEXTS = {
     ),
     "spill_all_clients": Text("all clients get {shares}", "所有用户解析到 {shares}"),
     "spilling": Text(
-        "{cause} | if this lasts, add a server or bring a failed one back",
-        "{cause} | 如果持续如此，请增加服务器或恢复故障的服务器",
+        "{cause}[; {sender}] | if this lasts, add a server or bring a failed one back",
+        "{cause}[；{sender}] | 如果持续如此，请增加服务器或恢复故障的服务器",
     ),
     "spill_advice": Text(
         "If this lasts, add a server or bring a failed one back.",
