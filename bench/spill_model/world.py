@@ -103,13 +103,14 @@ class World:
         documents.append(AccessDomain.model_validate({**domain, "ttl": TTL, "pools": references}))
         return Config.of(documents)
 
-    def availability(self, failed: Collection[str]) -> Availability:
-        """The status of everything while these sites fail their checks."""
-        verdicts = {}
-        for name, address in self.config.addresses.items():
-            for task in tasks_of(address, self.config):
-                verdicts[task] = Verdict(TaskState.ALERT if name in failed else TaskState.OK, text("checked"))
-        return Availability.of(self.config, verdicts)
+
+def availability_of(config: Config, failed: Collection[str]) -> Availability:
+    """The status of everything while these addresses fail their checks."""
+    verdicts = {}
+    for name, address in config.addresses.items():
+        for task in tasks_of(address, config):
+            verdicts[task] = Verdict(TaskState.ALERT if name in failed else TaskState.OK, text("checked"))
+    return Availability.of(config, verdicts)
 
 
 def line_table() -> LineTable:

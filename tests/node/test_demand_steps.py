@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import itertools
+from dataclasses import replace
 
 import pytest
 
@@ -128,7 +129,9 @@ def test_nodes_end_with_the_same_demand_in_whichever_order_they_learn_of_decisio
 def test_the_saved_state_has_the_agreed_demand() -> None:
     agreement = Agreement()
     agreement.decide(Demand({KEY: (0.1, 2 / 3), ("other.example.com/A", ("default",)): (5.0,)}, {"a": 1 / 3}))
+    agreement.decide(replace(agreement.newest.demand, ceilings={"a": 0.25}, too_coarse=frozenset("b")))
     saved = agreement.newest
     loaded = state_of(rows_of(SavedState(1, {}, agreed=saved))).agreed
     assert loaded.version == saved.version
     assert (loaded.demand.rates, loaded.demand.capacities) == (saved.demand.rates, saved.demand.capacities)
+    assert (loaded.demand.ceilings, loaded.demand.too_coarse) == ({"a": 0.25}, {"b"})

@@ -10,7 +10,7 @@ import pytest
 from tests.support import given
 from tests.support.sites import CARRIER_POOLS, KEY, Sites, carrier_domain, percent_on, sites
 from trunkline.health.demand import NO_DEMAND
-from trunkline.snapshot.spill_steps import Pacer
+from trunkline.snapshot.spill_steps import Measured, Pacer
 
 TTL = 60
 TICK = 10
@@ -39,9 +39,9 @@ class Deciding:
         history = []
         for _ in range(ttls * TTL // TICK):
             self.now += TICK
-            stated = utilisation(self.staying)
+            figures = Measured(measured, utilisation(self.staying))
             compiler = self.sites.compiler
-            demand = self.pacer.next_demand(compiler, self.compiled, self.availability, measured, stated, self.now)
+            demand = self.pacer.next_demand(compiler, self.compiled, self.availability, figures, self.now)
             self.compiled = compiler.recompile(self.compiled, self.sites.config, self.availability, (), demand)
             history.append(self.staying)
         return history
@@ -80,7 +80,7 @@ def test_queries_from_before_a_name_had_lines_are_divided_like_those_since():
         recent = node.sites.rates({KEY: {"mobile": 100 * seconds_since / 60, "telecom": 40 * seconds_since / 60}})
         measured = {(KEY, ("default",)): (140 * (1 - seconds_since / 60),), **recent}
         compiler = node.sites.compiler
-        demand = node.pacer.next_demand(compiler, node.compiled, node.availability, measured, {}, seconds_since)
+        demand = node.pacer.next_demand(compiler, node.compiled, node.availability, Measured(measured), seconds_since)
         node.compiled = compiler.recompile(node.compiled, node.sites.config, node.availability, (), demand)
     node.fail("mobile")
     assert percent_on(node.compiled, "mobile") == {"telecom": 60, "unicom": 40}
@@ -161,7 +161,7 @@ def test_the_demand_is_forgotten_without_spill_over():
     node.run(1, mobile=50)
     plain = Sites.of(sites(CAPACITIES), carrier_domain(spill_over=False))
     compiled = plain.compiler.compile(plain.config, node.availability, node.compiled.demand)
-    assert node.pacer.next_demand(plain.compiler, compiled, node.availability, {}, {}, node.now) is NO_DEMAND
+    assert node.pacer.next_demand(plain.compiler, compiled, node.availability, Measured({}), node.now) is NO_DEMAND
 
 
 def stating(capacity=None, interval=TICK):
@@ -181,7 +181,7 @@ def test_a_step_waits_until_servers_have_stated_the_effect_of_the_last_one():
     [
         pytest.param(None, lambda staying: {"mobile": 0.9}, 100, id="it has room"),
         pytest.param(None, lambda staying: {"mobile": staying / 70}, 70, id="its load is proportional"),
-        pytest.param(None, lambda staying: {"mobile": 0.4 + staying / 100}, 60, id="it has other work too"),
+        pytest.param(None, lambda staying: {"mobile": 0.4 + staying / 100}, 57, id="it has other work too"),
         pytest.param(None, lambda staying: {"mobile": 1.5}, 1, id="it is busy without clients"),
         pytest.param(80, lambda staying: {"mobile": 0.5}, 80, id="the configured capacity is lower"),
         pytest.param(80, lambda staying: {}, 80, id="it states nothing"),

@@ -20,6 +20,9 @@ Rates = Mapping[tuple[str, Lines], Sequence[float]]
 MIN_LEARNED_CAPACITY = 1e-6
 """The lowest capacity in a demand, in queries per second. A division by a much lower one could overflow."""
 
+MIN_CEILING = 1e-6
+"""The lowest ceiling in a demand."""
+
 
 @dataclass(frozen=True, eq=False)
 class Demand:
@@ -28,6 +31,10 @@ class Demand:
     rates: Rates = field(default_factory=dict)
     capacities: Mapping[str, float] = field(default_factory=dict)
     """For each address whose server states its utilisation: the queries per second at a utilisation of 100 %."""
+    ceilings: Mapping[str, float] = field(default_factory=dict)
+    """For each address that its shares have overloaded: the largest part of its competition's queries that it gets."""
+    too_coarse: frozenset[str] = frozenset()
+    """The addresses that stay overloaded, because no shares were found with which all resolvers fit."""
 
     def __bool__(self) -> bool:
         return bool(self.rates or self.capacities)

@@ -6,7 +6,7 @@ from collections.abc import Mapping
 
 from trunkline.impact.counted import Counted
 from trunkline.impact.loads import Distribution
-from trunkline.snapshot.spill_steps import MIN_UTILISATION
+from trunkline.snapshot.spill_figures import MIN_UTILISATION
 from trunkline.snapshot.state import EngineState
 
 MIN_QUERIES = 30

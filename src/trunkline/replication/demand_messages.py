@@ -14,7 +14,7 @@ from typing import Annotated
 
 from pydantic import Field, TypeAdapter
 
-from trunkline.health.demand import MIN_LEARNED_CAPACITY, Counts, Demand, Lines, by_lines
+from trunkline.health.demand import MIN_CEILING, MIN_LEARNED_CAPACITY, Counts, Demand, Lines, by_lines
 from trunkline.health.given import Answers, Given
 from trunkline.impact.counted import Counted
 from trunkline.node.node import Node
@@ -32,6 +32,7 @@ reading at most every two seconds.
 Amount = Annotated[float, Field(ge=0, le=1e15, allow_inf_nan=False)]
 Number = Annotated[int, Field(ge=0, le=10**15)]
 Capacity = Annotated[float, Field(ge=MIN_LEARNED_CAPACITY, le=1e15, allow_inf_nan=False)]
+Ceiling = Annotated[float, Field(ge=MIN_CEILING, le=1)]
 
 
 @dataclass(frozen=True, slots=True)
@@ -55,6 +56,8 @@ class SentDemand:
     version: tuple[Number, Number]
     rates: tuple[QueriesByName, ...]
     capacities: Mapping[str, Capacity]
+    ceilings: Mapping[str, Ceiling] = field(default_factory=dict)
+    too_coarse: frozenset[str] = frozenset()
 
 
 @dataclass(frozen=True, slots=True)
@@ -141,7 +144,8 @@ async def compose_news(node: Node, readings: Iterable[Reading], others_version: 
 
 
 def _sent_demand(agreed: AgreedDemand) -> SentDemand:
-    return SentDemand(agreed.version, _grouped(agreed.demand.rates), agreed.demand.capacities)
+    demand = agreed.demand
+    return SentDemand(agreed.version, _grouped(demand.rates), demand.capacities, demand.ceilings, demand.too_coarse)
 
 
 def _grouped(counts: Counts) -> tuple[QueriesByName, ...]:
@@ -197,10 +201,10 @@ def _answers_of(groups: Iterable[SentAnswers], taken_at: float) -> Answers:
 def take_news(node: Node, news: DemandNews) -> None:
     """Keeps the parts of a message that are newer than what this node has."""
     now = node.queries.clock()
-    node.queries.take(_reading_of(sent, now) for sent in news.readings)
-    if news.agreed:
-        demand = Demand(_ungrouped(news.agreed.rates), news.agreed.capacities)
-        node.agreement.take(AgreedDemand(Version(*news.agreed.version), demand))
+    node.queries.take(_reading_of(reading, now) for reading in news.readings)
+    if sent := news.agreed:
+        demand = Demand(_ungrouped(sent.rates), sent.capacities, sent.ceilings, sent.too_coarse)
+        node.agreement.take(AgreedDemand(Version(*sent.version), demand))
 
 
 def _reading_of(sent: SentReading, now: float) -> Reading:

@@ -64,7 +64,8 @@ class SpillOver:
 
     def divide_claims(self, competition: Competition, claims: Sequence[Claim], demand: Demand) -> list[Choices]:
         """Like `divide`, with the claim of each competitor."""
-        return spill_over(claims, competition.capacities(self.config, demand), self.config, self.availability)
+        capacities = competition.capacities(self.config, demand)
+        return spill_over(claims, capacities, demand.ceilings, self.config, self.availability)
 
     def update(
         self,

@@ -7,21 +7,23 @@ measurement would swing. A failure is not slowed down: it changes the shares at 
 from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
-from dataclasses import dataclass
-from functools import cached_property
+from dataclasses import dataclass, replace
 from math import exp, fsum, inf
+from types import MappingProxyType
 from typing import NamedTuple
 
-from trunkline.documents.capacity import states_utilisation
 from trunkline.documents.config import Config
 from trunkline.health.availability import Availability
-from trunkline.health.demand import MIN_LEARNED_CAPACITY, NO_DEMAND, Demand, Lines, Rates
+from trunkline.health.demand import NO_DEMAND, Demand, Lines, Rates
+from trunkline.health.given import Answers, Given
 from trunkline.snapshot.competitions import Competition, Competitions
 from trunkline.snapshot.compile import Compiled, Compiler, steered_key
-from trunkline.snapshot.spill import SpillOver, SpillState, has_spill
+from trunkline.snapshot.spill import SpillOver, has_spill
+from trunkline.snapshot.spill_corrections import OVERLOADED, Correction, Corrector, Figures
+from trunkline.snapshot.spill_figures import CompetitionLoads, CountedAnswers
 from trunkline.steering.choice import Choice
 from trunkline.steering.shares import shares
-from trunkline.steering.spill_choices import Choices, Portions, loads_of
+from trunkline.steering.spill_choices import Choices
 
 MAX_STEP = 0.1
 """The largest part of a class of clients that one step moves."""
@@ -43,19 +45,24 @@ server or frequent new names would stop all steps."""
 BISECTIONS = 6
 """How often the length of a step is halved in the search for the longest permitted one."""
 
-MIN_UTILISATION = 0.2
-"""A lower utilisation says little about the capacity, because an idle server has some load too."""
+MAX_COUNTED_SECONDS = 50.0
+"""Answers are counted for a TTL after new shares, so that every resolver has asked, but for at most this long."""
 
-NEARLY_FULL = 0.9
-"""During a spill, a utilisation between this and 1 changes nothing. Some resolvers keep answers for several TTLs, so a
-server may not yet get all the clients that were assigned to it."""
-
-MIN_LEARNED_SHARE = 0.01
-"""A learned capacity is at least this part of the queries of its competition. So a server that was busy for another
-reason keeps a few clients, from which its capacity can be learned again."""
+MAX_COUNT_DELAY = 20.0
+"""Seconds for which a step that is due waits for the counted answers. It would otherwise restart their count."""
 
 RATE_DIGITS = 3
 """Rates are rounded to this many decimal places, which keeps the messages between nodes short."""
+
+
+class Measured(NamedTuple):
+    """What all nodes have counted, and what servers state."""
+
+    rates: Rates
+    utilisation: Mapping[str, float] = {}
+    """By address."""
+    answers: Answers | None = MappingProxyType({})
+    """None while a node of an older release is among the nodes."""
 
 
 class _Observation(NamedTuple):
@@ -70,6 +77,9 @@ class _Observation(NamedTuple):
     """The time at which the shares first changed after they had settled."""
     average: Demand
     """A moving average of the measured rates."""
+    changed_at: float = -inf
+    """The time at which the shares were last seen to change."""
+    corrector: Corrector = Corrector()
 
     def followed_by(self, latest: _Observation, ttl: int, delay: float) -> _Observation:
         """Returns `latest`, with the times and the moving average carried on from this earlier observation."""
@@ -80,6 +90,8 @@ class _Observation(NamedTuple):
             shares_since=latest.at if has_changed else self.shares_since,
             waiting_since=latest.at if has_changed and self.is_settled(delay) else self.waiting_since,
             average=_between(self.average, latest.average, weight),
+            changed_at=latest.at if has_changed else self.changed_at,
+            corrector=self.corrector,
         )
 
     def is_settled(self, delay: float) -> bool:
@@ -101,28 +113,18 @@ class Pacer:
         return bool(self._competitions.all)
 
     def next_demand(
-        self,
-        compiler: Compiler,
-        compiled: Compiled,
-        availability: Availability,
-        measured: Rates,
-        utilisation: Mapping[str, float],
-        now: float,
+        self, compiler: Compiler, compiled: Compiled, availability: Availability, measured: Measured, now: float
     ) -> Demand | None:
-        """The demand to publish in place of `compiled.demand`; None if the demand stays the same.
-
-        `measured` are the queries of all nodes, `utilisation` is what servers state, and `now` is a monotonic time.
-        """
+        """The demand to publish in place of `compiled.demand`; None if it stays the same. `now` is a monotonic time."""
         agreed = compiled.demand
         self._competitions = compiled.spill.competitions if agreed else self._competitions
         if not self.is_needed(compiled.config):
             return NO_DEMAND if agreed else None
         spill_over = SpillOver(compiled.config, availability, compiler.clients)
-        measured_demand = Demand(measured)
+        measured_demand = Demand(measured.rates)
         former_observations = self._observations
         self._observations = {}
-        rates: dict[tuple[str, Lines], Sequence[float]] = {}
-        capacities: dict[str, float] = {}
+        demands = []
         for competition in self._competitions.all:
             present = [compiled.choices.get(competitor.domain.key, {}) for competitor in competition.competitors]
             ttl = competition.longest_ttl(compiled.config)
@@ -131,87 +133,110 @@ class Pacer:
             if former := former_observations.get(competition.addresses[0]):
                 observation = former.followed_by(observation, ttl, delay)
             observation = observation._replace(average=_under_present_lines(observation.average, compiled))
-            self._observations[competition.addresses[0]] = observation
-            step = _Step(spill_over, compiled.spill, competition, present, _part_for(competition, agreed))
-            demand = step.towards(observation.average, utilisation, is_settled=observation.is_settled(delay))
-            rates |= {name: _rounded(line_rates) for name, line_rates in demand.rates.items()}
-            capacities |= demand.capacities
-        if rates == agreed.rates and capacities == agreed.capacities:
-            return None
-        return Demand(rates, capacities)
+            loads = CompetitionLoads(spill_over, compiled.spill, competition, present, _part_for(competition, agreed))
+            corrector, demand = _Step(loads, observation, measured, ttl, delay).decide()
+            self._observations[competition.addresses[0]] = observation._replace(corrector=corrector)
+            demands.append(demand)
+        joined = _joined(demands)
+        return None if _figures_of(joined) == _figures_of(agreed) else joined
 
 
 @dataclass(frozen=True)
 class _Step:
-    """One step for one competition. `present` are the published choices of its competitors."""
+    """One step for one competition. `delay` is the seconds that new shares need to show their effect."""
 
-    spill_over: SpillOver
-    state: SpillState
-    competition: Competition
-    present: Sequence[Choices]
-    agreed: Demand
+    loads: CompetitionLoads
+    observation: _Observation
+    measured: Measured
+    ttl: int
+    delay: float
 
-    def towards(self, measured: Demand, utilisation: Mapping[str, float], *, is_settled: bool) -> Demand:
-        """The next demand. `is_settled` says whether the figures already show the effect of the present shares."""
-        if self._spills and not is_settled:
-            return self.agreed
-        learned = self._learned(measured, utilisation if is_settled else {})
-        target = Demand(measured.rates, learned)
-        will_spill = any(map(has_spill, self._choices_with(target)))
-        if not (will_spill or self._spills):
+    def decide(self) -> Correction:
+        """The next demand. An overload that the shares cause is corrected first; otherwise the demand is followed."""
+        observation = self.observation
+        corrector = observation.corrector
+        agreed = self.loads.agreed
+        answers = self._answers()
+        are_counted = self._are_current(answers)
+        is_settled = observation.is_settled(self.delay if are_counted else self.delay + MAX_COUNT_DELAY)
+        if self.loads.spills and not is_settled:
+            return Correction(corrector, agreed)
+        # New capacities would move a resolver that fits nowhere to another server.
+        stated = self.measured.utilisation if is_settled and not agreed.too_coarse else {}
+        learned = self.loads.learned(observation.average, stated)
+        target = replace(agreed, rates=observation.average.rates, capacities=learned)
+        if self.measured.answers is None:  # an older node knows no ceilings, and would answer differently
+            demand = self._towards(target, is_settled=is_settled)
+            return Correction(Corrector(), Demand(demand.rates, demand.capacities))
+        counted = CountedAnswers.of(answers if are_counted else ())
+        is_due = is_settled and observation.at - corrector.acted_at >= self.delay
+        if not (is_due and self._may_need_correction(counted)):
+            return Correction(corrector, self._towards(target, is_settled=is_settled))
+        figures = self._figures(target, counted)
+        corrector = corrector.observed(figures)
+        if correction := corrector.after_overload(agreed, learned, figures):
+            return correction
+        demand = self._towards(target, is_settled=True)
+        moves_clients = demand is not agreed and _largest_move(self.loads.present, self.loads.choices_with(demand))
+        if moves_clients or not figures.total:
+            return Correction(corrector, demand)
+        return corrector.without_overload(demand, figures)
+
+    def _answers(self) -> list[Given]:
+        answers = self.measured.answers or {}
+        keys = (key for competitor in self.loads.competition.competitors for key in competitor.keys)
+        return [answers[key] for key in keys if key in answers]
+
+    def _are_current(self, answers: Sequence[Given]) -> bool:
+        seconds = min(self.ttl, MAX_COUNTED_SECONDS)
+        return all(given.is_current and given.seconds >= seconds for given in answers)
+
+    def _may_need_correction(self, answers: CountedAnswers) -> bool:
+        """A quick test, because `_figures` is slow with many names."""
+        loads = self.loads
+        utilisation = self.measured.utilisation
+        states_overload = any(utilisation.get(name, 0.0) > OVERLOADED for name in loads.competition.addresses)
+        is_corrected = bool(loads.agreed.ceilings or loads.agreed.too_coarse)
+        return is_corrected or states_overload or loads.exceeds_capacity(answers)
+
+    def _figures(self, target: Demand, answers: CountedAnswers) -> Figures:
+        loads = self.loads
+        utilisation = self.measured.utilisation
+        stated = {name: utilisation[name] for name in loads.competition.addresses if name in utilisation}
+        counted, counted_overloads = loads.counted(answers, target)
+        intended = loads.intended(loads.agreed)
+        intended_total = fsum(intended.values())
+        parts = {name: load / intended_total for name, load in intended.items() if load}
+        stated_overloads = {name: used for name, used in stated.items() if used > OVERLOADED and name in parts}
+        excess = loads.excess(counted_overloads, loads.agreed)
+        for name, factor in loads.excess(stated_overloads, target).items():
+            excess[name] = max(factor, excess.get(name, 0.0))
+        usual = loads.usual(target)
+        return Figures(
+            now=self.observation.at,
+            step_seconds=self.delay,
+            changed_at=self.observation.changed_at,
+            total=fsum(usual.values()),
+            usual=usual,
+            parts=parts,
+            capacities=loads.capacities(target),
+            used={name: max(counted.get(name, 0.0), stated.get(name, 0.0)) for name in {*counted, *stated}},
+            stated=stated.keys(),
+            excess={name: factor for name, factor in excess.items() if name in parts},
+        )
+
+    def _towards(self, target: Demand, *, is_settled: bool) -> Demand:
+        """The demand after a small step. `is_settled` says whether the figures show the effect of the shares."""
+        will_spill = any(map(has_spill, self.loads.choices_with(target)))
+        if not (will_spill or self.loads.spills):
             return target
         if not is_settled or (will_spill and not self._is_off(target)):
-            return self.agreed
+            return self.loads.agreed
         return self._longest_step(target)
-
-    @cached_property
-    def _spills(self) -> bool:
-        return any(map(has_spill, self.present))
-
-    @cached_property
-    def _usual(self) -> Sequence[Portions]:
-        pairs = zip(self.competition.competitors, self.present, strict=True)
-        return [self.state.portions_of(competitor.domain, choices) for competitor, choices in pairs]
-
-    @cached_property
-    def _published(self) -> Sequence[Portions]:
-        pairs = zip(self._usual, self.present, strict=True)
-        return [Portions(usual.domain, choices) if has_spill(choices) else usual for usual, choices in pairs]
-
-    def _choices_with(self, demand: Demand) -> list[Choices]:
-        return self.spill_over.divide(self.competition, self._usual, demand)
-
-    def _loads(self, demand: Demand) -> Mapping[str, float]:
-        """The queries per second of each address, with the present shares."""
-        pairs = zip(self.competition.competitors, self._published, strict=True)
-        claims = [competitor.claim(clients, demand, self.spill_over.clients) for competitor, clients in pairs]
-        return loads_of(claims, self.spill_over.config, self.spill_over.availability)
-
-    def _learned(self, measured: Demand, utilisation: Mapping[str, float]) -> dict[str, float]:
-        """The capacities that follow from the stated utilisation. An address without a usable figure keeps the capacity
-        that was learned before."""
-        config = self.spill_over.config
-        names = [name for name in self.competition.addresses if states_utilisation(config.addresses[name], config)]
-        learned = {name: self.agreed.capacities[name] for name in names if name in self.agreed.capacities}
-        stating = [name for name in names if name in utilisation]
-        if self._spills:
-            stating = [name for name in stating if not (name in learned and NEARLY_FULL <= utilisation[name] < 1)]
-        loads = self._loads(measured) if stating else {}
-        floor = MIN_LEARNED_SHARE * fsum(loads.values())
-        for name in stating if floor else ():
-            load = loads.get(name, 0.0)
-            used = utilisation[name]
-            if used >= 1 or (used >= MIN_UTILISATION and load >= floor / 2):
-                learned[name] = max(load / used, floor, 2 * MIN_LEARNED_CAPACITY)  # steps may round it down
-            elif used < NEARLY_FULL and load < floor / 2 and learned.get(name, inf) <= 2 * floor:
-                del learned[name]  # it is no longer busy, and has too few clients to learn from
-            elif used < MIN_UTILISATION and name in learned:
-                learned[name] = max(learned[name], load / MIN_UTILISATION)
-        return learned
 
     def _is_off(self, target: Demand) -> bool:
         """Whether some address is fuller or emptier than the figures in use say, by more than the dead band."""
-        assumed = self._utilisation(self.agreed)
+        assumed = self._utilisation(self.loads.agreed)
         real = self._utilisation(target)
         for name in real:
             is_full = max(real[name], assumed[name]) > 1 - DEAD_BAND
@@ -220,8 +245,8 @@ class _Step:
         return False
 
     def _utilisation(self, demand: Demand) -> dict[str, float]:
-        loads = self._loads(demand)
-        capacities = self.competition.capacities(self.spill_over.config, demand)
+        loads = self.loads.intended(demand)
+        capacities = self.loads.capacities(demand)
         return {name: loads.get(name, 0.0) / capacity for name, capacity in capacities.items()}
 
     def _longest_step(self, target: Demand) -> Demand:
@@ -233,14 +258,14 @@ class _Step:
         too_long = 1.0
         for _ in range(BISECTIONS):
             length = (permitted + too_long) / 2
-            if self._is_small(_between(self.agreed, target, length)):
+            if self._is_small(_between(self.loads.agreed, target, length)):
                 permitted = length
             else:
                 too_long = length
-        return _between(self.agreed, target, permitted or too_long)
+        return _between(self.loads.agreed, target, permitted or too_long)
 
     def _is_small(self, demand: Demand) -> bool:
-        return _largest_move(self.present, self._choices_with(demand)) <= MAX_STEP
+        return _largest_move(self.loads.present, self.loads.choices_with(demand)) <= MAX_STEP
 
 
 def _part_for(competition: Competition, demand: Demand) -> Demand:
@@ -251,7 +276,26 @@ def _part_for(competition: Competition, demand: Demand) -> Demand:
             for lines in demand.lines_by_key.get(key, ()):
                 rates[key, lines] = tuple(demand.rates[key, lines])
     capacities = {name: demand.capacities[name] for name in competition.addresses if name in demand.capacities}
-    return Demand(rates, capacities)
+    ceilings = {name: demand.ceilings[name] for name in competition.addresses if name in demand.ceilings}
+    return Demand(rates, capacities, ceilings, demand.too_coarse.intersection(competition.addresses))
+
+
+def _joined(demands: Sequence[Demand]) -> Demand:
+    """The demand of all competitions."""
+    rates: dict[tuple[str, Lines], Sequence[float]] = {}
+    capacities: dict[str, float] = {}
+    ceilings: dict[str, float] = {}
+    too_coarse: set[str] = set()
+    for demand in demands:
+        rates |= {name: _rounded(line_rates) for name, line_rates in demand.rates.items()}
+        capacities |= demand.capacities
+        ceilings |= demand.ceilings
+        too_coarse |= demand.too_coarse
+    return Demand(rates, capacities, ceilings, frozenset(too_coarse))
+
+
+def _figures_of(demand: Demand) -> tuple[object, ...]:
+    return demand.rates, demand.capacities, demand.ceilings, demand.too_coarse
 
 
 def _under_present_lines(demand: Demand, compiled: Compiled) -> Demand:
@@ -288,7 +332,7 @@ def _between(start: Demand, end: Demand, length: float) -> Demand:
     for name in start.capacities.keys() | end.capacities.keys():
         inverse = mixed(1 / start.capacities.get(name, inf), 1 / end.capacities.get(name, inf))
         capacities[name] = 1 / inverse
-    return Demand(rates, capacities)
+    return replace(end, rates=rates, capacities=capacities)
 
 
 def _rounded(rates: Sequence[float]) -> Sequence[float]:

@@ -10,7 +10,7 @@ from math import fsum
 from typing import NamedTuple, TypeVar
 
 from trunkline.documents.access_domain import AccessDomain
-from trunkline.documents.capacity import wants_spill_over
+from trunkline.documents.capacity import states_utilisation, wants_spill_over
 from trunkline.documents.config import Config
 from trunkline.health.availability import Availability
 from trunkline.steering.choice import Choice, ChosenAddress, ChosenPool, Down, Draw, Spill, SpillShare
@@ -150,18 +150,33 @@ def loads_of(claims: Sequence[Claim], config: Config, availability: Availability
 
 
 def spill_over(
-    claims: Sequence[Claim], capacities: Mapping[str, float], config: Config, availability: Availability
+    claims: Sequence[Claim],
+    capacities: Mapping[str, float],
+    ceilings: Mapping[str, float],
+    config: Config,
+    availability: Availability,
 ) -> list[Choices]:
-    """The choices for each of these claims, which compete for addresses. While everything fits, they are unchanged."""
+    """The choices for each of these claims, which compete for addresses. While everything fits, they are unchanged.
+
+    An address with a ceiling gets at most that part of all queries.
+    """
     loads = loads_of(claims, config, availability)
-    overloaded = {address for address, capacity in capacities.items() if loads.get(address, 0.0) > capacity}
+    limits = dict(capacities)
+    if capped := capacities.keys() & ceilings.keys():
+        total = fsum(loads.values())
+        own_loads = _undivided_own_loads(claims, capped, config, availability)
+        for address in capped if total else ():
+            is_learned = states_utilisation(config.addresses[address], config)  # such a capacity proves no fit
+            fitting_own = 0.0 if is_learned or own_loads[address] > capacities[address] else own_loads[address]
+            limits[address] = min(capacities[address], max(ceilings[address] * total, fitting_own))
+    overloaded = {address for address, limit in limits.items() if loads.get(address, 0.0) > limit}
     if not overloaded:
         return [claim.portions.choices for claim in claims]
     # Clients that fit on their own address move only to make room for clients that find no room. That is rare, and
     # listing their other addresses would take most of the time of a failover. So the first attempt does not move them.
     for may_leave in (overloaded, set(capacities)):
         rates_by_claim = [claim.by_clients(may_leave, config, availability) for claim in claims]
-        division = divide_clients(_summed(chain.from_iterable([rates.items() for rates in rates_by_claim])), capacities)
+        division = divide_clients(_summed(chain.from_iterable([rates.items() for rates in rates_by_claim])), limits)
         if _is_final(division, may_leave):
             break
     moving = _moving(division)
@@ -175,6 +190,21 @@ def spill_over(
         }
         divided.append({**claim.portions.choices, **spilled} if spilled else claim.portions.choices)
     return divided
+
+
+def _undivided_own_loads(
+    claims: Sequence[Claim], addresses: Set[str], config: Config, availability: Availability
+) -> dict[str, float]:
+    """The queries per second from the classes of clients that have one of these addresses as their only own one.
+
+    No large resolver can distort the figure of a whole class, so a ceiling does not move these clients while they fit.
+    """
+    rates: dict[str, list[float]] = {address: [] for address in addresses}
+    for claim in claims:
+        for view, portions in claim.portions.by_view(addresses, config, availability).items():
+            if len(portions) == 1 and portions[0].clients.is_own and portions[0].share.address in addresses:
+                rates[portions[0].share.address].append(claim.rates.get(view, 0.0))
+    return {address: fsum(address_rates) for address, address_rates in rates.items()}
 
 
 def with_shares_of(example: Choices, usual: Choices, pool_names: Mapping[str, str]) -> Choices:

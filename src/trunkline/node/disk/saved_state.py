@@ -73,8 +73,12 @@ def rows_of(state: SavedState) -> Iterator[Row]:
 
 
 def _demand_rows(agreed: AgreedDemand) -> Iterator[Row]:
-    yield "demand", "", 0, {"version": agreed.version, "capacities": dict(agreed.demand.capacities)}
-    for number, (lines, rates) in enumerate(by_lines(agreed.demand.rates).items()):
+    demand = agreed.demand
+    body: dict[str, Any] = {"version": agreed.version, "capacities": dict(demand.capacities)}
+    if demand.ceilings or demand.too_coarse:
+        body |= {"ceilings": dict(demand.ceilings), "too_coarse": sorted(demand.too_coarse)}
+    yield "demand", "", 0, body
+    for number, (lines, rates) in enumerate(by_lines(demand.rates).items()):
         yield "demand_rates", str(number), 0, {"lines": lines, "rates": rates}
 
 
@@ -84,7 +88,8 @@ def _read_demand(body: Mapping[str, Any], groups: Iterable[Mapping[str, Any]]) -
         lines = tuple(group["lines"])
         for key, rates_by_line in group["rates"].items():
             rates[key, lines] = tuple(rates_by_line)
-    return AgreedDemand(Version(*body["version"]), Demand(rates, body["capacities"]))
+    demand = Demand(rates, body["capacities"], body.get("ceilings", {}), frozenset(body.get("too_coarse", ())))
+    return AgreedDemand(Version(*body["version"]), demand)
 
 
 def _host_row(news: HostNews) -> Row:

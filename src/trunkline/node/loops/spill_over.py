@@ -19,7 +19,7 @@ from trunkline.node.traffic.query_sum import MISSING_AFTER, QuerySum
 from trunkline.reasons.reason import Reason
 from trunkline.results.problem_types import DEMAND_INCOMPLETE, SPILLING
 from trunkline.runtime.threads import off_loop
-from trunkline.snapshot.spill_steps import Pacer
+from trunkline.snapshot.spill_steps import Measured, Pacer
 from trunkline.snapshot.state import EngineState
 
 IDLE_INTERVAL = 10.0
@@ -100,9 +100,8 @@ class DemandSteps(Loop):
             if counted.local.seconds < MIN_COUNTED_SECONDS:
                 return None
             rates = _at_least(counted.rates, compiled.demand.rates) if overdue else counted.rates
-            return self._pacer.next_demand(
-                published.compiler, compiled, published.availability, rates, utilisation, now
-            )
+            measured = Measured(rates, utilisation, answers=None)
+            return self._pacer.next_demand(published.compiler, compiled, published.availability, measured, now)
 
         return await asyncio.to_thread(decide)
 
