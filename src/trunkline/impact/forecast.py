@@ -12,6 +12,7 @@ from trunkline.documents.staged import must_wait, with_urgent_changes
 from trunkline.health.assignment import expected_of
 from trunkline.health.demand import Demand
 from trunkline.impact.present import Present
+from trunkline.impact.ttl_effect import TtlEffect
 from trunkline.results.answers import AnswerChange
 from trunkline.snapshot.advance import advance, advance_health
 from trunkline.snapshot.changes import answer_changes
@@ -78,7 +79,7 @@ def _publish(present: Present, config: Config) -> Transition:
     expected = expected_of(config, present.location, resolutions=resolutions)
     _, rejudged = health.expect(expected, present.now)
     rejudged |= before.undecided
-    demand = _demand_for(present, config)
+    demand = TtlEffect.of(before, config).on_demand(_demand_for(present, config))
     step = advance(
         before,
         config=config,

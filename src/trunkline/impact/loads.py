@@ -10,6 +10,7 @@ from trunkline.documents.capacity import states_utilisation
 from trunkline.impact.counted import Counted
 from trunkline.impact.counted_loads import divide_as_counted
 from trunkline.impact.traffic import Divided, divide
+from trunkline.impact.ttl_effect import TtlEffect
 from trunkline.lines.table import LineTable
 from trunkline.results.traffic import Load, Loads, Rates, Total
 from trunkline.snapshot.compile import Compiled
@@ -131,7 +132,9 @@ def with_learned(load: Load, compiled: Compiled, learned: Mapping[str, float]) -
 def changed_loads(counted: Counted, old: EngineState, new: EngineState, learned: Mapping[str, float]) -> Loads:
     """The addresses and pools whose query rate or capacity would change if the answers changed from `old` to `new`."""
     before = Distribution.present(counted, old, for_forecast=True)
-    after = Distribution.of(counted, new.compiled, new.compiler.table)
+    ttl_effect = TtlEffect.of(old, new.config)
+    after = Distribution.of(ttl_effect.on_counted(counted), new.compiled, new.compiler.table)
+    learned = ttl_effect.on_learned(learned, counted.counts)
     address_loads = []
     for name in before.total.addresses.keys() | after.total.addresses.keys():
         load = before.address(name, after)
