@@ -134,8 +134,10 @@ class CompetitionLoads:
         return used, overloaded
 
     def excess(self, overloaded: Mapping[str, float], demand: Demand) -> dict[str, float]:
-        """Those of these utilisations that better shares could lower, each divided by the unavoidable one. That is
-        above 1 if the servers are too small together, or if too many clients cannot move."""
+        """The utilisations in `overloaded` that better shares could lower, each divided by the unavoidable one.
+
+        The unavoidable utilisation is above 1 if the servers are too small together, or if too few clients can move.
+        """
         if not overloaded:
             return {}
         uncorrected = self.choices_with(replace(demand, ceilings={}))
