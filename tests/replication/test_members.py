@@ -69,6 +69,15 @@ def test_time_of_the_last_alert_does_not_depend_on_the_clock_of_its_sender(membe
     assert members.last_alert() == pytest.approx(now - 30, abs=5)
 
 
+@pytest.mark.parametrize(("process", "unwritten"), [("first", "digest"), ("after a downgrade", "")])
+def test_a_node_does_not_seem_old_because_an_old_node_relays_its_status(
+    members: Members, process: str, unwritten: str
+) -> None:
+    members.note(replace(member("ns2", 100), process="first", unwritten="digest"))
+    members.note(member("ns3", 200), [replace(member("ns2", 200), process=process)])
+    assert [other.unwritten for other in members.others() if other.name == "ns2"] == [unwritten]
+
+
 def test_older_information_does_not_replace_newer(members: Members) -> None:
     now = time.time()
     members.note(member("ns3", now))

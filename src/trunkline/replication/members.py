@@ -119,11 +119,19 @@ class Members:
             self._problems.note(member, contact_time)
             is_newer = contact_time >= self._last_contact.get(member.name, contact_time)
             if is_newer and member.name != self.node.place:
-                self._statuses[member.name] = member
+                self._statuses[member.name] = self._with_dropped_fields(member)
                 self._last_contact[member.name] = contact_time
                 self.schemas.note(member, sender)
         for listener in self.listeners:
             listener()
+
+    def _with_dropped_fields(self, member: Member) -> Member:
+        """An old node drops what a status says about unwritten changes when it relays it. The last known values stay,
+        or else the status would seem to come from an old node too."""
+        known = self._statuses.get(member.name)
+        if member.unwritten or known is None or known.process != member.process:
+            return member
+        return replace(member, unwritten=known.unwritten, revoked_tokens=known.revoked_tokens)
 
     def note_running(self, sender: Member, others: Iterable[Member] = ()) -> Sequence[tuple[Member, float]]:
         """Notes which processes run, and which nodes act as the primary. Returns each status in the message, with the
