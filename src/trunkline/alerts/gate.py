@@ -82,6 +82,7 @@ class Gate:
         """When each subject last recovered from a failure on some lines that was too short for an alert."""
         self._flaps: dict[SubjectKey, Flaps] = {}
         """Each subject's latest series of changes. A series ends after a whole flapping window without a change."""
+        self._last_events: dict[SubjectKey, Event] = {}
 
     @property
     def flapping_addresses(self) -> dict[str, Flaps]:
@@ -119,7 +120,7 @@ class Gate:
         ready_changes = []
         for change in changes:
             kind, _ = change.subject
-            self._count(change.subject, change.status.at, config)
+            self._count(change.subject, change.event, change.status.at, config)
             if delayed := self._degraded.pop(change.subject, None):
                 # The delayed change was never reported, so the event is derived from the status before that change.
                 before = delayed.change.before
@@ -146,13 +147,19 @@ class Gate:
         ]
         return ready_changes + due_changes
 
-    def _count(self, subject: SubjectKey, at: float, config: Config) -> None:
-        """Adds a change to the subject's series of changes, or begins a new series after a quiet time."""
+    def _count(self, subject: SubjectKey, event: Event, at: float, config: Config) -> None:
+        """Adds a change to the subject's series of changes, or begins a new series after a quiet time.
+
+        Monitors and locations notice a change one after the other, so equal events in a row count once.
+        """
         flaps = self._flaps.get(subject)
-        if flaps and at - flaps.last < config.settings.alerts.flapping_seconds:
-            self._flaps[subject] = flaps.and_another(at)
-        else:
+        if not flaps or at - flaps.last >= config.settings.alerts.flapping_seconds:
             self._flaps[subject] = Flaps(1, at, at)
+        elif event is self._last_events.get(subject):
+            self._flaps[subject] = flaps._replace(last=at)
+        else:
+            self._flaps[subject] = flaps.and_another(at)
+        self._last_events[subject] = event
 
     def _delay(self, change: StatusChange, since: float, config: Config) -> None:
         """Holds a change back until all monitors have had time to notice it."""
@@ -182,7 +189,8 @@ class Gate:
     def _forget_disabled(self, config: Config) -> None:
         """Forgets subjects that are disabled or deleted. No event reports their recovery, so the gate would
         otherwise remember them forever."""
-        for by_subject in (self._sent, self._degraded, self._flapping, self._short_failures, self._flaps):
+        memories = (self._sent, self._degraded, self._flapping, self._short_failures, self._flaps, self._last_events)
+        for by_subject in memories:
             for subject in list(by_subject):
                 document = config.documents.get(subject)
                 if not getattr(document, "enabled", False):
@@ -259,7 +267,7 @@ class Gate:
             for alert in logged_alerts:
                 self._sent[subject] = sent
                 sent.is_flapping = alert.is_flapping
-                self._count(subject, alert.at, config)
+                self._count(subject, alert.event, alert.at, config)
                 if not alert.not_sent:
                     sent.note(alert.event in BAD, alert.severity, alert.at)
             healthy_status = replace(status, health=Health.OK, available=True, lines=())

@@ -411,12 +411,12 @@ def _outline(verdict: Verdict) -> tuple[object, ...]:
 
 
 def _kind_of(reason: Reason) -> tuple[object, ...]:
-    """The codes of a reason and its causes, with the status of an HTTP or gRPC response, but without numbers that may
-    differ in every check."""
+    """The codes of a reason and its causes, with the status of an HTTP or gRPC response and the number of failing
+    locations, but without numbers that may differ in every check."""
     parameters = dict(reason.parameters)
     cause = parameters.get("cause")
     cause_kind = _kind_of(cause) if isinstance(cause, Reason) else ()
-    return reason.code, parameters.get("status"), *cause_kind
+    return reason.code, parameters.get("status"), parameters.get("failing"), *cause_kind
 
 
 def _is_undecided(report: Report) -> bool:
