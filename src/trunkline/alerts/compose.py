@@ -10,7 +10,7 @@ from itertools import count
 
 from trunkline.alerts.gate import Gate
 from trunkline.alerts.recipients import DNS_NAME, node_recipients, recipients
-from trunkline.alerts.text import Alert
+from trunkline.alerts.text import AffectedUsers, Alert
 from trunkline.documents.access_domain import SteeringSettings
 from trunkline.documents.config import Config, Key
 from trunkline.documents.contact_group import BAD, Event, Severity
@@ -32,6 +32,7 @@ from trunkline.health.events import (
 )
 from trunkline.health.status import Health
 from trunkline.health.utilisation import Overload
+from trunkline.impact.history.news import IncidentNews, UserNews
 from trunkline.impact.moved_load import MovedLoad
 from trunkline.lines.catalogue import DEFAULT, chain
 from trunkline.reasons.reason import Reason
@@ -64,6 +65,8 @@ class Situation:
     """Returns the loads with and without the failure of these addresses."""
     critical_addresses: Callable[[], Set[str]] = frozenset
     """Returns the addresses whose failure is critical in the list of problems."""
+    news: IncidentNews | None = None
+    """Says which users are affected, and for how long they were."""
 
     @cached_property
     def overloaded(self) -> Sequence[Overload]:
@@ -151,6 +154,9 @@ def _alert(change: StatusChange, users: Users, impacts: _Impacts, config: Config
     decision = gate.decide(change, severity, flapping_window)
     announces_flapping = decision.is_flapping and not decision.not_sent
     message = alert_message(change, config, users, impact, flapping_window if announces_flapping else None)
+    news = impacts.news(change)
+    if news:
+        message = _users_first(message, news, event)
     recipient_groups = () if decision.not_sent else recipients(event, change.subject, users, config)
     groups = _subscribed_groups(recipient_groups, event, decision.severity, config)
     alert = Alert.of(next(_temporary_numbers), change.status.at, event, kind, key, message, groups, decision.severity)
@@ -158,7 +164,21 @@ def _alert(change: StatusChange, users: Users, impacts: _Impacts, config: Config
     not_sent = decision.not_sent
     if not_sent and change.is_planned and not config.silences.keys().isdisjoint(_addresses(change, config)):
         not_sent = Reason("unsent_while_silenced")
-    return replace(alert, not_sent=not_sent, caused_by_addresses=causes, is_flapping=decision.is_flapping)
+    alert = replace(alert, not_sent=not_sent, caused_by_addresses=causes, is_flapping=decision.is_flapping)
+    return replace(alert, users=AffectedUsers.of(news.incident)) if news else alert
+
+
+def _users_first(message: AlertReasons, news: UserNews, event: Event) -> AlertReasons:
+    """The message with the users in its title. A recovery also begins with what they have been through."""
+    title = message.title
+    if news.headline:
+        fault = dict(title.parameters)["title"] if title.code == "without_server" else title
+        title = Reason("users_first", headline=news.headline, title=fault)
+    elif news.lasted:
+        title = Reason("recovered_after", title=title, length=news.lasted)
+    if event in BAD:
+        return AlertReasons(title, message.body)
+    return AlertReasons(title, Reason("message", sentences=(news.incident.summary_reason, message.body)))
 
 
 def _causing_addresses(change: StatusChange, events: Events, config: Config) -> tuple[str, ...]:
@@ -216,6 +236,16 @@ class _Impacts:
         common_effect = effects.pop() if len(effects) == 1 else None
         loads = (*self._moved(change, users), *_overloads(users, situation))
         return Impact(domains_without_server, common_effect, loads)
+
+    def news(self, change: StatusChange) -> UserNews | None:
+        """Which users a failure affects, or what a recovery has ended for them."""
+        news = self._situation.news
+        if news is None:
+            return None
+        addresses = _addresses(change, self._situation.config)
+        if change.event in BAD:
+            return news.of_failure(addresses)
+        return news.of_recovery(addresses, since=change.before.at if change.before else 0.0)
 
     def reaches_users(self, change: StatusChange) -> bool:
         """Whether users still get a server although it has failed.

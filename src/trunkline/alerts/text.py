@@ -10,7 +10,7 @@ from collections.abc import Callable, Sequence
 from dataclasses import dataclass, replace
 from datetime import UTC
 from functools import partial
-from typing import Self
+from typing import NamedTuple, Self
 from urllib.parse import quote
 from zoneinfo import ZoneInfo
 
@@ -19,7 +19,23 @@ from trunkline.alerts.limits import TextLimit
 from trunkline.documents.contact_group import BAD, Event, LanguageCode, Severity
 from trunkline.health.events import AlertReasons, Message
 from trunkline.reasons.reason import Language, Reason
+from trunkline.results.incidents import LoggedIncident
 from trunkline.runtime.logs import log
+
+
+class AffectedUsers(NamedTuple):
+    """The incident that an alert belongs to: its ID, first names, lines, and the time of its first failed check."""
+
+    incident: str
+    names: Sequence[str]
+    lines: Sequence[str]
+    start: float
+
+    @classmethod
+    def of(cls, incident: LoggedIncident) -> Self:
+        """The users of this incident."""
+        lines = [timeline.line for timeline in incident.timelines]
+        return cls(incident.id, list(incident.names), lines, incident.began.high)
 
 
 @dataclass(frozen=True, slots=True)
@@ -49,6 +65,8 @@ class Alert:
     """For the alert of a pool: the addresses that caused the pool's change. Each has its own alert at the same time."""
     is_flapping: bool = False
     """Whether the subject is flapping. Another alert is then sent when its status is stable."""
+    users: AffectedUsers | None = None
+    """None if no user is known to be affected."""
     console_url: str = ""
     """The URL of the console, for the link at the end of a message; empty if there is no link."""
     time_zone: ZoneInfo | None = None
@@ -151,12 +169,14 @@ def message_of_all(alerts: Sequence[Alert], limit: TextLimit, language_code: Lan
 
 
 def _footer(alerts: Sequence[Alert], language: Language) -> str:
-    """The last line of a message: a link to the console's page of the address or pool, or else to its Home page. If no
-    console URL is set, a message about a problem points to the manual instead."""
+    """The last line of a message: a link to the console's page of the incident, the address or the pool, or else to its
+    Home page. If no console URL is set, a message about a problem points to the manual instead."""
     first_alert = alerts[0]
     if not first_alert.console_url:
         has_problem = any(alert.event in BAD for alert in alerts)
         return "\n" + language(Reason("see_troubleshooting")) if has_problem else ""
+    if first_alert.users:
+        return f"\n{first_alert.console_url}/incidents/{first_alert.users.incident}"
     section = {"address": "addresses", "pool": "pools"}.get(first_alert.kind)
     if section and len(alerts) == 1:
         return f"\n{first_alert.console_url}/{section}/{quote(first_alert.key, safe='')}"
@@ -236,14 +256,15 @@ def _fit_alerts(alerts: Sequence[Alert], language: Language, fits: Fits) -> str:
 
 def _by_importance(alerts: Sequence[Alert]) -> list[Alert]:
     """Sorts alerts: critical problems, other problems, recoveries, and at the end the alerts that are outdated by a
-    later alert about the same subject."""
+    later alert about the same subject. Among equals, an alert that names the users comes first."""
     last_by_subject = {(alert.kind, alert.key): alert for alert in alerts}
 
-    def rank(alert: Alert) -> tuple[bool, int]:
+    def rank(alert: Alert) -> tuple[bool, bool, bool, int]:
         is_outdated = alert is not last_by_subject[alert.kind, alert.key] and alert.event not in _NODE_EVENTS
         is_urgent = not is_outdated and alert.is_critical
         event_rank = _OUTDATED_RANK if is_outdated else _RANK[alert.event]
-        return not is_urgent, event_rank  # False sorts first
+        leads_with_users = not is_outdated and alert.reasons is not None and alert.reasons.title.code == "users_first"
+        return not is_urgent, is_outdated or alert.event not in BAD, not leads_with_users, event_rank  # False is first
 
     return sorted(alerts, key=rank)
 

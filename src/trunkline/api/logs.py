@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import asyncio
 from dataclasses import asdict, dataclass
 from types import GenericAlias
 from typing import Annotated
@@ -10,9 +11,13 @@ from fastapi import Depends, Query
 
 from trunkline.api.access import Caller, ThisNode
 from trunkline.api.router import Contains, Seconds, V1Router
+from trunkline.control.incidents import find_incident, list_incidents, name_availability
 from trunkline.control.logs import history, read_log, read_moments
+from trunkline.control.lookup import read_parameter
 from trunkline.control.roles import VIEWERS
+from trunkline.documents.dns_name import normalize_name
 from trunkline.results.documents import HistoryEntry
+from trunkline.results.incidents import LoggedIncident, NameAvailability
 from trunkline.results.logs import (
     Logged,
     LoggedAlert,
@@ -79,6 +84,35 @@ async def read_changed_answers(
 ) -> tuple[LoggedMoment, ...]:
     """The newest entry comes first. `/logs/switches` lists the same changes one by one."""
     return await read_moments(node.store, first=first, limit=limit, since=since, until=until, before=before)
+
+
+@router.add("GET /logs/incidents", VIEWERS, "Incidents: who had no service because of a failure, and for how long")
+async def read_logged_incidents(
+    node: ThisNode,
+    name: Annotated[Contains, Query(description="only incidents of this domain name")] = None,
+    since: Since = None,
+    until: Until = None,
+    limit: Limit = 100,
+) -> tuple[LoggedIncident, ...]:
+    """The incident with the newest failure comes first. Each node has its own record of the time in which it ran."""
+    normal_name = read_parameter("name", normalize_name, name) if name else None
+    return await asyncio.to_thread(
+        list_incidents, node.incidents, name=normal_name, since=since, until=until, limit=limit
+    )
+
+
+@router.add("GET /logs/incidents/{id}", VIEWERS, "One incident")
+async def read_logged_incident(node: ThisNode, id: str) -> LoggedIncident:
+    """The ID may be that of another node's record. The response then has the ID of this node's record."""
+    return await asyncio.to_thread(find_incident, node.incidents, id)
+
+
+@router.add("GET /availability", VIEWERS, "The availability of a name in the last 30 days, by line")
+async def read_availability(
+    node: ThisNode, name: Annotated[str, Query(max_length=1000, description="the name of an access domain")]
+) -> NameAvailability:
+    """It follows from the incidents of the name, with all its record types."""
+    return await name_availability(node, name)
 
 
 def _add_log(name: str, entry: type[Logged], summary: str) -> None:

@@ -273,6 +273,21 @@ class Client(DocumentClient, SignInClient, DoctorClient):
         shape: type[tuple[Any, ...]] = rows_of(entry_types.get(log_name, dict))  # a newer node may have further logs
         return self.read(shape, "GET", f"/v1/logs/{segment(log_name)}", {"limit": limit, **filters})
 
+    def logged_incidents(
+        self, *, name: str | None = None, since: float | None = None, until: float | None = None, limit: int = 100
+    ) -> Sequence[results.incidents.LoggedIncident]:
+        """Who had no service because of a failure, and for how long; the newest first."""
+        query = {"name": name, "since": since, "until": until, "limit": limit}
+        return self.read(tuple[results.incidents.LoggedIncident, ...], "GET", "/v1/logs/incidents", query)
+
+    def logged_incident(self, id: str) -> results.incidents.LoggedIncident:
+        """One incident, by its ID at this node or another one. Raises NotFound."""
+        return self.read(results.incidents.LoggedIncident, "GET", f"/v1/logs/incidents/{segment(id)}")
+
+    def availability(self, name: str) -> results.incidents.NameAvailability:
+        """The availability of an access domain's name in the last 30 days, by line. Raises NotFound."""
+        return self.read(results.incidents.NameAvailability, "GET", "/v1/availability", {"name": name})
+
     def brake(self) -> results.status.BrakeStatus:
         """The changes of answers that the brake holds."""
         return self.read(results.status.BrakeStatus, "GET", "/v1/brake")

@@ -8,6 +8,7 @@ from dataclasses import dataclass
 from trunkline.documents.config import Config, Key
 from trunkline.health.availability import Availability
 from trunkline.results.answers import AnswerChange
+from trunkline.snapshot.state import EngineState
 
 
 @dataclass(frozen=True, slots=True)
@@ -29,3 +30,5 @@ class EngineUpdate:
     """The addresses and pools whose status was determined again. All others have the same status as before."""
     left_out: int = 0
     """The number of changed answers that are not in `changes`."""
+    state: EngineState | None = None
+    """What the engine answers with after the update."""

@@ -41,11 +41,13 @@ from trunkline.lines.table import LineTable
 from trunkline.node.change_feed import ChangeFeed
 from trunkline.node.cluster import Alone, Cluster
 from trunkline.node.disk.documents_file import DOCUMENTS, DocumentsFile
+from trunkline.node.disk.journal import last_written
 from trunkline.node.disk.restart_state import RestartState
 from trunkline.node.disk.revocations_file import REVOCATIONS, RevocationsFile
 from trunkline.node.disk.state_file import HealthChange
 from trunkline.node.engine_update import EngineUpdate
-from trunkline.node.events.alert_situation import live_situation
+from trunkline.node.events.alert_situation import counted_reports, live_situation
+from trunkline.node.events.incidents import IncidentRecord
 from trunkline.node.events.log import EventLog
 from trunkline.node.health_checks import HealthChecks
 from trunkline.node.host_lookups import HostLookups
@@ -253,6 +255,9 @@ class Node:
         """Sends alerts, and repeats failed attempts."""
         name = platform.node() if place == "here" else place
         situation = live_situation(self.publisher, self.health, self.hosts, self.queries, self.overload)
+        last_ran = last_written(saved, saved.with_name(SERIES))
+        self.incidents = IncidentRecord(partial(counted_reports, self.health, self.hosts), last_ran)
+        """Who had no service because of failures, and for how long."""
         self._event_log = EventLog(
             self._delivery,
             lambda: self.stored,
@@ -261,6 +266,7 @@ class Node:
             situation=situation,
             is_sender=lambda: self.cluster.is_responsible(),
             console_url=network.console_url,
+            incidents=self.incidents,
         )
         """Turns changes of health, answers and problems into alerts and log entries."""
         self.alerts = self._event_log.alerts
@@ -302,7 +308,9 @@ class Node:
             check_problems,
             self.pace,
             HostProblems(self.hosts),
-            BlindSpotWatch(self.health, lambda: self.answering, self.place, check_problems.has_fault),
+            BlindSpotWatch(
+                self.health, lambda: self.answering, self.place, check_problems.has_fault, self._locations_silent
+            ),
             UnexpectedStatusWatch(self.health, lambda: self.answering, self._addresses_changed),
             self.stated_loads,
             QueryReadings(self.queries),
@@ -510,6 +518,9 @@ class Node:
 
     async def _note_delivered(self, result: DeliveryResult) -> None:
         self._event_log.delivered(result, time.time())
+
+    def _locations_silent(self, last_contacts: Mapping[str, float], now: float) -> None:
+        self._event_log.locations_silent(last_contacts, now)
 
     def _addresses_changed(self, names: Set[str]) -> None:
         self.change_feed.notify_soon({("address", name) for name in names})

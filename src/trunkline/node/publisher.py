@@ -226,6 +226,7 @@ class Publisher:
             keys=step.keys,
             reevaluated=step.reevaluated,
             left_out=total - len(changes),
+            state=after,
         )
         self._notify(update)
         return update

@@ -13,6 +13,7 @@ if TYPE_CHECKING:
     from trunkline.results import diagnostics as diagnostics
     from trunkline.results import doctor as doctor
     from trunkline.results import documents as documents
+    from trunkline.results import incidents as incidents
     from trunkline.results import joining as joining
     from trunkline.results import line_table as line_table
     from trunkline.results import logs as logs

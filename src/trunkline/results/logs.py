@@ -24,7 +24,7 @@ class LoggedAlert(Logged):
 
     `severity` is warning or critical; the alert about a recovery has the severity of the failure. `not_sent` says why
     the alert was only logged. A pool's alert is not sent if its addresses have alerts at the same time; in that case,
-    `follows` lists these addresses.
+    `follows` lists these addresses. `incident` is the ID of the incident if users were affected.
     """
 
     event: str
@@ -36,6 +36,7 @@ class LoggedAlert(Logged):
     severity: str = "warning"
     not_sent: Reason | None = None
     follows: tuple[str, ...] = ()
+    incident: str | None = None
 
 
 @dataclass(frozen=True)

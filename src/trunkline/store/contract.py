@@ -159,7 +159,10 @@ TABLE = "table"
 MOMENT = "moment"
 """The log that has one combined entry for all answers that changed at the same time."""
 
-LIMITED_LOGS = (SWITCH, MOMENT, ALERT, DELIVERY, STATUS)
+INCIDENT = "incident"
+"""The log of what failures meant for users."""
+
+LIMITED_LOGS = (SWITCH, MOMENT, INCIDENT, ALERT, DELIVERY, STATUS)
 """Logs whose total size is limited, because they grow even if no operator changes anything."""
 
 

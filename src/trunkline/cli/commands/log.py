@@ -11,6 +11,7 @@ from rich.text import Text
 from trunkline.cli import output
 from trunkline.cli.change_output import SIGNS, ListAll, action_of, groups_of
 from trunkline.cli.commands.events import events, logged_answers
+from trunkline.cli.commands.incidents import incidents
 from trunkline.cli.commands.operations import sent_text
 from trunkline.cli.kinds import full_key, kinds_only, name_after_kind, read_kind
 from trunkline.cli.options import Contains, Limit, Since, Until, read_period
@@ -212,6 +213,7 @@ def _tables(entries: Iterable[LoggedTable]) -> output.Output:
 
 _LOGS: Mapping[str, Command] = {
     "events": events,
+    "incidents": incidents,
     "answers": answers,
     "health": log_command("health", LoggedStatus, "Show changes of the health of addresses and pools", _health),
     "alerts": log_command("alerts", LoggedAlert, "Show alerts, and their contact groups", _alerts),

@@ -14,6 +14,7 @@ from __future__ import annotations
 import json
 import os
 from collections.abc import Iterable, Iterator, Mapping
+from contextlib import suppress
 from itertools import islice
 from pathlib import Path
 from threading import Lock
@@ -177,3 +178,12 @@ def _write(file: int, content: bytes | Iterable[bytes], *, sync: bool = True) ->
             unwritten = unwritten[written:]
     if sync:
         os.fsync(file)
+
+
+def last_written(*paths: Path) -> float | None:
+    """When the newest of these files was written, in seconds since the epoch; None if none exists."""
+    times = []
+    for path in paths:
+        with suppress(OSError):
+            times.append(path.stat().st_mtime)
+    return max(times, default=None)

@@ -9,7 +9,7 @@ from collections.abc import Mapping, Sequence
 from dataclasses import asdict, dataclass, field, replace
 from typing import Any, cast
 
-from trunkline.alerts.text import Alert
+from trunkline.alerts.text import AffectedUsers, Alert
 from trunkline.documents.access_domain import AccessDomain
 from trunkline.documents.contact_group import ContactGroup, Event, Severity
 from trunkline.health.events import AlertReasons, StatusRecord, Subject, SubjectKey
@@ -170,6 +170,8 @@ def alert_entry(alert: Alert) -> LogEntry:
         "flapping": alert.is_flapping,
         "not_sent": alert.not_sent.as_json() if alert.not_sent else None,
     }
+    if alert.users:
+        body |= alert.users._asdict()
     if alert.reasons:
         body |= {"title_reason": alert.reasons.title.as_json(), "reason": alert.reasons.body.as_json()}
     return LogEntry(ALERT, alert.at, alert.kind, alert.key, body)
@@ -189,6 +191,7 @@ def alert_of(entry: LogEntry) -> Alert:
         not_sent=read_reason(not_sent, not_sent["code"]) if not_sent else None,
         caused_by_addresses=tuple(body.get("follows", ())),
         is_flapping=body.get("flapping", False),
+        users=AffectedUsers(*(body[name] for name in AffectedUsers._fields)) if "incident" in body else None,
     )
 
 

@@ -7,7 +7,9 @@ import time
 from collections import deque
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence, Set
 from dataclasses import replace
-from itertools import chain
+from functools import partial
+from itertools import chain, islice
+from typing import NamedTuple
 
 from trunkline.alerts.compose import Situation, TeamNews, alerts_for, node_alert, team_alert
 from trunkline.alerts.gate import Gate
@@ -16,6 +18,7 @@ from trunkline.documents.config import Config
 from trunkline.documents.contact_group import Event
 from trunkline.errors import StoreUnreadable
 from trunkline.health.events import StatusChange
+from trunkline.impact.history.news import IncidentNews
 from trunkline.node.engine_update import EngineUpdate
 from trunkline.node.events.alert_sender import ALL_NODES, RESEND_WINDOW, AlertDelivery, AlertSender, logged_alerts
 from trunkline.node.events.entries import (
@@ -27,6 +30,7 @@ from trunkline.node.events.entries import (
     entries_of,
     statuses_of,
 )
+from trunkline.node.events.incidents import IncidentRecord
 from trunkline.node.events.status_tracker import Statuses, StatusTracker, log_answers
 from trunkline.node.problems import PRIMARY_GONE, NodeProblem, Problems
 from trunkline.reasons.flapping import Flaps
@@ -35,14 +39,24 @@ from trunkline.results.logs import DeliveryResult
 from trunkline.results.problem_types import LOG_NOT_WRITABLE
 from trunkline.runtime.logs import log
 from trunkline.runtime.supervise import uninterrupted
-from trunkline.runtime.threads import in_background
-from trunkline.store.contract import STATUS, LogEntry, Store
+from trunkline.runtime.threads import in_background, off_loop
+from trunkline.snapshot.state import EngineState
+from trunkline.store.contract import INCIDENT, STATUS, LogEntry, Store
 
 RETRY_DELAY = 5.0
 """Seconds until the next attempt to write the logs after an error."""
 
 PROBLEM_DELAY = 5.0
 """Seconds for which a problem must last before an alert is sent."""
+
+
+class _Publication(NamedTuple):
+    """What the alerts and incidents of one moment are made from. `state` is None if the answers have not changed."""
+
+    events: PendingEvents
+    changes: Sequence[StatusChange]
+    situation: Situation
+    state: EngineState | None
 
 
 class EventLog:
@@ -63,7 +77,11 @@ class EventLog:
         situation: Situation | None = None,
         is_sender: Callable[[], bool] = lambda: True,
         console_url: str = "",
+        incidents: IncidentRecord | None = None,
     ) -> None:
+        self._incidents = incidents or IncidentRecord()
+        self._incident_entries: dict[tuple[str, str], LogEntry] = {}
+        """The entries about incidents that wait for the store; only the last one of each subject is needed."""
         self._config = config
         self._problems = problems or Problems()
         self._node = node
@@ -72,7 +90,7 @@ class EventLog:
         self._left_out: set[str] = set()
         """The codes of problems for which no alert was sent."""
         self._node_alerts = NodeAlerts(self._alert_of_node, problem_delay)
-        self._without_alerts: deque[tuple[PendingEvents, Sequence[StatusChange], Situation]] = deque()
+        self._without_alerts: deque[_Publication] = deque()
         """The publications whose alerts have not been created yet, oldest first."""
         self._gate = Gate()
         self.flapping: Mapping[str, Flaps] = {}
@@ -96,7 +114,13 @@ class EventLog:
         log_answers(update.changes, update.left_out)
         if update.left_out:
             log.warning(f"too many answers changed at once: {update.left_out} of these changes are not in the log")
-        self._queue(PendingEvents(update.at, statuses, switches=update.changes), changes)
+        self._queue(PendingEvents(update.at, statuses, switches=update.changes), changes, update.state)
+
+    def locations_silent(self, last_contacts: Mapping[str, float], now: float) -> None:
+        """Called regularly with the locations that send no reports, and when each was last heard."""
+        self._log_incidents(self._incidents.note_silent(last_contacts, now))
+        if self._incidents.is_renewal_due(now) and not self._without_alerts:
+            self._queue(PendingEvents(now))
 
     @property
     def alerts(self) -> AlertSender:
@@ -133,25 +157,47 @@ class EventLog:
         if not self._statuses.knows_log:
             async with self._using_gate:
                 await asyncio.to_thread(self._gate.restore, alerts, logged, since, self._config())
+        if not self._incidents.is_restored:
+            await uninterrupted(self._restore_incidents(await store.last_per_subject(INCIDENT)))
         await self._catch_up(logged)
         await self._alerts.resend(store, alerts, since)
         del alerts  # frees the list, because this method never returns
         while True:
             self._due.clear()
-            while self._pending or self._delivered:
+            while self._pending or self._delivered or self._incident_entries:
                 if not await uninterrupted(self._write_next(store, logged)):
                     await asyncio.sleep(RETRY_DELAY)
             await self._due.wait()
 
-    def _queue(self, events: PendingEvents, changes: Sequence[StatusChange] = ()) -> None:
-        self._without_alerts.append((events, changes, self._situation))
+    async def _restore_incidents(self, logged: Sequence[LogEntry]) -> None:
+        await self._record_incidents(partial(self._incidents.restore, logged, self._config(), time.time()), len(logged))
+
+    async def _record_incidents(self, work: Callable[[], Sequence[LogEntry]], size: int) -> None:
+        """Changes the record of incidents. An internal error in it must not prevent alerts."""
+        async with self._using_gate:
+            try:
+                self._log_incidents(await off_loop(work, size))
+            except Exception:
+                log.exception("internal error: an incident cannot be recorded")
+
+    def _log_incidents(self, entries: Sequence[LogEntry]) -> None:
+        if entries:
+            self._incident_entries.update(((entry.kind, entry.key), entry) for entry in entries)
+            self._due.set()
+
+    def _queue(
+        self, events: PendingEvents, changes: Sequence[StatusChange] = (), state: EngineState | None = None
+    ) -> None:
+        self._without_alerts.append(_Publication(events, changes, self._situation, state))
         if self._creating_alerts is None or self._creating_alerts.done():
             self._creating_alerts = asyncio.create_task(self._create_alerts())
 
     async def _create_alerts(self) -> None:
         """Creates the alerts of each publication, in order. Uses a thread, because many addresses may fail at once."""
         while self._without_alerts:
-            events, changes, situation = self._without_alerts[0]
+            events, changes, situation, state = self._without_alerts[0]
+            record = partial(self._incidents.advance, state, situation.config, events.at)
+            await self._record_incidents(record, len(situation.config.documents))
             alerts = await self._alerts_for(changes, situation, events.at)
             self._without_alerts.popleft()
             self._send(PendingEvents(events.at, events.statuses, alerts, events.switches))
@@ -161,6 +207,7 @@ class EventLog:
         async with self._using_gate:
             if not changes and (self._gate.is_empty or not situation.config.documents):
                 return []
+            situation = replace(situation, news=IncidentNews(self._incidents.tracker, now))
             alerts = await asyncio.to_thread(alerts_for, changes, situation, self._gate, now)
             self._note_flapping(self._gate.flapping_addresses)
             if self._gate_timer:
@@ -231,6 +278,8 @@ class EventLog:
             delivered.append(self._delivered.popleft())
         entries, statuses = await in_background(entries_of, events, logged)
         entries += self._delivery_entries(delivered)
+        incident_entries = dict(islice(self._incident_entries.items(), ROWS_AT_ONCE))
+        entries += incident_entries.values()
         try:
             numbers = await store.record(entries) if entries else ()
         except StoreUnreadable as error:
@@ -239,6 +288,9 @@ class EventLog:
             self._problems.report(LOG_NOT_WRITABLE, Reason("log_not_writable", error=str(error)))
             return False
         logged |= statuses
+        for subject, entry in incident_entries.items():
+            if self._incident_entries[subject] is entry:
+                del self._incident_entries[subject]
         self._remember_numbers(chain.from_iterable(publication.alerts for publication in events), numbers)
         if entries:
             self._problems.clear(LOG_NOT_WRITABLE)

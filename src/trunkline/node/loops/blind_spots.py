@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import math
-from collections.abc import Callable, Collection, Hashable, Sequence
+from collections.abc import Callable, Collection, Hashable, Mapping, Sequence
 
 from trunkline.documents.config import Config
 from trunkline.documents.failover_time import detection_time
@@ -66,7 +66,7 @@ class BlindSpotWatch(Loop):
     """Watches for servers whose failure would go unnoticed.
 
     `location` is the name of this node. `has_local_fault` says whether another problem explains why this node cannot
-    check.
+    check. Each step calls `on_silent` with the locations that send no reports, and when each was last heard.
     """
 
     name = "blind_spots"
@@ -74,9 +74,15 @@ class BlindSpotWatch(Loop):
     max_cpu_share = WATCH_CPU_SHARE
 
     def __init__(
-        self, health: HealthState, config: Callable[[], Config], location: str, has_local_fault: Callable[[], bool]
+        self,
+        health: HealthState,
+        config: Callable[[], Config],
+        location: str,
+        has_local_fault: Callable[[], bool],
+        on_silent: Callable[[Mapping[str, float], float], None] = lambda last_contacts, now: None,
     ) -> None:
         super().__init__()
+        self._on_silent = on_silent
         self._health = health
         self._config = config
         self._location = location
@@ -92,6 +98,7 @@ class BlindSpotWatch(Loop):
         config = self._config()
         spots = await off_loop(lambda: find_blind_spots(expected, reports, config, now.wall), len(expected))
         self._durations.begin_step(now.monotonic)
+        self._on_silent({name: self._health.last_contact.get(name, 0.0) for name in spots.silent}, now.wall)
 
         unable = []
         without_reports = []

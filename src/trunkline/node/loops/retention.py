@@ -4,7 +4,7 @@ oldest entries."""
 from __future__ import annotations
 
 from trunkline.node.loops.loop import Now, Outcome, StoreLoop
-from trunkline.store.contract import ALERT, DELIVERY, MOMENT, STATUS, SWITCH, TABLE
+from trunkline.store.contract import ALERT, DELIVERY, INCIDENT, MOMENT, STATUS, SWITCH, TABLE
 
 DAY = 86_400.0
 
@@ -25,6 +25,7 @@ class Retention(StoreLoop):
             DELIVERY: retention.alert_days,
             SWITCH: retention.switch_days,
             MOMENT: retention.switch_days,
+            INCIDENT: retention.switch_days,
             STATUS: retention.switch_days,
             TABLE: retention.history_days,
         }

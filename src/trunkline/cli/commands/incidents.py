@@ -1,0 +1,105 @@
+"""The command `trunkline log incidents`: who had no service, and for how long."""
+
+from __future__ import annotations
+
+import math
+from collections.abc import Callable, Sequence
+from enum import StrEnum
+from functools import partial
+from typing import TYPE_CHECKING, Annotated, Any
+
+import typer
+from rich.text import Text
+
+from trunkline.cli import output
+from trunkline.cli.options import Limit, Since, Until, read_period
+from trunkline.cli.session import Session
+from trunkline.reasons.chinese import chinese_language
+from trunkline.reasons.durations import duration
+from trunkline.reasons.reason import ENGLISH, Language
+
+if TYPE_CHECKING:
+    from trunkline.results.incidents import LoggedIncident, NameAvailability
+
+
+class LanguageChoice(StrEnum):
+    """The languages of a report."""
+
+    EN = "en"
+    ZH = "zh"
+
+
+def incidents(
+    session: Session,
+    id: Annotated[str | None, typer.Argument(help="Print the report about this incident.")] = None,
+    name: Annotated[
+        str | None, typer.Option("--name", help="Only of this access domain, and with its availability.")
+    ] = None,
+    since: Since = None,
+    until: Until = None,
+    limit: Limit = 40,
+    language: Annotated[LanguageChoice, typer.Option("--language", help="Language of the report.")] = LanguageChoice.EN,
+) -> None:
+    """Show who had no service because of a failure, and for how long, newest first.
+
+    For example: trunkline log incidents --since 7d --name www.example.com
+    """
+    from trunkline.client.incident_report import report_of  # slow to import
+
+    client = session.client
+    write = _language(language)
+    if id is not None:
+        incident = client.logged_incident(id)
+        session.print(incident, write(report_of(incident)).split("\n"))
+        return
+    availability = client.availability(name) if name else None
+    normal_name = availability.name if availability else None
+    listed = client.logged_incidents(name=normal_name, limit=limit, **read_period(since, until))
+    if availability:
+        session.print({"availability": availability, "incidents": listed}, _render(listed, write, availability))
+    else:
+        session.print(listed, _render(listed, write))
+
+
+def _language(code: LanguageChoice) -> Language:
+    """Writes reasons with the names of lines, and with this machine's time zone."""
+    from trunkline.documents.line_names import name_of_line  # slow to import
+
+    line_name = partial(name_of_line, in_chinese=code is LanguageChoice.ZH)
+    formatters: dict[str, Callable[[Any], str]] = {**ENGLISH.shown, "at": output.format_time, "lines": line_name}
+    return chinese_language(formatters) if code is LanguageChoice.ZH else Language(ENGLISH.templates, formatters)
+
+
+def _render(
+    listed: Sequence[LoggedIncident], write: Language, availability: NameAvailability | None = None
+) -> output.Output:
+    if availability:
+        yield from _render_availability(availability)
+    if not listed:
+        yield "no incidents"
+        return
+    rows = output.table("id", output.time_column("began"), "incident", "cause", "ended")
+    rows.columns[0].no_wrap = True
+    for incident in listed:
+        causes = [cause.name for cause in incident.causes]
+        ended = output.time_cell(incident.ended.high) if incident.ended else Text("not yet", "red")
+        more = incident.cause_count - len(causes[:3])
+        cause_text = ", ".join(causes[:3]) + (f" and {more:,} more" if more else "")
+        rows.add_row(
+            incident.id, output.time_cell(incident.began.high), write(incident.summary_reason), cause_text, ended
+        )
+    yield rows
+    yield Text(f"  for a report: trunkline log incidents {listed[0].id}", "dim")
+
+
+def _render_availability(availability: NameAvailability) -> output.Output:
+    from trunkline.client.incident_report import length_of, percent_text  # slow to import
+
+    yield f"{availability.name} since {output.format_time(availability.since)}"
+    rows = output.table("line", "available at least", "without service")
+    for line in availability.lines:
+        rows.add_row(line.line, percent_text(line.percent.low), str(length_of(line.seconds)))
+    yield rows
+    if unknown_seconds := math.ceil(availability.unknown_seconds):
+        yield f"unknown for up to {duration(unknown_seconds)}, in which this node was not running"
+    yield ""

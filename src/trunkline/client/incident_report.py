@@ -1,0 +1,83 @@
+"""The report about an incident, as sentences that the command line and the console write in the user's language."""
+
+from __future__ import annotations
+
+import math
+from collections.abc import Iterator
+
+from trunkline.reasons.durations import duration
+from trunkline.reasons.reason import Reason
+from trunkline.results.incidents import Bounds, LoggedIncident, Timeline
+
+
+def report_of(incident: LoggedIncident) -> Reason:
+    """The whole report, with one fact in each line."""
+    more_names = incident.name_count - len(incident.names)
+    sentences = (
+        Reason("report_title", id=incident.id, summary=incident.summary_reason),
+        Reason("report_names", names=tuple(incident.names), more=more_names or None),
+        *(Reason("report_users", users=users_of(line), length=length_of(line.seconds)) for line in incident.timelines),
+        *causes_of(incident),
+        *course_of(incident),
+        Reason("report_method"),
+    )
+    return Reason("message", sentences=sentences)
+
+
+def causes_of(incident: LoggedIncident) -> Iterator[Reason]:
+    """A sentence for each cause."""
+    for cause in incident.causes:
+        kind = cause.kind.replace("_", " ")
+        yield Reason("report_cause", kind=kind, name=cause.name, cause=cause.reason, beside=tuple(cause.beside) or None)
+    if more := incident.cause_count - len(incident.causes):
+        yield Reason("report_more_causes", count=more)
+
+
+def course_of(incident: LoggedIncident) -> Iterator[Reason]:
+    """The times of an incident from its beginning to its end, and then the periods without reports."""
+    yield Reason("report_began", time=_time_of(incident.began))
+    if incident.began.low < incident.began.high:  # otherwise an operator's change has caused it
+        yield Reason("report_first_check", at=math.ceil(incident.began.high))
+        yield Reason("report_detected", at=math.ceil(incident.detected))
+    if incident.answer_changed:
+        yield Reason("report_answer_changed", at=math.ceil(incident.answer_changed))
+    ended = Reason("report_ended", time=_time_of(incident.ended)) if incident.ended else Reason("report_not_ended")
+    expired = incident.caches_expired
+    is_over_before_expiry = incident.ended is not None and incident.ended.high < (expired or 0)
+    expiry = [Reason("report_caches_expired", at=math.ceil(expired))] if expired else []
+    yield from (ended, *expiry) if is_over_before_expiry else (*expiry, ended)
+    for gap in incident.gaps:
+        times = {"first": _at(gap.since), "last": _at(gap.until) if gap.until else None}
+        yield Reason("report_gap", location=gap.location, **times) if gap.location else Reason("report_stop", **times)
+
+
+def users_of(timeline: Timeline) -> Reason:
+    """Whose timeline this is."""
+    is_partial = all(period.is_partial for period in timeline.periods)
+    if timeline.line == "any":
+        return Reason("some_users" if is_partial else "all_users")
+    if timeline.line == "default":
+        return Reason("some_other_users" if is_partial else "other_users")
+    return Reason("some_users_on" if is_partial else "users_on", lines=(timeline.line,))
+
+
+def length_of(seconds: Bounds) -> Reason:
+    """Such as "3 s to 12 s". The bounds are rounded outwards."""
+    least = duration(math.floor(seconds.low))
+    most = duration(math.ceil(seconds.high))
+    return most if least == most else Reason("between_lengths", least=least, most=most)
+
+
+def percent_text(percent: float) -> str:
+    """An availability, rounded down so that only a name without any interruption has 100 %."""
+    return "100 %" if percent >= 100 else f"{math.floor(percent * 1000) / 1000:.3f} %"
+
+
+def _time_of(bounds: Bounds) -> Reason:
+    if bounds.low == bounds.high:
+        return _at(bounds.low)
+    return Reason("between_times", first=_at(bounds.low), last=_at(math.ceil(bounds.high)))
+
+
+def _at(time: float) -> Reason:
+    return Reason("at_time", at=time)

@@ -1,0 +1,1 @@
+"""Who had no service because of a failure, and for how long. `tracker.py` follows the states of the engine."""

@@ -1,0 +1,176 @@
+"""Finds the users whose answers have a failing server, or no working one."""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
+from typing import NamedTuple
+
+from trunkline.documents.access_domain import AccessDomain
+from trunkline.documents.config import Config, Key
+from trunkline.documents.line_names import lines_in
+from trunkline.health.by_line import category_of, main_lines
+from trunkline.health.status import Health, Status
+from trunkline.impact.analyses import outages_of
+from trunkline.impact.incidents import ANY, keys_by_choices, widest_lines
+from trunkline.impact.outages import names_of
+from trunkline.lines.catalogue import DEFAULT, Category, chain
+from trunkline.results.incidents import Level
+from trunkline.snapshot.state import EngineState
+from trunkline.snapshot.views import View, view_of
+from trunkline.steering.choice import Choice, ChosenAddress
+from trunkline.steering.choose import configured_lines
+
+Statuses = Mapping[str, Status]
+"""The status of addresses by name."""
+
+
+class Audience(NamedTuple):
+    """The users on a line, and why they have no service; see `results.incidents.Period`."""
+
+    level: Level
+    line: str
+    is_partial: bool = False
+
+
+class Exposure(NamedTuple):
+    """Users have no service from these names. Caches may keep their answers for `ttl` seconds."""
+
+    audience: Audience
+    names: frozenset[str]
+    causes: frozenset[Key]
+    ttl: int
+
+
+def failing_addresses(state: EngineState) -> dict[str, Status]:
+    """The addresses in use that the checks find down, at least for one line, record type or IP address."""
+    statuses = state.current.addresses.items()
+    failing = {name: status for name, status in statuses if status.health is not Health.OK and _fails(status)}
+    return {name: status for name, status in failing.items() if _is_in_use(name, state.config)}
+
+
+def is_worse(before: Status | None, now: Status) -> bool:
+    """Whether an address that fails now has begun to fail, or fails for further lines or IP addresses."""
+    if before is now:
+        return False
+    if before is None or not _fails(before):
+        return True
+    if dict(now.down_ips).keys() - dict(before.down_ips).keys():
+        return True
+    codes = {DEFAULT, *(code for code, _ in (*before.lines, *now.lines))}
+    clients = [chain(*lines_in(code)) for code in codes]
+    return any(_is_down(now, client) and not _is_down(before, client) for client in clients)
+
+
+def caught_users(before: EngineState, failed: Statuses) -> list[Exposure]:
+    """The users who were given one of these addresses until its failure became known."""
+    return _given_failing(before, "failover", failed, known=before.current.addresses)
+
+
+def unserved_users(state: EngineState, failing: Statuses) -> list[Exposure]:
+    """The users who have no service although the node knows of the failures."""
+    used = state.availability.addresses
+    held = state.held.statuses if state.held else {}
+    kept = {name: status for name, status in failing.items() if name in held or _is_kept_by_operator(used.get(name))}
+    return [*_without_server(state), *_given_failing(state, "failing", kept, known={})]
+
+
+def _fails(status: Status) -> bool:
+    return status.health is Health.EXCEPTIONAL or bool(status.down_lines or status.down_ips or status.types)
+
+
+def _is_in_use(address: str, config: Config) -> bool:
+    pools = config.pools_of_address.get(address, ())
+    return config.addresses[address].enabled and any(pool in config.domains_of_pool for pool in pools)
+
+
+def _is_down(status: Status, client: Sequence[str]) -> bool:
+    return status.on(client).health is Health.EXCEPTIONAL
+
+
+def _is_kept_by_operator(status: Status | None) -> bool:
+    statuses = [status, *(on_line for _, on_line in status.lines)] if status else []
+    return any(one.available and one.health is Health.EXCEPTIONAL for one in statuses)
+
+
+def _without_server(state: EngineState) -> Iterator[Exposure]:
+    config = state.config
+    for outage in outages_of(state):
+        causes = frozenset(outage.causes)
+        if outage.keys:
+            yield _exposure(Audience("down", ANY), outage.keys, causes, config)
+        if outage.partial_keys:
+            for line in {*main_lines(sorted(outage.lines)), *(outage.lines & {DEFAULT})}:
+                yield _exposure(Audience("down", line), outage.partial_keys, causes, config)
+
+
+def _exposure(audience: Audience, keys: Collection[str], causes: frozenset[Key], config: Config) -> Exposure:
+    ttl = max(config.access_domains[key].ttl for key in keys)
+    return Exposure(audience, frozenset(names_of(keys)), causes, ttl)
+
+
+def _given_failing(state: EngineState, level: Level, failing: Statuses, known: Statuses) -> list[Exposure]:
+    """The users whose answers have an address that is `failing` for them, but not according to `known`."""
+    config = state.config
+    pools = {pool for name in failing for pool in config.pools_of_address.get(name, ())}
+    keys_by_effect: defaultdict[tuple[str, Audience], list[str]] = defaultdict(list)
+    for keys in keys_by_choices(state.compiled, pools):
+        domain = config.access_domains[keys[0]]
+        choices = state.compiled.choices[domain.key].values()
+        for name in {address.name for choice in choices for address in _addresses(choice) if address.name in failing}:
+            for line, is_partial in _lines_that_get(name, failing[name], known.get(name), domain, state):
+                keys_by_effect[name, Audience(level, line, is_partial)] += keys
+    return [
+        _exposure(audience, keys, frozenset({("address", name)}), config)
+        for (name, audience), keys in keys_by_effect.items()
+    ]
+
+
+def _lines_that_get(
+    name: str, status: Status, known: Status | None, domain: AccessDomain, state: EngineState
+) -> Iterator[tuple[str, bool]]:
+    """The lines whose users get an address that fails for them, each with whether only a part of their answers do."""
+    choices = state.compiled.choices[domain.key]
+    configured = configured_lines(domain, state.config)
+    deciding = frozenset(line for view in choices for line in view)
+    clients = state.compiler.views(configured | _main_lines_of(status, known)).distinct
+    is_whole_by_client: dict[View, bool] = {}
+    for client in clients:
+        if choice := choices.get(view_of(client, deciding)):
+            addresses = [address for address in _addresses(choice) if address.name == name]
+            failed = _failed_records(addresses, status, domain.type, client)
+            if failed - _failed_records(addresses, known, domain.type, client):
+                is_whole_by_client[client] = failed.issuperset(choice.endpoints)
+    if len(is_whole_by_client) == len(clients):
+        yield ANY, not all(is_whole_by_client.values())
+        return
+    for line in widest_lines(_line_of(client, configured) for client in is_whole_by_client):
+        on_line = [client for client in clients if line == _line_of(client, configured) or DEFAULT != line in client]
+        yield line, not all(is_whole_by_client.get(client) for client in on_line)
+
+
+def _addresses(choice: Choice) -> Iterator[ChosenAddress]:
+    return (address for pool in choice.pools for address in pool.addresses)
+
+
+def _main_lines_of(*statuses: Status | None) -> frozenset[str]:
+    """The lines by which these statuses differ. Regions are left out beside a carrier, whose location they repeat."""
+    present = [status for status in statuses if status]
+    with_ips = [*present, *(of_ip for status in present for _, of_ip in status.down_ips)]
+    codes = {code for status in with_ips for code, _ in status.lines} - {DEFAULT}
+    return frozenset(line for code in main_lines(sorted(codes)) for line in lines_in(code))
+
+
+def _line_of(client: View, configured: Collection[str]) -> str:
+    """The line under which a client is reported. A region counts only if the name is steered by it."""
+    return next((line for line in client if line in configured or category_of(line) < Category.REGION), DEFAULT)
+
+
+def _failed_records(addresses: Iterable[ChosenAddress], status: Status | None, type_: str, client: View) -> set[str]:
+    """The records of these addresses that fail for the client."""
+    if status is None:
+        return set()
+    records = {record for address in addresses for record in address.answered}
+    if _is_down(status.of_type(type_), client):
+        return records
+    return records & {ip for ip, of_ip in status.down_ips if _is_down(of_ip, client)}

@@ -1,0 +1,125 @@
+"""What is recorded about one failure of an address, a pool or an access domain. An incident consists of failures.
+
+All times are in seconds since the epoch.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterable
+from dataclasses import dataclass
+from typing import NamedTuple
+
+from trunkline.documents.config import Config, Key
+from trunkline.documents.failover_time import JITTER, monitor_detection_time
+from trunkline.documents.monitors.monitor import Monitor
+from trunkline.health.lost_locations import DELIVERY_TIME
+from trunkline.health.observation import Report
+from trunkline.impact.history.exposure import Audience
+from trunkline.reasons.reason import Reason
+from trunkline.results.checks import TaskState
+from trunkline.results.incidents import Bounds, ReportGap
+
+CACHE_ROUNDING = 1.0
+"""Seconds by which a resolver may keep an answer beyond its TTL, because it counts in whole seconds."""
+
+
+@dataclass(frozen=True, slots=True)
+class Interruption:
+    """A period in which some users had no service from these names.
+
+    `cleared` is when this node began to give them a working server. It and `ended` are None until then.
+    """
+
+    audience: Audience
+    names: frozenset[str]
+    ttl: int
+    began: Bounds
+    cleared: float | None = None
+    ended: Bounds | None = None
+
+    def end(self, earliest: float, cleared: float, names: frozenset[str] | None = None) -> Interruption:
+        """The period after its end, for all its names or the given ones.
+
+        Other nodes may change their answers a little earlier or later, and caches keep the last one.
+        """
+        low = max(self.began.high, earliest - DELIVERY_TIME)
+        high = cleared + DELIVERY_TIME + self.ttl + CACHE_ROUNDING
+        return Interruption(self.audience, names or self.names, self.ttl, self.began, cleared, Bounds(low, high))
+
+
+FailureId = tuple[Key, float]
+"""The cause of a failure, and the time of its detection."""
+
+
+@dataclass(frozen=True, slots=True)
+class Failure:
+    """One failure of `cause`, with what it meant for users. `ended` is None while it lasts.
+
+    `beside` names a few other causes, without which the users would have had a working server.
+    """
+
+    incident: str
+    cause: Key
+    reason: Reason
+    began: Bounds
+    detected: float
+    interruptions: tuple[Interruption, ...] = ()
+    beside: tuple[str, ...] = ()
+    ended: Bounds | None = None
+
+    @property
+    def id(self) -> FailureId:
+        return self.cause, self.detected
+
+
+class _Finding(NamedTuple):
+    report: Report
+    monitor: Monitor
+
+
+def failure_time(reports: Iterable[Report], gaps: Iterable[ReportGap], config: Config, now: float) -> Bounds:
+    """When the failure began that the reports on an address show.
+
+    It had begun by the first failed check, and after the last one that would have found it earlier. If the reporting
+    location or this node was silent just before, it may have begun at any time in that gap.
+    """
+    failed = (report for report in reports if report.state is TaskState.ALERT)
+    findings = [
+        _Finding(one, config.monitors[one.task.monitor]) for one in failed if one.task.monitor in config.monitors
+    ]
+    if not findings:
+        return Bounds(now, now)
+    newest = max(report.since for report, _ in findings)
+    # A location that has found the address down for much longer has seen another failure.
+    findings = [one for one in findings if newest - one.report.since <= 2 * _detection_time(one)]
+    high = min(now, *map(_first_failed_check, findings))
+    low = min(high, *(one.report.since - _detection_time(one) for one in findings))
+    locations = {"", *(report.place for report, _ in findings)}
+    before = [gap.since for gap in gaps if gap.location in locations and gap.since < low <= (gap.until or now)]
+    return Bounds(min(before, default=low), high)
+
+
+def recovery_time(cause: Key, config: Config) -> float:
+    """The seconds that the checks may need to find an address up again."""
+    kind, name = cause
+    address = config.addresses.get(name) if kind == "address" else None
+    monitors = [config.monitors[reference.monitor] for reference in address.monitors] if address else []
+    return max(map(_recovery_time, monitors), default=0.0)
+
+
+def _detection_time(finding: _Finding) -> float:
+    monitor = finding.monitor
+    older_agents = frozenset() if finding.report.retries else {finding.report.place}
+    return monitor_detection_time(monitor, older_agents)
+
+
+def _first_failed_check(finding: _Finding) -> float:
+    """The latest time at which the first of the failed checks can have run."""
+    report, monitor = finding
+    pause = monitor.retry_interval if report.retries and monitor.retry_interval else (1 - JITTER) * monitor.interval
+    return report.since - (monitor.evaluation_count - 1) * pause
+
+
+def _recovery_time(monitor: Monitor) -> float:
+    delay = monitor.fail_back_delay + monitor.interval if monitor.fail_back_delay else 0.0
+    return (monitor.recovery_count + JITTER) * monitor.interval + monitor.timeout + delay

@@ -1,0 +1,89 @@
+"""What an alert says about users: who is affected when addresses fail, and for how long when they recover."""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from collections.abc import Collection, Iterable, Sequence
+from dataclasses import dataclass
+from functools import cache, cached_property
+
+from trunkline.documents.config import Key
+from trunkline.impact.history.exposure import Exposure
+from trunkline.impact.history.failures import Failure, Interruption
+from trunkline.impact.history.summary import about_names, incident_of, outage_spans, users_in_words
+from trunkline.impact.history.tracker import IncidentTracker
+from trunkline.reasons.durations import duration
+from trunkline.reasons.reason import Reason
+from trunkline.results.incidents import LoggedIncident
+
+
+@dataclass(frozen=True, slots=True)
+class UserNews:
+    """`headline` leads the title of an alert. `lasted` is how long the failure has lasted, once it is over."""
+
+    incident: LoggedIncident
+    headline: Reason | None = None
+    lasted: Reason | None = None
+
+
+class IncidentNews:
+    """Reads a tracker for the alerts of one moment. What they have in common is computed once."""
+
+    def __init__(self, tracker: IncidentTracker, now: float) -> None:
+        self._tracker = tracker
+        self._now = now
+        self._incident = cache(self._find_incident)
+        self._last_outage_seconds = cache(self._find_last_outage_seconds)
+        self._incident_of_causes = cache(lambda causes: self._newest_incident(self._last_failures(causes)))
+
+    def of_failure(self, addresses: Collection[str]) -> UserNews | None:
+        """Who is affected by these failing addresses; None if no user is."""
+        causes = [("address", name) for name in addresses]
+        failures = [failure for failure in self._last_failures(causes) if not failure.ended]
+        unserved = [exposure for cause in causes for exposure in self._unserved.get(cause, ())]
+        down = [exposure for exposure in unserved if exposure.audience.level == "down"]
+        moved = [one for failure in failures for one in failure.interruptions if one.audience.level == "failover"]
+        incident = self._incident_of_causes(down[0].causes) if down else self._newest_incident(failures)
+        affected: Sequence[Exposure | Interruption] = down or unserved or moved
+        if not (incident and affected):
+            return None
+        code = "down_for_users" if down else "users_get_failing_server" if unserved else "users_are_moved"
+        users = users_in_words(one.audience for one in affected)
+        return UserNews(incident, about_names(code, [one.names for one in affected], users=users))
+
+    def of_recovery(self, addresses: Collection[str], since: float) -> UserNews | None:
+        """What has ended after `since` with the recovery of these addresses; None if no user was affected."""
+        causes = [("address", name) for name in addresses]
+        returns = [back for cause in causes if (back := self._tracker.returns.get(cause)) and back.at > since]
+        if returns and (incident := self._incident(returns[0].incident)):
+            length = duration(self._last_outage_seconds(incident.id))
+            return UserNews(incident, about_names("back_after", [back.names for back in returns], length=length))
+        failures = [one for one in self._last_failures(causes) if not one.ended or one.ended.high > since]
+        incident = self._newest_incident(failures)
+        if incident is None:
+            return None
+        lengths = [failure.ended.high - failure.began.high for failure in failures if failure.ended]
+        is_one_failure = incident.failures == 1 and len(failures) == len(lengths) == 1
+        return UserNews(incident, lasted=duration(lengths[0]) if is_one_failure else None)
+
+    @cached_property
+    def _unserved(self) -> dict[Key, list[Exposure]]:
+        by_cause: defaultdict[Key, list[Exposure]] = defaultdict(list)
+        for exposure in self._tracker.unserved:
+            for cause in exposure.causes:
+                by_cause[cause].append(exposure)
+        return by_cause
+
+    def _last_failures(self, causes: Iterable[Key]) -> list[Failure]:
+        return [failure for failure in map(self._tracker.last_failure, causes) if failure]
+
+    def _newest_incident(self, failures: Sequence[Failure]) -> LoggedIncident | None:
+        return self._incident(max(failures, key=lambda failure: failure.detected).incident) if failures else None
+
+    def _find_incident(self, id: str) -> LoggedIncident | None:
+        return incident_of(self._tracker.failures_of(id), (), self._now)
+
+    def _find_last_outage_seconds(self, incident: str) -> float:
+        interruptions = (one for failure in self._tracker.failures_of(incident) for one in failure.interruptions)
+        spans = outage_spans(interruptions, self._now)
+        return sum(end - start for start, end in spans[-1:])

@@ -1,0 +1,21 @@
+"""Durations in words."""
+
+from __future__ import annotations
+
+from trunkline.reasons.reason import Reason
+
+MINUTE = 60
+HOUR = 3600
+DAY = 86_400
+
+
+def duration(seconds: float) -> Reason:
+    """A duration in at most two units: 76 s, 12 min 5 s, 3 h 10 min, 2 d 4 h."""
+    whole = max(0, round(seconds))
+    if whole < 2 * MINUTE:
+        return Reason("in_seconds", seconds=whole)
+    if whole < HOUR:
+        return Reason("in_minutes", minutes=whole // MINUTE, seconds=whole % MINUTE or None)
+    if whole < DAY:
+        return Reason("in_hours", hours=whole // HOUR, minutes=whole % HOUR // MINUTE or None)
+    return Reason("in_days", days=whole // DAY, hours=whole % DAY // HOUR or None)

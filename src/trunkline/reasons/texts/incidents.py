@@ -1,0 +1,72 @@
+"""Incidents: who had no service, and for how long."""
+
+from trunkline.reasons.texts import Text
+
+TEXTS = {
+    "in_seconds": Text("{seconds} s", "{seconds} 秒"),
+    "in_minutes": Text("{minutes} min[ {seconds} s]", "{minutes} 分钟[ {seconds} 秒]"),
+    "in_hours": Text("{hours} h[ {minutes} min]", "{hours} 小时[ {minutes} 分钟]"),
+    "in_days": Text("{days} d[ {hours} h]", "{days} 天[ {hours} 小时]"),
+    "name_and_more": Text("{name} and {count:more name|more names}", "{name} 及另外 {count} 个域名"),
+    "all_users": Text("all users", "所有用户"),
+    "some_users": Text("some users", "部分用户"),
+    "other_users": Text("users on other lines", "其他线路的用户"),
+    "some_other_users": Text("some users on other lines", "其他线路的部分用户"),
+    "users_on": Text("users on {lines:, }[ and {others}]", "{lines:、}用户[及{others}]"),
+    "some_users_on": Text("some users on {lines:, }[ and {others}]", "部分{lines:、}用户[及{others}]"),
+    "others": Text("other lines", "其他线路的用户"),
+    "some_others": Text("some others", "部分其他用户"),
+    "down_for_users": Text("[{name} is][{names} are] down for {users}", "[{name}][{names}] 对{users}不可用"),
+    "was_down": Text(
+        "[{name} was][{names} were] down for {length}, for {users}",
+        "[{name}][{names}] 曾对{users}不可用，历时 {length}",
+    ),
+    "back_after": Text("[{name} is][{names} are] back after {length}", "[{name}][{names}] 已恢复，中断 {length}"),
+    "users_get_failing_server": Text(
+        "[{name}][{names}]: {users} get a failing server",
+        "[{name}][{names}]：{users}仍解析到异常的服务器",
+    ),
+    "users_are_moved": Text("[{name}][{names}]: {users} are moved", "[{name}][{names}]：{users}已切换"),
+    "had_no_service": Text(
+        "[{name}][{names}]: {users} had no service for up to {length}",
+        "[{name}][{names}]：{users}的服务中断不超过 {length}",
+    ),
+    "in_failures": Text("{summary}, in {count} failures", "{summary}，共故障 {count} 次"),
+    "users_first": Text("{headline} ({title})", "{headline}（{title}）"),
+    "recovered_after": Text("{title} after {length}", "{title}，历时 {length}"),
+    "no_such_incident": Text(
+        "this node has no record of the incident {id} | ask a node that was running at that time, or list the "
+        "incidents with `trunkline log incidents`",
+        "本节点没有故障事件 {id} 的记录 | 请查询当时在运行的节点，或用 `trunkline log incidents` 列出故障事件",
+    ),
+    "at_time": Text("{at}", "{at}"),
+    "between_times": Text("between {first} and {last}", "{first} 至 {last} 之间"),
+    "between_lengths": Text("{least} to {most}", "{least}至 {most}"),
+    "report_title": Text("Incident {id}: {summary}", "故障事件 {id}：{summary}"),
+    "report_names": Text("Names: {names:, }[ and {more:,} more]", "域名：{names:、}[ 及另外 {more:,} 个]"),
+    "report_cause": Text(
+        "Cause: {kind} {name}: {cause}[; out of service already: {beside:, }]",
+        "原因：{kind} {name}：{cause}[；此前已不可用：{beside:、}]",
+    ),
+    "report_more_causes": Text("Further causes: {count:,}", "其他原因：{count:,} 个"),
+    "report_began": Text("Began: {time}", "开始：{time}"),
+    "report_first_check": Text("First failed check: by {at}", "首次检查失败：不晚于 {at}"),
+    "report_detected": Text("Detected: {at}", "发现：{at}"),
+    "report_answer_changed": Text("Answer changed: {at}", "解析切换：{at}"),
+    "report_caches_expired": Text("Expiry from caches: by {at}", "缓存过期：不晚于 {at}"),
+    "report_ended": Text("Ended: {time}", "结束：{time}"),
+    "report_not_ended": Text("Not ended: a cause still lasts", "尚未结束：故障原因仍然存在"),
+    "report_users": Text("Without service, {users}: {length}", "服务中断，{users}：{length}"),
+    "report_gap": Text(
+        "No reports from {location} from {first}[ until {last}]",
+        "自 {first} 起[至 {last}]未收到 {location} 的检查结果",
+    ),
+    "report_stop": Text(
+        "This node may not have been running from {first}[ until {last}]",
+        "自 {first} 起[至 {last}]本节点可能未在运行",
+    ),
+    "report_method": Text(
+        "The bounds follow from the health checks and the TTL. Resolvers that keep answers for longer are not covered",
+        "上下限根据健康检查和 TTL 推算，不包括缓存时间超过 TTL 的解析器",
+    ),
+}

@@ -1,0 +1,133 @@
+"""Past and present incidents, and the availability of a name, as the API returns them.
+
+All times are in seconds since the epoch.
+"""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+from typing import Literal
+
+from trunkline.reasons.reason import Reason
+
+Level = Literal["down", "failing", "failover"]
+
+LEVELS: tuple[Level, ...] = ("down", "failing", "failover")
+"""From the worst to the mildest."""
+
+
+@dataclass(frozen=True)
+class Bounds:
+    """A time or a number that the node cannot know exactly. It is between `low` and `high`."""
+
+    low: float
+    high: float
+
+
+@dataclass(frozen=True)
+class Period:
+    """A time in which users had no service. `ended` is null while it lasts. `level` says why:
+
+    down      the name had no working server for them
+    failing   answers kept a failing server, because of the brake or an operator
+    failover  they got a failing server until the answer had changed, and had expired from caches
+
+    `is_partial` says that it concerned only some of the users on the line, or some of the servers in their answers.
+    """
+
+    level: Level
+    is_partial: bool
+    began: Bounds
+    ended: Bounds | None
+
+
+@dataclass(frozen=True)
+class Timeline:
+    """For how many seconds the users on a line had no service, and the last of these periods.
+
+    The line "any" stands for all users, and "default" for those on no other line.
+    """
+
+    line: str
+    seconds: Bounds
+    periods: tuple[Period, ...]
+
+
+@dataclass(frozen=True)
+class Cause:
+    """An address, a pool or an access domain that has failed. `beside` names a few that were out of service already."""
+
+    kind: str
+    name: str
+    because: str
+    reason: Reason
+    beside: tuple[str, ...] = ()
+
+
+@dataclass(frozen=True)
+class ReportGap:
+    """A period without reports from a location. An empty `location` is this node, which was not running."""
+
+    location: str
+    since: float
+    until: float | None
+
+
+@dataclass(frozen=True)
+class LoggedIncident:
+    """Failures that began together or kept recurring, and what they meant for users.
+
+    `id`              the time of the detection in UTC; other nodes find their own record of the incident by it
+    `level`           the worst level of its periods
+    `failures`        how often the same cause has failed
+    `began`           `high` is the first failed check
+    `answer_changed`  when users were first given another answer; null if they never were
+    `caches_expired`  when the last answer with a failing server expires; null while the node still gives one
+    `ended`           when the last cause was repaired; null while one lasts
+    `down_seconds`    how long names had no working server, from the first failed check to the detected recovery
+    `gaps`            the periods without reports within the incident
+
+    `names` and `causes` have the first few of `name_count` and `cause_count`.
+    """
+
+    id: str
+    level: Level
+    summary: str
+    summary_reason: Reason
+    names: tuple[str, ...]
+    name_count: int
+    causes: tuple[Cause, ...]
+    cause_count: int
+    failures: int
+    began: Bounds
+    detected: float
+    answer_changed: float | None
+    caches_expired: float | None
+    ended: Bounds | None
+    down_seconds: float
+    timelines: tuple[Timeline, ...]
+    gaps: tuple[ReportGap, ...]
+
+
+@dataclass(frozen=True)
+class LineAvailability:
+    """For how many seconds the users on a line had no service, and the percentage of the time in which they had."""
+
+    line: str
+    seconds: Bounds
+    percent: Bounds
+
+
+@dataclass(frozen=True)
+class NameAvailability:
+    """The availability of a name in the last 30 days, or since it or the node's record began.
+
+    `unknown_seconds` is how long this node was not running meanwhile. Incidents of that time are missing.
+    """
+
+    name: str
+    since: float
+    until: float
+    unknown_seconds: float
+    incidents: int
+    lines: tuple[LineAvailability, ...]
