@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import math
 import time
-from collections.abc import Callable, Collection, Iterable
+from collections.abc import Callable, Collection, Iterable, Sequence
 from concurrent.futures import Future
 from contextlib import suppress
 from dataclasses import dataclass, replace
@@ -23,7 +23,7 @@ from trunkline.console.console_state import (
 )
 from trunkline.errors import NotFound
 from trunkline.results.documents import HistoryEntry
-from trunkline.results.logs import LoggedMoment
+from trunkline.results.incidents import LoggedIncident
 from trunkline.results.status import StatusRows
 
 T = TypeVar("T")
@@ -36,16 +36,18 @@ MAX_CACHED_RESULTS = 200
 
 
 RATES_LIFETIME = 1.8
-"""Seconds for which query rates are reused."""
+"""Seconds for which query rates and incidents are reused."""
 
-MAX_ENTRIES = 12
-"""How many entries of each log are read."""
+MAX_WRITES = 8
+"""How many writes of the history are read."""
+
+MAX_INCIDENTS = 3
+"""How many incidents are read."""
+
+WEEK = 7 * 86_400
 
 MAX_CHANGES = 3
 """How many changed documents are read for each write in the history. The others are only counted."""
-
-LOG_DELAY = 0.3
-"""Seconds that the node may need to log a change after the change took effect in its answers."""
 
 
 class NodeReader:
@@ -180,45 +182,38 @@ class Meter:
 
 @dataclass(frozen=True, slots=True, eq=False)
 class RecentActivity:
-    """The latest changes of answers (`switches`, grouped by their moment) and the latest writes, each newest first.
+    """The latest writes, newest first.
 
     Instances are compared by identity, so that results computed from them can be cached.
     """
 
-    switches: tuple[LoggedMoment, ...] = ()
     writes: tuple[HistoryEntry, ...] = ()
 
 
 class RecentActivityReader:
-    """Reads the latest entries of the node's logs. `read` can be called from any thread."""
+    """Reads the latest writes and incidents. Its methods can be called from any thread, and raise TrunklineError."""
 
     def __init__(self, client: Client) -> None:
         self._client = client
         self._lock = Lock()
-        self._switches_read_for = -1.0
-        """The `read_at` of the state for which the log of changed answers was read completely; -1 if there is none."""
         self._revision = -1
         self._recent = RecentActivity()
+        self._incidents: Sequence[LoggedIncident] = ()
+        self._incidents_read_at = -math.inf
 
-    def read(self, read_at: float, revision: int) -> RecentActivity:
-        """The latest entries for the state that was read at `read_at`, with that revision of the documents.
-
-        A log is read only if its content can have changed. If nothing changed, the same object as before is returned.
-        Raises TrunklineError.
-        """
+    def read(self, revision: int) -> RecentActivity:
+        """The latest writes at that revision of the documents. It is the same object until the revision changes."""
         with self._lock:
-            is_log_complete = time.time() - read_at >= LOG_DELAY
-            has_earlier_result = self._revision >= 0
-            if has_earlier_result and not is_log_complete:
-                return self._recent
-            switches = self._recent.switches
-            writes = self._recent.writes
             if revision != self._revision:
-                writes = tuple(self._client.history(limit=MAX_ENTRIES, changes=MAX_CHANGES))
-            if read_at != self._switches_read_for:
-                switches = tuple(self._client.log(LoggedMoment, limit=MAX_ENTRIES))
-            self._revision = revision
-            self._switches_read_for = read_at if is_log_complete else -1.0
-            if (switches, writes) != (self._recent.switches, self._recent.writes):
-                self._recent = RecentActivity(switches, writes)
+                self._recent = RecentActivity(tuple(self._client.history(limit=MAX_WRITES, changes=MAX_CHANGES)))
+                self._revision = revision
             return self._recent
+
+    def incidents(self) -> Sequence[LoggedIncident]:
+        """The latest incidents of the last week."""
+        with self._lock:
+            if time.monotonic() - self._incidents_read_at >= RATES_LIFETIME:
+                with suppress(NotFound):  # older nodes record none
+                    self._incidents = self._client.logged_incidents(since=time.time() - WEEK, limit=MAX_INCIDENTS)
+                self._incidents_read_at = time.monotonic()
+            return self._incidents

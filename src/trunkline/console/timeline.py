@@ -181,7 +181,7 @@ def _as_flap(entry: Entry, alert: LoggedAlert) -> Entry:
     address = alert.key if alert.kind == "address" else next(iter(alert.follows), "")
     if alert.not_sent and alert.not_sent.code == "unsent_while_flapping":
         return replace(entry, flapping=address)
-    if alert.title_reason.code == "flapping":
+    if "flapping" in alert.title_reason.codes:
         return replace(entry, flapping=address, begins_flapping=alert.kind == "address")
     return entry
 

@@ -18,6 +18,7 @@ from trunkline.console.drafts.session import DraftSession, Update
 from trunkline.console.health import draw_checks
 from trunkline.console.hosts import draw_host_table, hosts_of
 from trunkline.console.i18n import Translator
+from trunkline.console.incidents.availability import AvailabilityPanel
 from trunkline.console.object_sections import draw_history
 from trunkline.console.page import Page, PageContext
 from trunkline.console.parts.formatting import OBJECT_PATHS, kind_name, object_path
@@ -39,6 +40,7 @@ async def build(ctx: PageContext) -> None:
     with ui.element("div").classes("canvas-page") as element:
         canvas = Canvas(ctx, element)
     draw_queries_of(ctx, f"{ctx.path['name']}/{ctx.path['type']}")
+    AvailabilityPanel(ctx, ctx.path["name"])
     edit.on_click(partial(canvas.forms.open, canvas.id))
     await canvas.session.start()
 

@@ -65,8 +65,10 @@ async def build(ctx: PageContext) -> None:
     draw_planned(ctx)
     with ui.element("div").classes("row between event-sections"):
         section_links(t("Kinds of events"), "/events?log=", {name: t(title) for name, title in SECTIONS.items()}, log)
-        if ctx.may_change("contact_group"):
-            ui.link(t("Alert contacts"), "/contacts")
+        with ui.element("div").classes("row"):
+            ui.link(t("Incidents"), "/incidents")
+            if ctx.may_change("contact_group"):
+                ui.link(t("Alert contacts"), "/contacts")
     await _Timeline(ctx, (log,) if log else OVERVIEW).follow()
 
 

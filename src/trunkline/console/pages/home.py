@@ -1,9 +1,9 @@
-"""The first page: what is wrong now, drafts, numbers, gaps, queries by line, and recent changes."""
+"""The first page: what is wrong now, incidents, drafts, numbers, gaps, queries by line, and recent changes."""
 
 from __future__ import annotations
 
 import time
-from collections.abc import Callable, Sequence
+from collections.abc import Callable
 from contextlib import suppress
 from functools import lru_cache
 from typing import NamedTuple
@@ -15,8 +15,8 @@ from trunkline.client import Client
 from trunkline.console.console_state import CACHED_STATES
 from trunkline.console.doctor_card import DoctorCard
 from trunkline.console.drafts.storage import draft_paths
-from trunkline.console.event_markup import changed_answers
 from trunkline.console.i18n import Translator
+from trunkline.console.incidents.listing import RecentIncidents
 from trunkline.console.page import Page, PageContext
 from trunkline.console.pages.objects import UNAVAILABLE
 from trunkline.console.parts import formatting
@@ -25,11 +25,10 @@ from trunkline.console.parts.refresh import RefreshTask
 from trunkline.console.parts.relative_time import ago
 from trunkline.console.parts.widgets import Text, panel, title_row
 from trunkline.console.problem_panel import ProblemPanel
-from trunkline.console.readers import MAX_ENTRIES, RecentActivity
+from trunkline.console.readers import RecentActivity
 from trunkline.console.series_panels import draw_queries_by_line
 from trunkline.errors import TrunklineError
 from trunkline.results.documents import HistoryEntry
-from trunkline.results.logs import LoggedMoment
 from trunkline.results.status import StatusCount
 from trunkline.results.traffic import rate_text
 
@@ -42,6 +41,7 @@ async def build(ctx: PageContext) -> None:
     if not (await ctx.feed.current_state()).has_domains:
         _draw_welcome(ctx)
     await ProblemPanel(ctx).follow(ctx)
+    await RecentIncidents(ctx).start()
     await _draw_drafts(ctx)
     figures = _Figures(ctx)
     await figures.follow(ctx)
@@ -53,7 +53,7 @@ async def build(ctx: PageContext) -> None:
     show_changes = _draw_changes(ctx)
 
     def read() -> tuple[float | None, RecentActivity]:
-        return ctx.feed.meter.read(), ctx.feed.recent.read(ctx.state.read_at, ctx.state.revision)
+        return ctx.feed.meter.read(), ctx.feed.recent.read(ctx.state.revision)
 
     async def update() -> None:
         rate, activity = await ctx.call(read)
@@ -140,7 +140,7 @@ def _figure(title: str, path: str = "") -> Text:
 
 
 def _draw_changes(ctx: PageContext) -> Callable[[RecentActivity], None]:
-    """Draws the latest changes of answers and of documents as one list. Returns the function that updates the list."""
+    """Draws the latest changes of documents. Returns the function that updates the list."""
     with ui.element("section").classes("panel"):
         with title_row(ctx.t("Recent changes")):
             ui.link(ctx.t("All events"), "/events")
@@ -167,23 +167,13 @@ class _Change(NamedTuple):
 @lru_cache(CACHED_STATES)
 def _recent_rows(t: Translator, activity: RecentActivity, now: int) -> tuple[Markup, ...]:
     """The rows of the list. `now` is in whole seconds, so pages that are updated in the same second share a result."""
-    changes = [*_switches(t, activity.switches), *(_write(t, write) for write in activity.writes)]
-    newest = sorted(changes, reverse=True)[:MAX_ENTRIES]
-    rows = tuple(_recent_row(t, change, now) for change in newest)
+    rows = tuple(_recent_row(t, _write(t, write), now) for write in activity.writes)
     return rows or (item(t("No events yet."), classes="quiet"),)
 
 
 def _recent_row(t: Translator, change: _Change, now: int) -> Markup:
     reason = span(change.reason, "quiet because", title=change.reason)
     return item(span(ago(t, change.at, now), "quiet"), html_tag("div", {}, change.text), reason)
-
-
-def _switches(t: Translator, moments: Sequence[LoggedMoment]) -> list[_Change]:
-    return [
-        _Change(moment.at, changed_answers(t, answers, moment), t.reason(answers.reason))
-        for moment in moments
-        for answers in moment.changes[:MAX_ENTRIES]
-    ]
 
 
 def _write(t: Translator, write: HistoryEntry) -> _Change:

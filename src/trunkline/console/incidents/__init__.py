@@ -1,0 +1,1 @@
+"""Incidents in the console: their list, their timelines, and the availability of a name."""

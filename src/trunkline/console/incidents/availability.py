@@ -1,0 +1,68 @@
+"""The panel with the availability of a name, for each line."""
+
+from __future__ import annotations
+
+import math
+from urllib.parse import quote
+
+from nicegui import ui
+
+from trunkline.client.incident_report import length_of, percent_text
+from trunkline.console.i18n import Translator
+from trunkline.console.page import PageContext
+from trunkline.console.parts.markup import Markup, MarkupElement, html_tag, join_markup
+from trunkline.console.parts.refresh import RefreshTask
+from trunkline.console.parts.widgets import title_row
+from trunkline.reasons.durations import duration
+from trunkline.results.incidents import LineAvailability, NameAvailability
+
+UPDATE_INTERVAL = 5.0
+"""Seconds between two reads."""
+
+METHOD = (
+    "Each second counts in which some users may have had a failing server: from the last good check until the answer "
+    "has expired from caches. Failures that no health check finds are not included."
+)
+
+
+class AvailabilityPanel(RefreshTask):
+    """The panel draws itself into the current element, and is filled after the page has been sent."""
+
+    def __init__(self, ctx: PageContext, name: str) -> None:
+        super().__init__(self._read)
+        self._ctx = ctx
+        self._name = name
+        with ui.element("section").classes("panel availability").set_visibility(False) as self._section:
+            with title_row(ctx.t("Availability over 30 days")):
+                self._link = ui.link("", f"/incidents?name={quote(name, safe='')}")
+            self._content = MarkupElement("div")
+        ctx.run_every(UPDATE_INTERVAL, self._read)
+
+    async def _read(self) -> None:
+        t = self._ctx.t
+        availability = await self._ctx.call(self._ctx.client.availability, self._name)
+        self._link.set_text(t("Incidents: {count}", count=availability.incidents))
+        self._content.show(_table(t, availability), _notes(t, availability))
+        self._section.set_visibility(True)
+
+
+def _table(t: Translator, availability: NameAvailability) -> Markup:
+    titles = (t("Line"), t("Available at least"), t("Without service"))
+    head = html_tag("tr", {}, *(html_tag("th", {"scope": "col"}, title) for title in titles))
+    rows = (_row(t, line) for line in availability.lines)
+    return html_tag("table", {}, html_tag("thead", {}, head), html_tag("tbody", {}, *rows))
+
+
+def _row(t: Translator, line: LineAvailability) -> Markup:
+    name = t("Other lines") if line.line == "default" else t.line(line.line)
+    cells = (percent_text(line.percent.low), t.reason(length_of(line.seconds)))
+    return html_tag("tr", {}, html_tag("th", {"scope": "row"}, name), *(html_tag("td", {}, cell) for cell in cells))
+
+
+def _notes(t: Translator, availability: NameAvailability) -> Markup:
+    notes = [t("Recorded since {when}.", when=t.time(availability.since, "%Y-%m-%d %H:%M"))]
+    if unknown_seconds := math.ceil(availability.unknown_seconds):
+        length = t.reason(duration(unknown_seconds))
+        notes.append(t("Unknown for up to {length}, in which this node was not running.", length=length))
+    paragraphs = (" ".join(notes), t(METHOD))
+    return join_markup(*(html_tag("p", {"class": "quiet"}, text) for text in paragraphs))

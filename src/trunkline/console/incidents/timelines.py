@@ -1,0 +1,60 @@
+"""Draws when the users on each line had no service. A solid bar is certain, and a pale one is possible."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from typing import NamedTuple
+
+from trunkline.client.incident_report import length_of, users_of
+from trunkline.console.i18n import Translator
+from trunkline.console.parts.markup import Markup, html_tag, item, join_markup, span
+from trunkline.results.incidents import LoggedIncident, Timeline
+
+
+class _Axis(NamedTuple):
+    """The times at the left and right edge."""
+
+    start: float
+    end: float
+
+    def bar(self, since: float, until: float, classes: str) -> Markup:
+        length = max(self.end - self.start, 1.0)
+        left = max(0.0, 100 * (since - self.start) / length)
+        right = min(100.0, 100 * (until - self.start) / length)
+        return html_tag("span", {"class": classes, "style": f"left:{left:.2f}%;width:{right - left:.2f}%"})
+
+
+def timelines(t: Translator, incident: LoggedIncident, now: float) -> Markup:
+    """A row for each line, a row for the periods without reports, and the legend."""
+    axis = _Axis(incident.began.low, incident.caches_expired or now)
+    rows = [
+        _row(_title(t, line), t.reason(length_of(line.seconds)), join_markup(*_bars(line, axis)))
+        for line in incident.timelines
+    ]
+    for location in dict.fromkeys(gap.location for gap in incident.gaps):
+        gaps = [gap for gap in incident.gaps if gap.location == location and gap.since < axis.end]
+        bars = (axis.bar(gap.since, gap.until or now, "gap") for gap in gaps)
+        if gaps:
+            rows.append(_row(t.location(location or "here"), t("no reports"), join_markup(*bars)))
+    edges = html_tag("div", {"class": "quiet edges"}, span(t.time(axis.start)), span(t.time(axis.end)))
+    legend = t("Dark: certainly without service. Pale: possibly, or only some of the users.")
+    return join_markup(html_tag("ul", {}, *rows), edges, html_tag("p", {"class": "quiet"}, legend))
+
+
+def _title(t: Translator, line: Timeline) -> str:
+    text = t.reason(users_of(line))
+    return text[:1].upper() + text[1:]
+
+
+def _row(title: str, length: str, bars: Markup) -> Markup:
+    heading = html_tag("div", {"class": "edges"}, span(title, "name"), span(length))
+    return item(heading, html_tag("div", {"class": "track", "aria-hidden": "true"}, bars))
+
+
+def _bars(line: Timeline, axis: _Axis) -> Iterator[Markup]:
+    for period in line.periods:
+        yield axis.bar(period.began.low, period.ended.high if period.ended else axis.end, "possible")
+    for period in line.periods:
+        certain_end = period.ended.low if period.ended else axis.end
+        if not period.is_partial and certain_end > period.began.high:
+            yield axis.bar(period.began.high, certain_end, "certain")

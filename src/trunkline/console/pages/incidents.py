@@ -1,0 +1,169 @@
+"""The list of incidents, and the page of one incident: who had no service, when, and why."""
+
+from __future__ import annotations
+
+import time
+from collections.abc import Iterable
+
+from nicegui import ui
+
+from trunkline.client import Client
+from trunkline.client.incident_report import course_of, report_of
+from trunkline.console import event_markup
+from trunkline.console.diagnostics.query_form import page_url
+from trunkline.console.i18n import LANGUAGES, Translator
+from trunkline.console.incidents.listing import UPDATE_INTERVAL, incident_row, incident_state
+from trunkline.console.incidents.timelines import timelines
+from trunkline.console.page import Page, PageContext
+from trunkline.console.parts import widgets
+from trunkline.console.parts.formatting import document_title, object_path
+from trunkline.console.parts.markup import Markup, MarkupElement, html_tag, item, span
+from trunkline.console.parts.refresh import RefreshTask
+from trunkline.console.parts.relative_time import time_zone_name, utc_time
+from trunkline.console.parts.state import chip
+from trunkline.console.parts.widgets import Text, on_page, panel, title_row
+from trunkline.errors import NotFound, TrunklineError
+from trunkline.results.incidents import Cause, LoggedIncident
+from trunkline.results.logs import LoggedStatus
+
+BATCH_SIZE = 50
+"""How many incidents are listed at first, and how many the button "Older incidents" adds."""
+
+MAX_LISTED = 1000
+
+MAX_STEPS = 50
+"""How many changes of health the page of an incident lists."""
+
+MAX_CAUSES_WITH_STEPS = 5
+
+
+class _IncidentList(RefreshTask):
+    def __init__(self, ctx: PageContext) -> None:
+        super().__init__(self._read)
+        self._ctx = ctx
+        self._name = ctx.query.get("name") or None
+        self._limit = BATCH_SIZE
+        with ui.element("section").classes("panel"):
+            if self._name:
+                Text("h2", self._name)
+            self._list = MarkupElement("ol", classes="incident-list")
+            self._note = Text("p", "", "quiet")
+            self._more = ui.button(ctx.t("Older incidents"), on_click=self._show_more).props("flat")
+        self._more.set_visibility(False)
+
+    async def _read(self) -> None:
+        t = self._ctx.t
+        try:
+            incidents = await self._ctx.call(self._ctx.client.logged_incidents, name=self._name, limit=self._limit)
+        except TrunklineError as error:
+            self._note.set_text(t.refusal(error))
+            return
+        self._list.show(*(incident_row(t, incident) for incident in incidents))
+        self._note.set_text("" if incidents else t("This node has seen no failure that affected users."))
+        self._more.set_visibility(len(incidents) == self._limit < MAX_LISTED)
+
+    def _show_more(self) -> None:
+        self._limit += BATCH_SIZE
+        self.request()
+
+
+async def build_list(ctx: PageContext) -> None:
+    """`?name=` selects the incidents of one name. The list is live."""
+    incidents = _IncidentList(ctx)
+    await incidents.run_once()
+    ctx.run_every(UPDATE_INTERVAL, incidents.run_once)
+
+
+class _IncidentPage(RefreshTask):
+    def __init__(self, ctx: PageContext, incident: LoggedIncident) -> None:
+        super().__init__(self._read)
+        self._ctx = ctx
+        self._incident = incident
+        t = ctx.t
+        with ui.element("section").classes("panel"):
+            self._summary = MarkupElement("h2", classes="incident-summary")
+            self._timelines = MarkupElement("div", classes="line-times")
+            ui.button(t("Report as text"), icon="content_copy", on_click=on_page(self._open_report)).props("outline")
+        with panel(t("Causes")):
+            self._causes = MarkupElement("ul", classes="incident-facts")
+        with panel(t("Course")):
+            self._course = MarkupElement("ul", classes="incident-facts")
+            Text("p", t("Times are in {zone}.", zone=time_zone_name(t)), "quiet")
+        with panel(t("Names")):
+            self._names = MarkupElement("p")
+        with ui.element("section").classes("panel"):
+            with title_row(t("Steps of the locations")):
+                ui.link(t("All events"), page_url("/events", {"since": utc_time(incident.began.low)}))
+            self._steps = MarkupElement("ol", classes="timeline")
+
+    async def _read(self) -> None:
+        ctx = self._ctx
+        t = ctx.t
+        incident = self._incident = await ctx.call(ctx.client.logged_incident, self._incident.id)
+        self._summary.show(chip(t, incident_state(incident)), span(t.reason(incident.summary_reason)))
+        self._timelines.show(timelines(t, incident, time.time()))
+        causes = [_cause(t, cause) for cause in incident.causes]
+        self._causes.show(*causes, *_more(t, incident.cause_count - len(causes), "li"))
+        self._course.show(*(item(t.reason(sentence)) for sentence in course_of(incident)))
+        self._names.show(", ".join(incident.names), *_more(t, incident.name_count - len(incident.names), "div"))
+        steps = await ctx.call(_steps_of, ctx.client, incident)
+        self._steps.show(*(item(html_tag("div", {"class": "event"}, event_markup.health(step, t))) for step in steps))
+
+    async def _open_report(self) -> None:
+        t = self._ctx.t
+        report = report_of(self._incident)
+
+        def text_in(language: str) -> str:
+            other = Translator(language, t.zone, t.lines)
+            return f"{other.reason(report)}\n{other('Times are in {zone}.', zone=time_zone_name(t))}"
+
+        with widgets.titled_dialog(t("Report as text")) as dialog:
+            languages = ui.toggle(dict(LANGUAGES), value=t.language)
+            field = ui.textarea(t("Report"), value=text_in(t.language)).props("readonly rows=14").classes("wide")
+            languages.on_value_change(lambda event: field.set_value(text_in(event.value)))
+            copied = Text("p", "", "quiet").props("role=status")
+            with ui.row().classes("actions"):
+                widgets.copy_button(t, field, copied)
+                ui.button(t("Close"), on_click=dialog.close)
+        await widgets.dialog_result(dialog)
+
+
+def _cause(t: Translator, cause: Cause) -> Markup:
+    link = html_tag("a", {"href": object_path(cause.kind, cause.name)}, document_title(t, cause.kind, cause.name))
+    beside = t("Out of service already: {names}", names=", ".join(cause.beside)) if cause.beside else ""
+    return item(link, span(t.reason(cause.reason), "quiet block"), span(beside, "quiet block") if beside else "")
+
+
+def _more(t: Translator, count: int, tag: str) -> Iterable[Markup]:
+    return [html_tag(tag, {"class": "quiet"}, t("and {count} more", count=count))] if count else []
+
+
+def _steps_of(client: Client, incident: LoggedIncident) -> list[LoggedStatus]:
+    """The last changes of the causes' health during the incident, oldest first."""
+    period = {"since": incident.began.low, "until": incident.ended.high if incident.ended else None}
+    steps = [
+        step
+        for cause in incident.causes[:MAX_CAUSES_WITH_STEPS]
+        for step in client.log(LoggedStatus, kind=cause.kind, key=cause.name, limit=MAX_STEPS, **period)
+    ]
+    return sorted(steps, key=lambda step: step.at)[-MAX_STEPS:]
+
+
+async def build_incident(ctx: PageContext) -> None:
+    """Builds the page of one incident; it is live."""
+    try:
+        incident = await ctx.call(ctx.client.logged_incident, ctx.path["id"])
+    except NotFound:
+        Text(
+            "p", ctx.t("This node has no record of this incident. Try a node that was running at that time."), "notices"
+        )
+        return
+    page = _IncidentPage(ctx, incident)
+    await page.run_once()
+    ctx.run_every(UPDATE_INTERVAL, page.run_once)
+
+
+PAGES = (
+    Page("/incidents", "Incidents", "history", build_list),
+    Page("/incidents/{id}", "Incident", "history", build_incident),
+)
