@@ -122,7 +122,7 @@ test-carriers: install ## test health by line with real packets, in SAMPLES rand
 OUTAGES_OPTIONS = $(if $(WITHIN),--within $(WITHIN)) $(if $(SEEDS),--seeds $(SEEDS)) $(if $(ROWS),--rows $(ROWS)) \
 	$(if $(NETWORKS),--networks $(NETWORKS)) $(if $(PROGRAM),--program $(PROGRAM)) $(if $(PARTS),--parts $(PARTS)) \
 	$(if $(SAME_TIMING),--same-timing) $(if $(SAVE),--save)
-SHORT_OUTAGES := --within 10s --rows 502 site-primary path-primary --networks 3 --excuse-slow-machine
+SHORT_OUTAGES := --within 10s --rows 502 site-primary path-primary --networks 3 --excuse-slow-machine --only-service
 outages: install ## measure users' seconds without service in each kind of failure, behind real resolvers; WITHIN=10s, SEEDS="1 2 3", ROWS=, PROGRAM=gdnsd; SHORT=1: three rows
 	@PYTHONPATH=examples/carriers:bench $(BIN)/python -m tests.outages $(if $(SHORT),$(SHORT_OUTAGES)) $(OUTAGES_OPTIONS)
 

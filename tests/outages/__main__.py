@@ -7,6 +7,7 @@ import signal
 import subprocess
 import sys
 from collections import defaultdict
+from itertools import product
 from math import ceil
 from multiprocessing.connection import wait
 
@@ -36,6 +37,7 @@ def read_options():
     parser.add_argument("--program", default=THIS_PROGRAM, help=f"another trunkline, or one of: {', '.join(PEERS)}")
     parser.add_argument("--parts", nargs="+", choices=PARTS, default=PARTS, help="those that run the other trunkline")
     parser.add_argument("--same-timing", action="store_true", help="give it the values of --within, if it lacks that")
+    parser.add_argument("--only-service", action="store_true", help="do not wait for incidents and their alerts")
     parser.add_argument("--save", action="store_true", help="keep the figures for the page Performance")
     parser.add_argument("--excuse-slow-machine", action="store_true", help="do not fail for rows that are not judged")
     options = parser.parse_args()
@@ -119,7 +121,9 @@ def main():
         programs = (options.program if part in options.parts else THIS_PROGRAM for part in PARTS)
         subject = Programs(*programs, options.same_timing)
         rows = options.rows or ROWS
-    runs = [Run(row, PROMISES[within], seed) for within in options.within for row in rows for seed in options.seeds]
+    judges_incidents = options.program == THIS_PROGRAM and not options.only_service
+    choices = product(options.within, rows, options.seeds)
+    runs = [Run(row, PROMISES[within], seed, judges_incidents) for within, row, seed in choices]
     runs = list(dict.fromkeys(runs))
     results = {}
     for run, outcome in outcomes_of(runs, subject, max(options.networks, 1)):

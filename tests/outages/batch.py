@@ -5,17 +5,19 @@ import shutil
 import signal
 import subprocess
 import time
+from collections import defaultdict
 from contextlib import ExitStack, suppress
 from dataclasses import dataclass
 from pathlib import Path
 from tempfile import TemporaryDirectory
 
+from tests.outages.incidents import alert_problems, are_all_resolved, incident_problems
 from tests.outages.installation import Installation
 from tests.outages.judge import Outcome, judge
 from tests.outages.peers import PEERS
 from tests.outages.rows import ROWS
 from tests.outages.users import start_users
-from tests.outages.world import NotReadyError, World, wait_until
+from tests.outages.world import STEERED_NAME, NotReadyError, World, wait_until
 
 LOGS = Path("build/outages")
 """The logs of the programs are copied there after a row with problems."""
@@ -33,6 +35,7 @@ class Run:
     row: str
     within: int
     seed: int
+    judges_incidents: bool = False
 
 
 def interrupt(*_):
@@ -74,7 +77,7 @@ def _install(world, layout, within, subject):
 
 def _measure(run, world, installation, outcome):
     row = ROWS[run.row]
-    chance = random.Random(f"{run}")
+    chance = random.Random(f"Run(row={run.row!r}, within={run.within}, seed={run.seed})")
     ttl = world.ttl()
     if row.before:
         row.before(world, installation)
@@ -84,20 +87,50 @@ def _measure(run, world, installation, outcome):
         time.sleep(chance.uniform(0, run.within / 6))
         world.alerts.clear()
         moves = {}
+        failures = []
+        began = time.time()
+        processes = {node: world.programs[node].process for node in world.nodes if node in world.programs}
         for step in row.steps:
             start = time.monotonic()
             step.act(world, installation)
             visits = _watch(users, start, run.within + WATCHED_BEYOND + step.longer_by)
             _log_failures(world.folder, run, visits, start)
             outcome.add(judge(step, moves, visits, start, run.within))
+            if not (failures and moves is None):  # after a hopeless step, users still suffer from that
+                failures.append(defaultdict(list))
+            _note_failed_requests(visits, failures[-1])
             moves = step.moves
-        outcome.alerts = list(world.alerts)
+        outcome.alerts = [message["title"].removeprefix("trunkline: ") for message in world.alerts]
         world.repair()
         if row.undo:
             row.undo(world, installation)
         wait_until(installation.is_settled, "the recovery")
         settled = time.monotonic()
         wait_until(lambda: all(user.is_at_home(since=settled) for user in users), "the users' return")
+    if run.judges_incidents:
+        running = [node for node, process in processes.items() if process.poll() is None]
+        outcome.problems += _incident_problems(world, installation, running, [*filter(None, failures)], began)
+
+
+def _note_failed_requests(visits, by_carrier):
+    clock_offset = time.time() - time.monotonic()
+    for carrier, requests in visits:
+        for request in requests:
+            if not request.is_served:
+                by_carrier[carrier].append(request.start + clock_offset)
+
+
+def _incident_problems(world, installation, nodes, failures, since):
+    """What is wrong with the incidents at the nodes that ran all the time, and with their alerts."""
+    problems = []
+    for node in nodes:
+        incidents = [one for one in installation.incidents(node) if one["detected"] >= since]
+        problems += [f"{node}: {problem}" for problem in incident_problems(failures, incidents[::-1])]
+    if failures:
+        with suppress(NotReadyError):
+            wait_until(lambda: are_all_resolved(world.alerts), "the alerts about the recovery")
+        problems += alert_problems(world.alerts, STEERED_NAME)
+    return problems
 
 
 def _watch(users, start, seconds):

@@ -106,6 +106,10 @@ class Installation:
         """Whether each node knows that all locations find all servers up, and answers accordingly."""
         return self._world.steers_all_users_home() and all(map(self._knows_all_up, self._world.nodes))
 
+    def incidents(self, node):
+        """What the node has recorded, newest first."""
+        return self._get(node, "/v1/logs/incidents")
+
     def _knows_all_up(self, node):
         location_count = len(self._carriers) + len(self._world.nodes)
         addresses = self._get(node, f"/v1/status/addresses?limit={len(SERVERS)}")

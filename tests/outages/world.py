@@ -122,7 +122,7 @@ class Program:
 class Webhook(BaseHTTPRequestHandler):
     def do_POST(self):
         message = json.loads(self.rfile.read(int(self.headers["Content-Length"])))
-        self.server.titles.append(message["title"].removeprefix("trunkline: "))
+        self.server.messages.append(message)
         self.send_response(204)
         self.end_headers()
 
@@ -152,7 +152,7 @@ class World:
             self._start_cdn()
         self._start_parent()
         webhook = ThreadingHTTPServer((BACKBONE, WEBHOOK_PORT), Webhook)
-        self.alerts = webhook.titles = []
+        self.alerts = webhook.messages = []
         Thread(target=webhook.serve_forever, daemon=True).start()
 
     def start(self, machine, *command):
