@@ -21,6 +21,7 @@ EXAMPLES = {
     "/zones/{name:path}": "/zones/example.com",
     "/explain": "/explain?name=gtm.example.com&from=221.130.33.52",
     "/simulate": "/simulate?line=mobile",
+    "/incidents/{id}": "/incidents/20200101-000000",
     "/pools/{name}": "/pools/Global",
     "/addresses/{name}": "/addresses/server-mobile",
     "/monitors/{name}": "/monitors/web",

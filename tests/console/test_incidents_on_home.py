@@ -25,10 +25,9 @@ def test_a_dead_server_is_one_problem_and_can_be_drained(open_page: Open, consol
         "server-unicom down (refused): 201 access domains moved to server-mobile"
     )
     expect(problems).to_contain_text("201 access domains affected: clients on China Unicom now get server-mobile")
-    recent = page.locator("ol.recent li").filter(has_text="127.3.3.3 → 127.1.1.1")
-    expect(recent).to_have_count(1)
-    recent.get_by_text("201 access domains").click()
-    expect(recent.get_by_text("n199.example.com/A")).to_be_visible()
+    expect(page.locator(".incident-list li").first).to_contain_text(
+        "gtm.example.com and 200 more names: users on China Unicom had no service for up to"
+    )
     assert serious(page) == []
 
     problems.get_by_role("button", name="Drain …").click()

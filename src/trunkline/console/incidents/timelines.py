@@ -37,7 +37,7 @@ def timelines(t: Translator, incident: LoggedIncident, now: float) -> Markup:
         if gaps:
             rows.append(_row(t.location(location or "here"), t("no reports"), join_markup(*bars)))
     edges = html_tag("div", {"class": "quiet edges"}, span(t.time(axis.start)), span(t.time(axis.end)))
-    legend = t("Dark: certainly without service. Pale: possibly, or only some of the users.")
+    legend = t("Solid: certainly without service. Pale: possibly, or only some of the users.")
     return join_markup(html_tag("ul", {}, *rows), edges, html_tag("p", {"class": "quiet"}, legend))
 
 

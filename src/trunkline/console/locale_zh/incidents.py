@@ -16,7 +16,7 @@ WORDS = {
     "Report as text": "文字报告",
     "no reports": "无检查结果",
     "Out of service already: {names}": "此前已不可用：{names}",
-    "Dark: certainly without service. Pale: possibly, or only some of the users.": "深色：服务确定中断。浅色：可能中断，或只涉及部分用户。",
+    "Solid: certainly without service. Pale: possibly, or only some of the users.": "实色：服务确定中断。淡色：可能中断，或只涉及部分用户。",
     "This node has seen no failure that affected users.": "本节点未发现影响用户的故障。",
     "This node has no record of this incident. Try a node that was running at that time.": "本节点没有这起故障事件的记录。请查看当时在运行的节点。",
     "Availability over 30 days": "近 30 天可用率",

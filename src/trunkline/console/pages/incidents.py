@@ -140,7 +140,7 @@ def _more(t: Translator, count: int, tag: str) -> Iterable[Markup]:
 
 def _steps_of(client: Client, incident: LoggedIncident) -> list[LoggedStatus]:
     """The last changes of the causes' health during the incident, oldest first."""
-    period = {"since": incident.began.low, "until": incident.ended.high if incident.ended else None}
+    period = {"since": incident.began.high, "until": incident.ended.high if incident.ended else None}
     steps = [
         step
         for cause in incident.causes[:MAX_CAUSES_WITH_STEPS]

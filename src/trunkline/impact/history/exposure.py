@@ -21,6 +21,9 @@ from trunkline.snapshot.views import View, view_of
 from trunkline.steering.choice import Choice, ChosenAddress
 from trunkline.steering.choose import configured_lines
 
+MAX_TIMELINES = 8
+"""If a name has more lines than this, an outage for all users is not shown for each of them."""
+
 Statuses = Mapping[str, Status]
 """The status of addresses by name."""
 
@@ -98,10 +101,19 @@ def _without_server(state: EngineState) -> Iterator[Exposure]:
     for outage in outages_of(state):
         causes = frozenset(outage.causes)
         if outage.keys:
-            yield _exposure(Audience("down", ANY), outage.keys, causes, config)
+            of_all = _exposure(Audience("down", ANY), outage.keys, causes, config)
+            yield of_all
+            for line in _main_lines_of_name(config.access_domains[outage.keys[0]], config):
+                yield of_all._replace(audience=Audience("down", line))
         if outage.partial_keys:
             for line in {*main_lines(sorted(outage.lines)), *(outage.lines & {DEFAULT})}:
                 yield _exposure(Audience("down", line), outage.partial_keys, causes, config)
+
+
+def _main_lines_of_name(domain: AccessDomain, config: Config) -> Collection[str]:
+    """The lines that get their own timeline although all users are affected."""
+    lines = widest_lines({*configured_lines(domain, config), DEFAULT})
+    return lines if 1 < len(lines) <= MAX_TIMELINES else ()
 
 
 def _exposure(audience: Audience, keys: Collection[str], causes: frozenset[Key], config: Config) -> Exposure:

@@ -59,11 +59,11 @@ TEXTS = {
     "report_users": Text("Without service, {users}: {length}", "服务中断，{users}：{length}"),
     "report_gap": Text(
         "No reports from {location} from {first}[ until {last}]",
-        "自 {first} 起[至 {last}]未收到 {location} 的检查结果",
+        "未收到 {location} 的检查结果：{first} 起[，至 {last}]",
     ),
     "report_stop": Text(
         "This node may not have been running from {first}[ until {last}]",
-        "自 {first} 起[至 {last}]本节点可能未在运行",
+        "本节点可能未在运行：{first} 起[，至 {last}]",
     ),
     "report_method": Text(
         "The bounds follow from the health checks and the TTL. Resolvers that keep answers for longer are not covered",

@@ -1,0 +1,66 @@
+"""After a total outage, Home, the incident's page, the name's page and the command say who was affected."""
+
+from __future__ import annotations
+
+import re
+
+import pytest
+from playwright.sync_api import Browser, expect
+
+from tests.console.console_server import TutorialConsole
+from tests.console.steps import CANVAS, IS_AS_WIDE_AS_THE_WINDOW, SIZES, serious
+from tests.support.waiting import eventually
+
+TEXTS = {
+    "laptop": (r"gtm\.example\.com was down for \d+ s, for all users", "All users", "Report as text", "Other lines"),
+    "phone": (r"gtm\.example\.com 曾对所有用户不可用，历时 \d+ 秒", "所有用户", "文字报告", "其他线路"),
+}
+
+
+@pytest.fixture(scope="module")
+def console(shared_console: TutorialConsole) -> TutorialConsole:
+    """The console after all three servers were down."""
+    tutorial = shared_console.tutorial
+    tutorial.restore()
+    for server in tutorial.servers.values():
+        server.kill()
+    with tutorial.node.client() as client:
+        eventually(
+            lambda: [one.summary for one in client.logged_incidents(limit=1)],
+            lambda summaries: any("is down for all users" in summary for summary in summaries),
+        )
+        tutorial.restore()
+        eventually(lambda: client.logged_incidents(limit=1)[0].ended)
+    return shared_console
+
+
+@pytest.mark.parametrize("size", SIZES)
+def test_an_outage_can_be_reported(console: TutorialConsole, browser: Browser, size: str) -> None:
+    summary, all_users, report, other_lines = TEXTS[size]
+    with browser.new_context(base_url=console.url, reduced_motion="reduce", **SIZES[size]) as context:
+        page = context.new_page()
+        console.open_page_as(page, "/", console.token)
+        newest = page.locator(".incident-list a").first
+        expect(newest).to_have_text(re.compile(summary))
+        expect(newest).to_be_in_viewport(ratio=1)
+        console.open_page_as(page, newest.get_attribute("href"), console.token)
+        expect(page.locator(".line-times li").first).to_contain_text(all_users)
+        expect(page.locator(".timeline")).to_contain_text("server-")
+        assert page.evaluate(IS_AS_WIDE_AS_THE_WINDOW)
+        assert serious(page) == []
+        page.get_by_role("button", name=report).click()
+        dialog = page.get_by_role("dialog")
+        for language, (wanted, *_) in zip(("English", "中文"), TEXTS.values(), strict=True):
+            dialog.get_by_role("button", name=language).click()
+            expect(dialog.get_by_role("textbox")).to_have_value(re.compile(wanted))
+        console.open_page_as(page, CANVAS, console.token)
+        expect(page.locator(".availability tr").filter(has_text=other_lines)).to_contain_text(re.compile(r"\.\d{3} %"))
+
+
+def test_the_command_lists_the_incident_and_prints_its_report(console: TutorialConsole) -> None:
+    node = console.tutorial.node
+    listed = node.run("log", "incidents", "--name", "GTM.example.com.", "--limit", "1").stdout
+    assert re.search(r"^mobile +\d+\.\d{3} %", listed, re.MULTILINE)
+    (id,) = re.findall(r"for a report: trunkline log incidents (\S+)", listed)
+    report = node.run("log", "incidents", id, "--language", "zh").stdout
+    assert re.match(rf"故障事件 {id}：{TEXTS['phone'][0]}", report)
