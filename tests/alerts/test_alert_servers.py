@@ -13,7 +13,7 @@ from tests.alerts.sent_alerts import Clock, Results, alert, group, running
 from tests.support.local_servers import MailServer, Webhook
 from trunkline.alerts.attempt import send_test, sender
 from trunkline.alerts.delivery import Delivery
-from trunkline.alerts.text import Alert
+from trunkline.alerts.text import AffectedUsers, Alert
 from trunkline.documents.contact_group import Channel, ContactGroup, Event, Severity
 from trunkline.health.events import AlertReasons
 from trunkline.reasons.reason import Reason
@@ -47,6 +47,45 @@ async def test_a_mail_contains_the_alert() -> None:
     assert mail["Subject"] == "trunkline: address 线路 fails its checks"
     assert "ops@example.com" in mail["To"]
     assert "03:04:08 UTC" in mail.as_string()
+
+
+async def test_a_refused_recipient_does_not_repeat_the_mail_to_the_others() -> None:
+    results = Results()
+    delivery = Delivery(results)
+    async with MailServer().serving() as server, running(delivery):
+        delivery.take(alert(3), [group(f"{server.url},unknown%40example.com,night%40example.com")])
+        (result,) = await results.next()
+    assert (result.ok, result.tries, server.got.qsize()) == (False, 1, 2)
+    assert result.detail == "the mail server refused 1 of 3 recipients; the others got the message"
+
+
+async def test_a_webhook_can_pair_a_failure_with_its_end() -> None:
+    users = AffectedUsers("20260102-030405", ["www.example.com"], ["mobile"], 1.5)
+    results = Results()
+    delivery = Delivery(results)
+    async with Webhook().serving() as hook, running(delivery):
+        for number, event in enumerate([Event.ADDR_ALERT, Event.ADDR_RESUME]):
+            delivery.take(replace(alert(number, event), kind="address", key="线路 1", users=users), [group(hook.url)])
+        await results.next(2)
+        failure, end = hook.got.get_nowait()["alerts"]
+    assert failure["id"] == end["id"] == "address/线路 1"
+    assert (failure["state"], end["state"]) == ("failing", "resolved")
+    assert [end[name] for name in ("incident", "names", "lines", "start")] == list(users)
+
+
+async def test_a_critical_alert_is_repeated_for_longer_than_a_warning() -> None:
+    errors = ["refused"] * 20
+
+    async def no_pause(seconds):
+        pass
+
+    results = Results()
+    delivery = Delivery(results, sleep=no_pause, send=lambda *message: errors.pop() if errors else None)
+    async with running(delivery):
+        for number, severity in enumerate(Severity):
+            delivery.take(replace(alert(number), severity=severity), [group("json://127.0.0.1/")])
+        outcomes = await results.next(2)
+    assert [(outcome.ok, outcome.tries) for outcome in outcomes] == [(False, 5), (True, 21)]
 
 
 async def test_a_webhook_that_recovers_gets_one_message_with_all_alerts() -> None:

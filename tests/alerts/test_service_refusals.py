@@ -1,6 +1,7 @@
 """Services that reject a message with status 200, imitated by local servers."""
 
 import asyncio
+from types import SimpleNamespace
 
 import pytest
 from apprise.manager_plugins import NotificationManager
@@ -10,6 +11,7 @@ from tests.support.local_servers import Webhook
 from trunkline.alerts.attempt import send, send_test
 from trunkline.alerts.limits import TextLimit
 from trunkline.alerts.text import message_of_all
+from trunkline.documents.alert_services import CHATS, channel_url
 from trunkline.health.events import Message
 
 pytestmark = pytest.mark.anyio
@@ -53,6 +55,23 @@ async def test_rejection_with_status_200_is_an_error_with_its_code(
         (outcome,) = await send_test(group(url))
         assert service.got.qsize() == 1
     assert (outcome.ok, outcome.detail) == (error is None, error or "sent")
+
+
+@pytest.mark.parametrize("scheme", ["feishu", "lark"])
+async def test_a_robot_with_a_secret_gets_a_signature(scheme: str, monkeypatch: pytest.MonkeyPatch) -> None:
+    url = channel_url(f"{CHATS[scheme].begins}{HEX}", secret="demo/+")
+    async with Webhook(200, b'{"code":0}').serving() as service:
+        lead_to(service.port, url, monkeypatch)
+        monkeypatch.setattr("trunkline.alerts.send.time", SimpleNamespace(time=lambda: 1599360473.5))
+        (outcome,) = await send_test(group(url))
+        got = service.got.get_nowait()
+    assert outcome.ok
+    # printf '' | openssl dgst -sha256 -hmac $'1599360473\ndemo/+' -binary | base64
+    assert (got["timestamp"], got["sign"], got["msg_type"]) == (
+        "1599360473",
+        "1bm97hg3syvIH6PUcTk2ewLFrWa0MPh01Cg76QT6u3s=",
+        "text",
+    )
 
 
 async def test_pushdeer_rejects_with_its_own_code() -> None:

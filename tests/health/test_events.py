@@ -27,6 +27,7 @@ from trunkline.health.events import (
 )
 from trunkline.health.status import Health
 from trunkline.reasons.reason import Reason, text
+from trunkline.results import problem_types as types
 
 OK = Health.OK
 OK_ALERT = Health.OK_ALERT
@@ -214,13 +215,26 @@ def test_only_groups_of_the_settings_get_problems_of_a_node() -> None:
 
 
 def test_problems_of_a_node_and_their_end_are_described() -> None:
-    problem = node_message(Event.NODE_PROBLEM, "ns1", text("the store cannot be read"))
-    assert (str(problem.title), str(problem.body)) == ("node ns1 has a problem", "the store cannot be read")
-    over = node_message(Event.NODE_RECOVERED, "ns1", text("the store cannot be read"))
+    problem = node_message(Event.NODE_PROBLEM, "ns1", types.STORE_FAILS, text("the store cannot be read"))
+    assert (str(problem.title), str(problem.body)) == ("the store fails (node ns1)", "the store cannot be read")
+    over = node_message(Event.NODE_RECOVERED, "ns1", types.STORE_FAILS, text("the store cannot be read"))
     assert (str(over.title), str(over.body)) == (
-        "a problem of node ns1 is resolved",
+        "resolved: the store fails (node ns1)",
         "Resolved problem: the store cannot be read",
     )
+
+
+def test_the_title_of_every_problem_names_its_fault() -> None:
+    with_own_titles = (types.SPILLING, types.DELEGATION_BROKEN, types.DELEGATION_FAULTY, types.DELEGATION_UNCHECKED)
+    problem = Reason("nodes_unreachable", nodes=("ns2",))
+    titles = {
+        one: str(node_message(Event.NODE_PROBLEM, "ns1", one, problem).title)
+        for one in types.TYPES
+        if one.has_alert and one not in with_own_titles
+    }
+    assert [one.code for one, title in titles.items() if "has a problem" in title] == []
+    assert len(set(titles.values())) == len(titles)
+    assert titles[types.UNREACHABLE] == "node ns2 cannot be reached (node ns1)"
 
 
 NO_SERVER = text("no name server answers")
@@ -242,11 +256,11 @@ DISABLED = Reason("disabled_names", name="www.example.com")
         ),
         (Event.NODE_PROBLEM, UNCHECKED, "the delegation of example.com cannot be checked", UNCHECKED),
         (Event.NODE_RECOVERED, UNWATCHED, "the delegation of example.com is no longer watched", UNWATCHED),
-        (Event.NODE_PROBLEM, DISABLED, f"{Reason('disabled_names_title')} (node ns1)", DISABLED),
+        (Event.NODE_PROBLEM, DISABLED, "disabled names are still queried (node ns1)", DISABLED),
     ],
 )
 def test_a_problem_that_a_node_only_observes_has_its_own_title(
     event: Event, problem: Reason, title: str, body: Reason
 ) -> None:
-    message = node_message(event, "ns1", problem)
+    message = node_message(event, "ns1", types.DISABLED_NAMES, problem)
     assert (str(message.title), message.body) == (title, body)

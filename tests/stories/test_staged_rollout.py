@@ -90,7 +90,7 @@ def test_change_that_the_first_node_does_not_answer_by_reaches_no_other(tmp_path
             eventually(ns2.is_fresh)
             assert ns2.ask(CLIENTS["mobile"]) == {MOBILE}
             (alert,) = [alert for alert in alerts if "waits for the nodes" in alert]
-            assert "node ns1 has a problem" in alert
+            assert "a rollout is held" in alert
 
             ns3.process.send_signal(signal.SIGCONT)
             for node in (ns1, ns2, ns3):

@@ -70,6 +70,12 @@ class MailServer:
     def url(self) -> str:
         return f"mailto://127.0.0.1:{self.port}?from=gtm%40example.com&to=ops%40example.com"
 
+    async def handle_RCPT(self, server, session, envelope, address, options):  # noqa: N802
+        if address.startswith("unknown@"):
+            return "550 no such user"
+        envelope.rcpt_tos.append(address)
+        return "250 OK"
+
     async def handle_DATA(self, server: SMTP, session: Session, envelope: Envelope) -> str:  # noqa: N802
         self.got.put_nowait(message_from_bytes(envelope.original_content or b"", policy=default))
         return self.response

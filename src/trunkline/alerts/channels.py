@@ -17,7 +17,7 @@ from trunkline.runtime.optional_parts import ALERTS, has_alerts
 FORMS = {
     "dingtalk": "dingtalk://TOKEN, or dingtalk://SECRET@TOKEN for a robot that wants signatures",
     "wecombot": "wecombot://KEY",
-    "feishu": "feishu://TOKEN",
+    "feishu": "feishu://TOKEN, or feishu://SECRET@TOKEN for a robot that wants signatures",
     "lark": "lark://TOKEN",
     "slack": "slack://TOKEN_A/TOKEN_B/TOKEN_C",
     "mailto": "mailto://USER:PASSWORD@HOST?from=ME&to=YOU, with every @ inside a value as %40",

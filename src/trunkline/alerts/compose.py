@@ -100,8 +100,9 @@ def node_alert(
     """The alert that a problem of a node has begun or ended."""
     severity = Severity(problem_type.kind.severity)
     groups = _subscribed_groups(node_recipients(event, config), event, severity, config)
-    message = node_message(event, node, reason)
-    return Alert.of(next(_temporary_numbers), at, event, NODE, key, message, groups, severity)
+    message = node_message(event, node, problem_type, reason)
+    alert = Alert.of(next(_temporary_numbers), at, event, NODE, key, message, groups, severity)
+    return replace(alert, problem=_problem_id(problem_type, reason))
 
 
 @dataclass(frozen=True)
@@ -129,9 +130,16 @@ def team_alert(
     if news.continues:
         message = AlertReasons(Reason("over_for_team", team=news.team), Reason("continues_for_others", cause=reason))
     else:
-        message = node_message(event, node, reason)
+        message = node_message(event, node, problem_type, reason)
     message = replace(message, body=Reason("message", sentences=(concerned, message.body)))
-    return Alert.of(next(_temporary_numbers), at, event, NODE, key, message, groups, severity)
+    alert = Alert.of(next(_temporary_numbers), at, event, NODE, key, message, groups, severity)
+    return replace(alert, problem=f"{_problem_id(problem_type, reason)}/{news.team}")
+
+
+def _problem_id(problem_type: ProblemType, reason: Reason) -> str:
+    """Each zone has its own problems of the delegation."""
+    zone = dict(reason.parameters).get("zone") if problem_type.code.startswith("delegation_") else None
+    return f"{problem_type.code}/{zone}" if zone else problem_type.code
 
 
 def _title_of(key: Key) -> Reason:

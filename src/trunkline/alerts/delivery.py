@@ -17,13 +17,16 @@ from typing import NamedTuple
 from trunkline.alerts.attempt import TIMEOUT, MessageType, Send, begin, error_within, send
 from trunkline.alerts.channels import destination_of, missing_url, title_of, url_of
 from trunkline.alerts.pace import Pace
-from trunkline.alerts.text import Alert, message_of_all
-from trunkline.documents.contact_group import BAD, Channel, ContactGroup, LanguageCode
+from trunkline.alerts.text import Alert, FinalError, message_of_all
+from trunkline.documents.contact_group import BAD, Channel, ContactGroup, LanguageCode, Severity
 from trunkline.results.logs import DeliveryResult
 from trunkline.runtime.logs import log
 
 RETRY_DELAYS = (5.0, 30.0, 120.0, 600.0)
-"""Seconds between attempts. An alert is dropped if the last attempt fails too."""
+"""Seconds between attempts. A warning is dropped if the last attempt fails too."""
+
+MAX_CRITICAL_TRIES = 150
+"""A critical alert, and the one about its end, is repeated with the last delay. This many attempts take a day."""
 
 HEAD_START = 0.05
 """Seconds that a running attempt gets before the next may start. Many attempts at once would slow down the event
@@ -100,7 +103,7 @@ class Delivery:
             failure_count = failure_count + 1 if error else 0
             await self._report_all(finished_alerts, error)
             await self._report_all(outbox.take_dropped(), f"more than {MAX_WAITING} alerts waited for this channel")
-            if error and not outbox.is_empty:
+            if error and not isinstance(error, FinalError) and not outbox.is_empty:
                 retry_number = min(failure_count, len(self._retry_delays))  # the last delay is used again and again
                 delay = self._retry_delays[retry_number - 1]
                 log.warning(f"alerts cannot be sent to {outbox.title}: {error}; next attempt in {delay:g} s")
@@ -138,7 +141,7 @@ class Delivery:
         error = await error_within(self._timeout, future)
         for pending in batch:
             pending.tries += 1
-        finished_alerts = [pending for pending in batch if error is None or pending.tries > len(self._retry_delays)]
+        finished_alerts = [pending for pending in batch if error is None or self._gives_up(pending, error)]
         to_retry = [pending for pending in batch if pending not in finished_alerts]
         if to_retry and not future.done():
             outbox.attempt = Attempt(future, to_retry)
@@ -146,6 +149,11 @@ class Delivery:
             outbox.attempt = None
             outbox.put_back(to_retry)
         return error, finished_alerts
+
+    def _gives_up(self, pending: PendingAlert, error: str) -> bool:
+        is_critical = pending.alert.severity is Severity.CRITICAL
+        max_tries = MAX_CRITICAL_TRIES if is_critical else len(self._retry_delays) + 1
+        return isinstance(error, FinalError) or pending.tries >= max_tries
 
     def _begin(self, url: str, batch: list[PendingAlert]) -> Attempt:
         """Starts to send these alerts in one message, in the language of the newest."""

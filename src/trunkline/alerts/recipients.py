@@ -7,7 +7,7 @@ from dataclasses import dataclass, field
 
 from trunkline.documents.access_domain import AccessDomain, SharedSettings
 from trunkline.documents.config import Config, Key
-from trunkline.documents.contact_group import DOMAIN_EVENTS, Event
+from trunkline.documents.contact_group import Event
 from trunkline.documents.pool import Address
 from trunkline.documents.settings import Settings
 from trunkline.health.events import Users, users_of
@@ -34,14 +34,8 @@ def recipients(event: Event, subject: Key, users: Users, config: Config) -> tupl
 
 
 def node_recipients(event: Event, config: Config) -> tuple[str, ...]:
-    """The names of the contact groups that are alerted of a node's own problems.
-
-    The groups in the global settings are alerted if `alert_events` contains this event, or if it contains all of
-    DOMAIN_EVENTS, which is the default. Otherwise no group is alerted.
-    """
-    chosen_events = set(config.settings.alert_events)
-    is_subscribed = event in chosen_events or chosen_events.issuperset(DOMAIN_EVENTS)
-    return tuple(dict.fromkeys(config.settings.alert_groups)) if is_subscribed else ()
+    """The names of the contact groups that are alerted of a node's own problems: those of the global settings."""
+    return tuple(dict.fromkeys(config.settings.alert_groups)) if config.settings.alerts_of(event) else ()
 
 
 @dataclass

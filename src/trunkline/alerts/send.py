@@ -6,18 +6,23 @@ is discarded. This module derives the reason from the exceptions and HTTP respon
 
 from __future__ import annotations
 
+import hmac
+import json
 import logging
 import smtplib
 import socket
 import ssl
 import sys
-from collections.abc import Iterator
+import time
+from base64 import b64encode
+from collections.abc import Iterator, Mapping
 from contextlib import contextmanager, suppress
 from contextvars import ContextVar
 from dataclasses import replace
 from functools import partial
 from ipaddress import ip_address
 from typing import Any
+from urllib.parse import unquote
 
 import requests
 from apprise import Apprise, AppriseAsset, NotifyBase, NotifyFormat, NotifyType
@@ -28,7 +33,7 @@ from trunkline.alerts.credentials import misread_credentials
 from trunkline.alerts.limits import TextLimit, limit_of
 from trunkline.alerts.markup import as_plain_text
 from trunkline.alerts.refusals import reason_of, refusal_of
-from trunkline.alerts.text import ComposeMessage
+from trunkline.alerts.text import ComposeMessage, FinalError
 from trunkline.health.events import Message
 from trunkline.runtime.destinations import Destinations
 
@@ -40,6 +45,9 @@ _ASSET = AppriseAsset(
     async_mode=False,
     service_timeout=0,  # with a timeout Apprise uses a thread pool, and the process would wait for that pool at exit
 )
+
+SMTP_PERMANENT = 500
+"""From this status on, a mail server will not accept a further attempt either."""
 
 _AUDIT_EVENTS = ("socket.connect", "socket.sendto")
 _DESTINATIONS: ContextVar[Destinations | None] = ContextVar("destinations", default=None)
@@ -61,6 +69,7 @@ def error_of(url: str, write: ComposeMessage, message_type: str) -> str | None:
     channel = Apprise(plugin, asset=_ASSET)
     captured: list[Any] = []
     _CAPTURED.set(captured)
+    _EXTRA_FIELDS.set(_extra_fields(service, plugin, message))
     try:
         is_sent = channel.notify(message.body, message.title, NotifyType(message_type), body_format=NotifyFormat.TEXT)
     except Exception as error:
@@ -69,6 +78,8 @@ def error_of(url: str, write: ComposeMessage, message_type: str) -> str | None:
     responses = [item for item in captured if isinstance(item, requests.Response)]
     if is_sent:
         return refusal_of(service, responses, url)
+    if some_refused := _refused_recipients(plugin, captured):
+        return some_refused
     return _cause(captured) or reason_of(service, responses, url) or "the service did not accept the message"
 
 
@@ -77,7 +88,29 @@ def _plain_message(service: str, write: ComposeMessage, limit: TextLimit) -> Mes
     the text after the replacement, which can have more bytes."""
     make_plain = partial(as_plain_text, service)
     message = write(replace(limit, size=lambda text: limit.size(make_plain(text))))
-    return Message(make_plain(message.title), make_plain(message.body))
+    return replace(message, title=make_plain(message.title), body=make_plain(message.body))
+
+
+def _extra_fields(service: str, plugin: NotifyBase, message: Message) -> Mapping[str, object]:
+    """What Apprise does not put into the JSON of a request: the alerts for a webhook, or the signature for a robot."""
+    if service == "JSON":
+        return {"alerts": message.alerts}
+    if service in ("Feishu", "Lark") and plugin.user:
+        timestamp = str(int(time.time()))
+        key = f"{timestamp}\n{unquote(plugin.user)}"
+        return {"timestamp": timestamp, "sign": b64encode(hmac.digest(key.encode(), b"", "sha256")).decode()}
+    return {}
+
+
+def _refused_recipients(plugin: NotifyBase, captured: list[Any]) -> FinalError | None:
+    """The error if a mail server has refused some recipients for good, and has taken the mail for all others."""
+    errors = {item for item in captured if isinstance(item, BaseException)}
+    refusals = [error for error in errors if isinstance(error, smtplib.SMTPRecipientsRefused)]
+    is_permanent = all(code >= SMTP_PERMANENT for error in refusals for code, _ in error.recipients.values())
+    total = len(getattr(plugin, "targets", ()))
+    if is_permanent and 0 < len(refusals) == len(errors) < total:
+        return FinalError(f"the mail server refused {len(refusals)} of {total} recipients; the others got the message")
+    return None
 
 
 def plugin_of(url: str) -> NotifyBase | None:
@@ -95,6 +128,9 @@ def known_schemes() -> list[str]:
 
 _CAPTURED: ContextVar[list[Any] | None] = ContextVar("captured", default=None)
 """Exceptions and HTTP responses that occurred while a message was sent."""
+
+_EXTRA_FIELDS: ContextVar[Mapping[str, object] | None] = ContextVar("extra_fields", default=None)
+"""Fields that are added to the JSON object of each request."""
 
 
 class DestinationDenied(OSError):
@@ -117,6 +153,9 @@ def _capture(error_or_response: object) -> None:
 def _send_and_capture(
     session: requests.Session, request: requests.PreparedRequest, **options: Any
 ) -> requests.Response:
+    if (fields := _EXTRA_FIELDS.get()) and isinstance(request.body, str | bytes):
+        body = {**fields, **json.loads(request.body)}
+        request.prepare_body(json.dumps(body, ensure_ascii=False).encode(errors="replace"), None)
     response = _session_send(session, request, **options)
     _capture(response)
     return response

@@ -65,6 +65,8 @@ class Alert:
     """For the alert of a pool: the addresses that caused the pool's change. Each has its own alert at the same time."""
     is_flapping: bool = False
     """Whether the subject is flapping. Another alert is then sent when its status is stable."""
+    problem: str = ""
+    """For the alert of a node: which of its problems has begun or ended."""
     users: AffectedUsers | None = None
     """None if no user is known to be affected."""
     console_url: str = ""
@@ -96,6 +98,20 @@ class Alert:
         failure."""
         return self.event in BAD and self.severity is Severity.CRITICAL
 
+    def as_fields(self) -> dict[str, object]:
+        """The alert for programs. A failure and its end have the same `id`."""
+        users = self.users._asdict() if self.users else {"incident": None, "names": [], "lines": [], "start": None}
+        return {
+            "id": "/".join(filter(None, (self.kind, self.key, self.problem))),
+            "state": "failing" if self.event in BAD else "resolved",
+            "event": str(self.event),
+            "severity": str(self.severity),
+            "kind": self.kind,
+            "key": self.key,
+            "at": self.at,
+            **users,
+        }
+
     def written_in(self, language: Language) -> Self:
         """The alert with title and body in that language. An alert stays in English if it has no `reasons`, or if
         they cannot be translated."""
@@ -106,6 +122,12 @@ class Alert:
         except Exception as error:  # otherwise all alerts of the same message would be lost
             log.error(f"internal error: the alert `{self.title}` cannot be translated", exc_info=error)
             return self
+
+
+class FinalError(str):
+    """Why a message was not sent to everyone, if another attempt would only repeat it to those who have it."""
+
+    __slots__ = ()
 
 
 MAX_TITLE = 240
@@ -147,6 +169,11 @@ def message_of_all(alerts: Sequence[Alert], limit: TextLimit, language_code: Lan
     The alert of a pool is left out if the message has the alert of an address that caused it. The word trunkline is
     always included, because chat robots may be set to accept only messages with a keyword.
     """
+    message = _text_of_all(alerts, limit, language_code)
+    return replace(message, alerts=[alert.as_fields() for alert in alerts])
+
+
+def _text_of_all(alerts: Sequence[Alert], limit: TextLimit, language_code: LanguageCode) -> Message:
     address_alerts = {(alert.key, alert.at) for alert in alerts if alert.kind == "address"}
 
     def follows_from_address(alert: Alert) -> bool:
@@ -170,7 +197,7 @@ def message_of_all(alerts: Sequence[Alert], limit: TextLimit, language_code: Lan
 
 def _footer(alerts: Sequence[Alert], language: Language) -> str:
     """The last line of a message: a link to the console's page of the incident, the address or the pool, or else to its
-    Home page. If no console URL is set, a message about a problem points to the manual instead."""
+    Home page. If no console URL is set, a message about a problem names the command that shows it."""
     first_alert = alerts[0]
     if not first_alert.console_url:
         has_problem = any(alert.event in BAD for alert in alerts)

@@ -256,13 +256,12 @@ SERVICES: Mapping[str, Service] = {
     "wecombot": Service("WeCom", "Copy the webhook URL of the group robot.", CHATS["wecombot"].begins),
     "feishu": Service(
         "Feishu (Lark)",
-        "Copy the webhook URL of the custom bot. Leave its signature verification off. If it requires a keyword, use "
-        "trunkline.",
+        "Copy the webhook URL of the custom bot. If it requires a keyword, use trunkline.",
         CHATS["feishu"].begins,
     ),
     "slack": Service("Slack", "Copy the URL of an incoming webhook of your Slack app.", CHATS["slack"].begins),
     MAIL: Service("E-mail", "Separate several addresses by commas."),
-    WEBHOOK: Service("Webhook", "It receives title, message and type as JSON, by POST.", "https://"),
+    WEBHOOK: Service("Webhook", "It receives title, message, type and alerts as JSON, by POST.", "https://"),
 }
 """URL scheme → service, in the order in which the page shows them."""
 

@@ -76,7 +76,7 @@ def service_of(typed: str) -> str:
 def channel_url(typed: str, secret: str = "") -> str:
     """Converts the URL that a service gives its users to an Apprise URL. An Apprise URL is returned unchanged.
 
-    `secret` is the signing secret of a DingTalk robot. Raises ValueError with a Reason if the URL is incomplete.
+    `secret` is the signing secret of a robot. Raises ValueError with a Reason if the URL is incomplete.
     """
     typed = typed.strip()
     secret = secret.strip()

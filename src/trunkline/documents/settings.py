@@ -238,6 +238,10 @@ class Settings(Document):
     )
     sign_in: SignIn = Field(SignIn(), description="sign-in with an identity provider, by OpenID Connect")
 
+    def alerts_of(self, event: Event) -> bool:
+        """Whether `alert_groups` are alerted of an event of a node. They are by default, and if it is listed."""
+        return event in self.alert_events or set(self.alert_events).issuperset(DOMAIN_EVENTS)
+
     def fields_for(self, patch: Collection[str]) -> dict[str, Any]:
         """The fields as JSON, with the rate limits under the name that a patch with these fields uses."""
         fields = self.model_dump(mode="json")

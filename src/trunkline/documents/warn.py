@@ -9,7 +9,7 @@ from dns.rdatatype import RdataType
 from trunkline.documents.access_domain import ANSWERS_WITH, AccessDomain, OncePerSettings, SteeringSettings
 from trunkline.documents.capacity import spills_over
 from trunkline.documents.config import Config, Key
-from trunkline.documents.contact_group import DOMAIN_EVENTS
+from trunkline.documents.contact_group import DOMAIN_EVENTS, Event
 from trunkline.documents.dns_name import parse_name
 from trunkline.documents.document import Document
 from trunkline.documents.field_problem import FieldProblem, FieldProblems, run_rule
@@ -115,6 +115,8 @@ def _warnings_of_settings(settings: Settings, config: Config) -> FieldProblems:
             yield FieldProblem(f"rollout.first.{index}", Reason("first_node_missing", name=name))
     if settings.brake.per_cent is None and settings.brake.window != DEFAULT_SETTINGS.brake.window:
         yield FieldProblem("brake.window", Reason("window_ignored"))
+    if settings.alert_groups and settings.alert_events and not settings.alerts_of(Event.NODE_PROBLEM):
+        yield FieldProblem("alert_events", Reason("node_alerts_left_out"))
 
 
 def _warnings_of_access_domain(

@@ -18,7 +18,9 @@ from trunkline.health.by_line import ByLine, main_lines
 from trunkline.health.host_status import spares_users
 from trunkline.health.status import Health, Status
 from trunkline.lines.catalogue import chain
-from trunkline.reasons.reason import Reason
+from trunkline.reasons.catalogue import TEMPLATES
+from trunkline.reasons.reason import Reason, names_in
+from trunkline.results.problem_types import ProblemType
 
 Subject = Literal["address", "pool"]
 
@@ -122,10 +124,11 @@ class Users:
 
 @dataclass(frozen=True, slots=True)
 class Message:
-    """A message as text."""
+    """A message as text. `alerts` has its alerts as JSON objects, for webhooks."""
 
     title: str
     body: str
+    alerts: Sequence[Mapping[str, object]] = field(default=(), compare=False)
 
 
 @dataclass(frozen=True, slots=True)
@@ -299,17 +302,26 @@ def _related_object_sentences(kind: Subject, key: str, config: Config, users: Us
     yield _listed("access_domains_using", "unused", users.first, enabled_count)
 
 
-def node_message(event: Event, node: str, problem: Reason) -> AlertReasons:
+def node_message(event: Event, node: str, problem_type: ProblemType, problem: Reason) -> AlertReasons:
     """The alert about a problem of the node itself, or about the end of that problem."""
     if problem.code in _DELEGATION_TITLES:
         return _delegation_message(event, problem)
     if problem.code == "spilling":
         return _spill_message(event, problem)
+    title = _fault_title(node, problem_type, problem)
     if event is Event.NODE_RECOVERED:
-        return AlertReasons(Reason("node_recovered", node=node), Reason("over", cause=problem))
-    if title := _PROBLEM_TITLES.get(problem.code):
-        return AlertReasons(Reason("on_node", title=title, node=node), problem)
-    return AlertReasons(Reason("node_problem", node=node), problem)
+        return AlertReasons(Reason("fault_resolved", title=title), Reason("over", cause=problem))
+    return AlertReasons(title, problem)
+
+
+def _fault_title(node: str, problem_type: ProblemType, problem: Reason) -> Reason:
+    """Names the fault, and the node that has it unless all nodes do."""
+    code = problem_type.title or f"fault_{problem_type.code}"
+    if code not in TEMPLATES:
+        return Reason("node_problem", node=node)
+    wanted = names_in(TEMPLATES[code])
+    fault = Reason(code, **{name: value for name, value in problem.parameters if name in wanted})
+    return fault if problem_type.shared else Reason("on_node", title=fault, node=node)
 
 
 def _spill_message(event: Event, problem: Reason) -> AlertReasons:
@@ -338,9 +350,6 @@ _DELEGATION_TITLES = {
     "delegation_unchecked": ("delegation_unchecked_title", "delegation_unchecked_over"),
 }
 """The titles for the beginning and the end of these problems, by the codes of their reasons."""
-
-_PROBLEM_TITLES = {"overload": Reason("overload_title"), "disabled_names": Reason("disabled_names_title")}
-"""The titles for problems that a node only observes, by the codes of their reasons."""
 
 
 _TITLES = {

@@ -1,6 +1,7 @@
 """The types of node problems. The list of problems, alerts and metrics all take their properties from this table.
 
-A new problem needs only an entry here. Its code is part of the API and of the metrics.
+A new problem needs only an entry here, and a title in `reasons/texts/faults.py`.
+Its code is part of the API and of the metrics.
 """
 
 from __future__ import annotations
@@ -26,6 +27,8 @@ class ProblemType:
     """What to do, for the details in the list of problems."""
     has_alert: bool = True
     """False if no alert is sent about the problem."""
+    title: str = ""
+    """The reason code for the title of its alerts, unless that is `fault_` and `code`."""
 
 
 # Answers
@@ -42,7 +45,9 @@ DNS_OVERLOAD = ProblemType("dns_overload", kinds.ANSWERING)
 DNS_PROXY = ProblemType("dns_proxy", kinds.ANSWERING)
 """Messages are dropped at the addresses for proxies."""
 
-DISABLED_NAMES = ProblemType("disabled_names", kinds.DISABLED_NAMES, advice=Reason("disabled_names_advice"))
+DISABLED_NAMES = ProblemType(
+    "disabled_names", kinds.DISABLED_NAMES, advice=Reason("disabled_names_advice"), title="disabled_names_title"
+)
 """Disabled access domains are still queried, and have no records."""
 
 BRAKE = ProblemType("brake", kinds.NODE, shared=True, alert_delay=0.0)
@@ -97,7 +102,7 @@ NO_MEMORY = ProblemType("memory", kinds.UNCHECKED)
 
 # Load
 
-OVERLOAD = ProblemType("overload", kinds.OVERLOAD)
+OVERLOAD = ProblemType("overload", kinds.OVERLOAD, title="overload_title")
 """Addresses get more queries than their capacity."""
 
 SPILLING = ProblemType("spilling", kinds.SPILL_OVER, shared=True, advice=Reason("spill_advice"))
@@ -215,7 +220,7 @@ XDP_UNUSABLE = ProblemType("xdp", kinds.NODE)
 CERTIFICATE_UNREADABLE = ProblemType("certificate", kinds.NODE)
 """The certificate of the API cannot be read."""
 
-CERTIFICATE_EXPIRES = ProblemType("certificate", kinds.NOTICE)
+CERTIFICATE_EXPIRES = ProblemType("certificate", kinds.NOTICE, title="fault_certificate_expires")
 """The certificate of the API expires soon. It has the code of CERTIFICATE_UNREADABLE, so each replaces the other."""
 
 DNSTAP = ProblemType("dnstap", kinds.DNSTAP)

@@ -7,6 +7,7 @@ import socket
 from collections.abc import Awaitable, Callable
 from dataclasses import replace
 from functools import partial
+from ipaddress import ip_address
 
 import uvloop
 
@@ -211,12 +212,14 @@ def _connect(parts: Parts, sharing: Mesh | ReplicaSet, xdp: XdpInterfaces) -> Jo
 
 
 def _console_url(settings: Settings) -> str:
-    """The URL at which users open the console of this node; empty if it has none."""
+    """The URL at which users open the console of this node; empty if other machines cannot open one."""
     if settings.console is None:
         return ""
     host, port = settings.console
-    if host in ("0.0.0.0", "::"):
-        host = socket.gethostname()
+    if ip_address(host).is_loopback:
+        return ""
+    if ip_address(host).is_unspecified:
+        host = host_in(settings.https_url) or socket.gethostname()
     scheme = "https" if settings.console_tls else "http"
     return f"{scheme}://{join_host_port(host, port)}"
 

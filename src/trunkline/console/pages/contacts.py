@@ -28,6 +28,9 @@ from trunkline.reasons.reason import reason_of
 
 URL_FIELD = "channels.0.url"
 
+SIGNING_SERVICES = ("dingtalk", "feishu")
+"""Their robots may require that messages are signed with a secret."""
+
 
 async def build(ctx: PageContext) -> None:
     """Builds the page. The URLs of contacts contain secrets, so only admins see all contacts, and a team sees only its
@@ -82,7 +85,7 @@ class ContactForm:
         self._url.props["label"] = t("Mail addresses") if is_mail else t("URL")
         self._url.props["placeholder"] = service.example
         self._name.props["placeholder"] = self._default_name()
-        self._secret.set_visibility(code == "dingtalk")
+        self._secret.set_visibility(code in SIGNING_SERVICES)
         for control in (self._server, self._user, self._password):
             control.set_visibility(is_mail)
 
@@ -106,7 +109,7 @@ class ContactForm:
                 server = MailServer(self._server.value or "", self._user.value or "", self._password.value or "")
                 url = mail_url(typed, server)
             else:
-                signing_secret = self._secret.value if self._service.value == "dingtalk" else ""
+                signing_secret = self._secret.value if self._service.value in SIGNING_SERVICES else ""
                 url = channel_url(typed, signing_secret)
         except ValueError as error:
             reason = reason_of(error)

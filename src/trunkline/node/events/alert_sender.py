@@ -106,9 +106,9 @@ class AlertSender:
             self._held.append((alert, groups))
         elif groups:
             self.last = max(self.last, alert.at)
-            settings = self._config().settings.alerts
-            console = settings.console_url or self._console_url
-            self._delivery.take(replace(alert, time_zone=settings.zone, console_url=console), groups)
+            settings = self._config().settings
+            console = settings.alerts.console_url or next(iter(settings.sign_in.console_urls), self._console_url)
+            self._delivery.take(replace(alert, time_zone=settings.alerts.zone, console_url=console), groups)
 
 
 async def logged_alerts(store: Store, since: float) -> Sequence[Alert]:

@@ -170,6 +170,8 @@ def alert_entry(alert: Alert) -> LogEntry:
         "flapping": alert.is_flapping,
         "not_sent": alert.not_sent.as_json() if alert.not_sent else None,
     }
+    if alert.problem:
+        body["problem"] = alert.problem
     if alert.users:
         body |= alert.users._asdict()
     if alert.reasons:
@@ -191,6 +193,7 @@ def alert_of(entry: LogEntry) -> Alert:
         not_sent=read_reason(not_sent, not_sent["code"]) if not_sent else None,
         caused_by_addresses=tuple(body.get("follows", ())),
         is_flapping=body.get("flapping", False),
+        problem=body.get("problem", ""),
         users=AffectedUsers(*(body[name] for name in AffectedUsers._fields)) if "incident" in body else None,
     )
 

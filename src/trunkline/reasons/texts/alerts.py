@@ -48,7 +48,7 @@ TEXTS = {
     "warning_at": Text("Warning, {at}", "警告，{at}"),
     "resolved_at": Text("Resolved, {at}", "已恢复，{at}"),
     "title_of_several": Text("{title} (+{count} more)", "{title}（另有 {count} 条）"),
-    "see_troubleshooting": Text("What to do: see docs/troubleshooting.md", "处理方法见 docs/zh-CN/troubleshooting.md"),
+    "see_troubleshooting": Text("For details and remedies: trunkline status", "详情和处理方法：trunkline status"),
     "characters_left_out": Text("{text} ... {count} more characters", "{text}……省略 {count} 字"),
     "lines_left_out": Text("({count:more line|more lines})", "（省略 {count} 行）"),
     "alerts_left_out": Text("and {count} more in the alert log", "另有 {count} 条，见告警日志"),

@@ -181,6 +181,10 @@ TEXTS = {
         "该监控只在两个探测点（{locations:、}）运行，只有一个探测点无法访问的服务器会留在应答中 | "
         "请增加第三个探测点、启动时加上 --reference，或在设置中指定 tie",
     ),
+    "node_alerts_left_out": Text(
+        "no contact is told when a node or an agent fails | add node_problem and node_recovered",
+        "节点或探测点故障时不会通知任何联系人 | 请添加 node_problem 和 node_recovered",
+    ),
     "window_ignored": Text(
         "it has no effect without per_cent | set brake.per_cent too",
         "未设置 per_cent 时切换保护不生效 | 请同时设置 brake.per_cent",

@@ -1,0 +1,67 @@
+"""The titles of alerts about problems of a node: `fault_` and the code of a type in `results.problem_types`.
+
+A title may use the parameters `nodes` and `places` of the problem's reason.
+"""
+
+from trunkline.reasons.texts import Text
+
+TEXTS = {
+    "fault_resolved": Text("resolved: {title}", "已消除：{title}"),
+    "fault_publishing": Text("changes cannot be published", "无法发布变更"),
+    "fault_compiling": Text("some names keep their former answers", "部分域名仍在使用旧的应答"),
+    "fault_dns_overload": Text("more queries arrive than the node can answer", "查询量超出节点的应答能力"),
+    "fault_dns_proxy": Text("messages from proxies are dropped", "来自代理的报文被丢弃"),
+    "fault_brake": Text("the brake holds a failover", "切换保护暂缓了故障切换"),
+    "fault_cannot_check": Text("health checks cannot run", "无法执行健康检查"),
+    "fault_locations_silent": Text("locations send no reports[: {places:, }]", "探测点未上报检查结果[：{places:、}]"),
+    "fault_locations_cut_off": Text(
+        "locations reach no server[: {places:, }]", "探测点无法访问任何服务器[：{places:、}]"
+    ),
+    "fault_monitors_skipped": Text("agents skip monitors[: {places:, }]", "探测点跳过了部分监控[：{places:、}]"),
+    "fault_unexpected_status": Text("health checks pass with a 4xx status", "健康检查在 4xx 状态码下仍然通过"),
+    "fault_checks_late": Text("health checks are late", "健康检查延迟"),
+    "fault_hosts_unresolved": Text("flattened hosts cannot be resolved", "无法解析展平的主机名"),
+    "fault_hosts_internal": Text("flattened hosts have internal addresses", "展平的主机名解析到内网地址"),
+    "fault_hosts_not_by_line": Text("flattened hosts are not resolved by line", "展平的主机名未按线路解析"),
+    "fault_lookups_late": Text("lookups of flattened hosts are late", "展平主机名的解析延迟"),
+    "fault_resolver": Text("the resolver does not answer", "解析器无应答"),
+    "fault_network": Text("the network is down", "网络中断"),
+    "fault_local_ports": Text("no port is free for health checks", "健康检查没有可用的端口"),
+    "fault_file_descriptors": Text("no file descriptor is free for health checks", "健康检查没有可用的文件描述符"),
+    "fault_memory": Text("no memory is free for health checks", "健康检查没有可用的内存"),
+    "fault_load_ignored": Text("servers state no valid load", "服务器未上报有效的负载"),
+    "fault_demand_incomplete": Text(
+        "spill-over lacks query counts[ of {nodes:, }]", "溢出调度缺少[ {nodes:、} 的]查询量"
+    ),
+    "fault_store": Text("the store fails", "存储故障"),
+    "fault_writes_blocked": Text("a write does not end", "写入一直未完成"),
+    "fault_event_log": Text("the event log cannot be written", "无法写入事件日志"),
+    "fault_saved_documents": Text("the copy of the configuration cannot be saved", "无法保存配置副本"),
+    "fault_state_file": Text("the state for the next start cannot be saved", "无法保存下次启动所需的状态"),
+    "fault_rollout": Text("a rollout is held", "分批发布已暂停"),
+    "fault_clocks_differ": Text("the clocks of nodes differ", "节点之间的时钟不一致"),
+    "fault_node_unreachable": Text("node[ {nodes:, }] cannot be reached", "无法连接节点[ {nodes:、}]"),
+    "fault_node_without_url": Text("node[ {nodes:, }] has no URL", "节点[ {nodes:、} ]没有 URL"),
+    "fault_node_url_fails": Text("the URL of node[ {nodes:, }] does not work", "节点[ {nodes:、} ]的 URL 不可用"),
+    "fault_agents_with_one_node": Text("agents report to only one node", "探测点只向一个节点上报"),
+    "fault_node_differs": Text("node[ {nodes:, }] gives different answers", "节点[ {nodes:、} ]的应答不一致"),
+    "fault_node_lags": Text("node[ {nodes:, }] has an older configuration", "节点[ {nodes:、} ]的配置落后"),
+    "fault_node_runs_twice": Text("several processes use the name of one node", "多个进程使用同一个节点名称"),
+    "fault_node_name_taken": Text("two nodes have the same name", "两个节点名称相同"),
+    "fault_second_primary": Text("there are several primaries", "存在多个主节点"),
+    "fault_serials_differ": Text("nodes give a zone different serials", "各节点的区域序列号不一致"),
+    "fault_unreplicated_writes": Text("writes of a former primary were not copied", "原主节点的部分写入未同步"),
+    "fault_etcd_not_compacted": Text("the history in etcd cannot be compacted", "无法压缩 etcd 的历史"),
+    "fault_zone_transfer": Text("a zone transfer fails", "区域传送失败"),
+    "fault_zone_copies": Text("secondary servers have an outdated zone", "辅服务器上的区域已过时"),
+    "fault_move_overdue": Text("the move of a signed zone is unfinished", "签名区域的迁移尚未完成"),
+    "fault_move_broken": Text("resolvers may reject a zone that is being moved", "解析器可能拒绝迁移中区域的应答"),
+    "fault_move_faulty": Text("the move of a signed zone needs attention", "签名区域的迁移需要处理"),
+    "fault_channel_fails": Text("alerts do not reach a channel", "告警无法送达某个渠道"),
+    "fault_loop_failing": Text("a background task keeps failing", "后台任务反复失败"),
+    "fault_xdp": Text("an interface cannot use AF_XDP", "网卡无法使用 AF_XDP"),
+    "fault_certificate": Text("the certificate of the API cannot be used", "API 证书不可用"),
+    "fault_certificate_expires": Text("the certificate of the API expires soon", "API 证书即将过期"),
+    "fault_dnstap": Text("dnstap messages are lost", "dnstap 消息丢失"),
+    "fault_sign_in": Text("the identity provider cannot be used", "身份提供方不可用"),
+}
