@@ -2,9 +2,11 @@
 
 import asyncio
 import io
+import itertools
 import logging
 import socket
 from dataclasses import replace
+from functools import partial
 
 import pytest
 from structlog.testing import capture_logs
@@ -80,7 +82,10 @@ async def test_a_critical_alert_is_repeated_for_longer_than_a_warning() -> None:
         pass
 
     results = Results()
-    delivery = Delivery(results, sleep=no_pause, send=lambda *message: errors.pop() if errors else None)
+    minutes = partial(next, itertools.count(step=60))
+    delivery = Delivery(
+        results, sleep=no_pause, monotonic=minutes, send=lambda *message: errors.pop() if errors else None
+    )
     async with running(delivery):
         for number, severity in enumerate(Severity):
             delivery.take(replace(alert(number), severity=severity), [group("json://127.0.0.1/")])

@@ -17,7 +17,7 @@ from trunkline.reasons.reason import Reason
 ROOMY = TextLimit(250, 32_768)
 SMS = TextLimit(0, 160, sms_size)
 WECOM = TextLimit(0, 2048, utf8_bytes)
-FOOTER = "What to do: see docs/troubleshooting.md"
+FOOTER = "For details and remedies: trunkline status"
 
 
 def test_one_alert_is_sent_in_full_with_its_time() -> None:

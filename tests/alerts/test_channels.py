@@ -42,7 +42,7 @@ REFUSED = {
     ),
     f"https://open.feishu.cn/open-apis/bot/v2/hook/{SECRET}": (
         "is the address of a web page or webhook, not an Apprise URL",
-        "write feishu://TOKEN",
+        "write feishu://TOKEN, or feishu://SECRET@TOKEN for a robot that wants signatures",
     ),
     f"https://[hooks.example.com/{SECRET}": (
         "is the address of a web page or webhook, not an Apprise URL",

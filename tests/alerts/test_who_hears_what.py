@@ -262,7 +262,7 @@ def _latin_words(message: Message) -> set[str]:
 
 def test_every_alert_of_these_stories_is_in_chinese_also_after_a_restart() -> None:
     names = {"trunkline", "one", "two", "example", "com", "http", "tcp", "seen", "disks", "known", "UTC"}
-    manual = {"docs", "zh", "CN", "troubleshooting", "md"}
+    command = {"status"}
     messages = []
     for states, *_ in STORIES.values():
         site = Site()
@@ -273,7 +273,7 @@ def test_every_alert_of_these_stories_is_in_chinese_also_after_a_restart() -> No
     assert len(messages) > 100
     cut_names = {name[:length] for name in names for length in range(len(name))}
     cut_names |= {name[length:] for name in names for length in range(len(name))}
-    assert set().union(*map(_latin_words, messages)) - names - cut_names - manual == set()
+    assert set().union(*map(_latin_words, messages)) - names - cut_names - command == set()
 
 
 def test_times_within_the_text_are_local_too() -> None:

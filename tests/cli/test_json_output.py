@@ -54,6 +54,7 @@ TYPED = [
     "rollback 1 --dry-run",
     "undo LAST --dry-run",
     "show pools --contains mobile",
+    "log incidents",
     "log events",
     "log alerts",
     "log notifications",

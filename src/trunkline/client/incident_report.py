@@ -47,8 +47,12 @@ def course_of(incident: LoggedIncident) -> Iterator[Reason]:
     expiry = [Reason("report_caches_expired", at=math.ceil(expired))] if expired else []
     yield from (ended, *expiry) if is_over_before_expiry else (*expiry, ended)
     for gap in incident.gaps:
-        times = {"first": _at(gap.since), "last": _at(gap.until) if gap.until else None}
-        yield Reason("report_gap", location=gap.location, **times) if gap.location else Reason("report_stop", **times)
+        first = _at(gap.since)
+        last = _at(gap.until) if gap.until else None
+        if gap.location:
+            yield Reason("report_gap", location=gap.location, first=first, last=last)
+        else:
+            yield Reason("report_stop", first=first, last=last)
 
 
 def users_of(timeline: Timeline) -> Reason:

@@ -2,6 +2,14 @@
 
 import pytest
 
+from tests.support.in_process_node import UP, NodeHarness, healthy
+from tests.support.waiting import wait_until
+from trunkline.control.incidents import list_incidents, name_availability
+from trunkline.errors import NotFound
+from trunkline.health.observation import Observation
+from trunkline.reasons.reason import text
+from trunkline.store.contract import INCIDENT
+
 pytestmark = pytest.mark.anyio
 
 

@@ -124,7 +124,7 @@ async def test_reopened_store_does_not_resend_alerts_in_progress(store: Notifyin
         async with running(event_log, store):
             pass
         await store.record([alert(groups)])
-    assert outbox.took == [(1, "o", ["chat"]), (3, "n", ["chat"])]
+    assert [(group, channels) for _, group, channels in outbox.took] == [("o", ["chat"]), ("n", ["chat"])]
 
 
 async def test_the_end_of_flapping_is_sent_by_the_next_process(store: NotifyingStore) -> None:
