@@ -1,7 +1,6 @@
 """Alerts as one message: within the service's limit, the most important first, nothing left out silently."""
 
 from dataclasses import replace
-from pathlib import Path
 
 import pytest
 from hypothesis import given as for_all
@@ -36,10 +35,9 @@ def test_several_alerts_are_sent_in_full_if_they_fit() -> None:
 
 
 @pytest.mark.parametrize("event", Event)
-def test_problems_point_to_troubleshooting_and_recoveries_do_not(event: Event) -> None:
+def test_problems_name_a_command_and_recoveries_do_not(event: Event) -> None:
     is_problem = event in ("addr_alert", "addr_pool_unavailable", "node_problem")
     assert message_of_all([alert(1, event)], ROOMY).body.endswith(FOOTER) == is_problem
-    assert (Path(__file__).parents[2] / FOOTER.split()[-1]).is_file()
 
 
 def test_the_pointer_to_troubleshooting_displaces_nothing() -> None:

@@ -1,5 +1,6 @@
 """A node with a probe location on each carrier, and the reports that these locations send."""
 
+import re
 import time
 
 from tests.support.in_process_node import MOBILE, NodeHarness, two_names
@@ -51,4 +52,9 @@ async def alerts(harness, count, kind="address"):
     while len(titles) < count:
         await harness.node.change_feed.wait_for_change(harness.node.change_feed.count, 0.05)
         titles = [entry.body["title"] for entry in await harness.store.read_log(ALERT, limit=100) if entry.kind == kind]
-    return titles[::-1]
+    return [*map(_without_users, reversed(titles))]
+
+
+def _without_users(title):
+    """What a title says about the server."""
+    return re.sub(r"^.*? \((.*)\)$|^(.*) after \d+ s$", r"\1\2", title)

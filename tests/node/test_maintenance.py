@@ -85,7 +85,7 @@ async def test_a_silence_changes_no_answer_and_ends_with_an_alert(tmp_path: Path
         await wait_until(hook.got.qsize)
         assert not node.stored.silences
     posted = hook.got.get_nowait()
-    assert posted["title"] == "trunkline: left is down"
+    assert posted["title"] == "trunkline: one.example.com: all users are moved (left is down)"
     assert "silenced" not in posted["message"]
 
 
@@ -138,6 +138,10 @@ async def test_a_webhook_learns_what_clients_get(tmp_path: Path) -> None:
         await wait_until(hook.got.qsize)
     posted = hook.got.get_nowait()
     first, *_, when, link = posted["message"].splitlines()
-    assert (posted["title"], posted["type"]) == ("trunkline: left is down", "warning")
+    assert (posted["title"], posted["type"]) == (
+        "trunkline: one.example.com: all users are moved (left is down)",
+        "warning",
+    )
     assert first == "1 access domain affected: all clients now get right"
-    assert (when[:9], when[-9:], link) == ("Warning, ", "UTC+08:00", "https://gtm.example.com/addresses/left")
+    assert (when[:9], when[-9:]) == ("Warning, ", "UTC+08:00")
+    assert link == f"https://gtm.example.com/incidents/{posted['alerts'][0]['incident']}"

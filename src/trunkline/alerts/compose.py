@@ -182,7 +182,7 @@ def _users_first(message: AlertReasons, news: UserNews, event: Event) -> AlertRe
     if news.headline:
         fault = dict(title.parameters)["title"] if title.code == "without_server" else title
         title = Reason("users_first", headline=news.headline, title=fault)
-    elif news.lasted:
+    elif news.lasted and title.code in ("address_passes", "pool_back"):
         title = Reason("recovered_after", title=title, length=news.lasted)
     if event in BAD:
         return AlertReasons(title, message.body)

@@ -83,11 +83,13 @@ async def _created_after(node: Node, domain: AccessDomain, since: float) -> floa
 
 
 def _overlaps(failures: Sequence[Failure], since: float, until: float) -> bool:
-    return any(one.began.low <= until and (not one.ended or one.ended.high >= since) for one in failures)
+    return any(
+        failure.began.low <= until and (not failure.ended or failure.ended.high >= since) for failure in failures
+    )
 
 
 def _concerns(failures: Sequence[Failure], name: str) -> bool:
-    return any(name in one.names for failure in failures for one in failure.interruptions)
+    return any(name in period.names for failure in failures for period in failure.interruptions)
 
 
 def _detected_nearest(record: IncidentRecord, id: str) -> Sequence[Failure]:

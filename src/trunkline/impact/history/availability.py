@@ -26,11 +26,11 @@ def availability_of(
     interruptions: list[Interruption] = []
     incident_count = 0
     for failures in incidents:
-        of_name = [one for failure in failures for one in failure.interruptions if name in one.names]
-        recent = [one for one in of_name if not one.ended or one.ended.high > since]
+        of_name = [period for failure in failures for period in failure.interruptions if name in period.names]
+        recent = [period for period in of_name if not period.ended or period.ended.high > since]
         interruptions += recent
         incident_count += bool(recent)
-    named = sorted({*lines, *(one.audience.line for one in interruptions)} - {ANY, DEFAULT})
+    named = sorted({*lines, *(period.audience.line for period in interruptions)} - {ANY, DEFAULT})
     rows = [_of_line(line, interruptions, since, now) for line in (*named, DEFAULT if named else ANY)]
     stops = [gap for gap in gaps if not gap.location]
     unknown = sum(max(0.0, (gap.until or now) - max(gap.since, since)) for gap in stops)
@@ -40,9 +40,9 @@ def availability_of(
 def _of_line(line: str, interruptions: Sequence[Interruption], since: float, now: float) -> LineAvailability:
     """What concerned only some users of the line counts towards the upper bound of the seconds, not the lower one."""
     wider_lines = {ANY, line, *(set(ancestors(line)) - {DEFAULT})}
-    on_line = [one for one in interruptions if line == ANY or one.audience.line in wider_lines]
-    narrower = [one for one in interruptions if line != DEFAULT and line in ancestors(one.audience.line)]
-    of_all_users = [one for one in on_line if not one.audience.is_partial]
+    on_line = [period for period in interruptions if line == ANY or period.audience.line in wider_lines]
+    narrower = [period for period in interruptions if line != DEFAULT and line in ancestors(period.audience.line)]
+    of_all_users = [period for period in on_line if not period.audience.is_partial]
     low = seconds_without_service(of_all_users, since, now, now).low
     high = seconds_without_service([*on_line, *narrower], since, now, now).high
     window = max(now - since, 1.0)

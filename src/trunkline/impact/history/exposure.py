@@ -74,8 +74,10 @@ def unserved_users(state: EngineState, failing: Statuses) -> list[Exposure]:
     """The users who have no service although the node knows of the failures."""
     used = state.availability.addresses
     held = state.held.statuses if state.held else {}
-    kept = {name: status for name, status in failing.items() if name in held or _is_kept_by_operator(used.get(name))}
-    return [*_without_server(state), *_given_failing(state, "failing", kept, known={})]
+    answered = {
+        name: status for name, status in failing.items() if name in held or _is_kept_by_operator(used.get(name))
+    }
+    return [*_without_server(state), *_given_failing(state, "failing", answered, known={})]
 
 
 def _fails(status: Status) -> bool:
@@ -93,7 +95,7 @@ def _is_down(status: Status, client: Sequence[str]) -> bool:
 
 def _is_kept_by_operator(status: Status | None) -> bool:
     statuses = [status, *(on_line for _, on_line in status.lines)] if status else []
-    return any(one.available and one.health is Health.EXCEPTIONAL for one in statuses)
+    return any(on_line.available and on_line.health is Health.EXCEPTIONAL for on_line in statuses)
 
 
 def _without_server(state: EngineState) -> Iterator[Exposure]:

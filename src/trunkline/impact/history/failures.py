@@ -85,15 +85,17 @@ def failure_time(reports: Iterable[Report], gaps: Iterable[ReportGap], config: C
     """
     failed = (report for report in reports if report.state is TaskState.ALERT)
     findings = [
-        _Finding(one, config.monitors[one.task.monitor]) for one in failed if one.task.monitor in config.monitors
+        _Finding(report, config.monitors[report.task.monitor])
+        for report in failed
+        if report.task.monitor in config.monitors
     ]
     if not findings:
         return Bounds(now, now)
     newest = max(report.since for report, _ in findings)
     # A location that has found the address down for much longer has seen another failure.
-    findings = [one for one in findings if newest - one.report.since <= 2 * _detection_time(one)]
+    findings = [finding for finding in findings if newest - finding.report.since <= 2 * _detection_time(finding)]
     high = min(now, *map(_first_failed_check, findings))
-    low = min(high, *(one.report.since - _detection_time(one) for one in findings))
+    low = min(high, *(finding.report.since - _detection_time(finding) for finding in findings))
     locations = {"", *(report.place for report, _ in findings)}
     before = [gap.since for gap in gaps if gap.location in locations and gap.since < low <= (gap.until or now)]
     return Bounds(min(before, default=low), high)

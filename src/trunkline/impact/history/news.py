@@ -16,6 +16,8 @@ from trunkline.reasons.durations import duration
 from trunkline.reasons.reason import Reason
 from trunkline.results.incidents import LoggedIncident
 
+_HEADLINES = {"down": "down_for_users", "failing": "users_get_failing_server", "failover": "users_are_moved"}
+
 
 @dataclass(frozen=True, slots=True)
 class UserNews:
@@ -42,23 +44,27 @@ class IncidentNews:
         failures = [failure for failure in self._last_failures(causes) if not failure.ended]
         unserved = [exposure for cause in causes for exposure in self._unserved.get(cause, ())]
         down = [exposure for exposure in unserved if exposure.audience.level == "down"]
-        moved = [one for failure in failures for one in failure.interruptions if one.audience.level == "failover"]
+        moved = [
+            period for failure in failures for period in failure.interruptions if period.audience.level == "failover"
+        ]
         incident = self._incident_of_causes(down[0].causes) if down else self._newest_incident(failures)
         affected: Sequence[Exposure | Interruption] = down or unserved or moved
         if not (incident and affected):
             return None
-        code = "down_for_users" if down else "users_get_failing_server" if unserved else "users_are_moved"
-        users = users_in_words(one.audience for one in affected)
-        return UserNews(incident, about_names(code, [one.names for one in affected], users=users))
+        code = _HEADLINES[affected[0].audience.level]
+        users = users_in_words(group.audience for group in affected)
+        return UserNews(incident, about_names(code, [group.names for group in affected], users=users))
 
     def of_recovery(self, addresses: Collection[str], since: float) -> UserNews | None:
         """What has ended after `since` with the recovery of these addresses; None if no user was affected."""
         causes = [("address", name) for name in addresses]
-        returns = [back for cause in causes if (back := self._tracker.returns.get(cause)) and back.at > since]
+        returns = [back for back in map(self._tracker.returns.get, causes) if back and back.at > since]
         if returns and (incident := self._incident(returns[0].incident)):
             length = duration(self._last_outage_seconds(incident.id))
             return UserNews(incident, about_names("back_after", [back.names for back in returns], length=length))
-        failures = [one for one in self._last_failures(causes) if not one.ended or one.ended.high > since]
+        failures = [
+            failure for failure in self._last_failures(causes) if not failure.ended or failure.ended.high > since
+        ]
         incident = self._newest_incident(failures)
         if incident is None:
             return None
@@ -84,6 +90,6 @@ class IncidentNews:
         return incident_of(self._tracker.failures_of(id), (), self._now)
 
     def _find_last_outage_seconds(self, incident: str) -> float:
-        interruptions = (one for failure in self._tracker.failures_of(incident) for one in failure.interruptions)
+        interruptions = (period for failure in self._tracker.failures_of(incident) for period in failure.interruptions)
         spans = outage_spans(interruptions, self._now)
         return sum(end - start for start, end in spans[-1:])

@@ -30,21 +30,21 @@ Span = tuple[float, float]
 
 def incident_of(failures: Sequence[Failure], gaps: Iterable[ReportGap], now: float) -> LoggedIncident | None:
     """The incident that consists of these failures, oldest first. None if no user had to do without service."""
-    interruptions = [one for failure in failures for one in failure.interruptions]
+    interruptions = [period for failure in failures for period in failure.interruptions]
     if not interruptions:
         return None
-    began = Bounds(min(one.began.low for one in failures), min(one.began.high for one in failures))
+    began = Bounds(min(failure.began.low for failure in failures), min(failure.began.high for failure in failures))
     ended = _last_end([failure.ended for failure in failures])
-    served_again = _last_end([one.ended for one in interruptions])
+    served_again = _last_end([period.ended for period in interruptions])
     counts = Counter(failure.cause for failure in failures)
-    names, name_count = first_names(frozenset(one.names for one in interruptions))
+    names, name_count = first_names(frozenset(period.names for period in interruptions))
     summary = _summary(interruptions, max(counts.values()), now)
-    moves = (one.cleared for one in interruptions if one.cleared and one.audience.level != "down")
+    moves = (period.cleared for period in interruptions if period.cleared and period.audience.level != "down")
     until = ended.high if ended else now
     overlapping = [gap for gap in gaps if gap.since < until and began.low < (gap.until or now)]
     return LoggedIncident(
         id=failures[0].incident,
-        level=min((one.audience.level for one in interruptions), key=LEVELS.index),
+        level=min((period.audience.level for period in interruptions), key=LEVELS.index),
         summary=str(summary),
         summary_reason=summary,
         names=names,
@@ -65,7 +65,9 @@ def incident_of(failures: Sequence[Failure], gaps: Iterable[ReportGap], now: flo
 
 def outage_spans(interruptions: Iterable[Interruption], now: float) -> list[Span]:
     """When names had no working server: from the first failed check until the node found a server up."""
-    return _joined((one.began.high, one.cleared or now) for one in interruptions if one.audience.level == "down")
+    return _joined(
+        (period.began.high, period.cleared or now) for period in interruptions if period.audience.level == "down"
+    )
 
 
 def seconds_without_service(interruptions: Sequence[Interruption], since: float, until: float, now: float) -> Bounds:
@@ -74,8 +76,8 @@ def seconds_without_service(interruptions: Sequence[Interruption], since: float,
     def length(spans: Iterable[Span]) -> float:
         return _length(_joined((max(start, since), min(end, until)) for start, end in spans))
 
-    certain = length((one.began.high, one.ended.low if one.ended else now) for one in interruptions)
-    possible = length((one.began.low, one.ended.high if one.ended else now) for one in interruptions)
+    certain = length((period.began.high, period.ended.low if period.ended else now) for period in interruptions)
+    possible = length((period.began.low, period.ended.high if period.ended else now) for period in interruptions)
     return Bounds(certain, possible)
 
 
@@ -114,13 +116,13 @@ def users_in_words(audiences: Iterable[Audience]) -> Reason:
 def _summary(interruptions: Sequence[Interruption], failures: int, now: float) -> Reason:
     """One sentence about the worst that has happened. What still lasts comes before what is over."""
 
-    def rank(one: Interruption) -> tuple[bool, int]:
-        return bool(one.ended), LEVELS.index(one.audience.level)
+    def rank(period: Interruption) -> tuple[bool, int]:
+        return bool(period.ended), LEVELS.index(period.audience.level)
 
     worst_rank = min(map(rank, interruptions))
-    worst = [one for one in interruptions if rank(one) == worst_rank]
-    names = [one.names for one in worst]
-    users = users_in_words(one.audience for one in worst)
+    worst = [period for period in interruptions if rank(period) == worst_rank]
+    names = [period.names for period in worst]
+    users = users_in_words(period.audience for period in worst)
     is_down = worst[0].audience.level == "down"
     if not worst[0].ended:
         sentence = about_names("down_for_users" if is_down else "users_get_failing_server", names, users=users)
@@ -128,8 +130,8 @@ def _summary(interruptions: Sequence[Interruption], failures: int, now: float) -
         sentence = about_names("was_down", names, users=users, length=duration(_length(outage_spans(worst, now))))
     else:
         longest = max(timeline.seconds.high for timeline in _timelines(interruptions, now))
-        names = [one.names for one in interruptions]
-        users = users_in_words(one.audience for one in interruptions)
+        names = [period.names for period in interruptions]
+        users = users_in_words(period.audience for period in interruptions)
         sentence = about_names("had_no_service", names, users=users, length=duration(math.ceil(longest)))
     return Reason("in_failures", summary=sentence, count=failures) if failures > 1 else sentence
 
@@ -137,8 +139,8 @@ def _summary(interruptions: Sequence[Interruption], failures: int, now: float) -
 def _timelines(interruptions: Sequence[Interruption], now: float) -> tuple[Timeline, ...]:
     """A timeline for each line. What concerned all users comes first, and is part of each of the others too."""
     by_line: dict[str, list[Interruption]] = {}
-    for one in interruptions:
-        by_line.setdefault(one.audience.line, []).append(one)
+    for period in interruptions:
+        by_line.setdefault(period.audience.line, []).append(period)
     for line in by_line.keys() - {ANY}:
         by_line[line] += by_line.get(ANY, ())
     return tuple(
@@ -151,16 +153,16 @@ def _periods(interruptions: Iterable[Interruption]) -> tuple[Period, ...]:
     """The last periods of one line. Those of the same level that certainly overlap are joined."""
     periods: list[Period] = []
     last_index: dict[tuple[str, bool], int] = {}
-    for one in sorted(interruptions, key=lambda one: one.began.high):
-        level, _, is_partial = one.audience
+    for period in sorted(interruptions, key=lambda period: period.began.high):
+        level, _, is_partial = period.audience
         index = last_index.get((level, is_partial))
         last = periods[index] if index is not None else None
-        if index is not None and last and (last.ended is None or one.began.high <= last.ended.low):
-            began = Bounds(min(last.began.low, one.began.low), last.began.high)
-            periods[index] = Period(level, is_partial, began, _last_end([last.ended, one.ended]))
+        if index is not None and last and (last.ended is None or period.began.high <= last.ended.low):
+            began = Bounds(min(last.began.low, period.began.low), last.began.high)
+            periods[index] = Period(level, is_partial, began, _last_end([last.ended, period.ended]))
         else:
             last_index[level, is_partial] = len(periods)
-            periods.append(Period(level, is_partial, one.began, one.ended))
+            periods.append(Period(level, is_partial, period.began, period.ended))
     return tuple(periods[-MAX_PERIODS:])
 
 
@@ -168,10 +170,11 @@ def _causes(failures: Sequence[Failure]) -> tuple[Cause, ...]:
     names = {name for _, name in (failure.cause for failure in failures)}
     first_failures = {failure.cause: failure for failure in reversed(failures)}
     listed = nsmallest(MAX_LISTED, first_failures.values(), key=lambda failure: (failure.detected, failure.cause))
-    return tuple(
-        Cause(*one.cause, str(one.reason), one.reason, tuple(name for name in one.beside if name not in names))
-        for one in listed
-    )
+    causes = []
+    for failure in listed:
+        beside = tuple(name for name in failure.beside if name not in names)
+        causes.append(Cause(*failure.cause, str(failure.reason), failure.reason, beside))
+    return tuple(causes)
 
 
 def _last_end(ends: Sequence[Bounds | None]) -> Bounds | None:
@@ -183,7 +186,7 @@ def _last_end(ends: Sequence[Bounds | None]) -> Bounds | None:
 
 
 def _joined(spans: Iterable[Span]) -> list[Span]:
-    """The same time as separate spans, in order."""
+    """Joins the spans that overlap, and sorts them."""
     joined: list[Span] = []
     for start, end in sorted(span for span in spans if span[0] <= span[1]):
         if joined and start <= joined[-1][1]:

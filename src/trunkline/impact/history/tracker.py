@@ -67,7 +67,7 @@ class _Step:
     @cached_property
     def names_down(self) -> frozenset[str]:
         """The names that have no working server for some users."""
-        return frozenset().union(*(one.names for one in self._unserved if one.audience.level == "down"))
+        return frozenset().union(*(exposure.names for exposure in self._unserved if exposure.audience.level == "down"))
 
     def changed_servers_of(self, names: Iterable[str]) -> set[Key]:
         """The addresses of these names whose status has changed."""
@@ -144,18 +144,18 @@ class IncidentTracker:
 
     def restore(self, logged: Iterable[Failure], stopped: float, started: float) -> None:
         """Adds the failures of an earlier process, which ran at least until `stopped`. This one began at `started`."""
-        own = [failure for failures in self._incidents.values() for failure in failures.values()]
-        self._remove(own)
+        unlogged = [failure for failures in self._incidents.values() for failure in failures.values()]
+        self._remove(unlogged)
         self._stop = Bounds(stopped, started)
         for failure in sorted(logged, key=lambda failure: failure.detected):
-            interruptions = tuple(replace(one, names=self._shared(one.names)) for one in failure.interruptions)
+            interruptions = tuple(replace(period, names=self._shared(period.names)) for period in failure.interruptions)
             self._harmful.add(failure.incident)
             self._store(replace(failure, interruptions=interruptions))
         self._changed = {}
         for failure in list(self._open.values()):
-            ended = tuple(one if one.ended else one.end(stopped, started) for one in failure.interruptions)
+            ended = tuple(period if period.ended else period.end(stopped, started) for period in failure.interruptions)
             self._store(replace(failure, interruptions=ended))
-        self._add_own(own, started)
+        self._add_unlogged(unlogged, started)
         if self._state:
             self._end_failures(self._state, failing_addresses(self._state), started)
 
@@ -170,21 +170,23 @@ class IncidentTracker:
             oldest = nsmallest(self._count - MAX_FAILURES * 9 // 10, ended, key=lambda failure: failure.detected)
             self._remove(oldest)
             self.complete_since = max([self.complete_since, *(failure.detected for failure in oldest)])
-        in_use = (one.names for failures in self.incidents() for failure in failures for one in failure.interruptions)
+        in_use = (
+            period.names for failures in self.incidents() for failure in failures for period in failure.interruptions
+        )
         self._names = {names: names for names in in_use}
 
     def mark_open_as_changed(self) -> None:
         """Makes `pop_changed` return the failures that still last."""
         self._changed |= {id: failure for id, failure in self._open.items() if failure.incident in self._harmful}
 
-    def _add_own(self, own: Sequence[Failure], started: float) -> None:
+    def _add_unlogged(self, unlogged: Sequence[Failure], started: float) -> None:
         """Adds what this process recorded before the log was read. A failure that was logged as lasting continues."""
         renamed: dict[str, str] = {}
         logged_open = {failure.cause: failure for failure in self._open.values()}
-        for failure in own:
+        for failure in unlogged:
             if earlier := logged_open.pop(failure.cause, None):
                 renamed.setdefault(failure.incident, earlier.incident)
-                later = tuple(_not_before(one, started) for one in failure.interruptions)
+                later = tuple(_not_before(period, started) for period in failure.interruptions)
                 self._store(replace(earlier, interruptions=earlier.interruptions + later, ended=failure.ended))
             else:
                 self._store(replace(failure, incident=renamed.get(failure.incident, failure.incident)))
@@ -203,15 +205,15 @@ class IncidentTracker:
         continuing: defaultdict[Audience, set[str]] = defaultdict(set)
         for failure in list(self._open.values()):
             interruptions: list[Interruption] = []
-            for one in failure.interruptions:
-                lasting = frozenset() if one.ended else one.names.intersection(unserved.get(one.audience, ()))
-                continuing[one.audience] |= lasting
-                if one.ended or lasting == one.names:
-                    interruptions.append(one)
+            for period in failure.interruptions:
+                lasting = frozenset() if period.ended else period.names.intersection(unserved.get(period.audience, ()))
+                continuing[period.audience] |= lasting
+                if period.ended or lasting == period.names:
+                    interruptions.append(period)
                     continue
-                interruptions.append(self._ended(one, one.names - lasting, failure.incident, step))
+                interruptions.append(self._ended(period, period.names - lasting, failure.incident, step))
                 if lasting:
-                    interruptions.append(replace(one, names=self._shared(lasting)))
+                    interruptions.append(replace(period, names=self._shared(lasting)))
             if tuple(interruptions) != failure.interruptions:
                 self._store(replace(failure, interruptions=tuple(interruptions)))
         return continuing
@@ -245,8 +247,8 @@ class IncidentTracker:
         if just_failed := step.began.keys() & (causes | changed):
             return self._last[max(just_failed)]
         for failure in reversed(self._open.values()):
-            present = (one for one in failure.interruptions if one.cleared in (None, step.at, self._stop.high))
-            if any(not one.names.isdisjoint(names) for one in present):
+            present = (period for period in failure.interruptions if period.cleared in (None, step.at, self._stop.high))
+            if any(not period.names.isdisjoint(names) for period in present):
                 return failure
         return self._note_failure(max(causes & changed or causes), Bounds(step.at, step.at), step)
 
@@ -255,7 +257,7 @@ class IncidentTracker:
         for failure in list(self._open.values()):
             kind, name = failure.cause
             still_fails = kind == "address" and name in failing and self._last.get(failure.cause) is failure
-            if still_fails or not all(one.ended for one in failure.interruptions):
+            if still_fails or not all(period.ended for period in failure.interruptions):
                 continue
             if failure.incident not in self._harmful:
                 self._remove([failure])

@@ -39,7 +39,7 @@ def failure_entry(at: float, failure: Failure, key_of: Callable[[frozenset[str]]
         "detected": failure.detected,
         "ended": _json_of(failure.ended),
         "beside": list(failure.beside),
-        "interruptions": [_interruption_json(one, key_of(one.names)) for one in failure.interruptions],
+        "interruptions": [_interruption_json(period, key_of(period.names)) for period in failure.interruptions],
     }
     return LogEntry(INCIDENT, at, FAILURE, f"{failure.detected!r} {kind} {name}", body)
 
@@ -74,7 +74,7 @@ def gap_of(entry: LogEntry) -> ReportGap:
 def failure_of(entry: LogEntry, names: Mapping[str, frozenset[str]]) -> Failure | None:
     """The failure in an entry; None if the entry with its names is no longer in the log."""
     body = entry.body
-    if not all(one["names"] in names for one in body["interruptions"]):
+    if not all(part["names"] in names for part in body["interruptions"]):
         return None
     kind, name = body["cause"]
     return Failure(
@@ -83,7 +83,7 @@ def failure_of(entry: LogEntry, names: Mapping[str, frozenset[str]]) -> Failure 
         reason=read_reason(body["reason"], body["because"]),
         began=Bounds(*body["began"]),
         detected=body["detected"],
-        interruptions=tuple(_interruption_of(one, names[one["names"]]) for one in body["interruptions"]),
+        interruptions=tuple(_interruption_of(part, names[part["names"]]) for part in body["interruptions"]),
         beside=tuple(body["beside"]),
         ended=_bounds_of(body["ended"]),
     )

@@ -182,7 +182,7 @@ TEXTS = {
         "请增加第三个探测点、启动时加上 --reference，或在设置中指定 tie",
     ),
     "node_alerts_left_out": Text(
-        "no contact is told when a node or an agent fails | add node_problem and node_recovered",
+        "no alert is sent when a node or an agent fails | add node_problem and node_recovered",
         "节点或探测点故障时不会通知任何联系人 | 请添加 node_problem 和 node_recovered",
     ),
     "window_ignored": Text(
