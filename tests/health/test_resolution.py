@@ -42,6 +42,14 @@ def never(location, line=""):
         ([lookup("n1"), lookup("agent", age=LATE), lookup("second")], "second", "n1", False),
         ([lookup("n1"), lookup("agent", age=LATE), lookup("n1", "mobile")], "n1 mobile", "n1", True),
         ([lookup("n1"), lookup("agent", age=LATE), never("n1", "mobile")], "n1", "n1", True),
+        # All lookups with subnets are late: the line keeps its own result.
+        (
+            [lookup("n1"), lookup("n1", "mobile", age=3 * LATE), lookup("n2", "mobile", age=LATE)],
+            "n2 mobile",
+            "n1",
+            True,
+        ),
+        ([lookup("n1"), lookup("n1", "mobile", age=LATE, failure=FAILURE, attempted=NOW)], "n1", "n1", True),
         # The name servers of the host are dead: however long that lasts, each line keeps its result.
         (
             [

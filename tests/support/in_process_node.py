@@ -71,6 +71,7 @@ class ScriptedResolver:
 
     def __init__(self) -> None:
         self.questions: list[Question] = []
+        self.drops_subnets = False
         self._responses: dict[tuple[str, str, str], HostResponse | LookupFailed] = {}
 
     def set(self, name: str, *ips: str, type_: str = "A", line: str = "", **fields: Any) -> None:
@@ -89,7 +90,7 @@ class ScriptedResolver:
         if response is None:
             response = self._responses[own_key]
             if isinstance(response, HostResponse):
-                response = response._replace(ignores_subnet=True)
+                response = response._replace(ignores_subnet=True, lacks_subnet=self.drops_subnets)
         if isinstance(response, LookupFailed):
             raise response
         return response

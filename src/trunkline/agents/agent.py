@@ -185,7 +185,6 @@ class Agent:
             node.outbox.put(report)
 
     def _put_lookup(self, lookup: Lookup) -> None:
-        lookup = self._numbering.numbered(lookup)
         for node in self._nodes:
             node.outbox.put_lookup(lookup)
 

@@ -58,6 +58,10 @@ LOCAL_RESOLVER = "127.0.0.1", DNS_PORT
 _QR_AND_OPCODE = 0xF800
 """The bits of a message's flags that hold QR and the opcode."""
 
+_TRUNCATED = int(dns.flags.TC)  # arithmetic with the enum is slow
+
+_rcode_of = lru_cache(64)(dns.rcode.from_flags)
+
 _QUERY_HEADER = struct.pack(">5H", dns.flags.RD, 1, 0, 0, 1)  # the flags, one question, and one additional record
 _OPT_HEAD = struct.Struct(">xHH4xH")  # the root name, the type, the payload size, no flags, the length of the options
 _OPTION_HEAD = struct.Struct(">HH")  # code, length
@@ -173,7 +177,7 @@ async def _ask(resolver: ResolverAddress, question: Question) -> HostResponse:
             raise _NoResponse(Reason("no_answer", seconds=ATTEMPT_TIMEOUT))
         wire = reply.payload
         flags = int.from_bytes(wire[2:4])
-        if flags & dns.flags.TC:
+        if flags & _TRUNCATED:
             response = await dns.asyncquery.tcp(dns.message.from_wire(query), address, ATTEMPT_TIMEOUT, port)
             wire = response.to_wire(max_size=MAX_MESSAGE_BYTES)
         return read_response(wire, question)
@@ -207,7 +211,7 @@ def read_response(wire: bytes, question: Question) -> HostResponse:
     invalid."""
     response = split_message(wire)
     opt = next((record for record in response.additional if record.type == RdataType.OPT), None)
-    rcode = dns.rcode.from_flags(response.flags, opt.ttl if opt else 0)
+    rcode = _rcode_of(response.flags, opt.ttl if opt else 0)
     if rcode not in (Rcode.NOERROR, Rcode.NXDOMAIN):
         refuses_subnet = question.subnet and rcode in (Rcode.FORMERR, Rcode.REFUSED)
         error = _SubnetRefused if refuses_subnet else LookupFailed

@@ -14,6 +14,7 @@ from typing import NamedTuple
 
 from trunkline.checks.host_query import HostResponse, LookupFailed, Question, Resolve
 from trunkline.checks.lookup_queue import LookupQueue
+from trunkline.checks.numbering import Numbering
 from trunkline.checks.subnet_round import EXPIRY_MARGIN, Round, SubnetEffect, ask_by_subnet, attempt
 from trunkline.documents.host import Host
 from trunkline.health.lookup import Lookup
@@ -103,6 +104,7 @@ class LookupScheduler:
         self._resolve = resolve
         self._location = location
         self._report = report
+        self._numbering = Numbering()
         self._plain_jobs: dict[Host, _Job] = {}
         self._round_jobs: dict[Host, _Job] = {}
         self._plain_queue = LookupQueue[_Job](self._run_plain, _size_of, MAX_NEW_LOOKUPS)
@@ -134,6 +136,12 @@ class LookupScheduler:
         by_subnet = tuple([question for question in questions if question.subnet])
         self._assign(host, plain, self._plain_jobs, self._plain_queue)
         self._assign(host, by_subnet, self._round_jobs, self._round_queue)
+
+    def look_up_now(self, host: Host) -> None:
+        """Repeats the lookups of a host without waiting for its TTL."""
+        for jobs in (self._plain_jobs, self._round_jobs):
+            if host in jobs:
+                jobs[host].run_now()
 
     async def run(self) -> None:
         """Runs until cancelled."""
@@ -194,8 +202,9 @@ class LookupScheduler:
         """Also notes the TTL of the response in the job."""
         host, line, subnet = question
         now = time.time()
+        sequence = self._numbering.next_number()
         if isinstance(response, Reason):
-            return Lookup(host, self._location, line, subnet=subnet, failure=response, attempted=now)
+            return Lookup(host, self._location, line, failure=response, attempted=now, sequence=sequence)
         ttls = job.ttls[question] = job.ttls.get(question, _Ttls()).after(response)
         return Lookup(
             host,
@@ -208,6 +217,7 @@ class LookupScheduler:
             ignores_subnet=response.ignores_subnet,
             resolved=now,
             attempted=now,
+            sequence=sequence,
             subnet=subnet,
         )
 

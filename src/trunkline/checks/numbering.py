@@ -5,13 +5,9 @@ from __future__ import annotations
 import secrets
 from dataclasses import replace
 from itertools import count
-from typing import TypeVar
 
-from trunkline.health.lookup import Lookup
 from trunkline.health.observation import Report
 from trunkline.health.report_order import MAX_FIRST_SEQUENCE
-
-T = TypeVar("T", Report, Lookup)
 
 
 class Numbering:
@@ -20,6 +16,10 @@ class Numbering:
     def __init__(self) -> None:
         self._numbers = count(1 + secrets.randbelow(MAX_FIRST_SEQUENCE))
 
-    def numbered(self, result: T) -> T:
-        """The report or lookup with the next number."""
-        return replace(result, sequence=next(self._numbers))
+    def next_number(self) -> int:
+        """A number that is higher than all earlier ones."""
+        return next(self._numbers)
+
+    def numbered(self, report: Report) -> Report:
+        """The report with the next number."""
+        return replace(report, sequence=self.next_number())

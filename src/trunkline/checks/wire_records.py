@@ -1,6 +1,6 @@
 """Splits a DNS message into its records (RFC 1035 section 4.1), without parsing their data.
 
-dnspython takes several times as long, and a node with 1,000 flattened names reads 8,000 responses a minute.
+dnspython takes several times as long, and a node with 1,000 flattened names reads 30,000 responses a minute.
 """
 
 from __future__ import annotations

@@ -53,15 +53,18 @@ class Resolution:
     """The lines that have no result of their own, because the response did not depend on their client subnet."""
     empty_for: tuple[str, ...] = ()
     """The lines that have no result of their own, because their lookups have found no IP address."""
+    _result_by_line: Mapping[str, HostResult] = field(init=False, repr=False, compare=False)
+
+    def __post_init__(self) -> None:
+        object.__setattr__(self, "_result_by_line", dict(self.results))
 
     def line_for(self, client_lines: Sequence[str]) -> str:
         """The most specific of the client's lines that has a result."""
-        lines = {line for line, _ in self.results}
-        return next((line for line in client_lines if line in lines), DEFAULT)
+        return next((line for line in client_lines if line in self._result_by_line), DEFAULT)
 
     def on(self, client_lines: Sequence[str]) -> HostResult | None:
         """The result for a client on these lines, the most specific first."""
-        return dict(self.results).get(self.line_for(client_lines))
+        return self._result_by_line.get(self.line_for(client_lines))
 
     @property
     def ips(self) -> tuple[str, ...]:
@@ -158,18 +161,15 @@ def _best_for_line(candidates: Sequence[Lookup], newest: float) -> Lookup | None
     """The first of the candidates that has IP addresses and is not obsolete. `newest` is the time of the newest result
     for any line.
 
-    If all results are obsolete, the best obsolete result stays in use until a lookup with a subnet has been tried. If
-    that lookup gives no result, None is returned, and the clients get the result of a wider line.
+    If all results are obsolete, as when lookups are late, each stays in use until a later lookup with a subnet has been
+    tried. If that lookup gives no result, None is returned, and the clients get the result of a wider line.
     """
     with_result = [lookup for lookup in candidates if lookup.has_result and lookup.has_ips]
     for lookup in with_result:
         if not _is_obsolete(lookup, newest):
             return lookup
-    if not with_result:
-        return None
-    best = with_result[0]
-    was_subnet_tried = any(lookup.line and lookup.attempted > _obsolete_from(best) for lookup in candidates)
-    return None if was_subnet_tried else best
+    last_tried = max((lookup.attempted for lookup in candidates if lookup.line), default=0.0)
+    return next((lookup for lookup in with_result if not _is_obsolete(lookup, last_tried)), None)
 
 
 def _is_obsolete(lookup: Lookup, newest: float) -> bool:

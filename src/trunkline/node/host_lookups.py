@@ -12,10 +12,10 @@ import asyncio
 import time
 from collections.abc import Callable, Collection, Iterable, Iterator, Mapping
 from dataclasses import replace
+from functools import lru_cache, partial
 
 from trunkline.checks.host_query import HostResponse, Question, Resolve
 from trunkline.checks.lookup_scheduler import LookupScheduler
-from trunkline.checks.numbering import Numbering
 from trunkline.checks.subnet_round import attempt
 from trunkline.documents.config import Config
 from trunkline.documents.endpoint import is_one_host
@@ -52,6 +52,9 @@ ATTEMPT_TIME_TOLERANCE = 0.5
 UNUSED_LIFETIME = 2 * MAX_PERIOD
 """Seconds for which this node keeps the lookups of a host that it does not use."""
 
+MAX_JUDGED_IPS = 100_000
+"""For this many IP addresses, the node remembers whether they are denied."""
+
 OFFSET_EPOCH = 1_767_225_600
 """2026-01-01 in seconds since the epoch. The offset of a serial is the number of seconds from this time to the last
 change. So a new offset is higher than the old one even if the saved offset was lost."""
@@ -80,12 +83,12 @@ class HostLookups:
         """The hosts for which a lookup has failed, or has found that the name or its A record does not exist."""
         self.internal_ips: dict[Host, list[str]] = {}
         """The hosts that give public names IP addresses which the internet cannot reach, with these addresses."""
-        self._numbering = Numbering()
         self.scheduler = LookupScheduler(self.resolve, location, self._take_own)
         self._ask_resolver = resolve
         self._engine = engine
         self._location = location
         self._destinations = destinations
+        self._is_denied = lru_cache(MAX_JUDGED_IPS)(partial(_is_denied, destinations))
         self._changed = changed
         self._pass_on = pass_on
         self._lookups: dict[Host, dict[tuple[str, str], Lookup]] = {}
@@ -179,6 +182,12 @@ class HostLookups:
         is_all_resolved = usage.keys() <= self.resolutions.hosts.keys()
         self.has_pending = self.scheduler.has_untried and not is_all_resolved
 
+    def look_up_own_hosts(self, config: Config) -> None:
+        """Repeats the lookups of the hosts in own zones. Call it when these documents are published."""
+        for host in self.usage:
+            if config.zone_of(host.name):
+                self.scheduler.look_up_now(host)
+
     def forget_unused(self) -> None:
         """Forgets hosts that the documents of the last `follow` do not use. Call it when these documents are published.
 
@@ -217,7 +226,7 @@ class HostLookups:
         return accepted
 
     def _take_own(self, lookup: Lookup) -> None:
-        self.take([self._numbering.numbered(lookup)])
+        self.take([lookup])
 
     def follow_clock(self, step: float) -> None:
         """Shifts the times in all lookups after the clock has jumped by `step` seconds."""
@@ -244,7 +253,7 @@ class HostLookups:
         usage = self.usage.get(lookup.host)
         if usage and lookup.canonical_name in usage.names:
             return lookup.as_failure(Reason("host_leads_back", name=lookup.canonical_name))
-        denied = tuple([ip for ip in lookup.ips if self._destinations.network_that_denies(ip) or not is_one_host(ip)])
+        denied = tuple([ip for ip in lookup.ips if self._is_denied(ip)])
         if not denied:
             return lookup
         if denied == lookup.ips:
@@ -305,6 +314,10 @@ class HostLookups:
             return []
         self._serial_offsets = {**self._serial_offsets, news.zone: news.offset}
         return [news]
+
+
+def _is_denied(destinations: Destinations, ip: str) -> bool:
+    return destinations.network_that_denies(ip) is not None or not is_one_host(ip)
 
 
 def _is_outdated(lookup: Lookup, known: Lookup) -> bool:

@@ -323,6 +323,7 @@ class PublishLoop:
             log.error(f"{self.reason}; change what was written last, or roll it back", exc_info=error)
             return False
         self._rejection = None
+        self._hosts.look_up_own_hosts(config)
         return True
 
     async def _publish_overrides(self, rejected: Config) -> None:
