@@ -34,6 +34,10 @@ BENCHMARKS = {
         "python -m compare.alias",
         (BUILD_LOAD_GENERATOR,),
     ),
+    "cdn-lines": Benchmark(
+        "which server of a CDN users get through an ALIAS record and real resolvers; fails if under 90 % get their own",
+        "python -m cdn_lines",
+    ),
     "commands": Benchmark(
         "the CPU time of commands and of a Tab; with --old …/bin/trunkline as ratios, and fails above 1.25",
         "python -m command_time",

@@ -1,7 +1,8 @@
 """A node with 1,000 ALIAS records, each with its own host at a CDN behind Unbound: its CPU time, and a change's delay.
 
-Each host has A and AAAA records for the line default and the three large carriers, so it takes eight lookups. The
-benchmark fails if a target is missed, or if the node makes a revision.
+Each host has other A and AAAA records in every area of each carrier, and on every continent. With the defaults, that
+takes more lookups than the rate limit allows in one TTL. The benchmark fails if a target is missed, or if the node
+makes a revision.
 """
 
 from __future__ import annotations
@@ -23,17 +24,20 @@ from documents import CLIENTS
 from figures import record
 from node import Node, print_row, wait_for
 
+from trunkline.checks.lookup_queue import MAX_LOOKUPS_PER_SECOND
 from trunkline.documents.zones.zone import Zone
-from trunkline.errors import TrunklineError
 from trunkline.lines.embedded import with_provinces
+from trunkline.lines.lookup_subnets import RESOLVED_LINES, lookup_subnets
 from trunkline.lines.table import LineTable
 
-MAX_CORE_SHARE = 0.1
+MAX_CORE_SHARE = 0.15
 MAX_EXTRA_DELAY = 2.0
-"""Seconds that a change may take beyond the TTL."""
+"""Seconds that a change may take beyond the TTL, or beyond the time that the rate limit needs for all lookups."""
+
+LOOKUPS_PER_ROUND = 1 + len({lookup_subnets()[line] for line in RESOLVED_LINES})
 
 ZONE = "example.com"
-LINES = ("default", "telecom", "unicom", "mobile")
+LINES = ("default", *sorted(RESOLVED_LINES))
 WATCHED_NAMES = 50
 """So many names are queried from each line while a change is under way."""
 
@@ -56,16 +60,16 @@ class Addresses:
             return []
         self.queries += 1
         number = int(name.partition(".")[0].removeprefix("h"))
-        line = next(line for line in self.table.find(client).lines if line in LINES)
-        ipv4 = self.of(number, line)
+        ipv4 = self.of(number, client)
         if type_ == RdataType.AAAA:
             return [(IPv6Address("2001:db8::") + int(ipv4)).packed]
         self.last_sent[str(ipv4)] = time.monotonic()
         return [ipv4.packed]
 
-    def of(self, number: int, line: str) -> IPv4Address:
-        """The present IPv4 address of a name for a line."""
-        return IPv4Address("127.0.0.0") + ((1 + self.version) << 18) + (LINES.index(line) << 16) + number
+    def of(self, number: int, client: IPv4Address) -> IPv4Address:
+        """The present IPv4 address of a name for a client."""
+        line = next(line for line in self.table.find(client).lines if line in LINES)
+        return IPv4Address("127.0.0.0") + ((1 + self.version) << 21) + (LINES.index(line) << 16) + number
 
 
 def main() -> None:
@@ -99,20 +103,24 @@ class Measurement:
     names: int
     ttl: int
 
+    @property
+    def period(self) -> float:
+        """Seconds in which all hosts are looked up once, for A and for AAAA."""
+        return max(self.ttl + 1, 2 * self.names * LOOKUPS_PER_ROUND / MAX_LOOKUPS_PER_SECOND)
+
     def run(self) -> Iterator[str]:
         """Prints the figures, and yields a sentence for each missed target."""
         revision = self._apply()
-        time.sleep(self.ttl / 2)  # so that each period of measurement contains one whole round of lookups
+        time.sleep(self.period / 4)  # the first results are still being saved
 
         if self._core_share("the same addresses") > MAX_CORE_SHARE:
             yield f"the lookups take more than {MAX_CORE_SHARE:.0%} of a core"
         self.addresses.version += 1
         self._core_share("new addresses in every lookup")
-        if not self._are_all_answers_right():
-            yield "not all answers have the new addresses"
+        self._wait_for_right_answers()
 
-        if self._longest_delay() > self.ttl + MAX_EXTRA_DELAY:
-            yield f"a change takes longer than the TTL and {MAX_EXTRA_DELAY:g} s"
+        if self._longest_delay() > self.period + MAX_EXTRA_DELAY:
+            yield f"a change takes longer than {self.period + MAX_EXTRA_DELAY:g} s"
         with self.node.client() as client:
             new_revisions = client.status().revision - revision
         print_row("revisions after the apply", str(new_revisions))
@@ -120,22 +128,15 @@ class Measurement:
         if new_revisions:
             yield "the lookups have made revisions"
 
-    def _is_ready(self) -> bool:
-        try:
-            with self.node.client() as client:
-                return client.status().ready
-        except (OSError, TrunklineError):  # there is no token yet, or the API is not ready
-            return False
-
     def _apply(self) -> int:
         """Applies the zone, waits for all answers, and returns the revision."""
-        wait_for(self._is_ready, "ready node")
+        wait_for(self.node.is_ready, "ready node")
         records = [{"name": "@", "type": "NS", "data": "ns1.example.net."}]
         records += [{"name": f"h{n}", "type": "ALIAS", "data": f"h{n}.{CDN_ZONE}."} for n in range(self.names)]
         began = time.monotonic()
         with self.node.client() as client:
             client.apply([Zone.model_validate({"name": ZONE, "records": records})])
-            wait_for(self._are_all_answers_right, "right answers")
+            self._wait_for_right_answers()
             print_row(f"from the apply to {self.names:,} right names", f"{time.monotonic() - began:.1f} s")
             return client.status().revision
 
@@ -143,12 +144,11 @@ class Measurement:
         """The node's share of a core during one period of lookups."""
         cpu_before = self.node.worked()
         queries_before = self.addresses.queries
-        period = self.ttl + 1
-        time.sleep(period)
-        share = (self.node.worked() - cpu_before) / period
+        time.sleep(self.period)
+        share = (self.node.worked() - cpu_before) / self.period
         lookups = self.addresses.queries - queries_before
         record(title, cores=share)
-        print_row(title, f"{share:.1%} of a core; {lookups:,} queries at the CDN in {period} s")
+        print_row(title, f"{share:.1%} of a core; {lookups:,} queries at the CDN in {self.period:g} s")
         return share
 
     def _longest_delay(self) -> float:
@@ -158,7 +158,7 @@ class Measurement:
         self.addresses.version += 1
         waiting = self._expected(numbers)
         delays = []
-        deadline = time.monotonic() + 2 * self.ttl + MAX_EXTRA_DELAY
+        deadline = time.monotonic() + 2 * self.period + MAX_EXTRA_DELAY
         with DnsClient(self.node.dns) as client:
             while waiting and time.monotonic() < deadline:
                 time.sleep(POLL_INTERVAL)
@@ -167,21 +167,26 @@ class Measurement:
                         del waiting[question]
                         delays.append(time.monotonic() - self.addresses.last_sent[old_addresses[question]])
         if waiting:
-            sys.exit(f"{len(waiting)} answers have not changed after twice the TTL")
+            sys.exit(f"{len(waiting)} answers have not changed in {2 * self.period:g} s")
         figures = f"median {statistics.median(delays):.1f} s, at most {max(delays):.1f} s"
+        record("change", seconds=max(delays))
         print_row("from a change to the new answer", f"{figures}, with a TTL of {self.ttl} s")
         return max(delays)
 
-    def _are_all_answers_right(self) -> bool:
+    def _wait_for_right_answers(self) -> None:
         expected = self._expected(range(self.names))
+        deadline = time.monotonic() + 2 * self.period
         with DnsClient(self.node.dns) as client:
-            return client.query_all(iter(expected)) == expected
+            while client.query_all(iter(expected)) != expected:
+                if time.monotonic() > deadline:
+                    sys.exit(f"not all answers are right after {2 * self.period:g} s")
+                time.sleep(1)
 
     def _expected(self, numbers: Sequence[int]) -> dict[Question, str]:
         return {
-            (f"h{number}.{ZONE}", CLIENTS[line]): str(self.addresses.of(number, line))
+            (f"h{number}.{ZONE}", client): str(self.addresses.of(number, IPv4Address(client)))
             for number in numbers
-            for line in LINES
+            for client in CLIENTS.values()
         }
 
 

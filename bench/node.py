@@ -16,6 +16,7 @@ from pathlib import Path
 from dns_client import DnsClient, Question
 
 from trunkline.client import Client
+from trunkline.errors import TrunklineError
 
 WAIT_TIMEOUT = 120.0
 TRUNKLINE = (sys.executable, "-m", "trunkline")
@@ -85,6 +86,14 @@ class Node:
         """A client of the node's API."""
         token = (self.state / "token").read_text().strip()
         return Client(f"http://127.0.0.1:{self.http}", token, timeout=WAIT_TIMEOUT)
+
+    def is_ready(self) -> bool:
+        """Whether the node answers from its documents."""
+        try:
+            with self.client() as client:
+                return client.status().ready
+        except (OSError, TrunklineError):  # there is no token yet, or the API is not ready
+            return False
 
     def worked(self) -> float:
         """CPU seconds that the node has used."""

@@ -19,12 +19,13 @@ from trunkline.lines.catalogue import read_rows
 
 CARRIERS = {"电信": "telecom", "联通": "unicom", "移动": "mobile"}
 CHINA = "中国"
+OUTSIDE_MAINLAND = ("香港", "澳门", "台湾")
 
 
 class Place(NamedTuple):
     """`carrier`, `province` and `area` are as in the codes of lines, or empty. `text` is what the database says."""
 
-    is_abroad: bool
+    is_outside_mainland: bool
     carrier: str
     province: str
     area: str
@@ -93,4 +94,4 @@ def _place(country: str, province: str, provider: str, text: str) -> Place:
     for row in read_rows("provinces.csv"):
         if country == CHINA and province.startswith(row["zh"]):
             return Place(False, carrier, row["code"], row["area"], text)
-    return Place(country != CHINA, carrier, "", "", text)
+    return Place(country != CHINA or province.startswith(OUTSIDE_MAINLAND), carrier, "", "", text)

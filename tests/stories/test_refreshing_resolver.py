@@ -1,9 +1,5 @@
 """PowerDNS Recursor refreshes a busy answer early, by asking for the scope that it was given."""
 
-import shutil
-import subprocess
-from contextlib import contextmanager
-
 import dns.edns
 import dns.exception
 import dns.message
@@ -11,18 +7,19 @@ import dns.query
 import pytest
 
 from tests.support import given
-from tests.support.ports import free_port
 from tests.support.processes import CLIENTS, addresses_of, running_node
+from tests.support.recursor_process import RECURSOR, running_recursor
 from tests.support.waiting import eventually
 from trunkline.documents.monitors.monitor import Location
 from trunkline.documents.settings import Settings
 
-pytestmark = pytest.mark.skipif(not shutil.which("pdns_recursor"), reason="needs PowerDNS Recursor")
+pytestmark = pytest.mark.skipif(not RECURSOR, reason="needs PowerDNS Recursor")
 
 SERVERS = {"mobile": "192.0.2.1", "telecom": "192.0.2.2"}
 PLACES = ("mobile", "telecom", "unicom")
 NAMES = ("near.example.com", "sequence.example.com")
 TTL = 5
+REFRESH_EARLY = {"disable-packetcache": "yes", "refresh-on-ttl-perc": "90"}
 
 
 def documents():
@@ -48,33 +45,6 @@ def report(client, place, down=()):
     client.request("POST", "/v1/reports", json={"place": place, "reports": reports})
 
 
-@contextmanager
-def running_resolver(folder, node):
-    """Runs a resolver that knows only the node: no root hints, and no query for security updates."""
-    port = free_port()
-    settings = {
-        "local-address": f"127.0.0.1:{port}",
-        "query-local-address": "127.0.0.1",
-        "socket-dir": ".",
-        "hint-file": "no",
-        "dnssec": "off",
-        "security-poll-suffix": "",
-        "dont-query": "",
-        "threads": "1",
-        "disable-packetcache": "yes",
-        "forward-zones": f".=127.0.0.1:{node.dns}",
-        "use-incoming-edns-subnet": "yes",
-        "edns-subnet-allow-list": "127.0.0.1",
-        "refresh-on-ttl-perc": "90",
-    }
-    (folder / "recursor.conf").write_text("".join(f"{name}={value}\n" for name, value in settings.items()))
-    with subprocess.Popen(["pdns_recursor", f"--config-dir={folder}"], cwd=folder) as resolver:
-        try:
-            yield port
-        finally:
-            resolver.kill()
-
-
 def resolved(port, name, line):
     query = dns.message.make_query(name, "A", options=[dns.edns.ECSOption(CLIENTS[line], 24)])
     try:
@@ -84,7 +54,7 @@ def resolved(port, name, line):
 
 
 def test_the_users_of_a_carrier_leave_the_server_that_it_has_lost_and_come_back(tmp_path):
-    with running_node(tmp_path / "state") as node, running_resolver(tmp_path, node) as port:
+    with running_node(tmp_path / "state") as node, running_recursor(tmp_path, node.dns, REFRESH_EARLY) as port:
         eventually(node.is_ready)
         with node.client() as client:
             client.apply(documents())
