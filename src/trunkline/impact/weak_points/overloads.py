@@ -177,23 +177,43 @@ class Overloads:
 
     def _with_spill_over(self, gains: Mapping[Target, float]) -> Iterable[Load]:
         """The loads of the addresses that spill-over cannot keep within their capacity, if the failure raises them."""
-        balance, before = self._balance
         summed_gains = {reach: gain for (reach, is_local), gain in gains.items() if not is_local}
-        for name, queries in balance.overloads_with(summed_gains).items():
-            if name in self._addresses and queries > before.get(name, 0) * MIN_INCREASE:
-                load = self._present_load(name)
-                rate = self._counted.rate(queries)
-                local_part = load.now / load.summed.now if load.summed.now else self._local_part
-                yield _with_rates(load, rate, rate * local_part)
+        for balance, balance_gains in self._by_balance(summed_gains).items():
+            before = self._usual_overloads[balance]
+            for name, queries in balance.overloads_with(balance_gains).items():
+                if name in self._addresses and queries > before.get(name, 0) * MIN_INCREASE:
+                    load = self._present_load(name)
+                    rate = self._counted.rate(queries)
+                    local_part = load.now / load.summed.now if load.summed.now else self._local_part
+                    yield _with_rates(load, rate, rate * local_part)
+
+    def _by_balance(self, queries: Mapping[Reach, float]) -> Mapping[Balance, Mapping[Reach, float]]:
+        """These queries by the balance that they belong to. Those that belong to none always find room."""
+        by_balance: defaultdict[Balance, dict[Reach, float]] = defaultdict(dict)
+        for reach, count in queries.items():
+            if balance := self._balances.get(reach[0]):
+                by_balance[balance][reach] = count
+        return by_balance
 
     @cached_property
-    def _balance(self) -> tuple[Balance, Mapping[str, float]]:
-        """The queries of the addresses with spill-over, and the overloads among them without a failure."""
-        spill_addresses = self._state.compiled.spill_addresses
-        seconds = self._counted.seconds
-        balance = Balance({name: rate * seconds for name, rate in self._capacities.items() if name in spill_addresses})
-        balance.add(self._queries)
-        return balance, balance.overloads()
+    def _balances(self) -> Mapping[str, Balance]:
+        """The balance of each address with spill-over. Each competition has its own, so that a failure costs no time
+        for the overloads that it cannot affect."""
+        compiled = self._state.compiled
+        balances: dict[str, Balance] = {}
+        for competition in compiled.spill.competitions.of(self._config).all:
+            names = [name for name in competition.addresses if name in self._capacities]
+            names = [name for name in names if name in compiled.spill_addresses]
+            capacities = {name: self._capacities[name] * self._counted.seconds for name in names}
+            balances |= dict.fromkeys(names, Balance(capacities))
+        return balances
+
+    @cached_property
+    def _usual_overloads(self) -> Mapping[Balance, Mapping[str, float]]:
+        """Fills the balances with the queries without a failure, and returns the overloads that each has then."""
+        for balance, queries in self._by_balance(self._queries).items():
+            balance.add(queries)
+        return {balance: balance.overloads() for balance in dict.fromkeys(self._balances.values())}
 
     @cached_property
     def _local_part(self) -> float:
