@@ -87,7 +87,7 @@ async def test_names_share_a_row_and_rows_that_are_left_out_are_counted(tmp_path
     ]
     assert result.count == 3
     assert result.notes[0].because.startswith("not listed: 1 more")
-    assert "no address of a queried name has a capacity" in result.notes[-1].because
+    assert "no address of a queried name has a known capacity" in result.notes[-1].because
 
 
 async def test_without_health_by_line_the_path_to_a_lines_own_server_is_unnoticed(tmp_path: Path) -> None:

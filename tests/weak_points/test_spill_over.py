@@ -8,12 +8,20 @@ from pathlib import Path
 
 import pytest
 
+from tests.support import given
 from tests.support.waiting import wait_until
-from tests.weak_points.sites import name_with, running, server
+from tests.weak_points.sites import COMMON, name_with, running, server
 from trunkline.control.diagnostics.weak_points import find_weak_points
+from trunkline.documents.host import Host
 from trunkline.health.demand import Demand
+from trunkline.health.health_state import HealthState
+from trunkline.health.resolution import HostResult, Resolution, Resolutions
+from trunkline.impact.counted import Counted
+from trunkline.impact.present import Present
+from trunkline.impact.weak_points.search import Search
 from trunkline.node.loops.loop import Now
 from trunkline.node.node import Node
+from trunkline.snapshot.advance import advance
 
 pytestmark = pytest.mark.anyio
 
@@ -69,3 +77,14 @@ async def test_names_with_equal_settings_overload_a_server_together(tmp_path: Pa
     loads = {point.failures[0].name: {load.name: round(load.rate) for load in point.loads} for point in result.points}
     assert loads == {"main": {"standby": 100, "last": 20}, "standby": {"main": 109, "last": 11}}
     assert {point.count for point in result.points} == {2}
+
+
+@pytest.mark.parametrize(("ips", "overloaded"), [(("192.0.2.9",), []), ((), ["standby"])])
+def test_a_flattened_host_takes_the_excess_only_if_it_has_records(ips: tuple[str, ...], overloaded: list[str]) -> None:
+    servers = server("main"), server("standby", capacity=50), given.address("cdn", "cdn.example.net", flatten=True)
+    config = given.config(COMMON, servers, name_with("www", ["main"], ["standby", "cdn"], spill_over=True))
+    resolutions = Resolutions({Host("cdn.example.net", "A"): Resolution((("default", HostResult(ips, 60)),))})
+    state = advance(given.state(config), resolutions=resolutions).state
+    search = Search(Present(state, HealthState(), "here", counted=Counted(60, {(KEY, ("default",)): (6000,)}, 0)))
+    list(search.steps([KEY], ["server"]))
+    assert [load.name for finding in search.findings for load in finding.loads] == overloaded

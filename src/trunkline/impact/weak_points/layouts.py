@@ -8,7 +8,7 @@ access domains with the same layout and the same addresses. `steering.choose` ru
 from __future__ import annotations
 
 from collections import defaultdict
-from collections.abc import Callable, Hashable, Iterable, Mapping, Sequence
+from collections.abc import Callable, Hashable, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 from functools import cache, cached_property, partial
 from operator import add
@@ -27,9 +27,11 @@ from trunkline.snapshot.compile import Choices
 from trunkline.snapshot.counted_clients import ClassesByView, CountedClients
 from trunkline.snapshot.views import View, Views, view_of
 from trunkline.steering.candidates import AnswerKey, answer_key
+from trunkline.steering.choice import Choice
 from trunkline.steering.choose import choose_for_each, configured_lines, seen_by, split_lines
 from trunkline.steering.contents import Content, Contents
-from trunkline.steering.shares import Share, shares
+from trunkline.steering.flatten import flatten, resolved_hosts, without_records
+from trunkline.steering.shares import shares
 from trunkline.steering.spill_order import SpillOrder
 
 Positions = tuple[int, ...]
@@ -56,9 +58,9 @@ class Trial:
     positions: Mapping[str, int]
     """The position of each address of the layout's example."""
     clients: CountedClients
+    reachable: Callable[[View, Choice], Iterable[tuple[Iterable[str], float]]]
+    """Finds the addresses that each part of the clients with a choice can get."""
     before: Trial | None = None
-    alternatives: Callable[[View, Share], Iterable[str]] | None = None
-    """Finds the addresses to which some clients can spill over; None without spill-over."""
     _parts: dict[Lines, list[dict[int, float]]] = field(default_factory=dict)
     _reaches: dict[Lines, list[dict[Positions, float]]] = field(default_factory=dict)
     _reaches_by_choice: dict[int, list[tuple[Positions, float]]] = field(default_factory=dict)
@@ -144,12 +146,10 @@ class Trial:
         """Clients with the same choice can get the same addresses, although perhaps in another order."""
         choice = self.choices[view]
         if id(choice) not in self._reaches_by_choice:
-            reaches = []
-            for share in shares(choice):
-                others = self.alternatives(view, share) if self.alternatives and not choice.lacks_server else ()
-                positions = sorted(self.positions[name] for name in (share.address, *others))
-                reaches.append((tuple(positions), share.part))
-            self._reaches_by_choice[id(choice)] = reaches
+            self._reaches_by_choice[id(choice)] = [
+                (tuple(sorted([self.positions[name] for name in names])), part)
+                for names, part in self.reachable(view, choice)
+            ]
         return self._reaches_by_choice[id(choice)]
 
     def _parts_of(self, classes: ClassesByView) -> dict[int, float]:
@@ -187,6 +187,7 @@ class Layout:
         policies = {example.policy, *(pool.policy for pool in self._pools)}
         self.is_ranked = any(find_policy(policy).by_time for policy in policies)
         self._order = SpillOrder(example, groups.config) if wants_spill_over(example, groups.config) else None
+        self._hosts = resolved_hosts(example, groups.config, groups.availability)
         self.healthy = self._decide(statuses={}, before=None)
         """The trial without any further failure."""
 
@@ -203,12 +204,18 @@ class Layout:
         lines = before.lines if before else self.path_lines | configured_lines(self.example, config)
         lines |= split_lines(self.example, config, availability)
         choices = choose_for_each(self.example, self._views(lines).distinct, config, availability)
-        alternatives = partial(self._alternatives, self._order, availability) if self._order else None
-        return Trial(choices, lines, self._positions, self._clients, before, alternatives)
+        return Trial(choices, lines, self._positions, self._clients, partial(self._reachable, availability), before)
 
-    def _alternatives(self, order: SpillOrder, availability: Availability, view: View, share: Share) -> list[str]:
+    def _reachable(self, availability: Availability, view: View, choice: Choice) -> Iterator[tuple[list[str], float]]:
+        if self._order is None or choice.lacks_server:
+            yield from (([share.address], share.part) for share in shares(choice))
+            return
         seen = seen_by(view, self.example, self._config, availability)
-        return [target.address for tier in order.after(view, share.pool, share.address, seen) for target in tier]
+        unusable = without_records(self._hosts, view, availability)
+        for share in shares(flatten(choice, self._hosts, view, availability) if self._hosts else choice):
+            tiers = self._order.after(view, share.pool, share.address, seen)
+            others = [target.address for tier in tiers for target in tier if target.address not in unusable]
+            yield [share.address, *others], share.part
 
 
 @dataclass(eq=False)

@@ -85,9 +85,9 @@ TEXTS = {
         "未启用溢出时，容量针对单个节点，与本节点的查询量比较",
     ),
     "traffic_capacity_unknown": Text(
-        "the capacity of {names}[ and {more} more] is unknown, because it cannot be learned from too few queries or "
-        "a stated load below 20 %",
-        "{names}[ 及另外 {more} 个地址] 的容量未知：查询太少或上报的负载低于 20% 时无法推算",
+        "the capacity of {names}[ and {more} more] is unknown, because it cannot be learned from few or incomplete "
+        "queries, or from a stated load below 20 %",
+        "{names}[ 及另外 {more} 个地址] 的容量未知：查询太少、统计不全或上报的负载低于 20% 时无法推算",
     ),
     "traffic_sticky": Text(
         "{rate} queries/s are divided by client network, so a few busy networks can change these figures",

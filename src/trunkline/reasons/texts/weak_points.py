@@ -61,8 +61,8 @@ TEXTS = {
         "最近一分钟没有查询，无法判断是否过载",
     ),
     "overload_without_capacity": Text(
-        "overloads are unknown, because no address of a queried name has a capacity",
-        "有查询的域名都没有设置了容量的地址，无法判断是否过载",
+        "overloads are unknown, because no address of a queried name has a known capacity",
+        "有查询的域名都没有容量已知的地址，无法判断是否过载",
     ),
     "paths_of_fastest": Text(
         "the policy fastest avoids a server that a line's locations cannot reach; the queries that this moves are not "
