@@ -108,7 +108,7 @@ BENCHMARKS = {
         (BUILD_LOAD_GENERATOR,),
     ),
     "spill-failover": Benchmark(
-        "a failover of 10,000 names with shared and with own pools; fails if spill-over takes over 3 times as long",
+        "a failover of 10,000 names with shared and with own pools, with spill-over off and on; fails above a limit",
         "python -m compare.spill_failover",
     ),
     "spill-model": Benchmark(
@@ -120,7 +120,7 @@ BENCHMARKS = {
         "python -m sticky",
     ),
     "weak-points": Benchmark(
-        "the CPU time of simulate --each for 10,000 names on 20 sites; fails above 10 s",
+        "the CPU time of simulate --each for 10,000 names on 20 sites; fails above 10 s, or 30 s with spill-over",
         "python -m weak_points",
     ),
     "writers": Benchmark(

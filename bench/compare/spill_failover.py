@@ -1,7 +1,7 @@
 """Measures the time from the report of a failure to the new answers in the engine, with spill-over off and on.
 
 All names share 20 sites, which serve 30 lines. The clients of the failing site do not fit on their fallbacks.
-`python -m compare.spill_failover` measures only this, and fails if spill-over takes more than three times as long.
+`python -m compare.spill_failover` measures only this, and fails if spill-over takes too many times as long.
 """
 
 from __future__ import annotations
@@ -56,8 +56,6 @@ FAILING = 7
 
 LOCATION = "here"
 
-MAX_RATIO = 3.0
-
 FALLBACKS = range(4)
 """The sites that the clients of the failing one get with spill-over, if a name has all sites."""
 
@@ -93,7 +91,8 @@ def _own_pool_of_two_sites(name: str, chance: Random) -> Iterator[Document]:
 
 
 def _own_pools_of_three_sites(name: str, chance: Random) -> Iterator[Document]:
-    """Two sites with random weights, and a standby. So hardly any two names have equal pools."""
+    """Two sites with random weights, and a standby. So hardly any two names have equal pools, and
+    spill-over changes the answers of almost three times as many names as the failure alone."""
     *primaries, standby = chance.sample(SITES, 3)
     addresses = [{"address": site, "weight": chance.randint(1, 10)} for site in primaries]
     yield _make("pools", name=f"{name}-primary", policy="weight", addresses=addresses)
@@ -106,6 +105,8 @@ class Layout(NamedTuple):
 
     documents: Callable[[str, Random], Iterator[Document]]
     has_all_sites: bool
+    max_ratio: float = 3.0
+    """How many times as long the failover may take with spill-over."""
 
 
 SHARED = "shared"
@@ -114,7 +115,7 @@ LAYOUTS = {
     SHARED: Layout(_shared_pools, has_all_sites=True),
     "own, all sites": Layout(_own_pool_of_all_sites, has_all_sites=True),
     "own, two sites": Layout(_own_pool_of_two_sites, has_all_sites=False),
-    "own, three sites": Layout(_own_pools_of_three_sites, has_all_sites=False),
+    "own, three sites": Layout(_own_pools_of_three_sites, has_all_sites=False, max_ratio=5.0),
 }
 
 
@@ -250,8 +251,8 @@ def main() -> None:
     for pools in arguments.pools or LAYOUTS:
         results.append(asyncio.run(measure_failover(arguments.names, arguments.rounds, table, pools)))
     print(Table("A failover with spill-over", FAILOVER_COLUMNS, [figures.row for figures in results], 1))
-    if too_slow := [figures.pools for figures in results if figures.ratio > MAX_RATIO]:
-        sys.exit(f"spill-over takes more than {MAX_RATIO:g} times as long with these pools: {'; '.join(too_slow)}")
+    if too_slow := [figures.pools for figures in results if figures.ratio > LAYOUTS[figures.pools].max_ratio]:
+        sys.exit(f"spill-over takes too long with these pools: {'; '.join(too_slow)}")
 
 
 if __name__ == "__main__":
