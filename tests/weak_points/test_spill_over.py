@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import AsyncIterator
 from contextlib import asynccontextmanager
+from dataclasses import replace
 from pathlib import Path
 
 import pytest
@@ -12,12 +13,15 @@ from tests.support import given
 from tests.support.waiting import wait_until
 from tests.weak_points.sites import COMMON, name_with, running, server
 from trunkline.control.diagnostics.weak_points import find_weak_points
+from trunkline.control.present import present_without_queries
 from trunkline.documents.host import Host
 from trunkline.health.demand import Demand
+from trunkline.health.given import Given
 from trunkline.health.health_state import HealthState
 from trunkline.health.resolution import HostResult, Resolution, Resolutions
 from trunkline.impact.counted import Counted
 from trunkline.impact.present import Present
+from trunkline.impact.simulation import simulate_failures
 from trunkline.impact.weak_points.search import Search
 from trunkline.node.loops.loop import Now
 from trunkline.node.node import Node
@@ -88,3 +92,17 @@ def test_a_flattened_host_takes_the_excess_only_if_it_has_records(ips: tuple[str
     search = Search(Present(state, HealthState(), "here", counted=Counted(60, {(KEY, ("default",)): (6000,)}, 0)))
     list(search.steps([KEY], ["server"]))
     assert [load.name for finding in search.findings for load in finding.loads] == overloaded
+
+
+@pytest.mark.parametrize("spill_over", [False, True])
+async def test_uneven_counted_answers_give_the_loads_of_the_simulation(tmp_path: Path, spill_over: bool) -> None:
+    servers = server("a", capacity=80), server("b", capacity=80)
+    async with running(tmp_path, [*servers, *name_with("www", "ab", spill_over=spill_over)]) as harness:
+        answers = {KEY: Given({"a": 70, "b": 30}, began=0, seconds=60, is_current=True)}
+        counted = Counted(60, {(KEY, ("default",)): (6000,)}, 0, answers=answers)
+        present = replace(present_without_queries(harness.node), counted=counted)
+    search = Search(present)
+    list(search.steps([KEY], ["server"]))
+    found = {finding.failures[0].name: finding.loads[0] for finding in search.findings}
+    assert found == {name: simulate_failures(present, [name]).traffic.addresses[0] for name in "ab"}
+    assert (found["a"].rate, found["b"].rate) == (100, 120)

@@ -72,7 +72,7 @@ class Distribution:
             return Rates(local), Rates(total)
         local_before, total_before = rates_in(self.computed or self)
         local_after, total_after = rates_in(after)
-        return _forecast(local, local_before, local_after), _forecast(total, total_before, total_after)
+        return forecast_of(local, local_before, local_after), forecast_of(total, total_before, total_after)
 
     def chance_error(self, load: Load) -> float:
         """The share of its capacity by which the present load of an address may be too high by chance, because its
@@ -108,7 +108,7 @@ class Distribution:
         )
 
 
-def _forecast(now: float, computed_before: float, computed_after: float) -> Rates:
+def forecast_of(now: float, computed_before: float, computed_after: float) -> Rates:
     """Applies a computed change to a counted rate. A loss takes its part of the rate. A gain is added, but gives at
     least the computed rate, because the large networks that are missing now may be among those that come."""
     if abs(computed_after - computed_before) <= ROUNDING_ERROR:

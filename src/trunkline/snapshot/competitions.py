@@ -107,8 +107,8 @@ class Competitions:
 
     def with_any(self, keys: Iterable[str]) -> Collection[Competition]:
         """The competitions in which any of these access domains takes part."""
-        found = (self.by_key[key][0] for key in keys if key in self.by_key)
-        return {id(competition): competition for competition in found}.values()
+        touched = (self.by_key[key][0] for key in keys if key in self.by_key)
+        return {id(competition): competition for competition in touched}.values()
 
     def of(self, config: Config) -> Competitions:
         """The competitions of this configuration. Returns `self` if none of the parts in `_sources` has changed."""

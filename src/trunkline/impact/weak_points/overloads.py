@@ -12,7 +12,7 @@ from operator import mul
 from trunkline.documents.capacity import has_limit
 from trunkline.health.demand import Lines
 from trunkline.health.status import Status
-from trunkline.impact.loads import Distribution, with_learned
+from trunkline.impact.loads import Distribution, forecast_of, with_learned
 from trunkline.impact.present import Present
 from trunkline.impact.weak_points.balance import Balance, Reach
 from trunkline.impact.weak_points.layouts import Group, Trial, steering_of
@@ -170,10 +170,10 @@ class Overloads:
         names = {reach[0] for (reach, _), gain in gains.items() if len(reach) == 1 and gain > 0}
         for name in names:
             if name in self._capacities and name in self._addresses and name not in spill_addresses:
-                load = self._present_load(name)
+                load = self._computed.address(name)
                 gain = self._counted.rate(gains.get(((name,), False), 0))
                 local_gain = self._counted.local.rate(gains.get(((name,), True), 0)) if load.total else gain
-                yield _with_rates(load, load.summed.now + gain, load.now + local_gain)
+                yield self._forecast(load, load.summed.now + gain, load.now + local_gain)
 
     def _with_spill_over(self, gains: Mapping[Target, float]) -> Iterable[Load]:
         """The loads of the addresses that spill-over cannot keep within their capacity, if the failure raises them."""
@@ -182,10 +182,17 @@ class Overloads:
             before = self._usual_overloads[balance]
             for name, queries in balance.overloads_with(balance_gains).items():
                 if name in self._addresses and queries > before.get(name, 0) * MIN_INCREASE:
-                    load = self._present_load(name)
+                    load = self._computed.address(name)
                     rate = self._counted.rate(queries)
                     local_part = load.now / load.summed.now if load.summed.now else self._local_part
-                    yield _with_rates(load, rate, rate * local_part)
+                    yield self._forecast(load, rate, rate * local_part)
+
+    def _forecast(self, computed: Load, rate: float, local_rate: float) -> Load:
+        """The counted load of an address, with the change from its `computed` load to these computed rates."""
+        load = self._present_load(computed.name)
+        total = forecast_of(load.summed.now, computed.summed.now, rate)
+        local = forecast_of(load.now, computed.now, local_rate)
+        return _with_rates(load, total.rate, local.rate)
 
     def _by_balance(self, queries: Mapping[Reach, float]) -> Mapping[Balance, Mapping[Reach, float]]:
         """These queries by the balance that they belong to. Those that belong to none always find room."""
@@ -223,7 +230,11 @@ class Overloads:
 
     @cached_property
     def _distribution(self) -> Distribution:
-        return Distribution.present(self._counted, self._state, for_forecast=True)
+        return Distribution.present(self._counted, self._state, for_forecast=self._counted.answers is not None)
+
+    @property
+    def _computed(self) -> Distribution:
+        return self._distribution.computed or self._distribution
 
     def _present_load(self, name: str) -> Load:
         if name not in self._present_loads:
