@@ -69,6 +69,7 @@ def test_a_lookup_shows_the_layers_of_an_address_and_their_values(open_page: Ope
     expect(layers.get_by_role("row", name=re.compile("^asn"))).to_contain_text("carrier mobile")
     page.get_by_role("button", name="Test with known resolvers").click()
     expect(page.get_by_text("known resolvers are on their carrier's line")).to_be_visible()
+    expect(page.get_by_text("China Mobile: the province is known for")).to_be_visible()
     page.get_by_label("Search lines").fill("China Telecom")
     expect(page.get_by_role("row", name=re.compile(r"^China Telecom \(telecom\)"))).to_be_visible()
 
