@@ -482,7 +482,7 @@ def dnsdist(reader: Reader) -> None:
 @story
 def teams(reader: Reader) -> None:
     example_node(reader)
-    for name, text in zip(("teams.yaml", "shop.yaml"), reader.page.files(), strict=True):
+    for name, text in zip(("teams.yaml", "shop.yaml", "shop-mail.yaml"), reader.page.files(), strict=True):
         reader.write(name, text)
     reader.paste("trunkline delete pool", exit_code=12)
 

@@ -52,6 +52,7 @@ header `X-Total-Count` has the number of all entries, and `Link` has the URL of 
 
 A write may have an `Idempotency-Key`, such as a random UUID. A repeated request with the same key is executed once and
 gets the first response, also after a restart of the node. So a client that got no response can simply repeat it.
+Each token has its own keys.
 
 Unknown query parameters are errors.
 """
