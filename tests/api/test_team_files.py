@@ -78,7 +78,8 @@ async def test_the_parts_of_all_teams_are_the_whole_and_can_be_applied_again(tea
 async def test_each_team_replaces_only_its_own_records_of_a_zone(teams: TwoTeams) -> None:
     own = {"zones": [{"name": "example.net", "records": [records("a", "MX", "10 mail.example.org.")]}]}
     assert "add `--team a`" in (await teams.send("a", "POST /apply", own)).text
-    await teams.do("a", "POST /apply?team=a", own)
+    added = await teams.do("a", "POST /apply?team=a", own)
+    assert "--team" not in (await teams.send("b", f"POST /undo?revision={added['revision']}")).text
     assert record_sets(teams, "example.net") == {"@ NS", "ns1 A", "b NS", "a MX"}
 
     platform = {"zones": [zone("example.net", records("mail", "A", "192.0.2.9"), ttl=77)]}

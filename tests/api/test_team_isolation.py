@@ -176,6 +176,6 @@ async def test_random_requests_change_nothing_of_others(
 async def test_the_requests_find_a_missing_rule(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch, sent_alerts: list[Alert], owner: object, rule: str
 ) -> None:
-    monkeypatch.setattr(owner, rule, lambda *arguments: None)
+    monkeypatch.setattr(owner, rule, lambda *arguments, **options: None)
     with pytest.raises(AssertionError, match="has changed"):
         await send_requests(tmp_path, 0, Counter(), sent_alerts)

@@ -50,7 +50,7 @@ def apply(
         new_teams = () if "" in only_teams else only_teams or teams
         sent = with_teams(documents, present, new_teams)
         complete = [scope.completed(document) for document in sent] if scope else sent
-        draft = replace(draft_of(complete, present, warnings), as_sent=sent)
+        draft = replace(draft_of(complete, present, warnings), as_sent=sent, has_whole_zones=scope is None)
         return pruned(draft, present, teams, scope) if prune else draft
 
     has_only_overrides = {document.kind for document in documents} == {Override.kind}

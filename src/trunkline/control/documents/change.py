@@ -36,6 +36,8 @@ class Draft:
     """The objects of `put` before the stored secrets have replaced their placeholders."""
     former_owners: NameOwners | None = None
     """For objects from the history: who owned the DNS names at that time."""
+    has_whole_zones: bool = False
+    """Whether it is from files that stand for all records of their zones, and not for the part of a team."""
     is_renaming: bool = False
     """Whether the deleted objects remain under other names."""
 

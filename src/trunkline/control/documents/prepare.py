@@ -68,7 +68,8 @@ def prepare(
     # Rights are checked first: if the caller may not make the change, a list of its problems would only mislead.
     refuse_foreign_secrets(principal, draft.as_sent, present)
     assumed_keys = _planned_drains(changed, present) if is_plan else ()
-    authorise_team(principal, present, after, (key for key in changed_keys if key not in assumed_keys))
+    judged_keys = (key for key in changed_keys if key not in assumed_keys)
+    authorise_team(principal, present, after, judged_keys, has_whole_zones=draft.has_whole_zones)
     if draft.former_owners:
         refuse_former_keys(principal, draft.put, draft.former_owners, present)
 

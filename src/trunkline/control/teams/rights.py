@@ -32,14 +32,22 @@ _KINDS_OF_LIST_STATE = (ActiveMember.kind, Ranking.kind, LastGood.kind)
 """Internal objects that belong to a pool or an access domain, and change when its members are renamed."""
 
 
-def authorise_team(principal: Principal, before: Config, after: Config, changed_keys: Iterable[Key]) -> None:
-    """Raises Forbidden if the principal is in teams, and the change affects what these teams do not own."""
+def authorise_team(
+    principal: Principal, before: Config, after: Config, changed_keys: Iterable[Key], *, has_whole_zones: bool = False
+) -> None:
+    """Raises Forbidden if the principal is in teams, and the change affects what these teams do not own.
+
+    With `has_whole_zones`, the refusal of deleted records says how to apply only the team's own.
+    """
     if not principal.teams:
         return
     judge = _Judge(principal.teams, before, after)
     objections = (objection for key in changed_keys for objection in judge.objections(key))
     if first_objections := tuple(islice(objections, MAX_NAMED_OBJECTS)):
-        raise _refusal(principal, before, first_objections, unnamed_count=sum(1 for _ in objections))
+        reason = _refusal(principal, before, first_objections, unnamed_count=sum(1 for _ in objections))
+        if has_whole_zones and "deletion_of" in reason.codes:
+            reason = reason.with_remedy(Reason("apply_own_records", team=principal.teams[0]))
+        raise Forbidden(reason)
 
 
 def refuse_foreign_secrets(principal: Principal, sent: Iterable[Document], config: Config) -> None:
@@ -86,18 +94,15 @@ def require_member(principal: Principal, teams: Iterable[str], config: Config) -
     foreign = [team for team in teams if team not in principal.teams]
     if principal.teams and foreign:
         objections = tuple(_with_owner(Reason("whole_part"), team) for team in foreign[:MAX_NAMED_OBJECTS])
-        raise _refusal(principal, config, objections)
+        raise Forbidden(_refusal(principal, config, objections))
 
 
-def _refusal(principal: Principal, config: Config, objections: tuple[Reason, ...], unnamed_count: int = 0) -> Forbidden:
-    """The error for a member of teams, with the objects that it may not change."""
+def _refusal(principal: Principal, config: Config, objections: tuple[Reason, ...], unnamed_count: int = 0) -> Reason:
+    """The reason for a member of teams, with the objects that it may not change."""
     if not any(team in config.teams for team in principal.teams):
-        return Forbidden(Reason("teams_deleted", name=principal.name, teams=principal.teams))
+        return Reason("teams_deleted", name=principal.name, teams=principal.teams)
     more = unnamed_count or None
-    reason = Reason("team_refused", name=principal.name, teams=principal.teams, names=objections, more=more)
-    if any("deletion_of" in objection.codes for objection in objections):
-        reason = reason.with_remedy(Reason("apply_own_records", team=principal.teams[0]))
-    return Forbidden(reason)
+    return Reason("team_refused", name=principal.name, teams=principal.teams, names=objections, more=more)
 
 
 def _objection_to(key: Key, team: str | None) -> Reason:
