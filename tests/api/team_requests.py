@@ -158,9 +158,8 @@ class Requests:
         first = configuration()
         sections = {name: [body for body in bodies if body.get("team") == "a"] for name, bodies in first.items()}
         sections["access_domains"] = first["access_domains"][:1]
-        sections["addresses"].append(
-            {"name": "daily-a", "endpoint": "192.0.2.13"}
-        )  # it has maintenance, so it must stay
+        with_maintenance = {"name": "daily-a", "endpoint": "192.0.2.13"}  # a prune cannot delete it
+        sections["addresses"].append(with_maintenance)
         return "POST /apply?prune=true", sections
 
     def prune_of_both(self) -> Request:

@@ -68,6 +68,9 @@ class Routine:
         pruner = self._random.choice([team, "both", "admin"])
         result = await self._do(pruner, f"POST /apply?prune=true&team={team}", part)
         assert result["documents"] == [], "an object has changed in the prune of an export"
+        part["zones"] = [body for body in part["zones"] if "ttl" in body]  # without the zones that it shares
+        result = await self._do("both", "POST /apply?prune=true", part)
+        assert result["documents"] == [], "an object has changed in a prune that names no team"
 
         planned = self._node.stored.maintenance.values()
         reasons = {maintenance.name: maintenance.reason for maintenance in planned} | {address: "patches"}
