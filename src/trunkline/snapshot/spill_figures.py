@@ -162,7 +162,7 @@ class CompetitionLoads:
     @cached_property
     def _in_divided_classes(self) -> set[str]:
         """The addresses that share a class of clients with others. The queries of a whole class are known exactly."""
-        names = set()
+        names: set[str] = set()
         for portions in self._published:
             for shares in portions.shares(self.spill_over.config, self.spill_over.availability).values():
                 names.update(share.address for share in shares if share.part < 1)
