@@ -3,9 +3,12 @@
 from __future__ import annotations
 
 from dataclasses import dataclass, field
+from types import SimpleNamespace
 
+from tests.support import given
 from trunkline.impact.counted import Counted
 from trunkline.node.traffic.query_sum import QuerySum, Reading
+from trunkline.snapshot.state import EngineState
 
 KEY = "gtm.example.com/A", ("default", "mobile")
 
@@ -17,14 +20,15 @@ def counted(default: float, mobile: float, seconds: float = 60) -> Counted:
 
 @dataclass
 class FirstNode:
-    """The node ns1 of three. It is also the meter of its own queries."""
+    """The node ns1 of three."""
 
     local: Counted = field(default_factory=lambda: counted(1, 10))
     now: float = 1000.0
     listed: tuple[str, ...] = ("ns1", "ns2", "ns3")
 
     def __post_init__(self) -> None:
-        self.sum = QuerySum(self, "ns1", lambda: self.listed, clock=lambda: self.now)
+        meter = SimpleNamespace(read=self.read, published=EngineState.empty(given.carriers()))
+        self.sum = QuerySum(meter, "ns1", lambda: self.listed, clock=lambda: self.now)
 
     def read(self) -> Counted:
         return self.local

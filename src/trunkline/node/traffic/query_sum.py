@@ -13,6 +13,7 @@ from trunkline.health.given import Answers
 from trunkline.impact.counted import Counted, Sources
 from trunkline.node.traffic.answer_sum import sum_of_answers
 from trunkline.node.traffic.query_rates import MIN_COUNTED_SECONDS, WINDOW, QueryMeter
+from trunkline.node.traffic.ttl_scale import TtlScale
 
 MAX_READING_INTERVAL = 10.0
 """The maximum seconds between two readings of a node."""
@@ -80,6 +81,7 @@ class QuerySum:
         self._started = clock()
         self._known_since: Mapping[str, float] | None = None
         """When each other node was first seen in the list of nodes; None until that list is read."""
+        self._scale = TtlScale()
         self._lock = Lock()
         self._last_sum: tuple[Counted, Mapping[str, Reading], Counted] | None = None
         """The local queries and the readings that were added up last, and their sum."""
@@ -134,7 +136,12 @@ class QuerySum:
         return {name: age for name, age in silences if name not in readings or not is_reliable(readings[name], age)}
 
     def read(self) -> Counted:
-        """The queries of the last minute at all nodes."""
+        """The queries of the last minute at all nodes, in the unit of `capacity`; see `TtlScale`."""
+        published = self.meter.published
+        return self._scale.convert(self.read_raw(), published.compiled, published.compiler.clients, self.clock())
+
+    def read_raw(self) -> Counted:
+        """The queries of the last minute at all nodes, as they were counted."""
         local = self.meter.read()
         silences = self.silences()
         if not silences:

@@ -121,7 +121,7 @@ class SeriesRecorder:
             sums |= check_sums(previous.checks, current.checks)
             sums |= divided_sums(by_line, self._published(), seconds)
             if self._queries.other_nodes:
-                sums |= total_sums(self._queries.read(), self._published(), seconds)
+                sums |= total_sums(self._queries.read_raw(), self._published(), seconds)
         ranges_with_new_step = []
         for name, table in self.tables.items():
             is_new_step = table.add(at, sums, seconds)
