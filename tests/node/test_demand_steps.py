@@ -10,8 +10,10 @@ import pytest
 from tests.node.first_node import KEY, FirstNode, counted
 from tests.support import given
 from trunkline.health.demand import NO_DEMAND, Demand
+from trunkline.health.utilisation import StatedOverload
 from trunkline.node.disk.saved_state import SavedState, rows_of, state_of
 from trunkline.node.loops.loop import Now
+from trunkline.node.loops.overload import OverloadWatch
 from trunkline.node.loops.spill_over import DemandSteps, MissingDemandWatch
 from trunkline.node.traffic.agreed_demand import Agreement
 from trunkline.snapshot.advance import advance
@@ -106,6 +108,16 @@ async def test_without_spill_over_nothing_is_decided_or_reported_and_a_former_de
     agreed = await node.run(60)
     node.configure(spill_over=False)
     assert [await node.run(30), await node.run(60)] == [agreed, 0]
+
+
+@pytest.mark.parametrize("too_coarse", ["a", "b"])
+async def test_an_overload_that_no_shares_could_end_names_its_probable_cause(too_coarse: str) -> None:
+    node = Decider()
+    node.local = counted(0, 0)
+    node.agreement.decide(Demand({KEY: (30.0, 0.0)}, too_coarse=frozenset(too_coarse)))
+    watch = OverloadWatch(node.sum, node.published, lambda: [StatedOverload("a", 1.5)])
+    (finding,) = (await watch.step(Now(0.0, node.now))).findings
+    assert ("no shares that relieve a: a resolver" in str(finding.reason)) == (too_coarse == "a")
 
 
 def test_nodes_end_with_the_same_demand_in_whichever_order_they_learn_of_decisions() -> None:

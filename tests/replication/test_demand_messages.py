@@ -47,13 +47,15 @@ async def test_counts_and_demand_are_relayed_once_whatever_the_clocks_say(
         for member, now in ((first, 5e9), (second, 7.0), (third, 900.0)):
             member.node.queries.clock = lambda now=now: now
         first.node.queries.take([Reading("ns1", 1, 5e9 - 1, 2.0, Counted(60, COUNTS, 0))])
-        first.node.agreement.decide(Demand(COUNTS, {"a": 1 / 3}))
+        first.node.agreement.decide(Demand(COUNTS, {"a": 1 / 3}, {"a": 0.25}, frozenset("b")))
         await fetch(second, first)
         await fetch(third, second)
         assert await fetch(third, first) == await fetch(first, third) == DemandNews()
         assert third.node.queries.silences()["ns1"] == 1
         assert third.node.queries.read().counts == {key: list(counts) for key, counts in COUNTS.items()}
         await wait_until(lambda: third.node.publisher.compiled.demand.capacities == {"a": 1 / 3})
+        relayed = third.node.agreement.newest.demand
+        assert (relayed.ceilings, relayed.too_coarse) == ({"a": 0.25}, {"b"})
 
 
 async def test_answers_arrive_with_their_reading_which_is_also_valid_without_them(
@@ -96,7 +98,12 @@ def test_senseless_numbers_are_refused(numbers: list[float]) -> None:
 
 
 @pytest.mark.parametrize(
-    "figures", [{"rates": [{"lines": [], "queries": {"gtm.example.com/A": []}}]}, {"capacities": {"a": 1e-320}}]
+    "figures",
+    [
+        {"rates": [{"lines": [], "queries": {"gtm.example.com/A": []}}]},
+        {"capacities": {"a": 1e-320}},
+        {"ceilings": {"a": 0}},
+    ],
 )
 def test_a_demand_that_no_step_could_start_from_is_refused(figures: dict[str, object]) -> None:
     with pytest.raises(ValidationError):

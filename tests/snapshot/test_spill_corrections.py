@@ -80,10 +80,16 @@ def overloads(loads):
 
 @pytest.mark.parametrize("is_stated", [False, True], ids=["counted", "stated"])
 @pytest.mark.parametrize(("position", "size"), [(35, 30), (20, 35), (8, 45), (3, 50)])
-def test_an_overload_ends_within_four_steps_and_stays_away(position, size, is_stated):
+def test_an_overload_ends_within_five_steps_and_stays_away(position, size, is_stated):
     loads = Failover(with_large(position, size), is_stated=is_stated).run(30)
-    assert max(loads[3:]) <= 105
+    assert max(loads[4:]) <= 105
     assert len(set(loads[4:])) == 1
+
+
+@pytest.mark.parametrize(("second_position", "expected"), [(8.5, [0, 85, 85, 85]), (7.5, [0, 128, 0, 0])])
+def test_a_cut_that_empties_the_standby_is_half_taken_back_once(second_position, expected):
+    resolvers = [(4.5, 34), (second_position, 17), (12, 10), (25, 10), (70, 29)]
+    assert Failover(resolvers).run(6)[2:] == expected
 
 
 def test_a_resolver_that_is_too_large_leaves_even_if_it_comes_first():

@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Collection
 
 from trunkline.errors import NotFound
+from trunkline.impact.analyses import spills_of
 from trunkline.impact.loads import Distribution
 from trunkline.node.traffic.query_rates import QueryMeter
 from trunkline.node.traffic.query_sum import QuerySum
@@ -18,7 +19,8 @@ def present_loads(
 ) -> Loads:
     """The query rates of these addresses, and of these pools and their addresses. Raises NotFound.
 
-    If no address and no pool is given, the result has all addresses and pools that get queries.
+    If no address and no pool is given, the result has all addresses and pools that get queries, and the full
+    addresses.
     """
     config = published.compiled.config
     for kind, names in (("address", addresses), ("pool", pools)):
@@ -30,6 +32,7 @@ def present_loads(
         members = [ref.address for pool in pools for ref in config.pools[pool].addresses]
         addresses = [*addresses, *members]
     else:
-        addresses = present.total.addresses
+        spills = spills_of(published)
+        addresses = [*present.total.addresses, *(spills.full_addresses if spills else ())]
         pools = present.total.pools
     return present.loads(map(present.address, set(addresses)), map(present.pool, set(pools)))

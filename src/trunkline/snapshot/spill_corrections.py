@@ -26,6 +26,9 @@ NEARLY_FULL = 0.9
 """A server with at least this utilisation gets no more clients. Some resolvers keep answers for several TTLs, so it may
 not yet have all the clients that were assigned to it."""
 
+HALF_EMPTY = 0.5
+"""If cuts leave a lower utilisation than this, half of the last cut is taken back on trial."""
+
 DEEPER_CUTS = (0.5, 0.4, 0.15)
 """What the second, third and fourth cut leave of a share, if the cut before did not reach the large resolver."""
 
@@ -178,12 +181,17 @@ class Corrector:
             if figures.parts.get(name, 0.0) + 1 / WHOLE < ceiling * AIM:
                 if has_waited:  # it holds nobody back now, and was kept for a server that fails again
                     del ceilings[name]
-            elif (has_waited or would_fit) and figures.used.get(name, inf) < NEARLY_FULL:
+                continue
+            if (has_waited or would_fit) and figures.used.get(name, inf) < NEARLY_FULL:
                 ceilings[name] += RAISE * min(figures.capacities[name] / figures.total, 1.0)
+            elif self._was_cut_too_deep(name, figures):
+                overloading = min(trial.figures.parts[name] for trial in self.trials if name in trial.figures.excess)
+                ceilings[name] = max(ceiling, (ceiling + overloading) / 2)
+            if ceilings[name] > ceiling:
                 lessons[name] = lesson._replace(safe_ceiling=ceiling)
                 is_raised = True
-                if ceilings[name] >= 1:
-                    del ceilings[name]
+            if ceilings[name] >= 1:
+                del ceilings[name]
         demand = replace(agreed, ceilings=ceilings, too_coarse=agreed.too_coarse.intersection(self.rest.excess))
         if is_raised:
             return Correction(replace(self, trials=(), lessons=lessons, acted_at=figures.now), demand)
@@ -204,6 +212,14 @@ class Corrector:
         rest = self.rest._replace(excess=tolerated if rested < self.rest.patience else {})
         is_recent = figures.now - self.acted_at <= ECHO_STEPS * figures.step_seconds
         return replace(self, trials=self.trials if is_recent else (), lessons=lessons, rest=rest)
+
+    def _was_cut_too_deep(self, name: str, figures: Figures) -> bool:
+        """Whether a first search has left an address half empty, and is short enough to try a share in between. A step
+        takes longer with stated load, so there is time for one less."""
+        max_trials = MAX_CUTS - 1 - (name in figures.stated)
+        is_short = bool(_excesses(name, self.trials)) and len(self.trials) <= max_trials
+        is_first = is_short and name not in self.trials[0].demand.ceilings
+        return is_first and figures.used.get(name, inf) < HALF_EMPTY
 
     def _lesson(self, name: str, earlier: Sequence[_Trial], figures: Figures) -> _Lesson:
         """An overload that no change of the shares has caused may be a passing peak, so it adds no patience."""

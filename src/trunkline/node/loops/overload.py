@@ -72,13 +72,16 @@ class OverloadWatch(Loop):
         named = loads[:MAX_NAMED_ADDRESSES]
         warnings = tuple(load.warning for load in named if load.warning)
         unnamed = loads[MAX_NAMED_ADDRESSES:]
-        config = self._published().compiled.config
+        compiled = self._published().compiled
+        config = compiled.config
+        too_coarse = tuple(load.name for load in named if load.name in compiled.demand.too_coarse)
         without_spill = tuple(load.name for load in named if not is_spill_address(load.name, config))
         reason = Reason(
             OVERLOAD.code,
             causes=warnings,
             more=len(unnamed) or None,
             sender=first_sender(self.main_senders, (load.name for load in named)),
+            too_coarse=too_coarse or None,
             without_spill=without_spill or None,
         )
         return Outcome(findings=[Finding(OVERLOAD, reason, self._overloaded, objects={Address.kind: self._overloaded})])

@@ -100,7 +100,9 @@ class DemandSteps(Loop):
             if counted.local.seconds < MIN_COUNTED_SECONDS:
                 return None
             rates = _at_least(counted.rates, compiled.demand.rates) if overdue else counted.rates
-            measured = Measured(rates, utilisation, answers=None)
+            has_older_node = any(reading.counted.answers is None for reading in self._queries.readings.values())
+            answers = {} if overdue else counted.answers  # partial figures would show wrong proportions
+            measured = Measured(rates, utilisation, None if has_older_node else answers)
             return self._pacer.next_demand(published.compiler, compiled, published.availability, measured, now)
 
         return await asyncio.to_thread(decide)

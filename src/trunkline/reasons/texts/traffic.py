@@ -24,10 +24,14 @@ TEXTS = {
         "{name} 在本节点每秒将承担 {rate} 次查询，为其单节点容量（{capacity}）的 {percent}%",
     ),
     "overload": Text(
-        "overload: {causes:; }[; and {more} more][; {sender}] | "
+        "overload: {causes:; }[; and {more} more][; {sender}]"
+        "[; spill-over has found no shares that relieve {too_coarse:, }: "
+        "a resolver without client subnets may be too large for the room on any server] | "
         "add a server, bring a failed one back, or correct the capacity[; "
         "with spill_over, other servers would take the excess of {without_spill:, }]",
-        "过载：{causes:；}[；另有 {more} 个][；{sender}] | 请增加服务器、恢复故障的服务器，或更正容量"
+        "过载：{causes:；}[；另有 {more} 个][；{sender}]"
+        "[；容量溢出未找到能缓解 {too_coarse:、} 的比例：可能有不发送客户端子网的解析器过大，任何服务器都容纳不下] | "
+        "请增加服务器、恢复故障的服务器，或更正容量"
         "[；设置 spill_over 后，其他服务器可分担 {without_spill:、} 超出的部分]",
     ),
     "main_sender": Text(
