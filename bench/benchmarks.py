@@ -115,6 +115,10 @@ BENCHMARKS = {
         "spill-over in all 210 single and double failures of 20 sites, with resolvers that cache; fails above a limit",
         "python -m spill_model",
     ),
+    "spill-resolvers": Benchmark(
+        "spill-over in 800 failovers with 10 or 36 large resolvers without client subnets; fails above a limit",
+        "python -m spill_model.draws",
+    ),
     "sticky": Benchmark(
         "instructions for a sticky answer, as a ratio to plain weights (needs valgrind); fails above 1.05",
         "python -m sticky",

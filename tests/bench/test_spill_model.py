@@ -1,4 +1,4 @@
-"""A sample of `make measure BENCH=spill-model`."""
+"""A sample of `make measure BENCH=spill-model` and `BENCH=spill-resolvers`."""
 
 from __future__ import annotations
 
@@ -6,6 +6,7 @@ from dataclasses import replace
 from random import Random
 
 import pytest
+from spill_model.draws import MAX_SHOWN_ERROR, try_draw
 from spill_model.run import Run
 from spill_model.trial import try_failure
 from spill_model.world import SITES, World
@@ -34,3 +35,10 @@ def test_the_model_notices_an_overload():
     smaller = replace(world, capacities={site: 0.9 * capacity for site, capacity in world.capacities.items()})
     smaller.__dict__["config"] = world.config  # so the configured capacities are too high
     assert not try_failure(warmed_up(smaller, chance), SITES[:2]).is_good
+
+
+@pytest.mark.parametrize("seed", range(4))
+def test_the_loads_come_to_rest_behind_ten_resolvers(seed):
+    result = try_draw(seed, 10, has_cloud=True, observed_ttls=30)
+    assert result.rests
+    assert result.shown_error <= MAX_SHOWN_ERROR
