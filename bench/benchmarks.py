@@ -60,6 +60,11 @@ BENCHMARKS = {
         "1,000 ALIAS records: the CPU time of their lookups, and the delay of a change; fails if a target is missed",
         "python -m flatten",
     ),
+    "incidents": Benchmark(
+        "Home, incidents and failover with 10,000 names and a month of events; fails above 1 s, or if failover slows",
+        "python -m incidents",
+        (INSTALL_BROWSER,),
+    ),
     "lost-checks": Benchmark(
         "needless failovers in a simulated day with 1 % of the checks lost; fails above one at --within 30s",
         "python -m lost_checks",

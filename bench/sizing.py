@@ -112,7 +112,7 @@ def measure(size: Size) -> Cost:
         apply = apply_size(node, size, port)
         checks_per_second, cores = _cost_of_checks(node, web, size)
         _require_answers(node, size)
-        failover = statistics.median(_time_failover(node, web) for _ in range(FAILURES))
+        failover = statistics.median(time_failover(node, web) for _ in range(FAILURES))
         peak = node.memory("VmHWM")
         restart = _time_restart(node)
     return Cost(apply, checks_per_second, cores, failover, peak, restart)
@@ -228,7 +228,7 @@ def _require_answers(node: Node, size: Size) -> None:
         raise SystemExit(f"{len(wrong)} of {len(wanted)} answers are wrong, such as that for {wrong[0]}")
 
 
-def _time_failover(node: Node, web: subprocess.Popen[str]) -> float:
+def time_failover(node: Node, web: subprocess.Popen[str]) -> float:
     """Lets the first server fail and recover. Returns the seconds from its failed check to the new answer."""
     question = (name_of(0), CLIENTS["mobile"])
     with DnsClient(node.dns) as dns_client, node.client() as client:
