@@ -92,7 +92,7 @@ class Problems:
         self._known[code] = problem
         is_new = existing is None or existing.type is not problem_type
         if is_new or log_update:
-            log.error(str(reason))
+            _log_problem(problem_type, str(reason))
         if is_new:
             self._changed(problem, True)
         else:
@@ -144,7 +144,7 @@ class Problems:
         problem = NodeProblem(finding.type, finding.reason, since, is_resumed=True, zone=finding.zone)
         self._known[problem.code] = problem
         self._subjects[problem.code] = set(finding.subjects)
-        log.error(f"as before the start: {problem.message}")
+        _log_problem(finding.type, f"as before the start: {problem.message}")
         self._changed(problem, True)
 
     def clear(self, problem_type: ProblemType) -> None:
@@ -156,6 +156,11 @@ class Problems:
         if problem := self._known.pop(code, None):
             log.info(f"over: {problem.message}")
             self._changed(problem, False)
+
+
+def _log_problem(problem_type: ProblemType, message: str) -> None:
+    write = log.error if problem_type.kind.severity == "critical" else log.warning
+    write(message)
 
 
 def _code(problem_type: ProblemType, zone: str) -> str:
