@@ -17,7 +17,7 @@ from trunkline.impact.maintenance import outage_while_drained
 from trunkline.impact.server_problems import first_names, headline, server_problems
 from trunkline.node.problems import NodeProblem
 from trunkline.reasons.flapping import Flaps
-from trunkline.reasons.reason import Reason
+from trunkline.reasons.reason import Reason, several
 from trunkline.results import problem_kinds as kinds
 from trunkline.results.problem_types import BRAKE, DISABLED_NAMES, OVERLOAD, SPILLING, ProblemType
 from trunkline.results.problems import ListedProblem, ProblemList
@@ -154,24 +154,29 @@ def _overloads(sources: ProblemSources) -> Iterator[ListedProblem]:
     for load in sources.overloads:
         if load.warning:
             is_overridden = load.name in sources.config.overrides
-            sender = sources.senders.get(load.name)
+            summary = _with_sender(load.warning, [load.name], sources)
             yield OVERLOAD.kind.problem(
-                load.name, load.warning, sender, since=since, addresses=[load.name], overridden=is_overridden
+                load.name, summary, since=since, addresses=[load.name], overridden=is_overridden
             )
 
 
 def _spills(sources: ProblemSources) -> Iterator[ListedProblem]:
     if spills := spills_of(sources.published):
-        sender = next(filter(None, map(sources.senders.get, spills.full_addresses)), None)
         yield SPILLING.kind.problem(
             SPILLING.code,
-            spills.reason,
-            sender or SPILLING.advice,
+            _with_sender(spills.reason, spills.full_addresses, sources),
+            SPILLING.advice,
             since=sources.since(SPILLING),
             addresses=spills.full_addresses,
             access_domains=len(spills.keys),
             examples=spills.keys[:MAX_EXAMPLES],
         )
+
+
+def _with_sender(summary: Reason, addresses: Iterable[str], sources: ProblemSources) -> Reason:
+    """Adds the sender that makes most of the demand for one of these addresses, if there is one."""
+    senders = [sources.senders[address] for address in addresses if address in sources.senders]
+    return several([summary, *senders[:1]])
 
 
 def _maintenance(config: Config, now: float, servers: _ServerProblems) -> Iterator[ListedProblem]:

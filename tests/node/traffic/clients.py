@@ -10,6 +10,7 @@ from contextlib import asynccontextmanager
 from pathlib import Path
 
 import dns.message
+import dns.query
 
 from tests.support import given
 from tests.support.in_process_node import UP, NodeHarness, web
@@ -67,6 +68,10 @@ class Clients:
         for response, times in responses.items():
             first[NAMES[str(dns.message.from_wire(response).answer[0][0])]] += times
         return {name: times / 60 for name, times in first.items()}
+
+    def send(self, name: str) -> None:
+        """Sends one query, and waits for its response."""
+        dns.query.udp(dns.message.make_query(name, "A"), self._server[0], port=self._server[1], timeout=30)
 
     def loads(self, addresses: str = "", *pools: str) -> Loads:
         return present_loads(self.node.queries, self.node.published, [*addresses], pools)

@@ -122,8 +122,9 @@ async def test_a_large_network_overloads_its_server_whatever_the_weights_say_and
         clients.minute({MOBILE: 4})
         await wait_until(lambda: node.overload.main_senders)
         (row,) = [row for row in node.problem_lister.list(node.problem_sources).problems if row.kind == "overload"]
-    assert row.summary == f"{busy} gets 4 queries/s, 133 % of its capacity of 3"
-    assert row.because.startswith(f"127.0.0.1 sends about 100 % of this node's queries for {busy}")
+    load, sender, _ = row.summary.split("; ")
+    assert load == f"{busy} gets 4 queries/s, 133 % of its capacity of 3"
+    assert sender == f"127.0.0.1 sends about 100 % of this node's queries for {busy}"
 
 
 async def test_a_plan_has_the_figures_of_the_real_change(tmp_path: Path) -> None:
@@ -280,3 +281,17 @@ def test_an_address_has_a_warning_from_80_percent_of_its_capacity(rate: float, w
 def test_an_address_without_a_capacity_is_written_as_earlier_versions_read_it() -> None:
     assert "capacity" not in given.address("a").model_dump()
     assert given.address("a", capacity=5).model_dump()["capacity"] == 5
+
+
+async def test_queries_are_sampled_only_while_a_name_is_disabled_and_show_that_it_is_missed(tmp_path: Path) -> None:
+    async with serving(tmp_path, *BY_CARRIER, given.domain("off.example.com", ["Global"], enabled=False)) as clients:
+        node = clients.node
+        await wait_until(lambda: node.engine.default_sampling)
+
+        def is_reported() -> bool:
+            clients.send("off.example.com")
+            return any(problem.code == "disabled_names" for problem in node.problems.present)
+
+        await wait_until(is_reported)
+        await clients.harness.put(given.domain("off.example.com", ["Global"]))
+        await wait_until(lambda: not node.engine.default_sampling)

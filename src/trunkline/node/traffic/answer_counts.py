@@ -151,10 +151,12 @@ class _AddressFinder:
         answers: ByAddress = defaultdict(float)
         for data, count in (*domain.unknown, *records):
             names = owners.get(data, ())
-            parts = self._parts(names, choices, versions) if len(names) > 1 else dict.fromkeys(names, 1.0)
-            for name, part in parts.items():
-                if name and part:
+            if len(names) == 1:
+                answers[names[0]] += count
+            elif names:
+                for name, part in self._parts(names, choices, versions).items():
                     answers[name] += count * part
+        answers.pop("", None)  # `all_down_records`
         domain.unknown = [(data, count) for data, count in records if data not in owners]
         return answers
 
@@ -173,7 +175,9 @@ class _AddressFinder:
                 if name in queries:
                     queries[name] += count
         total = sum(queries.values())
-        return {name: count / total if total else 1 / len(names) for name, count in queries.items()}
+        if not total:
+            return dict.fromkeys(names, 1 / len(names))
+        return {name: count / total for name, count in queries.items() if count}
 
 
 _NO_CHOICES: Choices = {}
