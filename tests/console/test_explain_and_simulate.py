@@ -12,7 +12,7 @@ from tests.console.conftest import Open
 from tests.console.console_server import TutorialConsole
 from trunkline.console.diagnostics.flow_chart import flow_chart
 from trunkline.console.i18n import Translator
-from trunkline.console.pages.explain import NOT_SELECTED, SELECTED, UNAVAILABLE, explain_graph
+from trunkline.console.diagnostics.explanation import NOT_SELECTED, SELECTED, UNAVAILABLE, explain_graph
 from trunkline.reasons.reason import text
 from trunkline.results.answers import AnswerChange
 from trunkline.results.diagnostics import Considered, Explanation

@@ -14,7 +14,7 @@ from trunkline.console.event_markup import differences
 from trunkline.console.i18n import Translator
 from trunkline.console.labels.field_names import change_line, field_title
 from trunkline.console.locale_zh.fields import FIELDS
-from trunkline.console.server_options import setting_fields
+from trunkline.console.settings_form import setting_fields
 from trunkline.documents.differences import field_changes
 from trunkline.documents.document import Document
 from trunkline.documents.kinds import SECTIONS

@@ -17,7 +17,7 @@ from trunkline.console.i18n import CHINESE, Translator
 from trunkline.console.labels.setting_labels import EVENTS, GROUPS, LABELS, OPTIONS
 from trunkline.console.pages.settings import ROLE_DESCRIPTIONS, expiry_text
 from trunkline.console.parts.fields import Schema
-from trunkline.console.server_options import body_of, parse_value, setting_fields, value_at
+from trunkline.console.settings_form import body_of, parse_value, setting_fields, value_at
 from trunkline.documents.contact_group import Event
 from trunkline.documents.role import Role
 from trunkline.documents.settings import Settings

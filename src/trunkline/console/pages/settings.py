@@ -24,7 +24,7 @@ from trunkline.console.parts.refresh import RefreshTask
 from trunkline.console.parts.relative_time import DAY, ago, format_time, time_zone_name
 from trunkline.console.parts.state import State, chip
 from trunkline.console.previews.confirm import confirm_by_name
-from trunkline.console.server_options import draw_server_options
+from trunkline.console.settings_form import draw_server_options
 from trunkline.console.team_list import draw_teams
 from trunkline.console.teams import with_team
 from trunkline.documents.monitors.monitor import Location
