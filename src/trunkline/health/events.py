@@ -15,10 +15,10 @@ from trunkline.documents.contact_group import BAD, Event
 from trunkline.documents.line_names import lines_in
 from trunkline.health.availability import Availability
 from trunkline.health.by_line import ByLine, main_lines
-from trunkline.health.host_status import spares_users
 from trunkline.health.status import Health, Status
 from trunkline.lines.catalogue import chain
 from trunkline.reasons.catalogue import TEMPLATES
+from trunkline.reasons.causes import spares_users
 from trunkline.reasons.reason import Reason, names_in
 from trunkline.results.problem_types import ProblemType
 

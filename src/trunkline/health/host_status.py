@@ -18,8 +18,6 @@ from trunkline.reasons.reason import Reason, several
 MAX_NAMED_IPS = 5
 """The maximum number of IP addresses that a reason lists."""
 
-_AVOIDED_TROUBLES = frozenset({"ips_left_out", "host_stale", "host_missing", "host_without_address"})
-
 IpStatuses = Mapping[str, Status]
 """The health of each IP address that monitors check."""
 
@@ -135,19 +133,6 @@ def _ips_down(statuses: IpStatuses) -> Reason:
     """A reason that lists up to MAX_NAMED_IPS of these IP addresses, sorted, and says why the first one is down."""
     ips = sorted(statuses)
     return Reason("at_addresses", addresses=tuple(ips[:MAX_NAMED_IPS]), cause=statuses[ips[0]].reason)
-
-
-def spares_users(reason: Reason) -> bool:
-    """Whether this reason of a degraded address says only what answers avoid: IP addresses that are left out, a record
-    type that has failed over, or a lookup that fails while the last IP addresses work."""
-    parameters = dict(reason.parameters)
-    if reason.code == "silenced":
-        return spares_users(parameters["cause"])
-    if reason.code == "several":
-        return all(map(spares_users, parameters["reasons"]))
-    if reason.code == "for_type":
-        return "judgement_met" not in reason.codes
-    return reason.code in _AVOIDED_TROUBLES
 
 
 def _representative(statuses: Sequence[Status]) -> Status:

@@ -7,10 +7,9 @@ from heapq import nsmallest
 
 from trunkline.documents.config import Config, Key
 from trunkline.health.by_line import main_lines
-from trunkline.health.host_status import spares_users
 from trunkline.impact.incidents import MAX_EXAMPLES, MAX_IN_SENTENCE
 from trunkline.impact.outages import Outage, names_of
-from trunkline.reasons.causes import DEAD_ENDS
+from trunkline.reasons.causes import DEAD_ENDS, spares_users
 from trunkline.reasons.flapping import Flaps
 from trunkline.reasons.reason import Reason, several
 from trunkline.results import problem_kinds as kinds

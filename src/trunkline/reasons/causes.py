@@ -9,6 +9,21 @@ from trunkline.reasons.reason import Reason, reasons_among
 DEAD_ENDS = frozenset({"cname_to_missing_name", "cname_to_name_without_address"})
 """The codes of reasons that say that a CNAME record leads to no address."""
 
+_AVOIDED_TROUBLES = frozenset({"ips_left_out", "host_stale", "host_missing", "host_without_address"})
+
+
+def spares_users(reason: Reason) -> bool:
+    """Whether this reason of a degraded address says only what answers avoid: IP addresses that are left out, a record
+    type that has failed over, or a lookup that fails while the last IP addresses work."""
+    parameters = dict(reason.parameters)
+    if reason.code == "silenced":
+        return spares_users(parameters["cause"])
+    if reason.code == "several":
+        return all(map(spares_users, parameters["reasons"]))
+    if reason.code == "for_type":
+        return "judgement_met" not in reason.codes
+    return reason.code in _AVOIDED_TROUBLES
+
 
 def causes_in(reason: Reason, *, is_cause: bool = False) -> Iterator[Reason | str]:
     """The root causes of a reason, which are its innermost reasons.
