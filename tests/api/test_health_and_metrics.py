@@ -73,7 +73,7 @@ def test_probe_queries_are_not_counted_as_traffic(node: NodeProcess, gtm: Client
     assert {row.rcode for row in gtm.probe("gtm.example.com")} == {"NOERROR"}
     gtm.probe("www.example.net")
     assert query_metrics(node) == before
-    assert replace(gtm.traffic(), at=0.0) == replace(traffic, at=0.0)
+    assert replace(gtm.traffic(), at=0.0, queries_per_second=0.0) == replace(traffic, at=0.0, queries_per_second=0.0)
 
 
 def query_metrics(node: NodeProcess) -> dict[str, float]:

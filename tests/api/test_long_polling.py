@@ -92,6 +92,7 @@ def test_queries_are_counted_by_access_domain_and_line(gtm: Client, node: NodePr
     after = gtm.traffic()
     assert after.queries > before.queries
     assert after.at > before.at
+    assert after.queries_per_second
     (row,) = (domain for domain in after.access_domains if domain.name == "counted.example.com")
     assert (row.type, row.queries) == ("A", 1)
     assert after.lines["default"] > before.lines.get("default", 0)

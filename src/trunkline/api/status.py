@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import asyncio
-import time
 from collections import defaultdict
 from collections.abc import Mapping, Sequence
 from dataclasses import replace
@@ -31,7 +30,6 @@ from trunkline.documents.monitors.monitor import Monitor
 from trunkline.documents.pool import Address, Pool
 from trunkline.documents.zones.zone import Zone
 from trunkline.node.node import Node
-from trunkline.node.traffic.series_recorder import traffic
 from trunkline.results.answers import Traffic
 from trunkline.results.status import DomainStatus, NodeStatus, Summary, ZoneStatus
 from trunkline.results.traffic import Loads
@@ -55,9 +53,9 @@ async def read_summary(node: ThisNode) -> Summary:
 
 @router.add("GET /traffic", VIEWERS, "The number of queries")
 async def read_traffic(node: ThisNode) -> Traffic:
-    """The number of queries since the process started: in total, by access domain and by line. To get a rate, subtract
-    two responses."""
-    return traffic(node.engine, time.time())
+    """The number of queries since the process started: in total, by access domain and by line. The total also has its
+    rate; for the others, subtract two responses."""
+    return node.recorder.present_traffic()
 
 
 @router.add("GET /traffic/loads", VIEWERS, "Queries per second by address and pool")

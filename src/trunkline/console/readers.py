@@ -147,37 +147,22 @@ def _rows_by_id(status: StatusRows) -> dict[DocumentId, ObjectStatus]:
     return {DocumentId(kind_by_row_type[type(row)], row_key(row)): row for row in rows}
 
 
-RATE_WINDOW = 60.0
-"""Seconds over which the query rate is averaged, as the node does for access domains, pools and addresses."""
-
-
 class Meter:
-    """Computes the query rate of the whole node from its counters. `read` can be called from any thread."""
+    """Reads the query rate of the whole node. `read` can be called from any thread."""
 
     def __init__(self, client: Client) -> None:
         self._client = client
         self._lock = Lock()
         self._read_at = -math.inf
-        self._samples: list[tuple[float, int]] = []
-        """The node's time and its count of queries, the oldest first."""
+        self._rate: float | None = None
 
     def read(self) -> float | None:
-        """Queries per second, averaged over the samples of the last minute. None until there are two samples. Raises
-        TrunklineError."""
+        """Queries per second in the last minute; None if the node is too old to tell. Raises TrunklineError."""
         with self._lock:
             if time.monotonic() - self._read_at >= RATES_LIFETIME:
-                now = self._client.traffic()
+                self._rate = self._client.traffic().queries_per_second
                 self._read_at = time.monotonic()
-                # A sample with a higher count than the current one is from before a restart of the node.
-                self._samples = [
-                    (at, count)
-                    for at, count in self._samples
-                    if 0 < now.at - at <= RATE_WINDOW and count <= now.queries
-                ]
-                self._samples.append((now.at, now.queries))
-            first_at, first_count = self._samples[0]
-            last_at, last_count = self._samples[-1]
-            return (last_count - first_count) / (last_at - first_at) if last_at > first_at else None
+            return self._rate
 
 
 @dataclass(frozen=True, slots=True, eq=False)

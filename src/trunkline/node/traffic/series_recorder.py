@@ -9,6 +9,7 @@ import asyncio
 import time
 from collections import defaultdict
 from collections.abc import Callable, Iterable, Iterator, Mapping
+from dataclasses import replace
 from heapq import nlargest
 from operator import itemgetter, sub
 from pathlib import Path
@@ -24,6 +25,7 @@ from trunkline.node.disk.journal import write_whole
 from trunkline.node.traffic.query_rates import SAMPLE_INTERVAL, name_text, type_text
 from trunkline.node.traffic.query_sum import QuerySum
 from trunkline.node.traffic.series import MAX_SERIES, STEP, SeriesTable, Sums
+from trunkline.node.traffic.total_rate import TotalRate
 from trunkline.results.answers import DomainQueries, Traffic
 from trunkline.results.series import DEFAULT_RANGE, RANGES, SeriesKind
 from trunkline.runtime.logs import log
@@ -74,6 +76,7 @@ class SeriesRecorder:
         self._may_write = may_write
         self._write_lock = Lock()
         self._last_sample: _Sample | None = None
+        self._total = TotalRate(time.monotonic(), _query_count(engine))
 
     async def run(self) -> None:
         """Loads the files, then samples until cancelled. A range is saved when its step ends, but at most every five
@@ -90,7 +93,13 @@ class SeriesRecorder:
         """Samples the queries by access domain and line until cancelled."""
         while True:
             await asyncio.sleep(SAMPLE_INTERVAL)
+            self._total.add(time.monotonic(), _query_count(self._engine))
             await asyncio.to_thread(self.meter.sample)
+
+    def present_traffic(self) -> Traffic:
+        """The counters, and the rate of the last minute."""
+        counted = traffic(self._engine, time.time())
+        return replace(counted, queries_per_second=self._total.rate(time.monotonic(), counted.queries))
 
     def load(self) -> None:
         """Reads the files of the last process. Gaps in the longer ranges are filled from the range of 24 hours."""
@@ -233,5 +242,8 @@ def traffic(engine: Engine, now: float) -> Traffic:
     """The queries since the process started, in total, by access domain and by line: the sums over all threads."""
     top_names, others = engine.top_names(MAX_NAMES)
     domains = tuple(DomainQueries(name_text(top.name), type_text(top.type), top.times) for top in top_names)
-    queries = sum(engine.counters().queries.values())
-    return Traffic(now, queries, domains, others, engine.queries_by_line())
+    return Traffic(now, _query_count(engine), domains, others, engine.queries_by_line())
+
+
+def _query_count(engine: Engine) -> int:
+    return sum(engine.counters().queries.values())
