@@ -16,7 +16,9 @@ from tests.console.console_server import TutorialConsole
 from tests.console.steps import IS_AS_WIDE_AS_THE_WINDOW, PHONE
 from trunkline.console.charts import Curve, Mark, round_up, time_chart
 from trunkline.console.i18n import Translator, zone_of
-from trunkline.console.series_panels import line_curves, name_curves, uptime_strip
+from trunkline.console.series_panels import failures, first_range, line_curves, name_curves, uptime_strip
+from trunkline.reasons.reason import Reason
+from trunkline.results.logs import LoggedStatus
 from trunkline.results.series import Day, Series, SeriesKind
 
 T = Translator("en", zone_of("UTC"))
@@ -34,6 +36,32 @@ def test_the_axis_ends_at_the_next_round_number(value: float, top: float) -> Non
 def test_the_axis_covers_the_whole_range_on_a_young_node() -> None:
     chart = time_chart(T, DAY, [Curve("", [None] * (STEPS - 1) + [1.0])], [], str)
     assert re.findall(r"<span>(\d\d):00</span>", chart) == ["00", "06", "12", "18", "00"]
+
+
+@pytest.mark.parametrize(("steps_with_data", "shown"), [(0, "1h"), (1, "1h"), (12, "1h"), (13, "24h"), (STEPS, "24h")])
+def test_a_chart_opens_with_one_hour_if_that_holds_all_data(steps_with_data: int, shown: str) -> None:
+    values = (None,) * (STEPS - steps_with_data) + (0.0,) * steps_with_data
+    assert first_range(Day(0.0, 300, (Series(SeriesKind.LINE_QUERIES, "mobile", values),))) == shown
+
+
+@pytest.mark.parametrize(
+    ("states", "marked"),
+    [
+        ("up down partly partly up", [1]),
+        ("up partly partly down up", [1, 3]),
+        ("down up partly up", [0, 2]),
+        ("down partly down", [0, 2]),
+    ],
+)
+def test_failures_are_marked_but_not_the_steps_of_a_recovery(states: str, marked: list[int]) -> None:
+    def entry(at: int, state: str) -> LoggedStatus:
+        health = {"up": "ok", "partly": "ok_alert", "down": "exceptional"}[state]
+        reason = Reason("up_for", lines=("mobile",)) if state == "partly" else Reason("text", text=state)
+        status = {"health": health, "available": state != "down", "enabled": True, "because": "", "reason": reason}
+        return LoggedStatus(number=at, at=at, kind="address", key="a", **status)
+
+    log = [entry(at, state) for at, state in enumerate(states.split())]
+    assert [mark.at for mark in failures(log[::-1], T)] == marked
 
 
 def test_lines_beyond_the_colours_are_added_up_and_unused_ones_left_out() -> None:

@@ -16,7 +16,8 @@ from trunkline.console.i18n import Translator
 from trunkline.console.page import PageContext
 from trunkline.console.parts.formatting import shorten_list
 from trunkline.console.parts.markup import Markup, MarkupElement, html_tag, join_markup
-from trunkline.console.parts.state import DOWN, DOWN_FOR_SOME, state_of
+from trunkline.console.parts.relative_time import HOUR
+from trunkline.console.parts.state import DOWN, DOWN_FOR_SOME, State, state_of
 from trunkline.console.parts.widgets import Text, named, title_row
 from trunkline.console.traffic import current_rate_markup
 from trunkline.errors import TrunklineError
@@ -43,18 +44,29 @@ COUNTING_TOLERANCE = 0.02
 """The share by which an access domain's total may exceed the sum of its lines before the difference is shown. Small
 differences are normal, because the counters are not read at the same instant."""
 
+_FAILURE_TEXTS = {DOWN: "{name} down: {why}", DOWN_FOR_SOME: "{name} partly down: {why}"}
+
 
 class RangedChart:
     """A chart with buttons for its time range. The buttons are drawn into `head`, the chart into the current element.
 
-    `read` takes the code of a range (one of RANGES). It returns the chart, or empty markup if there is no data.
+    `read` reads the series; its argument `within` is one of RANGES. `draw` returns their chart, or empty markup if
+    there is no data. Both may raise TrunklineError. Until the user chooses a range, `first_range` does.
     """
 
-    def __init__(self, ctx: PageContext, head: ui.element, read: Callable[[str], Markup], empty_text: str = "") -> None:
+    def __init__(
+        self,
+        ctx: PageContext,
+        head: ui.element,
+        read: Callable[..., Day],
+        draw: Callable[[Day], Markup],
+        empty_text: str = "",
+    ) -> None:
         self._ctx = ctx
         self._read = read
+        self._draw = draw
         t = ctx.t
-        self._range: str = DEFAULT_RANGE
+        self._chosen_range: str | None = None
         titles = t("1 h"), t("24 h"), t("7 d"), t("30 d")
         with head, named(ui.element("div"), t("Time range")).classes("ranges").props("role=group"):
             self._buttons = {
@@ -64,34 +76,52 @@ class RangedChart:
         self._chart = chart_element(t)
         empty_text = empty_text or t("No queries in this time range. The chart is updated every minute.")
         self._empty_note = Text("p", empty_text, "quiet").set_visibility(False)
-        self._mark_range()
+        self._mark_range(DEFAULT_RANGE)
         ctx.run_every(REFRESH_INTERVAL, self.update)
 
     async def update(self) -> None:
         """Reads the chart again."""
-        requested_range = self._range
+        chosen_range = self._chosen_range
         try:
-            chart = await self._ctx.call(self._read, requested_range)
+            shown_range, chart = await self._ctx.call(self._read_chart, chosen_range)
         except TrunklineError:  # the frame reports that the node does not respond
             return
-        if requested_range == self._range:  # otherwise the user has chosen another range meanwhile
+        if chosen_range == self._chosen_range:  # otherwise the user has chosen another range meanwhile
+            self._mark_range(shown_range)
             self._empty_note.set_visibility(not chart)
             self._chart.set_visibility(bool(chart)).show(chart)
 
+    def _read_chart(self, chosen_range: str | None) -> tuple[str, Markup]:
+        if chosen_range:
+            return chosen_range, self._draw(self._read(within=chosen_range))
+        day = self._read(within=DEFAULT_RANGE)
+        shown_range = first_range(day)
+        if shown_range != DEFAULT_RANGE:
+            day = self._read(within=shown_range)
+        return shown_range, self._draw(day)
+
     async def _choose(self, code: str) -> None:
-        self._range = code
-        self._mark_range()
+        self._chosen_range = code
+        self._mark_range(code)
         await self.update()
 
-    def _mark_range(self) -> None:
+    def _mark_range(self, shown_range: str) -> None:
         for code, button in self._buttons.items():
-            button.props(f"aria-pressed={'true' if code == self._range else 'false'}")
+            button.props(f"aria-pressed={'true' if code == shown_range else 'false'}")
+
+
+def first_range(day: Day) -> str:
+    """The range with which a chart opens: an hour if all data of these 24 hours is that recent, and else 24 hours."""
+    steps_per_hour = int(HOUR // day.step)
+    has_older_data = any(value is not None for series in day.series for value in series.values[:-steps_per_hour])
+    return DEFAULT_RANGE if has_older_data else "1h"
 
 
 async def draw_queries_by_line(ctx: PageContext) -> None:
     """Draws a panel for the page Home. Returns only when the chart is drawn, so that nothing below it moves later."""
+    read = partial(ctx.client.series, [SeriesKind.LINE_QUERIES], limit=MAX_SERIES)
     with ui.element("section").classes("panel"):
-        chart = RangedChart(ctx, title_row(ctx.t("Queries by line")), partial(queries_by_line, ctx.client, ctx.t))
+        chart = RangedChart(ctx, title_row(ctx.t("Queries by line")), read, partial(queries_by_line, ctx.client, ctx.t))
         note = ctx.t("Queries count as Default unless their access domain has the client's line.")
         Text("p", note, "quiet loads-note")
     await chart.update()
@@ -101,11 +131,13 @@ def draw_queries_of(ctx: PageContext, key: str) -> None:
     """Draws a panel for the access domain with the key NAME/TYPE. The panel reads its data when the user opens it."""
     with ui.expansion(ctx.t("Queries by line"), icon="show_chart").classes("panel chart-panel") as expansion:
         body = ui.element("div")
+    kinds = SeriesKind.ACCESS_DOMAIN_LINE_QUERIES, SeriesKind.ACCESS_DOMAIN_QUERIES
+    read = partial(ctx.client.series, kinds, [key], limit=MAX_SERIES)
 
     def draw_once() -> None:
         if expansion.value and not body.default_slot.children:
             with body:
-                RangedChart(ctx, ui.element("div").classes("row"), partial(queries_of, ctx.client, ctx.t, key))
+                RangedChart(ctx, ui.element("div").classes("row"), read, partial(queries_of, ctx.client, ctx.t, key))
 
     expansion.on_value_change(draw_once)
 
@@ -114,7 +146,8 @@ def draw_traffic(session: DraftSession, id: DocumentId) -> None:
     """Draws the query rate of an address or a pool, both over time and now."""
     ctx = session.ctx
     t = session.ctx.t
-    RangedChart(ctx, _heading(t("Traffic")), partial(queries_to, ctx.client, t, id))
+    read = partial(ctx.client.series, _traffic_kinds(id.kind), [id.key])
+    RangedChart(ctx, _heading(t("Traffic")), read, partial(queries_to, t, id.kind))
     draw_present_traffic(ctx, id)
 
 
@@ -137,8 +170,9 @@ def draw_uptime(session: DraftSession, id: DocumentId) -> None:
     ctx = session.ctx
     t = session.ctx.t
     _, address = id
-    read = partial(checks_of, ctx.client, t, address)
-    RangedChart(ctx, _heading(t("Latency and uptime")), read, empty_text=t("No checks were counted yet."))
+    read = partial(ctx.client.series, [SeriesKind.ADDRESS_LATENCY, SeriesKind.ADDRESS_UPTIME], [address])
+    heading = _heading(t("Latency and uptime"))
+    RangedChart(ctx, heading, read, partial(checks_of, t), empty_text=t("No checks were counted yet."))
 
 
 def _heading(title: str) -> ui.element:
@@ -161,30 +195,27 @@ def _chart(t: Translator, day: Day, curves: Sequence[Curve], marks: Sequence[Mar
     return time_chart(t, day, curves, marks, partial(per_second, t)) if curves else Markup()
 
 
-def queries_by_line(client: Client, t: Translator, within: str) -> Markup:
-    """The chart of all queries by line, with a mark for each address that went down. Raises TrunklineError.
-
-    `within` is the time range, one of RANGES.
-    """
-    day = client.series([SeriesKind.LINE_QUERIES], limit=MAX_SERIES, within=within)
-    log = client.log(LoggedStatus, kind="address", since=day.start, limit=MAX_EVENTS)
+def queries_by_line(client: Client, t: Translator, day: Day) -> Markup:
+    """The chart of all queries by line, with a mark for each address that went down. Raises TrunklineError."""
+    # Entries from before the range tell whether the first ones within it are failures or recoveries.
+    log = client.log(LoggedStatus, kind="address", limit=MAX_EVENTS)
     return _chart(t, day, line_curves(day.series, t), failures(log, t))
 
 
-def queries_of(client: Client, t: Translator, key: str, within: str) -> Markup:
+def queries_of(client: Client, t: Translator, key: str, day: Day) -> Markup:
     """The chart of the access domain NAME/TYPE by line, with its changed answers. Raises TrunklineError."""
-    kinds = SeriesKind.ACCESS_DOMAIN_LINE_QUERIES, SeriesKind.ACCESS_DOMAIN_QUERIES
-    day = client.series(kinds, [key], limit=MAX_SERIES, within=within)
     log = client.log(LoggedSwitch, key=key, since=day.start, limit=MAX_EVENTS)
     return _chart(t, day, name_curves(day.series, t), changes(log, t))
 
 
-def queries_to(client: Client, t: Translator, id: DocumentId, within: str) -> Markup:
-    """The chart of the queries that an address or a pool gets. Raises TrunklineError."""
-    kind, name = id
-    own_kind = SeriesKind(f"{kind}_queries")
-    total_kind = SeriesKind(f"{kind}_total_queries")
-    day = client.series([own_kind, total_kind], [name], within=within)
+def _traffic_kinds(kind: str) -> tuple[SeriesKind, SeriesKind]:
+    """The kinds of series with the queries of an address or a pool: at this node, and at all nodes."""
+    return SeriesKind(f"{kind}_queries"), SeriesKind(f"{kind}_total_queries")
+
+
+def queries_to(t: Translator, kind: str, day: Day) -> Markup:
+    """The chart of the queries that an address or a pool gets."""
+    own_kind, total_kind = _traffic_kinds(kind)
     values_by_kind = {series.kind: series.values for series in day.series}
     if total_kind not in values_by_kind:
         return _chart(t, day, [Curve(series.key, series.values) for series in day.series], marks=[])
@@ -201,9 +232,8 @@ def node_curves(local: Values | None, total: Values, t: Translator) -> list[Curv
     return [Curve(t("This node"), local, nth_color(0)), Curve(t("Other nodes"), others, nth_color(1))]
 
 
-def checks_of(client: Client, t: Translator, address: str, within: str) -> Markup:
-    """The chart of an address's latency, and the strip of its uptime. Raises TrunklineError."""
-    day = client.series([SeriesKind.ADDRESS_LATENCY, SeriesKind.ADDRESS_UPTIME], [address], within=within)
+def checks_of(t: Translator, day: Day) -> Markup:
+    """The chart of an address's latency, and the strip of its uptime."""
     values_by_kind = {series.kind: series.values for series in day.series}
     latency_seconds = values_by_kind.get(SeriesKind.ADDRESS_LATENCY, ())
     latency = [None if seconds is None else 1000 * seconds for seconds in latency_seconds]
@@ -261,13 +291,19 @@ def _sums(curves: Sequence[Values]) -> Values:
     return sums
 
 
-def failures(log: Iterable[LoggedStatus], t: Translator) -> list[Mark]:
-    """A mark for each address that went down, for all lines or for some. Disabled addresses get no mark."""
-    texts = {DOWN: "{name} down: {why}", DOWN_FOR_SOME: "{name} partly down: {why}"}
+def failures(log: Sequence[LoggedStatus], t: Translator) -> list[Mark]:
+    """A mark for each address that went down, for all lines or for some. `log` has the newest entry first.
+
+    An address that recovers for one line after the other is partly down meanwhile, which is no new failure.
+    """
     marks = []
-    for entry in log:
-        if text := texts.get(state_of(entry)):
-            marks.append(Mark(entry.at, t(text, name=entry.key, why=t.reason(entry.reason))))
+    last_states: dict[str, State] = {}
+    for entry in reversed(log):
+        state = state_of(entry)
+        last_state = last_states.get(entry.key)
+        last_states[entry.key] = state
+        if state in _FAILURE_TEXTS and last_state not in (state, DOWN):
+            marks.append(Mark(entry.at, t(_FAILURE_TEXTS[state], name=entry.key, why=t.reason(entry.reason))))
     return marks
 
 
