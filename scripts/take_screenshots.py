@@ -9,6 +9,7 @@ from __future__ import annotations
 import argparse
 import itertools
 import random
+import re
 import shutil
 import signal
 import socket
@@ -54,6 +55,13 @@ EXAMPLE_PATHS = {
     "/addresses/{name}": "/addresses/server-mobile",
     "/monitors/{name}": "/monitors/web",
 }
+VIEWS = (
+    "/probe?view=explain&name=gtm.example.com&from=221.130.33.52",
+    "/weak-points?view=simulate&line=mobile",
+    "/settings?part=general",
+)
+"""Views that a page does not show at first."""
+
 WAIT_UNTIL_DRAWN = """async () => {
     await document.fonts.ready;
     await Promise.all([...document.images].map(image => image.decode().catch(() => {})));
@@ -233,11 +241,12 @@ def _take_whole(page: Page, file: Path) -> None:
 
 
 def _paths() -> list[str]:
-    return [EXAMPLE_PATHS.get(page.path, page.path) for page in all_pages()]
+    return [*(EXAMPLE_PATHS.get(page.path, page.path) for page in all_pages()), *VIEWS]
 
 
 def _name(path: str) -> str:
-    return path.strip("/").replace("/", "-") or "home"
+    page_and_view, _, _ = path.partition("&")
+    return re.sub(r"/|\?\w+=", "-", page_and_view.strip("/")) or "home"
 
 
 if __name__ == "__main__":

@@ -26,7 +26,7 @@ from tests.support.waiting import eventually
 pytestmark = pytest.mark.slow
 
 
-PAGES = ("/zones", "/lines", "/probe", "/simulate", "/zones/example.com")
+PAGES = ("/zones", "/lines", "/probe", "/weak-points?view=simulate", "/zones/example.com")
 """Pages that need further requests to the node."""
 
 

@@ -67,7 +67,7 @@ def test_pages_say_for_whom_it_is_down(cut, open_page, locale, mobile, sentence)
     newest = cut.log(LoggedStatus, kind="address", key="server-mobile", limit=1)
     assert t("Partly down").lower() in failures(newest, t)[0].text
 
-    page.goto("/simulate?cut_address=server-mobile&cut_line=unicom")
+    page.goto("/weak-points?view=simulate&cut_address=server-mobile&cut_line=unicom")
     expect(page.locator(".effects")).to_contain_text(f"{t('Down for some lines')}{t(': ')}server-mobile ({mobile}, ")
 
 
@@ -82,12 +82,12 @@ def test_the_canvas_shows_which_line_failed_over_in_a_sequence(cut, open_page):
 
 
 def test_the_form_of_a_location_keeps_and_changes_its_lines(cut, open_page):
-    page = open_page("/settings?part=places")
+    page = open_page("/nodes")
     row = page.get_by_role("row").filter(has_text="On the lines: China Mobile")
     row.get_by_role("button", name="Edit").click()
     expect(page.get_by_label("Lines", exact=True)).to_have_value("mobile")
     page.get_by_label("Lines", exact=True).fill("中国移动，edu")
-    page.get_by_role("button", name="Preview").click()
+    page.get_by_role("dialog").get_by_role("button", name="Preview").click()
     page.get_by_role("dialog").last.get_by_role("button", name="Apply").click()
     expect(page.get_by_text("On the lines: China Mobile › ")).to_be_visible()
     assert cut.get("place", "mobile").body["lines"] == ["mobile", "edu"]
@@ -110,7 +110,7 @@ def test_commands_api_and_metrics_say_the_same(cut, console):
 
 def test_a_simulation_that_is_refused_shows_no_earlier_result(cut, open_page):
     cut.apply([given.address("spare", "127.4.4.4")])
-    page = open_page("/simulate?cut_address=server-mobile")
+    page = open_page("/weak-points?view=simulate&cut_address=server-mobile")
     expect(page.get_by_text("Choose both an address and a line")).to_be_visible()
     lines = page.get_by_role("combobox", name="Lines that lose them")
     enter(lines, "unicom")

@@ -19,15 +19,15 @@ from trunkline.console.pages import all_pages
 EXAMPLES = {
     "/domains/{name:path}/{type}": "/domains/gtm.example.com/A",
     "/zones/{name:path}": "/zones/example.com",
-    "/explain": "/explain?name=gtm.example.com&from=221.130.33.52",
-    "/simulate": "/simulate?line=mobile",
+    "/probe": "/probe?view=explain&name=gtm.example.com&from=221.130.33.52",
+    "/settings": "/settings?part=general",
     "/incidents/{id}": "/incidents/20200101-000000",
     "/pools/{name}": "/pools/Global",
     "/addresses/{name}": "/addresses/server-mobile",
     "/monitors/{name}": "/monitors/web",
 }
 PATHS = [EXAMPLES.get(page.path, page.path) for page in all_pages()] + ["/probe?view=places"]
-PATHS += ["/domains/new?created=gtm.example.com/A"]
+PATHS += ["/weak-points?view=simulate&line=mobile", "/domains/new?created=gtm.example.com/A"]
 
 NAMES = 200
 SHOWN = {
@@ -40,8 +40,10 @@ SHOWN = {
         "zh": ["影响 201 个接入域名：中国联通线路的用户现在解析到 server-mobile", "各线路查询量", "201 / 201"],
     },
     "/probe?view=places": {"en": ["Beijing"], "zh": ["北京"]},
+    "/zones": {"en": ["201 access domains moved"], "zh": ["201 个接入域名已切换"]},
+    "/nodes": {"en": ["Locations and agents", "Health by line"], "zh": ["探测点与探测程序", "按线路判定健康状态"]},
     "/events": {"en": ["201 access domains · China Unicom"], "zh": ["201 个接入域名 · 中国联通"]},
-    "/simulate?line=mobile": {"en": ["603 answers would change"], "zh": ["603 条应答将发生变化"]},
+    "/weak-points?view=simulate&line=mobile": {"en": ["603 answers would change"], "zh": ["603 条应答将发生变化"]},
     "/pools/Global": {
         "en": ["2 of 3 addresses available: server-unicom down (refused)", "Used by access domains (201)"],
         "zh": ["3 个地址中 2 个可用：server-unicom 不可用（连接被拒绝）", "相关接入域名 (201)"],

@@ -1,4 +1,4 @@
-"""The pages that explain answers and simulate failures, and their diagrams."""
+"""The views that explain answers and simulate failures, and their diagrams."""
 
 from __future__ import annotations
 
@@ -10,9 +10,9 @@ from playwright.sync_api import expect
 
 from tests.console.conftest import Open
 from tests.console.console_server import TutorialConsole
+from trunkline.console.diagnostics.explanation import NOT_SELECTED, SELECTED, UNAVAILABLE, explain_graph
 from trunkline.console.diagnostics.flow_chart import flow_chart
 from trunkline.console.i18n import Translator
-from trunkline.console.diagnostics.explanation import NOT_SELECTED, SELECTED, UNAVAILABLE, explain_graph
 from trunkline.reasons.reason import text
 from trunkline.results.answers import AnswerChange
 from trunkline.results.diagnostics import Considered, Explanation
@@ -96,7 +96,8 @@ def test_the_diagram_connects_the_answers_before_and_after_of_each_line() -> Non
 
 
 def test_an_answer_is_explained_by_keyboard_and_the_url_contains_the_query(open_page: Open) -> None:
-    page = open_page("/explain?name=gtm.example.com")
+    page = open_page("/probe?name=gtm.example.com")
+    page.get_by_role("tab", name="Explain").click()
     client = page.get_by_label("Client IP address")
     client.fill("221.130.33.52")
     client.press("Enter")
@@ -111,7 +112,7 @@ def test_an_answer_is_explained_by_keyboard_and_the_url_contains_the_query(open_
 
 
 def test_a_link_to_an_answer_shows_the_same_answer_after_a_failover(open_page: Open, console: TutorialConsole) -> None:
-    page = open_page("/explain?name=gtm.example.com&from=221.130.33.52")
+    page = open_page("/explain?name=gtm.example.com&from=221.130.33.52")  # the address of earlier versions
     answer = page.get_by_text("221.130.33.52 → 127.1.1.1: China Mobile line → Mobile → server-mobile")
     expect(answer).to_be_visible()
     link = page.get_by_role("link", name="Link to this answer").get_attribute("href")
@@ -123,7 +124,7 @@ def test_a_link_to_an_answer_shows_the_same_answer_after_a_failover(open_page: O
 
 
 def test_a_simulated_failure_shows_changed_answers_and_changes_nothing(open_page: Open) -> None:
-    page = open_page("/simulate?line=mobile")
+    page = open_page("/weak-points?view=simulate&line=mobile")
     row = page.get_by_role("row", name=re.compile(r"China Mobile 127\.1\.1\.1 127\.2\.2\.2"))
     expect(row).to_contain_text("assumed to fail")
     expect(page.get_by_text("Lines that lose their own pools")).to_be_visible()
@@ -136,4 +137,7 @@ def test_a_simulated_failure_shows_changed_answers_and_changes_nothing(open_page
     page.get_by_label("Remove China Mobile").click()
     expect(page).to_have_url(re.compile("line=unicom(,|%2C)cn_telecom_guangdong"))
     page.goto("/probe?name=gtm.example.com")
-    expect(page.get_by_role("row", name=re.compile("China Mobile"))).to_contain_text("127.1.1.1")
+    row = page.get_by_role("row", name=re.compile("China Mobile"))
+    expect(row).to_contain_text("127.1.1.1")
+    row.get_by_role("link", name="Explain").click()
+    expect(page.get_by_role("status").filter(has_text="→ 127.1.1.1: China Mobile line")).to_be_visible()

@@ -101,7 +101,7 @@ def test_a_host_name_typed_into_an_ipv4_pool_is_flattened_and_shown_by_line(site
 
 def test_an_alias_record_is_explained_and_its_failing_lookup_is_reported_in_chinese(site, open_page):
     node, resolver, console = site
-    page = open_page(f"/explain?name=shop.example.com&type=A&from={CLIENTS['mobile']}", "zh-CN")
+    page = open_page(f"/probe?view=explain&name=shop.example.com&type=A&from={CLIENTS['mobile']}", "zh-CN")
     expect(page.get_by_role("status").filter(has_text=f"指向 {CDN} 的 ALIAS 记录")).to_be_visible()
     row = page.locator(".hosts tbody tr")
     expect(row).to_contain_text([NEAR_CARRIERS])
@@ -122,7 +122,7 @@ def test_an_alias_record_is_explained_and_its_failing_lookup_is_reported_in_chin
         expect(page.get_by_text(f"无法解析 {CDN}").first).to_be_visible()
         expect(page.locator("ol.recent li").first).to_be_visible()
         expect(page.get_by_text(ZH("No problems: everything in use is available."))).to_be_hidden()
-        console.go(page, f"/explain?name=shop.example.com&type=A&from={CLIENTS['mobile']}")
+        console.go(page, f"/probe?view=explain&name=shop.example.com&type=A&from={CLIENTS['mobile']}")
         expect(page.locator(".hosts")).to_contain_text("最近一次解析失败")
     finally:
         resolver.fails = False

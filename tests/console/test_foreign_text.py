@@ -21,7 +21,7 @@ def test_a_reason_or_remark_reverses_nothing(open_page: Open, console: TutorialC
         "/events",
         "/addresses",
         "/addresses/server-mobile",
-        "/explain?name=gtm.example.com&from=221.130.33.52",
+        "/probe?view=explain&name=gtm.example.com&from=221.130.33.52",
     ):
         console.go(page, path)
         expect(page.locator("body")).to_contain_text("disks \ufffdswapped")

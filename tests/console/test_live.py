@@ -1,4 +1,4 @@
-"""Every page shows the age of its data and the problems of the node."""
+"""Every page shows the age of its data and the worst problem."""
 
 from __future__ import annotations
 
@@ -15,7 +15,10 @@ from tests.console.console_server import TutorialConsole
 from trunkline.console.console_state import ConsoleState
 from trunkline.console.frame import Notice, notices
 from trunkline.console.i18n import Translator, zone_of
-from trunkline.reasons.reason import Reason, several
+from trunkline.console.worst_problem import banner
+from trunkline.reasons.reason import Reason, several, text
+from trunkline.results import problem_kinds as kinds
+from trunkline.results.problems import ProblemList
 from trunkline.results.status import NodeStatus, ProblemStatus
 
 FAILURE = Reason(
@@ -43,19 +46,29 @@ def test_a_healthy_node_causes_no_notice() -> None:
 @pytest.mark.parametrize(
     ("language", "sentences"),
     [
-        ("en", ["The store cannot be used", "writes are refused", "DNS answers, health checks and failover continue"]),
+        ("en", ["the store cannot be used", "writes are refused", "DNS answers, health checks and failover continue"]),
         ("zh", ["存储无法使用", "（磁盘故障：请查看系统日志）", "拒绝写入", "DNS 应答、健康检查和故障切换照常进行"]),
     ],
 )
 def test_a_problem_of_the_node_is_shown_once_with_what_still_works(language: str, sentences: list[str]) -> None:
-    (notice,) = notices_for(language, ANSWERING, FAILURE, problems=(STORE,), stale=True)
-    assert notice.since == 12.0
-    assert [sentence for sentence in sentences if sentence not in notice.text] == []
+    assert notices_for(language, ANSWERING, FAILURE, problems=(STORE,), stale=True) == ()
+    shown = banner(Translator(language), ProblemList(1, (kinds.NODE.problem("store", FAILURE),)))
+    assert [sentence for sentence in sentences if sentence not in shown] == []
+
+
+@pytest.mark.parametrize(("kind", "color"), [(kinds.OUTAGE, ["down"]), (kinds.FAILOVER, ["partly"]), (kinds.DRAIN, [])])
+def test_the_banner_has_the_colour_of_the_worst_problem_and_leaves_out_planned_work(
+    kind: kinds.Kind, color: list[str]
+) -> None:
+    problems = kind.problem("a", text("<b>")), kinds.MAINTENANCE.problem("b", text("later"))
+    shown = banner(Translator(), ProblemList(2, problems))
+    assert re.findall(r"state-(\w+)", shown) == color
+    assert "<b>" not in shown
 
 
 def test_other_reasons_for_old_answers_are_shown_separately() -> None:
     notices = notices_for("en", Reason("answering_snapshot", at=0), FAILURE, problems=(STORE,), stale=True)
-    assert notices[1:] == (Notice("Answering from the snapshot of 1970-01-01 00:00:00"),)
+    assert notices == (Notice("Answering from the snapshot of 1970-01-01 00:00:00"),)
 
 
 def test_ages_are_updated_without_new_data(open_page: Open) -> None:
@@ -74,8 +87,8 @@ def test_every_page_shows_since_when_a_hanging_node_has_not_responded(
     pages = [open_page("/"), open_page("/zones", locale="zh-CN")]
     console.tutorial.node.process.send_signal(signal.SIGSTOP)
     try:
-        for page, text in zip(pages, ("shows its state of 2", "页面显示的是 2"), strict=True):
-            expect(page.get_by_role("status").filter(has_text=text)).to_be_visible(timeout=15_000)
+        for page, notice in zip(pages, ("shows its state of 2", "页面显示的是 2"), strict=True):
+            expect(page.get_by_role("status").filter(has_text=notice)).to_be_visible(timeout=15_000)
     finally:
         console.tutorial.node.process.send_signal(signal.SIGCONT)
     for page in pages:

@@ -1,4 +1,4 @@
-"""The page Nodes: problems first, and a replica becomes the primary."""
+"""The page Nodes and agents: problems first, and a replica becomes the primary."""
 
 from __future__ import annotations
 
@@ -62,7 +62,7 @@ def test_replica_is_promoted_and_the_dead_primary_is_removed(tmp_path: Path, bro
             # Not with the token of the first primary, which is revoked after a promotion.
             Console(url).log_in(page, "/", (second.state / "token").read_text().strip())
             page.get_by_role("link", name="Nodes").click()
-            rows = page.locator("tbody tr")
+            rows = page.locator(".nodes tbody tr")
             expect(rows).to_have_count(2)
             expect(rows.nth(0)).to_contain_text("Primary")
             rows.nth(1).get_by_role("button", name="Promote ns2").click()

@@ -6,7 +6,7 @@ from typing import Any
 
 import pytest
 
-from trunkline.console.console_state import ConsoleState, ObjectStatus
+from trunkline.console.console_state import ObjectStatus
 from trunkline.console.i18n import Translator
 from trunkline.console.object_sections import main_settings, reason_text
 from trunkline.console.pages import all_pages
@@ -126,9 +126,9 @@ def test_the_main_settings_and_changed_ones_are_shown_in_words(
 def test_the_best_of_pages_documents_and_lines_is_first(typed: str, first: str) -> None:
     t = Translator(lines={"unicom": CatalogueLine("unicom", "China Unicom", "中国联通", "default", "isp")})
     documents = [Match(kind, row) for kind, row in DOCUMENTS if typed.lower() in row.name.lower()]
-    assert find(t, ConsoleState(), all_pages(), typed, documents)[0].path == first
+    assert find(t, all_pages(), typed, documents)[0].path == first
 
 
 def test_only_the_best_of_many_results_are_returned() -> None:
     zones = [Match("zone", ZoneStatus(f"{number}.example.com", "", 2, 0)) for number in range(1000)]
-    assert len(find(T, ConsoleState(), all_pages(), "example", zones)) == 20
+    assert len(find(T, all_pages(), "example", zones)) == 20

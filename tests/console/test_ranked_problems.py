@@ -171,8 +171,8 @@ def test_home_has_the_same_order_and_shows_the_outage_without_scrolling(
     expect(rows.first).to_contain_text(re.compile("n0.example.com.*18.*dead"))
     expect(rows.first).to_be_in_viewport(ratio=1)
     assert page.evaluate("document.documentElement.scrollWidth") <= PHONE["width"]
-    expect(rows).to_have_count(6)
-    button(page, t("Show {count} more", count=4)).click()
+    expect(rows).to_have_count(8)  # the six worst, and the failover and the drain because of the overload
+    button(page, t("Show {count} more", count=2)).click()
     expect(rows).to_have_count(len(KINDS))
     for shown, problem in zip(rows.all_text_contents(), listed.problems, strict=True):
         start, _, _ = t.reason(problem.summary_reason).partition(" UTC")
@@ -183,7 +183,10 @@ def test_home_has_the_same_order_and_shows_the_outage_without_scrolling(
 @in_both_languages
 def test_overload_and_flapping_are_states_and_flaps_are_one_event(scene: Scene, page: Page, t: Translator) -> None:
     scene.console.go(page, "/addresses")
-    for name, label in (("small", "Overloaded"), ("shaky", "Flapping"), ("half", "Degraded")):
+    banner = page.locator(".worst-problem .state-down")
+    expect(banner).to_contain_text({"en": "20 names are down", "zh": "20 个域名不可用"}[t.language])
+    expect(banner.get_by_role("link")).to_have_text(t("All {count} problems", count=len(KINDS)))
+    for name, label in (("small", "Overloaded"), ("shaky", "Flapping"), ("half", "Failing server")):
         row = page.get_by_role("row").filter(has=page.locator(f"th a[href='/addresses/{name}']"))
         expect(row.locator(".chip").first).to_contain_text(t(label))
     expect(page.locator("main")).to_contain_text({"en": "6 changes in 1 min", "zh": "1 分钟内变化 6 次"}[t.language])

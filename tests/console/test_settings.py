@@ -14,7 +14,15 @@ from tests.support.joining import inviting_node, run_join
 from tests.support.waiting import eventually
 from trunkline.client import Client
 from trunkline.console.i18n import CHINESE, Translator
-from trunkline.console.labels.setting_labels import EVENTS, GROUPS, LABELS, OPTIONS
+from trunkline.console.labels.setting_labels import (
+    EVENTS,
+    GENERAL_SECTIONS,
+    GROUPS,
+    HINTS,
+    LABELS,
+    LOCATION_SECTIONS,
+    OPTIONS,
+)
 from trunkline.console.pages.settings import ROLE_DESCRIPTIONS, expiry_text
 from trunkline.console.parts.fields import Schema
 from trunkline.console.settings_form import body_of, parse_value, setting_fields, value_at
@@ -34,7 +42,10 @@ def test_every_role_has_a_description_in_both_languages() -> None:
     assert [text for text in ROLE_DESCRIPTIONS.values() if text not in CHINESE] == []
 
 
-def test_every_field_of_the_settings_has_a_label_and_a_hint_in_both_languages() -> None:
+def test_every_field_of_the_settings_is_in_one_section_and_has_texts_in_both_languages() -> None:
+    sections = (*GENERAL_SECTIONS, *LOCATION_SECTIONS)
+    assert sorted(path for section in sections for path in section.paths) == sorted(LABELS)
+    assert set(HINTS) <= set(LABELS)
     assert set(setting_fields()) == set(LABELS)
     assert {choice for field in setting_fields().values() for choice in field.enum} == set(OPTIONS)
     assert set(EVENTS) == set(Event)
@@ -43,7 +54,8 @@ def test_every_field_of_the_settings_has_a_label_and_a_hint_in_both_languages() 
         *GROUPS.values(),
         *EVENTS.values(),
         *OPTIONS.values(),
-        *(field.description for field in setting_fields().values()),
+        *HINTS.values(),
+        *(section.title for section in sections),
     ]
     assert [text for text in texts if text not in CHINESE] == []
 
@@ -138,10 +150,12 @@ def choose(page: Page, field: str, choice: str) -> None:
 def test_a_setting_is_refused_at_its_field_and_concurrent_changes_conflict(
     open_page: Open, console: TutorialConsole
 ) -> None:
-    page = open_page("/settings?part=nodes")
-    other = open_page("/settings?part=nodes")
+    page = open_page("/settings?part=general")
+    other = open_page("/settings?part=general")
     for one in (page, other):
+        one.get_by_text("DNS server", exact=True).click()
         one.get_by_label("TCP idle timeout (seconds)").fill("0")
+        one.get_by_text("DNS server", exact=True).click()  # the error must unfold it again
         one.get_by_role("button", name="Preview").click()
         expect(one.get_by_role("alert").filter(has_text="1 or more")).to_be_visible()
         one.get_by_label("TCP idle timeout (seconds)").fill("20")
@@ -152,14 +166,20 @@ def test_a_setting_is_refused_at_its_field_and_concurrent_changes_conflict(
         expect(one.get_by_role("dialog")).to_have_count(0)
     expect(other.get_by_role("alert").filter(has_text="Another user changed this")).to_be_visible()
     expect(page.get_by_label("TCP idle timeout (seconds)")).to_have_value("20")
+    expect(page.locator("summary", has_text="DNS server")).to_contain_text("1 not at the default")
     with api(console) as admin:
-        assert admin.get("settings", "global").body["dns"]["tcp_idle"] == 20
         assert admin.history("settings", "global", limit=1)[0].why == "slow clients"
+        console.go(page, "/nodes")
+        choose(page, LABELS["by_line"], "On")
+        page.get_by_role("button", name="Preview").click()
+        page.get_by_role("button", name="Apply").click()
+        stored = eventually(lambda: admin.get("settings", "global").body, lambda body: body.get("by_line"))
+        assert stored["dns"]["tcp_idle"] == 20
         admin.delete("settings", "global")
 
 
 def test_an_operator_adds_a_location_but_invites_no_machine(open_page: Open, console: TutorialConsole) -> None:
-    page = open_page("/settings?part=places", role="operator")
+    page = open_page("/nodes", role="operator")
     page.get_by_role("button", name="New location").click()
     page.get_by_label("Name").fill("beijing-telecom")
     page.get_by_label("City").fill("北京")
@@ -178,7 +198,7 @@ def test_an_admin_adds_an_agent_with_the_command_of_the_dialog(browser: Browser,
         eventually(node.is_ready)
         with running_console(f"http://127.0.0.1:{node.http}", state) as url, browser.new_context() as context:
             page = context.new_page()
-            Console(url).open_page_as(page, "/settings?part=places", (state / "token").read_text().strip())
+            Console(url).open_page_as(page, "/nodes", (state / "token").read_text().strip())
             page.get_by_role("button", name="Add agent").click()
             page.get_by_label("Name").fill("beijing")
             page.get_by_label("Lines").fill("moblie")

@@ -193,7 +193,8 @@ def test_an_open_page_notices_that_the_sign_in_has_expired(page: Page, company: 
 
 
 def test_a_revoked_user_signs_in_again_and_saves_what_was_typed(page: Page, company: Company) -> None:
-    open_as(page, ALICE, "/settings?part=nodes")
+    open_as(page, ALICE, "/settings?part=general")
+    page.get_by_text("Sign-in by OpenID Connect").click()
     groups = page.get_by_label("Groups, one per line")
     expect(groups).to_have_value("dns-admins = admin\nshop-developers = operator, shop\nstaff = viewer")
     groups.fill(groups.input_value() + "\ncn=noc,dc=example = operator")

@@ -34,7 +34,7 @@ def wait_for_update_with(page: Page, text: str) -> None:
 
 
 def test_a_line_is_removed_from_a_simulation_right_after_another_was_added(open_page: Open) -> None:
-    page = open_page("/simulate?line=mobile")
+    page = open_page("/weak-points?view=simulate&line=mobile")
     with updates_held(page):
         page.get_by_label("Lines whose own pools fail").fill("unicom china")
         page.keyboard.press("Enter")

@@ -2,16 +2,17 @@
 
 from __future__ import annotations
 
+from dataclasses import replace
 from typing import Any
 
 import pytest
 
 from tests.support import given
-from trunkline.console.canvas.graph import Card, Edge, Graph
+from trunkline.console.canvas.graph import Card, Edge, Graph, in_order_of_pools
 from trunkline.console.console_state import DocumentId
 from trunkline.console.i18n import Translator
+from trunkline.console.locations import agent_state
 from trunkline.console.pages.access_domain import line_path
-from trunkline.console.pages.settings import agent_state
 from trunkline.console.parts.search_words import search_filter
 from trunkline.console.parts.state import UP, line_state, state_of
 from trunkline.documents.config import Config
@@ -46,6 +47,14 @@ def test_a_line_is_normal_only_with_its_usual_answer(level: str, policy: str, do
         lists = [*(given.pool(name, [name]) for name in "abc"), given.domain(pools="abc", policy=policy)]
     config = given.config(given.monitor(), given.addresses(*"abc", monitors=["web"]), lists)
     assert line_state(line_of(config, down)).label == label
+
+
+def test_lines_are_drawn_in_the_order_of_their_pools() -> None:
+    references = [{"pool": line, "lines": [line]} for line in ("unicom", "mobile", "default")]
+    domain = given.domain(pools=references, policy="source_nearest")
+    answer = line_of(given.config(given.addresses("a"), given.pool("all", "a"), given.domain(pools=["all"])))
+    answers = [replace(answer, line=line) for line in ("default", "edu", "mobile", "unicom")]
+    assert [row.line for row in in_order_of_pools(answers, domain)] == ["unicom", "mobile", "default", "edu"]
 
 
 def test_the_path_of_a_line_has_only_the_fastest_of_the_pools_with_its_address() -> None:

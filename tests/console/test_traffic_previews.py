@@ -54,7 +54,7 @@ def check_failover(within: Locator, warning: str) -> None:
 def test_a_simulation_and_a_preview_show_where_queries_move(
     open_page: Open, busy: TutorialConsole, options: dict[str, Any], drain: str, warning: str, now: str
 ) -> None:
-    page = open_page("/simulate?address=server-telecom", **options)
+    page = open_page("/weak-points?view=simulate&address=server-telecom", **options)
     check_failover(page.locator("main"), warning)
     assert page.evaluate(TABLES_THAT_SCROLL) == []
     assert page.evaluate(IS_AS_WIDE_AS_THE_WINDOW)

@@ -25,10 +25,10 @@ from trunkline.console.content_policy import SecurityMiddleware, allow_framework
 from trunkline.console.feed import READ_TIMEOUT, Feed
 from trunkline.console.frame import ASSETS, STYLE_SHEET, add_prerendered_page, draw_frame
 from trunkline.console.login import login_routes, show_not_found, token_of
+from trunkline.console.moved_pages import FORMER_PATHS, present_url
 from trunkline.console.pacing import Pacing
 from trunkline.console.page import Page, PageContext, browser_storage, client_host, translator_for
 from trunkline.console.pages import all_pages
-from trunkline.console.parts.formatting import OBJECT_PATHS, object_path
 from trunkline.console.parts.relative_time import DAY
 from trunkline.console.parts.widgets import Text
 from trunkline.console.previews.toast import UndoToast
@@ -62,10 +62,8 @@ def create_console(url: str, cookie_secret: str, pacing: Pacing) -> ASGIApp:
     pages_app.include_router(login_routes(url))
     pages_app.include_router(sign_in_routes(url))
     app.get(RETURN_PATH)(forward_to_finish)
-    pages_app.get("/health")(_redirect_health)
-    # Earlier versions had these two pages, and bookmarks may still point to them.
-    pages_app.get("/history")(lambda: RedirectResponse("/events?log=writes"))
-    pages_app.get("/alerts")(lambda: RedirectResponse("/events?log=alerts"))
+    for path in FORMER_PATHS:
+        pages_app.get(path, response_model=None)(_redirect_if_moved)
     pages_app.exception_handler(404)(show_not_found)
     logging.getLogger("nicegui").addFilter(is_internal)
     for page in pages:
@@ -94,9 +92,9 @@ async def _style() -> Response:
     return Response(STYLE_SHEET, media_type="text/css", headers={"cache-control": f"public, max-age={DAY}, immutable"})
 
 
-async def _redirect_health(address: str = "") -> Response:
-    """Redirects from /health to the page of the address, or to the list of addresses."""
-    return RedirectResponse(object_path("address", address) if address else OBJECT_PATHS["address"])
+def _redirect_if_moved(request: Request) -> Response | None:
+    url = present_url(request.url.path, request.query_params)
+    return RedirectResponse(url) if url else None
 
 
 class Feeds:
@@ -128,7 +126,13 @@ def _add_page(page: Page, pages: tuple[Page, ...], feeds: Feeds) -> None:
     """Adds the route of `page`, which checks the login and draws the frame. `pages` are all pages, for the menu."""
 
     @ui.page(page.path, title="trunkline", response_timeout=30)
-    async def show(request: Request) -> None:
+    async def show(request: Request) -> Response | None:
+        redirect = _redirect_if_moved(request)
+        if redirect is None:
+            await draw(request)
+        return redirect
+
+    async def draw(request: Request) -> None:
         token = token_of(request)
         if not token:
             _redirect_to_login(request)
@@ -152,10 +156,13 @@ def _add_page(page: Page, pages: tuple[Page, ...], feeds: Feeds) -> None:
         ctx = PageContext(t, feed, user, path=dict(request.path_params), query=dict(request.query_params))
         ui.on_exception(ctx.show_error)
         register_tab(user.name, partial(feeds.renew, feed, token))
-        with draw_frame(ctx, page, pages):
+        content, worst_problem = draw_frame(ctx, page, pages)
+        with content:
             try:
                 if login_error is not None:
                     raise login_error
+                if page.path != "/":  # Home has the whole list
+                    await worst_problem.follow(ctx)
                 await page.build(ctx)
             except TrunklineError as error:
                 Text("p", ctx.t.refusal(error), "refused")
@@ -179,7 +186,7 @@ def _add_search(pages: tuple[Page, ...], feeds: Feeds) -> None:
         documents: list[Match] = []
         with suppress(TrunklineError):  # the frame reports that the node does not respond
             documents = await asyncio.to_thread(matching_documents, feed.reader, state, text)
-        results = await asyncio.to_thread(find, t, state, pages, text, documents)
+        results = await asyncio.to_thread(find, t, pages, text, documents)
         return Response(search.draw_results(results), media_type="text/html")
 
 

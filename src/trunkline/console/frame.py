@@ -24,9 +24,10 @@ from trunkline.console.login_end import log_out, watch_login
 from trunkline.console.page import TIME_ZONE_COOKIE, Page, PageContext, browser_storage, save_choice
 from trunkline.console.parts.fields import ENTER_TAKES_SUGGESTION
 from trunkline.console.parts.markup import Markup, MarkupElement, html_tag, icon, join_markup, span
-from trunkline.console.parts.relative_time import ago, duration, format_time, keep_current
+from trunkline.console.parts.relative_time import ago, format_time, keep_current
 from trunkline.console.parts.widgets import Text, icon_button, named
 from trunkline.console.search_dialog import add_search_dialog, draw_search_button
+from trunkline.console.worst_problem import WorstProblem
 from trunkline.reasons.reason import Reason, several
 from trunkline.results.status import NodeStatus
 
@@ -121,8 +122,8 @@ def _theme() -> str:
     return str(browser_storage().get("theme", "auto"))
 
 
-def draw_frame(ctx: PageContext, page: Page, pages: Sequence[Page]) -> ui.element:
-    """Draws the frame, and returns the element for the page's content."""
+def draw_frame(ctx: PageContext, page: Page, pages: Sequence[Page]) -> tuple[ui.element, WorstProblem]:
+    """Draws the frame. Returns the element for the page's content, and the banner above it, which is still empty."""
     t = ctx.t
     subject = " ".join(ctx.path.values())  # a page about one document has that document's name as its title
     dark_mode = start_page(t, subject or t(page.title))
@@ -133,17 +134,17 @@ def draw_frame(ctx: PageContext, page: Page, pages: Sequence[Page]) -> ui.elemen
         ui.link(t("Skip to content"), "#content").classes("skip")
         icon_button("menu", t("Menu"), drawer.toggle).classes("menu-button")
         ui.link("trunkline", "/").classes("brand")
-        live = LiveIndicator(t, with_problems=page.path != "/")
+        live = LiveIndicator(t)
         ui.space()
         draw_search_button(t)
         _draw_preferences_and_account(ctx, dark_mode)
     in_menu = [entry for entry in pages if entry.position is not None]
-    offered = [entry for entry in in_menu if entry is page or entry.is_useful(ctx.state)]
     with drawer:
-        named(MarkupElement("nav", *_menu(t, offered, page)), t("Pages"))
+        named(MarkupElement("nav", *_menu(t, in_menu, page)), t("Pages"))
         ui.link("IP Geolocation by DB-IP", DB_IP, new_tab=True).classes("credit").props("lang=en rel=noopener")
     with ui.element("div").classes("content").props("id=content tabindex=-1") as content:
         notice_area = MarkupElement("div", classes="notices").props("role=status aria-live=polite")
+        worst_problem = WorstProblem(ctx)
         if subject:
             with Text("p", classes="quiet kind"):
                 _draw_kind(t, page, pages)
@@ -151,7 +152,7 @@ def draw_frame(ctx: PageContext, page: Page, pages: Sequence[Page]) -> ui.elemen
     add_search_dialog(t)
     ctx.on_update(lambda state: live.show(state, notice_area))
     watch_login(ctx)
-    return content
+    return content, worst_problem
 
 
 def _draw_kind(t: Translator, page: Page, pages: Sequence[Page]) -> None:
@@ -220,15 +221,10 @@ class Notice:
 
 
 class LiveIndicator:
-    """The indicator in the header that shows whether the page is live, and the notices.
+    """The indicator in the header that shows whether the page is live, and the notices."""
 
-    The page Home has its own ranked list of the node's problems. So it turns off `with_problems`, and gets no notices
-    for them.
-    """
-
-    def __init__(self, t: Translator, *, with_problems: bool) -> None:
+    def __init__(self, t: Translator) -> None:
         self._t = t
-        self._with_problems = with_problems
         with ui.element("span").classes("live") as self._chip:
             ui.element("span").classes("dot").props("aria-hidden=true")
             self._label = Text("span", classes="label")
@@ -238,19 +234,16 @@ class LiveIndicator:
         """Updates the indicator and the notices, if they changed."""
         self._chip.classes(replace="live off" if state.error else "live on")
         self._label.set_text(self._t("Not updating") if state.error else self._t("Live"))
-        current = notices(self._t, state, with_problems=self._with_problems)
-        notice_area.show(*(self._notice(notice, as_time_ago=bool(state.error)) for notice in current))
+        notice_area.show(*map(self._notice, notices(self._t, state)))
 
-    def _notice(self, notice: Notice, *, as_time_ago: bool) -> Markup:
-        """A notice with its age, written as "5 min ago" if `as_time_ago`, and otherwise as "for 5 min"."""
+    def _notice(self, notice: Notice) -> Markup:
         if notice.since is None:
             return html_tag("p", {}, notice.text)
-        age = ago(self._t, notice.since) if as_time_ago else duration(self._t, notice.since)
-        return html_tag("p", {}, notice.text, " (", age, ")")
+        return html_tag("p", {}, notice.text, " (", ago(self._t, notice.since), ")")
 
 
-def notices(t: Translator, state: ConsoleState, *, with_problems: bool = True) -> tuple[Notice, ...]:
-    """The notices for a state.
+def notices(t: Translator, state: ConsoleState) -> tuple[Notice, ...]:
+    """The notices for a state: why the page or the answers may be out of date.
 
     While the node does not respond, only the notice about this is returned, because other notices may be outdated.
     """
@@ -269,20 +262,13 @@ def notices(t: Translator, state: ConsoleState, *, with_problems: bool = True) -
     status = state.status
     if not status:
         return ()
-    # Problems of single objects, whose codes have a colon, may be many. They are on Home and on the object's page.
-    problems = [problem for problem in status.problems if with_problems and ":" not in problem.code]
-    all_notices = [Notice(_capitalized(t.reason(problem.reason)), problem.since) for problem in problems]
     reason = _reason_without_problems(status)
     has_details = any(name != "revision" for name, _ in reason.parameters)
     if not status.ready:
-        all_notices.append(Notice(t("The node does not answer DNS queries yet: {why}", why=t.reason(reason))))
-    elif status.stale and has_details:
-        all_notices.append(Notice(_capitalized(t.reason(reason))))
-    if status.held_reason and with_problems:
-        all_notices.append(
-            Notice(t("The brake holds back changes of answers: {why}", why=t.reason(status.held_reason)))
-        )
-    return tuple(all_notices)
+        return (Notice(t("The node does not answer DNS queries yet: {why}", why=t.reason(reason))),)
+    if status.stale and has_details:
+        return (Notice(_capitalized(t.reason(reason))),)
+    return ()
 
 
 def _capitalized(text: str) -> str:
@@ -290,7 +276,7 @@ def _capitalized(text: str) -> str:
 
 
 def _reason_without_problems(status: NodeStatus) -> Reason:
-    """The reason of the node's status without its problems, which have their own notices."""
+    """The reason of the node's status without its problems, which are in the list of problems."""
     problems = [problem.reason for problem in status.problems]
     # A reason that combines several others has them in the parameter `reasons`.
     parts = dict(status.reason.parameters).get("reasons", (status.reason,))

@@ -49,8 +49,9 @@ class Group(StrEnum):
 class Page:
     """A page of the console. `path` can have parameters, as in `/domains/{name}/{type}`.
 
-    `group` and `position` place the page in the menu; `position` is None for a page that is not in the menu. The menu
-    offers the page only while `is_useful` is true for the node's state.
+    `group` and `position` place the page in the menu; `position` is None for a page that is not in the menu.
+
+    `parts` is title → URL of those parts of the page that the search finds too.
     """
 
     path: str
@@ -58,8 +59,8 @@ class Page:
     icon: str
     build: Callable[[PageContext], Awaitable[None]]
     position: int | None = None
-    is_useful: Callable[[ConsoleState], bool] = lambda state: True
     group: Group = Group.NONE
+    parts: Mapping[str, str] = field(default_factory=dict, compare=False)
 
     def contains(self, page: Page) -> bool:
         """Whether `page` is this page or lies below it, as `/pools/{name}` lies below the list `/pools`."""

@@ -17,7 +17,17 @@ from trunkline.console.parts.formatting import object_path
 from trunkline.console.parts.markup import Markup, MarkupElement, html_tag, icon, item, span
 from trunkline.console.parts.refresh import RefreshTask
 from trunkline.console.parts.relative_time import duration
-from trunkline.console.parts.state import DOWN, DRAINING, FAILED_OVER, FLAPPING, SILENCED, SPILLING, State, chip
+from trunkline.console.parts.state import (
+    DOWN,
+    DRAINING,
+    FAILED_OVER,
+    FAILING,
+    FLAPPING,
+    SILENCED,
+    SPILLING,
+    State,
+    chip,
+)
 from trunkline.console.parts.widgets import Text, on_page
 from trunkline.console.take_out.actions import end_silence, put_back, silence_address
 from trunkline.console.take_out.drain import drain_address
@@ -26,6 +36,9 @@ from trunkline.results.problems import ListedProblem, ProblemList
 
 MAX_COLLAPSED_ROWS = 6
 """How many problems are shown at first. Critical problems are shown even beyond this number."""
+
+MAX_CAUSES = 3
+"""How many drains, and how many failovers, are shown beyond that number while a server is too busy."""
 
 MAX_ROWS = 1000
 """How many problems are read after "Show more"."""
@@ -38,7 +51,7 @@ LABELS = {
     "broken_delegation": State("down", "cancel", "Delegation broken"),
     "disabled_names": State("down", "cancel", "Not resolving"),
     "answering": State("down", "dns", "Answers affected"),
-    "failing_server": State("down", "error", "Failing server"),
+    "failing_server": FAILING,
     "unchecked": State("down", "visibility_off", "Not checked"),
     "overload": State("down", "speed", "Overloaded"),
     "alerts": State("partly", "error", "Alerts missed"),
@@ -82,8 +95,7 @@ class ProblemPanel(RefreshTask):
         ctx = self._ctx
         read = _read_all if self._shows_all else Client.problems
         listed = await ctx.call(ctx.feed.reader.result, ctx.state.read_at, read)
-        limit = MAX_ROWS if self._shows_all else max(MAX_COLLAPSED_ROWS, listed.critical_count)
-        problems = listed.problems[:limit]
+        problems = listed.problems if self._shows_all else unfolded_problems(listed)
         self._section.set_visibility(ctx.state.has_domains or bool(problems or listed.unknown))
         for element in (self._title, self._list):
             element.set_visibility(bool(problems))
@@ -108,6 +120,17 @@ class ProblemPanel(RefreshTask):
     def _show_all(self) -> None:
         self._shows_all = True
         self.request()
+
+
+def unfolded_problems(listed: ProblemList) -> tuple[ListedProblem, ...]:
+    """The problems that are shown at first: the worst ones, and those that may have moved users to a busy server."""
+    limit = max(MAX_COLLAPSED_ROWS, listed.critical_count)
+    shown = listed.problems[:limit]
+    if "overload" in listed.kinds or "spill_over" in listed.kinds:
+        for kind in ("failover", "drain"):
+            causes = [problem for problem in listed.problems[limit:] if problem.kind == kind and problem.access_domains]
+            shown += tuple(causes[:MAX_CAUSES])
+    return shown
 
 
 def _read_all(client: Client) -> ProblemList:

@@ -207,14 +207,10 @@ def _just_before(text: str) -> str:
     return text[:-1] + chr(previous_code_point) + chr(sys.maxunicode)
 
 
-def find(
-    t: Translator, state: ConsoleState, pages: Sequence[Page], text: str, documents: Iterable[Match] = ()
-) -> list[Result]:
+def find(t: Translator, pages: Sequence[Page], text: str, documents: Iterable[Match] = ()) -> list[Result]:
     """The best results among pages, lines and the given `documents`. For an empty text, the pages of the menu."""
     text = text.strip().lower()
-    menu_pages = [page for page in pages if page.position is not None and page.is_useful(state)]
-    matching_pages = [page for page in menu_pages if has_words(f"{page.title} {CHINESE.get(page.title, '')}", text)]
-    page_results = [Result(t(page.title), kind=t("Page"), note="", path=page.path) for page in matching_pages]
+    page_results = _pages(t, pages, text)
     if not text:
         return page_results
     best_matches = nsmallest(
@@ -225,6 +221,22 @@ def find(
     results += _lines(t, text)
     results.sort(key=lambda result: _rank(result.title, text))
     return results[:MAX_RESULTS]
+
+
+def _pages(t: Translator, pages: Sequence[Page], text: str) -> list[Result]:
+    """The pages of the menu whose title matches. Unless the text is empty, the matching parts of pages too."""
+    results = []
+    for page in pages:
+        if page.position is not None and _is_in_title(text, page.title):
+            results.append(Result(t(page.title), kind=t("Page"), note="", path=page.path))
+        for title, url in page.parts.items():
+            if text and _is_in_title(text, title):
+                results.append(Result(t(title), kind=t("Page"), note=t(page.title), path=url))
+    return results
+
+
+def _is_in_title(text: str, title: str) -> bool:
+    return has_words(f"{title} {CHINESE.get(title, '')}", text)
 
 
 def _rank(name: str, text: str) -> int:

@@ -1,20 +1,26 @@
-"""The "Nodes" section of the Settings page: a form that is generated from the schema of the settings."""
+"""The forms for the settings of all nodes. Types and defaults come from the schema, and texts from `setting_labels`."""
 
 from __future__ import annotations
 
 import re
-from collections.abc import Callable, Mapping
-from itertools import groupby
+from collections.abc import Callable, Mapping, Sequence
 
 from nicegui import ui
 
 from trunkline.client import Fetched, Json
 from trunkline.console.console_state import stored_document
 from trunkline.console.forms.document import review_and_save
-from trunkline.console.labels.setting_labels import EVENTS, GROUPS, LABELS, OPTIONS
+from trunkline.console.labels.setting_labels import (
+    EVENTS,
+    GENERAL_SECTIONS,
+    HINTS,
+    LABELS,
+    LOCATION_SECTIONS,
+    OPTIONS,
+    Section,
+)
 from trunkline.console.page import PageContext
 from trunkline.console.parts.fields import Fields, Schema, input_text, read_lines
-from trunkline.console.parts.formatting import field_label
 from trunkline.console.parts.widgets import Text, panel
 from trunkline.console.unsaved_input import leave_page
 from trunkline.documents.contact_group import ContactGroup
@@ -28,8 +34,22 @@ OMITTED_FIELDS = ("name", "remark", "rate_limit")
 GROUP_RULE = re.compile(r"(?P<group>.*\S)\s*=\s*(?P<role>viewer|operator|admin)(?:\s*[,，]\s*(?P<team>.+))?")
 
 
-async def draw_server_options(ctx: PageContext) -> None:
-    """Draws the form. Every user can read the settings; only admins can change them."""
+async def draw_general_settings(ctx: PageContext) -> None:
+    """Draws the form of the page Settings."""
+    Text("p", ctx.t("These settings apply to all nodes. Empty fields have their default."), "quiet")
+    await _draw_form(ctx, GENERAL_SECTIONS)
+
+
+async def draw_location_settings(ctx: PageContext) -> None:
+    """Draws the form for the settings that say how the results of locations count."""
+    await _draw_form(ctx, LOCATION_SECTIONS)
+
+
+async def _draw_form(ctx: PageContext, sections: Sequence[Section]) -> None:
+    """Draws a form that leaves the settings of other sections as they are.
+
+    Every user can read the settings; only admins can change them.
+    """
     try:
         fetched = await ctx.call(ctx.client.get, "settings", "global")
     except NotFound:
@@ -39,10 +59,9 @@ async def draw_server_options(ctx: PageContext) -> None:
         return
     t = ctx.t
     may_write = ctx.may_change(Settings.kind)
-    Text("p", t("These settings apply to all nodes. Empty fields have their default."), "quiet")
     if not may_write:
         Text("p", t("Only admins can change them."), "quiet")
-    form = _Form(ctx, fetched.body, may_write=may_write)
+    form = _Form(ctx, fetched.body, sections, may_write=may_write)
     if not may_write:
         return
 
@@ -51,6 +70,8 @@ async def draw_server_options(ctx: PageContext) -> None:
         body = body_of(form.values(), remark)
         if await form.fields.attempt(review_and_save(ctx, "settings", body, fetched.revision)):
             leave_page()
+        else:
+            form.unfold_errors()
 
     with ui.element("div").classes("actions"):
         ui.button(t("Discard changes"), on_click=lambda: leave_page()).props("flat")
@@ -58,36 +79,50 @@ async def draw_server_options(ctx: PageContext) -> None:
 
 
 class _Form:
-    """An input for each field, and a panel for each section of the document."""
+    """An input for each field, and a panel for each section."""
 
-    def __init__(self, ctx: PageContext, body: Json, *, may_write: bool) -> None:
+    def __init__(self, ctx: PageContext, body: Json, sections: Sequence[Section], *, may_write: bool) -> None:
         self._ctx = ctx
         self._t = ctx.t
         self.fields = Fields(ctx.t)
         self._readers: dict[str, Callable[[], Json]] = {}
         """Path of a field → function that returns the value of its input."""
-        schemas = setting_fields()
-        ordered_paths = sorted(schemas, key=_position)
-        for panel_key, paths in groupby(ordered_paths, key=_panel_key):
-            with panel(self._t(GROUPS.get(panel_key, panel_key))), ui.element("div").classes("settings-form"):
-                for path in paths:
-                    schema = schemas[path]
-                    value = value_at(body, path, schema.default)
-                    self._draw(path, schema, value).set_enabled(may_write)
+        self._schemas = setting_fields()
+        self._stored = {path: value_at(body, path, schema.default) for path, schema in self._schemas.items()}
+        self._folded: dict[Section, ui.element] = {}
+        for section in sections:
+            with self._draw_section(section), ui.element("div").classes("settings-form"):
+                for path in section.paths:
+                    self._draw(path, self._schemas[path], self._stored[path]).set_enabled(may_write)
 
     def values(self) -> dict[str, Json]:
-        """Path → value of all fields."""
-        return {path: reader() for path, reader in self._readers.items()}
+        """Path → value of all settings, also of those that are not in this form."""
+        return self._stored | {path: reader() for path, reader in self._readers.items()}
+
+    def unfold_errors(self) -> None:
+        """Opens the folded sections that have an input with an error."""
+        for section, details in self._folded.items():
+            if self.fields.has_error(*section.paths):
+                ui.run_javascript(f"getHtmlElement({details.id}).open = true")
+
+    def _draw_section(self, section: Section) -> ui.element:
+        """The title of a folded section says how many of its settings differ from their default."""
+        t = self._t
+        if not section.is_folded:
+            return panel(t(section.title))
+        changed_count = sum(self._stored[path] != self._schemas[path].default for path in section.paths)
+        with ui.element("details").classes("panel folded") as details, Text("summary", t(section.title)):
+            if changed_count:
+                Text("span", t("{count} not at the default", count=changed_count), "quiet")
+        self._folded[section] = details
+        return details
 
     def _draw(self, path: str, schema: Schema, value: Json) -> ui.select | ui.input:
-        """Draws the input for a field. A field without a label is shown by its name."""
         t = self._t
         default = input_text(schema.default)
         _, _, field_name = path.rpartition(".")
-        label = t(LABELS[path]) if path in LABELS else field_label(t, field_name)
-        hint = t(schema.description)
-        if schema.type in ("integer", "number") and default:
-            hint = t("{hint}; default: {value}", hint=hint, value=default)
+        label = t(LABELS[path])
+        hint = t(HINTS[path]) if path in HINTS else ""
         choices = self._choices(path, schema, value)
         if choices is not None:
             select = ui.select(choices, label=label, value=value, multiple=schema.type == "array").classes("wide")
@@ -143,20 +178,6 @@ def read_group_rules(text: str) -> Json:
         group, _, role = line.rpartition("=")  # without a match, the node reports what is wrong
         rules.append(match.groupdict() if match else {"group": group.strip(), "role": role.strip()})
     return rules
-
-
-def _position(path: str) -> int:
-    """The sort key of a field. The form lists fields in the order of LABELS, and fields without a label last."""
-    return list(LABELS).index(path) if path in LABELS else len(LABELS)
-
-
-def _panel_key(path: str) -> str:
-    """The key in GROUPS of the panel that shows a field.
-
-    If GROUPS lists the field's full path, that path is the key. Otherwise the key is the field's section: "dns" for
-    "dns.nsid", and "" for a top-level field.
-    """
-    return path if path in GROUPS else path.rpartition(".")[0]
 
 
 def setting_fields() -> dict[str, Schema]:

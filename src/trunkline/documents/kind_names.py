@@ -31,7 +31,10 @@ KINDS_WITH_TEAM = ("monitor", "address", "pool", "contact_group")
 ACCESS_DOMAIN_TYPES = ("A", "AAAA", "CNAME")
 """The record types that the key of an access domain can end with, as in `www.example.com/A`."""
 
+_PLURALS = {"place": "locations", "contact_group": "contacts"}
+"""The kinds that sentences do not call by the name of their section."""
+
 
 def plural_of(kind: str) -> str:
     """What several objects of a kind are called in a sentence: `access domains`."""
-    return "locations" if kind == "place" else SECTION_OF.get(kind, kind).replace("_", " ")
+    return _PLURALS.get(kind) or SECTION_OF.get(kind, kind).replace("_", " ")

@@ -108,7 +108,7 @@ def _build_graph(t: Translator, state: ConsoleState, id: DocumentId, draft: Draf
     shares = (share for answer in row.answers for share in answer.shares)
     full_addresses = {DocumentId("address", share.address) for share in shares if share.full}
     dead_ends = _dead_ends(state)
-    lines = tuple(_line_card(t, answer, row, dead_ends) for answer in row.answers)
+    lines = tuple(_line_card(t, answer, row, dead_ends) for answer in in_order_of_pools(row.answers, domain))
     pools = {pool: card(pool) for pool in members(domain) if pool in state.documents}
     addresses: dict[DocumentId, Card] = {}
     address_edges = []
@@ -125,6 +125,15 @@ def _build_graph(t: Translator, state: ConsoleState, id: DocumentId, draft: Draf
         columns=(lines, (card(id),), tuple(pools.values()), tuple(addresses.values()), monitors),
         edges=(line_edges, pool_edges, tuple(address_edges), monitor_edges),
     )
+
+
+def in_order_of_pools(answers: Iterable[LineStatus], domain: AccessDomain) -> list[LineStatus]:
+    """The answers in the order of the first pool of each line, so that a line is drawn beside its pool."""
+    positions: dict[str, int] = {}
+    for position, reference in enumerate(domain.pools):
+        for line in reference.lines:
+            positions.setdefault(line, position)
+    return sorted(answers, key=lambda answer: positions.get(answer.line, len(domain.pools)))
 
 
 def _dead_ends(state: ConsoleState) -> set[str]:

@@ -1,1 +1,1 @@
-"""The parts of the pages Probe, Explain and Simulate failures."""
+"""The parts of the pages Probe and Weak points."""

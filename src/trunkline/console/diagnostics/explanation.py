@@ -1,23 +1,22 @@
-"""The page Explain: how one answer is chosen, as a graph like the canvas of an access domain and as a list."""
+"""The view Explain of the page Probe: how one answer is chosen, as a graph like the canvas and as a list."""
 
 from __future__ import annotations
 
 import time
-from collections.abc import Sequence
+from collections.abc import Callable, Mapping, Sequence
 
 from nicegui import ui
 
 from trunkline.console.canvas.drawing import Drawing
 from trunkline.console.canvas.graph import Card, Edge, Graph
-from trunkline.console.console_state import ConsoleState, DocumentId
-from trunkline.console.diagnostics.query_form import QueryForm, Question, first_question, page_url
+from trunkline.console.console_state import DocumentId
+from trunkline.console.diagnostics.query_form import QueryForm, page_url, set_page_url
 from trunkline.console.hosts import draw_host_table
 from trunkline.console.i18n import Translator
-from trunkline.console.page import Group, Page, PageContext
+from trunkline.console.page import PageContext
 from trunkline.console.parts.data_table import Cell, draw_row, draw_table
 from trunkline.console.parts.formatting import policy_name
 from trunkline.console.parts.markup import html_tag, join_markup, span
-from trunkline.console.parts.refresh import RefreshTask
 from trunkline.console.parts.relative_time import local_time, parse_time, time_zone_name, utc_time
 from trunkline.console.parts.state import DISABLED, DOWN, UP, State, chip
 from trunkline.console.parts.widgets import Text, panel
@@ -36,53 +35,64 @@ ANSWERED = State("ok", "chat_bubble", "Answered")
 
 REFUSED = State("down", "cancel", "No answer")
 
-
-async def build(ctx: PageContext) -> None:
-    """Builds the page. It explains the answer again after each change, unless the user asks about a past time."""
-    _Explain(ctx, await first_question(ctx))
+EXPLAIN_VIEW = "explain"
 
 
-class _Explain:
-    def __init__(self, ctx: PageContext, first: Question) -> None:
+def explanation_url(question: Mapping[str, str]) -> str:
+    """The URL that explains an answer. `question` may have `name`, `type`, `from` and `at`."""
+    return page_url("/probe", {"view": EXPLAIN_VIEW, **question})
+
+
+class ExplainView:
+    """The inputs are drawn into the current element, and the graph and the steps into `results`.
+
+    `question` has the name and the type. `request` must lead to a call of `ask`.
+    """
+
+    def __init__(self, ctx: PageContext, question: QueryForm, results: ui.element, request: Callable[[], None]) -> None:
         self._ctx = ctx
         self._t = ctx.t
-        self._refresh = RefreshTask(self._ask)
+        t = ctx.t
+        self._question = question
         self._graph = Graph((), ())
-        self._url = ""
-        with ui.element("div").classes("panel"):
-            self._draw_question(first)
-        t = self._t
+        self._asked: Mapping[str, str] = {}
+        self._draw_inputs(request)
         self._titles = (t("Lines of the client"), t("Access domain"), t("Pools"), t("Addresses"), t("Answer"))
-        with ui.element("div").classes("canvas-page") as self._canvas:
-            self._drawing = Drawing(t, self._titles, self._select_card)
-        self._show_hosts = draw_host_table(t, ui.element("section").classes("panel"))
-        with panel(t("All steps")) as self._steps:
-            self._rows = draw_table((t("Step"), t("Object"), t("State"), t("Reason")), name=t("All steps"))
+        with results:
+            with ui.element("div").classes("canvas-page") as self._canvas:
+                self._drawing = Drawing(t, self._titles, self._select_card)
+            self._show_hosts = draw_host_table(t, ui.element("section").classes("panel"))
+            with panel(t("All steps")) as self._steps:
+                self._rows = draw_table((t("Step"), t("Object"), t("State"), t("Reason")), name=t("All steps"))
         self._set_result_visible(False)
-        ctx.on_update(self._update)
 
-    def _draw_question(self, first: Question) -> None:
+    def _draw_inputs(self, request: Callable[[], None]) -> None:
         t = self._t
         query = self._ctx.query
         with ui.element("div").classes("row query-row"):
-            self._question = QueryForm(self._ctx, first, self._refresh.request)
             self._client = ui.input(t("Client IP address"), value=query.get("from", ""))
             self._at = ui.input(
                 t("Time, empty for now ({zone})", zone=time_zone_name(t)), value=local_time(t, query.get("at", ""))
             ).props("type=datetime-local stack-label step=1")
             for field in (self._client, self._at):
-                field.props("outlined dense autocomplete=off").on("keydown.enter", self._refresh.request)
-            ui.button(t("Explain"), icon="help_center", on_click=self._refresh.request)
+                field.props("outlined dense autocomplete=off").on("keydown.enter", request)
+            ui.button(t("Explain"), icon="help_center", on_click=request)
         self._summary = Text("p", "", "message").props("role=status")
         self._link = ui.link(t("Link to this answer"))
         self._refused = Text("p", "", "refused").props("role=alert")
 
-    def _update(self, state: ConsoleState) -> None:
-        is_about_the_past = bool(self._at.value and self._url)  # `_url` is empty until the first question was asked
-        if not state.error and not is_about_the_past:
-            self._refresh.request()
+    @property
+    def shows_the_past(self) -> bool:
+        """Whether the user has asked about a past time, so that changes of the node make no difference."""
+        return bool(self._at.value and self._asked)
 
-    async def _ask(self) -> None:
+    def show_in_url(self) -> None:
+        """Puts the last question into the page's URL, so that it can be shared."""
+        question = {"name": self._question.name, "type": self._question.type}
+        set_page_url("/probe", {"view": EXPLAIN_VIEW, **self._asked, **question})
+
+    async def ask(self) -> None:
+        """Asks the node, and shows its explanation or its refusal."""
         name = self._question.name
         client = (self._client.value or "").strip()
         if not (name and client):
@@ -91,8 +101,8 @@ class _Explain:
         question = {"name": name, "type": self._question.type, "from": client}
         try:
             at = parse_time(self._t, self._at.value) if self._at.value else None
-            self._set_url(page_url("/explain", {**question, "at": utc_time(at) if at else ""}))
-            self._link.props["href"] = page_url("/explain", question | {"at": utc_time(at or time.time())})
+            self._remember({**question, "at": utc_time(at) if at else ""})
+            self._link.props["href"] = explanation_url(question | {"at": utc_time(at or time.time())})
             explanation = await self._ctx.call(self._ctx.client.explain, name, client, self._question.type, at=at)
         except (TrunklineError, ValueError) as error:
             self._refused.set_text(self._t.refusal(error))
@@ -103,11 +113,10 @@ class _Explain:
         self._refused.set_text("")
         self._show_result(explanation)
 
-    def _set_url(self, url: str) -> None:
-        """Puts the question into the page's URL, so that it can be shared."""
-        if url != self._url:
-            self._url = url
-            ui.navigate.history.replace(url)
+    def _remember(self, question: Mapping[str, str]) -> None:
+        if question != self._asked:
+            self._asked = question
+            self.show_in_url()
 
     def _show_result(self, explanation: Explanation) -> None:
         self._graph = explain_graph(self._t, explanation)
@@ -236,6 +245,3 @@ def _address_edge(pool: Considered, address: Card) -> Edge:
 def _edge_state(card: Card) -> State:
     """The state of the edge that leads to a card."""
     return {SELECTED: UP, UNAVAILABLE: DOWN}.get(card.state, DISABLED)
-
-
-PAGE = Page("/explain", "Explain", "help_center", build, position=20, group=Group.DIAGNOSTICS)

@@ -1,4 +1,4 @@
-"""The page Simulate failures: which answers would change if the selected addresses, pools or lines failed."""
+"""The view Simulate failures of the page Weak points: what would change if addresses, pools or lines failed."""
 
 from __future__ import annotations
 
@@ -10,12 +10,12 @@ from nicegui import ui
 from trunkline.client.answer_groups import AnswerGroup, group_answers
 from trunkline.console.console_state import STATUS_TYPES, ConsoleState
 from trunkline.console.diagnostics.flow_chart import flow_chart
-from trunkline.console.diagnostics.query_form import Inquiry, names_by_endpoint, read_addresses, set_page_url
-from trunkline.console.diagnostics.simulation_url import joined, split
+from trunkline.console.diagnostics.query_form import Inquiry, names_by_endpoint, read_addresses
+from trunkline.console.diagnostics.simulation_url import split, url_of_choices
 from trunkline.console.forms.members import LineNames
 from trunkline.console.forms.picker import Option, Picker
 from trunkline.console.i18n import Translator
-from trunkline.console.page import Group, Page, PageContext
+from trunkline.console.page import PageContext
 from trunkline.console.parts.chips import Chips
 from trunkline.console.parts.data_table import ListPager
 from trunkline.console.parts.fields import MAX_OFFERED_NAMES
@@ -30,11 +30,6 @@ from trunkline.results.status import AddressStatus
 
 MAX_DRAWN_ANSWERS = 60
 """How many answers the diagram shows. The table beside it has all of them."""
-
-
-async def build(ctx: PageContext) -> None:
-    """Builds the page. It simulates again whenever the user's selection or the node's state changes."""
-    _Simulate(ctx)
 
 
 class _Choice:
@@ -84,7 +79,9 @@ class _Choice:
         return LineNames(self._ctx.t).label(name) if self._kind == "line" else name
 
 
-class _Simulate:
+class SimulateView:
+    """Simulates again whenever the user's selection or the node's state changes."""
+
     def __init__(self, ctx: PageContext) -> None:
         self._ctx = ctx
         self._t = ctx.t
@@ -118,7 +115,7 @@ class _Simulate:
         return _Choice(self._ctx, field, label, self._start)
 
     def _start(self) -> None:
-        set_page_url("/simulate", {field: joined(choice.value) for field, choice in self._fields.items()})
+        ui.navigate.history.replace(url_of_choices({field: choice.value for field, choice in self._fields.items()}))
         self._inquiry.request()
 
     async def _ask(self) -> None:
@@ -221,6 +218,3 @@ def _first_and_count(access_domains: Sequence[str]) -> str:
     """The first access domain and the number of the others: `www.example.com/A +3`."""
     others = len(access_domains) - 1
     return access_domains[0] + (f" +{others}" if others else "")
-
-
-PAGE = Page("/simulate", "Simulate failures", "call_split", build, position=22, group=Group.DIAGNOSTICS)

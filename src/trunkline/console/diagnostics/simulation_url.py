@@ -1,11 +1,13 @@
-"""The URL of the page "Simulate failures". Its parameters say what fails."""
+"""The URL of a simulation on the page Weak points. Its parameters say what fails."""
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Sequence
+from collections.abc import Iterable, Mapping, Sequence
 
 from trunkline.console.diagnostics.query_form import page_url
 from trunkline.results.weak_points import Failure
+
+SIMULATE_VIEW = "simulate"
 
 
 def joined(names: Sequence[str]) -> str:
@@ -32,4 +34,10 @@ def simulation_url(failures: Iterable[Failure]) -> str:
             names["cut"].append(f"{failure.name}:{failure.line}")
         else:
             names["pool" if failure.kind == "pool" else "address"].append(failure.name)
-    return page_url("/simulate", {field: joined(values) for field, values in names.items()})
+    return url_of_choices(names)
+
+
+def url_of_choices(names: Mapping[str, Sequence[str]]) -> str:
+    """The URL of a simulation. `names` is parameter → the names that are chosen for it."""
+    parameters = {field: joined(values) for field, values in names.items()}
+    return page_url("/weak-points", {"view": SIMULATE_VIEW, **parameters})

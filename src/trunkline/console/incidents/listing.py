@@ -11,7 +11,7 @@ from trunkline.console.page import PageContext
 from trunkline.console.parts.markup import Markup, MarkupElement, html_tag, item, span
 from trunkline.console.parts.refresh import RefreshTask
 from trunkline.console.parts.relative_time import ago
-from trunkline.console.parts.state import DOWN, FAILED_OVER, State, chip
+from trunkline.console.parts.state import DOWN, FAILED_OVER, FAILING, State, chip
 from trunkline.console.parts.widgets import title_row
 from trunkline.results.incidents import LoggedIncident
 
@@ -20,7 +20,7 @@ UPDATE_INTERVAL = 2.0
 
 MAX_NAMED_CAUSES = 3
 
-_STATES = {"down": DOWN, "failing": State("down", "error", "Failing server"), "failover": FAILED_OVER}
+_STATES = {"down": DOWN, "failing": FAILING, "failover": FAILED_OVER}
 OVER = State("off", "history", "Over")
 
 

@@ -26,7 +26,6 @@ WORDS = {
     "The node does not respond: {why}": "节点没有响应：{why}",
     "The node does not respond, and this page shows its state of {when}: {why}": "节点没有响应，页面显示的是 {when} 的状态：{why}",
     "The node does not answer DNS queries yet: {why}": "节点尚未开始应答 DNS 查询：{why}",
-    "The brake holds back changes of answers: {why}": "切换保护已暂缓应答的变化：{why}",
     "Another user changed this in the meantime. Check the current version and try again.": "在此期间已被他人修改。请查看最新内容后重试。",
     "Internal error. Details are in the console's log: {fault}": "内部错误，详见控制台日志：{fault}",
     "Close": "关闭",

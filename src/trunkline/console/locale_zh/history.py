@@ -127,4 +127,12 @@ WORDS = {
     "{name} now receives alerts.": "{name} 将接收告警。",
     "Recent alerts": "最近告警",
     "This also changes {names}, which only admins may do. Ask an admin.": "此操作还会修改{names}，只有管理员可以执行。请联系管理员。",
+    "created {what}": "新建了{what}",
+    "changed {what}": "修改了{what}",
+    "deleted {what}": "删除了{what}",
+    "drained {what}": "摘除了 {what}",
+    "forced {what} up": "强制上线了 {what}",
+    "forced {what} down": "强制下线了 {what}",
+    "ended the override of {what}": "解除了 {what} 的强制状态",
+    "; ": "；",
 }

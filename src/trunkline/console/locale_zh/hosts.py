@@ -5,7 +5,7 @@ WORDS = {
     "new address, flattened to its IP addresses": "新地址，展平为其 IP 地址",
     "IP addresses by line": "各线路的 IP 地址",
     "IP addresses": "IP 地址",
-    "Resolved at": "解析位置",
+    "Resolved at": "解析的探测点",
     "with a client subnet": "携带客户端子网",
     "Stale": "沿用旧结果",
     "Left out": "已剔除",

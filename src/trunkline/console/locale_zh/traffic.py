@@ -1,9 +1,7 @@
 """Queries by address and pool, and charts, in Chinese."""
 
 WORDS = {
-    "the value for all access domains that have no spill_over of their own": "适用于所有未单独设置容量溢出的接入域名",
     "Spill-over": "容量溢出",
-    "Send clients to the next server when one is full, for all access domains": "服务器满载时将客户端调度到下一台服务器（适用于所有接入域名）",
     "clients that exceed the capacity of an address get the next available one": "超出地址容量的客户端解析到下一个可用地址",
     "Spilling over": "容量溢出中",
     "full": "已满",

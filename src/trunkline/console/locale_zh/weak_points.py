@@ -17,4 +17,6 @@ WORDS = {
     "If {failure} fails": "{failure} 故障时",
     "Failed paths": "故障的链路",
     "Unnoticed, because no location on the line checks it": "该线路上没有探测点检查，故障不会被发现",
+    "Failures that would hurt": "有影响的故障",
+    "Views": "视图",
 }

@@ -75,4 +75,5 @@ WORDS = {
     "Records from dynamic updates": "通过动态更新写入的记录",
     "Tools write them with these keys: {keys}": "由使用以下密钥的工具写入：{keys}",
     "The tool that wrote the record may still need it.": "写入该记录的工具可能仍需要该记录。",
+    "Settings and transfers": "设置与区域传送",
 }

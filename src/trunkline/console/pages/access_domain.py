@@ -12,6 +12,7 @@ from trunkline.console.canvas.drawing import Drawing
 from trunkline.console.canvas.graph import EMPTY, Card, Graph, build_graph
 from trunkline.console.canvas.operations import FormButtons, OperationButtons
 from trunkline.console.console_state import ConsoleState, DocumentId
+from trunkline.console.diagnostics.explanation import explanation_url
 from trunkline.console.diagnostics.query_form import page_url
 from trunkline.console.drafts.draft import members, move_onto, with_members
 from trunkline.console.drafts.session import DraftSession, Update
@@ -55,7 +56,7 @@ def _draw_links(ctx: PageContext) -> None:
     parameters = {"name": ctx.path["name"], "type": ctx.path["type"]}
     with named(ui.element("nav"), t("Related pages")).classes("row related-links"):
         ui.link(t("Probe"), page_url("/probe", parameters))
-        ui.link(t("Explain"), page_url("/explain", parameters))
+        ui.link(t("Explain"), explanation_url(parameters))
         ui.link(t("Events"), page_url("/events", {"sought": "/".join(parameters.values())}))
 
 

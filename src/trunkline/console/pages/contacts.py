@@ -42,7 +42,7 @@ async def build(ctx: PageContext) -> None:
         Text("p", ctx.t("Only admins can see and change contacts."), "quiet")
     with ui.element("div").classes("row"):
         ui.link(ctx.t("Recent alerts"), "/events?log=alerts")
-        ui.link(ctx.t("Content and frequency of alerts"), "/settings?part=nodes")
+        ui.link(ctx.t("Content and frequency of alerts"), "/settings?part=general")
 
 
 class ContactForm:

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import time
-from collections.abc import Callable
+from collections.abc import Callable, Iterable
 from contextlib import suppress
 from functools import lru_cache
 from typing import NamedTuple
@@ -15,6 +15,7 @@ from trunkline.client import Client
 from trunkline.console.console_state import CACHED_STATES
 from trunkline.console.doctor_card import DoctorCard
 from trunkline.console.drafts.storage import draft_paths
+from trunkline.console.event_markup import change_kind
 from trunkline.console.i18n import Translator
 from trunkline.console.incidents.listing import RecentIncidents
 from trunkline.console.page import Page, PageContext
@@ -28,12 +29,23 @@ from trunkline.console.problem_panel import ProblemPanel
 from trunkline.console.readers import RecentActivity
 from trunkline.console.series_panels import draw_queries_by_line
 from trunkline.errors import TrunklineError
-from trunkline.results.documents import HistoryEntry
+from trunkline.results.documents import HistoryEntry, RecordedChange
 from trunkline.results.status import StatusCount
 from trunkline.results.traffic import rate_text
 
 UPDATE_INTERVAL = 2.0
 """Seconds between two updates of query rates and recent changes."""
+
+ACTIONS = {
+    "created": "created {what}",
+    "changed": "changed {what}",
+    "deleted": "deleted {what}",
+    "drain": "drained {what}",
+    "up": "forced {what} up",
+    "down": "forced {what} down",
+    "put_back": "ended the override of {what}",
+}
+"""The phrases for changes of documents, and for the states and the end of an override."""
 
 
 async def build(ctx: PageContext) -> None:
@@ -60,6 +72,8 @@ async def build(ctx: PageContext) -> None:
         figures.rate.set_text("–" if rate is None else rate_text(rate))
         show_changes(activity)
 
+    with suppress(TrunklineError):  # the frame reports that the node does not respond
+        await update()
     ctx.run_every(UPDATE_INTERVAL, update)
 
 
@@ -177,9 +191,22 @@ def _recent_row(t: Translator, change: _Change, now: int) -> Markup:
 
 
 def _write(t: Translator, write: HistoryEntry) -> _Change:
-    titles = ", ".join(formatting.document_title(t, change.kind, change.key) for change in write.changes)
     more = f" +{write.left_out}" if write.left_out else ""
-    return _Change(write.at, f"{write.by}: {titles}{more}", t.change_reason(write.why))
+    return _Change(write.at, f"{write.by} {describe_changes(t, write.changes)}{more}", t.change_reason(write.why))
+
+
+def describe_changes(t: Translator, changes: Iterable[RecordedChange]) -> str:
+    """What a write did, such as `created Pool A, Pool B; deleted Pool D`."""
+    titles_by_action: dict[str, list[str]] = {}
+    for change in changes:
+        action = change_kind(change)
+        title = formatting.document_title(t, change.kind, change.key)
+        if change.kind == "override":
+            action = change.after.get("state", action) if change.after else "put_back"
+            title = change.key
+        titles_by_action.setdefault(action, []).append(title)
+    phrases = [t(ACTIONS[action], what=t(", ").join(titles)) for action, titles in titles_by_action.items()]
+    return t("; ").join(phrases)
 
 
 PAGE = Page("/", "Home", "home", build, position=0)

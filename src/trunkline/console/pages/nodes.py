@@ -1,4 +1,4 @@
-"""The page Nodes: whether the nodes that share the configuration work and answer alike. Problems come first."""
+"""The page Nodes and agents: whether the nodes work and answer alike, the locations, and how their results count."""
 
 from __future__ import annotations
 
@@ -8,17 +8,18 @@ from functools import partial
 
 from nicegui import ui
 
-from trunkline.console.console_state import ConsoleState
 from trunkline.console.i18n import Translator
 from trunkline.console.invitations import invite_button
+from trunkline.console.locations import draw_locations
 from trunkline.console.page import Group, Page, PageContext
 from trunkline.console.parts.data_table import Cell, DataTable
 from trunkline.console.parts.markup import with_note
 from trunkline.console.parts.refresh import RefreshTask
 from trunkline.console.parts.relative_time import ago
 from trunkline.console.parts.state import UP, State, chip, urgency
-from trunkline.console.parts.widgets import Text, row_button
+from trunkline.console.parts.widgets import Text, row_button, title_row
 from trunkline.console.previews.confirm import confirm_by_name
+from trunkline.console.settings_form import draw_location_settings
 from trunkline.documents.role import MemberRole
 from trunkline.reasons.reason import read_reason, several
 from trunkline.results.nodes import Member
@@ -36,9 +37,11 @@ ROLES = {"primary": "Primary", "replica": "Replica", "equal": "Equal"}
 
 
 async def build(ctx: PageContext) -> None:
-    """Builds the page, on which admins can add a node, promote a replica and remove a node that is gone."""
+    """Builds the page, on which admins can add a node or an agent, promote a replica and remove a node that is gone."""
     refresh = RefreshTask(_Nodes(ctx).read)
-    ctx.on_update(lambda state: refresh.request())
+    draw_locations(ctx)
+    await draw_location_settings(ctx)
+    await refresh.follow(ctx)
     ctx.run_every(UPDATE_INTERVAL, refresh.run_once)
 
 
@@ -49,8 +52,9 @@ class _Nodes:
         t = ctx.t
         self._states: dict[str, State] = {}
         with ui.element("section").classes("panel nodes"):
+            with title_row(t("Nodes")):
+                invite_button(ctx, MemberRole.NODE)
             Text("p", t("All nodes have the same configuration and give the same answers."), "quiet")
-            invite_button(ctx, MemberRole.NODE)
             titles = t("Name"), t("State"), t("Role"), t("Revision in use"), t("DNS answers"), t("Software version")
             self._table = DataTable(
                 (*titles, t("Last contact"), ""), self._cells, t("No nodes yet."), self._draw_actions
@@ -68,7 +72,7 @@ class _Nodes:
         state = self._states[node.name]
         newest_revision = max(other.published for other in self._table.current.values())
         return (
-            Cell(node.name, "name"),
+            Cell(t.location(node.name), "name"),
             with_note(chip(t, state), explain(t, node, state, newest_revision)),
             t(ROLES[node.role]),
             str(node.published),
@@ -157,9 +161,12 @@ def explain(t: Translator, node: Member, state: State, newest_revision: int) -> 
     return node.because
 
 
-def _has_several_nodes(state: ConsoleState) -> bool:
-    node_locations = [location for location in state.locations if location.node]
-    return len(node_locations) > 1
-
-
-PAGE = Page("/nodes", "Nodes", "hub", build, position=40, group=Group.ADMINISTRATION, is_useful=_has_several_nodes)
+PAGE = Page(
+    "/nodes",
+    "Nodes and agents",
+    "hub",
+    build,
+    position=40,
+    group=Group.ADMINISTRATION,
+    parts={"Locations": "/nodes", "Health by line": "/nodes"},
+)

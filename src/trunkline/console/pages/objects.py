@@ -73,7 +73,7 @@ POOL_STATES = {
 
 ADDRESS_STATES = {
     **POOL_STATES,
-    "partly": StateFilter("Degraded", POOL_STATES["partly"].parameters),
+    "partly": StateFilter("Failing or degraded", POOL_STATES["partly"].parameters),
     "unmonitored": StateFilter("Not monitored", {"enabled": True, "health": "ok_no_monitor"}),
     "forced-up": StateFilter("Forced up", {"override": "up"}),
     "forced-down": StateFilter("Forced down", {"override": "down"}),

@@ -1,4 +1,4 @@
-"""The page Probe: queries the DNS port for each line and highlights answers that changed.
+"""The page Probe: queries the DNS port for each line and highlights answers that changed, and explains them.
 
 Lines that get the same answer for the same reason share one row. The user can expand the row to see those lines.
 """
@@ -12,12 +12,15 @@ from typing import NamedTuple
 
 from nicegui import ui
 
+from trunkline.console.console_state import ConsoleState
+from trunkline.console.diagnostics.explanation import EXPLAIN_VIEW, ExplainView, explanation_url
 from trunkline.console.diagnostics.query_form import Inquiry, QueryForm, Question, first_question, set_page_url
 from trunkline.console.diagnostics.regions import RegionGrid, answer_text
 from trunkline.console.i18n import Translator
 from trunkline.console.page import Group, Page, PageContext
 from trunkline.console.parts.data_table import Cell, ListPager, TableRows, draw_titles
 from trunkline.console.parts.markup import Markup, html_tag, join_markup, span
+from trunkline.console.parts.refresh import RefreshTask
 from trunkline.console.parts.relative_time import format_time
 from trunkline.console.parts.widgets import Text
 from trunkline.documents.line_names import names_of_line
@@ -36,10 +39,11 @@ class SameAnswer(NamedTuple):
 
     rows: Sequence[ProbeRow]
     previous: str | None
+    question: Question
 
 
 async def build(ctx: PageContext) -> None:
-    """Builds the page, which has two views: by line and by region. Regions are queried only in their own view."""
+    """Builds the page, which has three views of one question. Only the open view asks the node."""
     _Probe(ctx, await first_question(ctx))
 
 
@@ -52,27 +56,57 @@ class _Probe:
         self._compared: tuple[str, str] | None = None
         """The name and type that were queried for `_baseline`, the run with which later runs are compared. None if the
         next run starts a new comparison."""
+        self._explain_task = RefreshTask(lambda: self._explanation.ask())
         with ui.element("div").classes("panel"):
             with ui.element("div").classes("row query-row"):
                 self._question = QueryForm(ctx, question, self._start)
-                ui.button(t("Query again"), icon="refresh", on_click=self._start)
+                query_button = ui.button(t("Query again"), icon="refresh", on_click=self._start)
                 repeat_switch = ui.switch(t("Repeat every {count} s", count=int(REPEAT_INTERVAL)))
-            self._status = Text("p", t("Querying …"), "quiet message").props("role=status")
-            self._inquiry = Inquiry(ctx, self._ask)
+            with ui.element("div") as outcome:
+                self._status = Text("p", t("Querying …"), "quiet message").props("role=status")
+                self._inquiry = Inquiry(ctx, self._ask)
             repeat_timer = ui.timer(REPEAT_INTERVAL, self._inquiry.request, active=False)
             repeat_switch.bind_value_to(repeat_timer, "active")
+        self._probe_controls = query_button, repeat_switch, outcome
+        self._draw_views()
+        self._show_controls()
+        ctx.on_update(self._explain_again)
+
+    def _draw_views(self) -> None:
+        ctx = self._ctx
+        t = self._t
         with ui.tabs().props("align=left no-caps") as tabs:
             by_line = ui.tab("lines", t("By line"), icon="table_rows")
             by_region = ui.tab("places", t("By region"), icon="grid_on")
-        initial_view = "places" if ctx.query.get("view") == "places" else "lines"
-        with ui.tab_panels(tabs, value=initial_view).classes("panel views").props("keep-alive") as self._views:
+            explain = ui.tab(EXPLAIN_VIEW, t("Explain"), icon="help_center")
+        requested_view = ctx.query.get("view")
+        initial_view = requested_view if requested_view in ("places", EXPLAIN_VIEW) else "lines"
+        self._views = ui.tab_panels(tabs, value=initial_view).classes("panel views").props("keep-alive")
+        self._explained_steps = ui.element("div")
+        with self._views:
             with ui.tab_panel(by_line):
                 search_field = ui.input(t("Find a line")).props("outlined dense clearable type=search")
                 self._table = LineTable(t)
                 search_field.classes("find-line").on_value_change(lambda event: self._table.search(event.value or ""))
             with ui.tab_panel(by_region):
                 self._region_grid = RegionGrid(ctx)
-        tabs.on_value_change(self._request)
+            with ui.tab_panel(explain):
+                request = self._explain_task.request
+                self._explanation = ExplainView(ctx, self._question, self._explained_steps, request)
+        self._views.on_value_change(self._request)
+
+    @property
+    def _is_explaining(self) -> bool:
+        return bool(self._views.value == EXPLAIN_VIEW)
+
+    def _show_controls(self) -> None:
+        self._explained_steps.set_visibility(self._is_explaining)
+        for control in self._probe_controls:
+            control.set_visibility(not self._is_explaining)
+
+    def _explain_again(self, state: ConsoleState) -> None:
+        if self._is_explaining and not (state.error or self._explanation.shows_the_past):
+            self._explain_task.request()
 
     def _start(self) -> None:
         """Starts a new comparison: changes are reported relative to the next run."""
@@ -80,11 +114,18 @@ class _Probe:
         self._request()
 
     def _request(self) -> None:
+        self._show_controls()
+        if self._is_explaining:
+            self._explanation.show_in_url()
+            self._explain_task.request()
+            return
         view = "places" if self._views.value == "places" else ""
         set_page_url("/probe", {"name": self._question.name, "type": self._question.type, "view": view})
         self._inquiry.request()
 
     async def _ask(self) -> None:
+        if self._is_explaining:
+            return
         name = self._question.name
         type = self._question.type
         if not name:
@@ -98,9 +139,9 @@ class _Probe:
         if (name, type) != self._compared:
             self._baseline = run
             self._compared = name, type
-        self._show(run)
+        self._show(run, Question(name, type))
 
-    def _show(self, run: ProbeRun) -> None:
+    def _show(self, run: ProbeRun, question: Question) -> None:
         t = self._t
         previous_answers = [self._baseline.previous_answer(row, run.revision) for row in run.rows.values()]
         changed_count = sum(answer is not None for answer in previous_answers)
@@ -113,7 +154,7 @@ class _Probe:
             changes = t("no changes since {time}", time=since)
             self._status.classes(remove="has-changes")
         self._status.set_text(f"{lines} · {changes}")
-        self._table.show(run, self._baseline)
+        self._table.show(run, self._baseline, question)
 
 
 class LineTable:
@@ -123,6 +164,7 @@ class LineTable:
         self._t = t
         self._run = ProbeRun()
         self._baseline = ProbeRun()
+        self._question = Question("", "A")
         self._search_text = ""
         with ui.element("div").classes("scroll"), ui.element("table").classes("plain probe"):
             Text("caption", t("Answers by line"), "visually-hidden")
@@ -132,10 +174,11 @@ class LineTable:
         self._pager = ListPager[SameAnswer](t, self._show_page, ROWS_PER_PAGE)
         self._empty_note = Text("p", t("No matching lines."), "quiet").set_visibility(False)
 
-    def show(self, run: ProbeRun, baseline: ProbeRun) -> None:
+    def show(self, run: ProbeRun, baseline: ProbeRun, question: Question) -> None:
         """Shows the results of `run`, and highlights the answers that differ from those of `baseline`."""
         self._run = run
         self._baseline = baseline
+        self._question = question
         self._draw()
 
     def search(self, text: str) -> None:
@@ -150,7 +193,8 @@ class LineTable:
         groups = [
             sorted(group, key=lambda row: row.line != "default") for group in same_answers(matches, previous_by_line)
         ]
-        self._pager.show([SameAnswer(group, previous_by_line[group[0].line]) for group in groups], restart=restart)
+        answers = [SameAnswer(group, previous_by_line[group[0].line], self._question) for group in groups]
+        self._pager.show(answers, restart=restart)
         self._empty_note.set_visibility(bool(self._run.rows) and not matches)
 
     def _row_text(self, row: ProbeRow) -> str:
@@ -168,7 +212,7 @@ class LineTable:
 
     def _cells(self, group: SameAnswer) -> tuple[Cell, ...]:
         t = self._t
-        rows, previous_answer = group
+        rows, previous_answer, question = group
         row = rows[0]
         scopes = {member.scope for member in rows}
         previous = "" if previous_answer is None else t("was {answer}", answer=previous_answer or t("no records"))
@@ -180,11 +224,19 @@ class LineTable:
             Cell(_line_names(t, [member.line for member in rows]), tag="th"),
             Cell("" if len(rows) > 1 else row.asker, "mono", title=t("Client")),
             Cell(answer, "answer-cell"),
-            Cell(t.reason(row.reason), "because"),
+            Cell(join_markup(t.reason(row.reason), " ", _explain_link(t, question, row)), "because"),
             Cell("" if row.ttl is None else str(row.ttl), "number", title=t("TTL")),
             Cell("" if row.scope is None or len(scopes) > 1 else f"/{row.scope}", "number", title=t("ECS scope")),
             Cell("" if max_milliseconds is None else f"{max_milliseconds:.1f}", "number", title=t("ms")),
         )
+
+
+def _explain_link(t: Translator, question: Question, row: ProbeRow) -> Markup:
+    """The link to the explanation of a row's answer; empty for a line without a known client."""
+    if not row.asker:
+        return Markup()
+    url = explanation_url({"name": question.name, "type": question.type, "from": row.asker})
+    return html_tag("a", {"href": url, "class": "explain-link"}, t("Explain"))
 
 
 def _line_names(t: Translator, lines: Sequence[str]) -> Markup:
@@ -238,4 +290,12 @@ def same_answers(rows: Iterable[ProbeRow], before: Mapping[str, str | None]) -> 
     return list(groups.values())
 
 
-PAGE = Page("/probe", "Probe", "travel_explore", build, position=21, group=Group.DIAGNOSTICS)
+PAGE = Page(
+    "/probe",
+    "Probe",
+    "travel_explore",
+    build,
+    position=21,
+    group=Group.DIAGNOSTICS,
+    parts={"Explain": explanation_url({})},
+)

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import re
 import time
 from collections.abc import Awaitable, Callable
 from functools import partial
@@ -10,38 +9,24 @@ from functools import partial
 from nicegui import ui
 
 from trunkline import __version__
-from trunkline.client import Json
 from trunkline.console.console_state import ConsoleState
-from trunkline.console.forms.document import delete_document, edit_document
 from trunkline.console.i18n import LANGUAGES, Translator
-from trunkline.console.invitations import invite, invite_button, may_invite
 from trunkline.console.page import Group, Page, PageContext, browser_storage, save_choice
 from trunkline.console.parts import widgets
 from trunkline.console.parts.data_table import Cell, DataTable
-from trunkline.console.parts.fields import Fields, fill_in, input_text, read_lines
+from trunkline.console.parts.fields import Fields, fill_in
 from trunkline.console.parts.markup import MarkupElement, facts, span, with_note
 from trunkline.console.parts.refresh import RefreshTask
 from trunkline.console.parts.relative_time import DAY, ago, format_time, time_zone_name
-from trunkline.console.parts.state import State, chip
 from trunkline.console.previews.confirm import confirm_by_name
-from trunkline.console.settings_form import draw_server_options
+from trunkline.console.settings_form import draw_general_settings
 from trunkline.console.team_list import draw_teams
 from trunkline.console.teams import with_team
-from trunkline.documents.monitors.monitor import Location
-from trunkline.documents.role import ROLES_WITH_TEAMS, MemberRole
+from trunkline.documents.role import ROLES_WITH_TEAMS
 from trunkline.documents.team import Team
 from trunkline.errors import Conflict, DocumentError, Problem, TrunklineError
 from trunkline.reasons.reason import reason_of
-from trunkline.results.checks import LocationStatus
 from trunkline.results.security import MadeToken, TokenInfo
-
-REPORTING = State("ok", "check_circle", "Reporting")
-
-NOT_REPORTING = State("down", "cancel", "Not reporting")
-
-NO_AGENT = State("unknown", "pending", "No agent")
-
-NO_CHECKS = State("unknown", "pending", "No checks")
 
 LOCAL_TOKEN = "local"
 """The name of the token in the state folder. The page offers no way to revoke it, because the node would create it
@@ -52,15 +37,11 @@ async def build(ctx: PageContext) -> None:
     """Builds the section that is selected by the URL parameter `part`, or else the first section."""
     t = ctx.t
     section = ctx.query.get("part", "")
-    if section == "channels":  # contacts have a page of their own
-        ui.navigate.to("/contacts")
-        return
     titles = {
         "own": t("Preferences"),
+        "general": t("General"),
         "tokens": t("Tokens"),
         "teams": t("Teams"),
-        "places": t("Locations"),
-        "nodes": t("Nodes"),
         "about": t("About"),
     }
     section = section if section in titles else "own"
@@ -69,14 +50,12 @@ async def build(ctx: PageContext) -> None:
         case "own":
             await _draw_token(ctx)
             _draw_browser_preferences(t)
+        case "general":
+            await draw_general_settings(ctx)
         case "tokens":
             Tokens(ctx)
         case "teams":
             draw_teams(ctx)
-        case "places":
-            _draw_locations(ctx)
-        case "nodes":
-            await draw_server_options(ctx)
         case "about":
             _draw_about(ctx)
 
@@ -107,93 +86,6 @@ def _draw_browser_preferences(t: Translator) -> None:
         themes = {"auto": t("Same as the system"), "light": t("Light"), "dark": t("Dark")}
         theme = ui.select(themes, label=t("Theme"), value=browser_storage().get("theme", "auto"))
         theme.on_value_change(lambda: save_choice("theme", theme.value))
-
-
-def _draw_locations(ctx: PageContext) -> None:
-    """The list of locations. Operators can add, change and delete them."""
-    t = ctx.t
-    note = t("A server can be down for one network and up for others, so agents check it from several locations.")
-
-    def draw_actions(name: str) -> Callable[[LocationStatus], None]:
-        delete = partial(delete_document, ctx, "place", name, t("The results of its agent are no longer used."))
-        with ui.element("td").classes("number"):
-            start = partial(invite, ctx, MemberRole.AGENT, name)
-            start_button = widgets.row_button(t("Start an agent for {name}", name=name), start, t("Start an agent"))
-            edit_and_delete_buttons = (
-                widgets.row_button(t("Edit {name}", name=name), partial(edit_location, ctx, name), t("Edit")),
-                widgets.row_button(t("Delete {name}", name=name), delete, t("Delete")),
-            )
-
-        def show(location: LocationStatus) -> None:
-            needs_agent = not (location.here or location.node)  # otherwise a node runs the checks of this location
-            start_button.set_visibility(needs_agent and may_invite(ctx))
-            for button in edit_and_delete_buttons:  # a node's own location may have no document to edit or delete
-                button.set_visibility(ctx.may_change(Location.kind) and name in ctx.state.of_kind(Location))
-
-        return show
-
-    with ui.element("section").classes("panel"):
-        with widgets.title_row(t("Locations")), ui.row():
-            invite_button(ctx, MemberRole.NODE)
-            invite_button(ctx, MemberRole.AGENT)
-            if ctx.may_change(Location.kind):
-                ui.button(t("New location"), icon="add", on_click=lambda: edit_location(ctx)).props("unelevated")
-        widgets.Text("p", note, "quiet")
-        titles = (t("Name"), t("State"), t("Checks"), t("Last report"), "")
-        rows = DataTable(titles, partial(_location_cells, t), t("No locations yet."), draw_actions)
-    ctx.on_update(lambda state: rows.show({location.name: location for location in state.locations}))
-
-
-def _location_cells(t: Translator, location: LocationStatus) -> tuple[str | Cell, ...]:
-    state, explanation = agent_state(t, location)
-    description = " · ".join(filter(None, (location.city, location.carrier, location.remark)))
-    lines = t("On the lines: {lines}", lines=" › ".join(map(t.line, location.lines))) if location.lines else ""
-    last_report = t("none yet") if location.heard is None else ago(t, location.heard)
-    name = with_note(span(t.location(location.name), "name"), description)
-    return (
-        with_note(name, lines),
-        with_note(chip(t, state), explanation),
-        str(location.tasks),
-        last_report,
-    )
-
-
-async def edit_location(ctx: PageContext, name: str = "") -> None:
-    """Opens the form of the location `name`. Without a name, opens the form for a new location."""
-    t = ctx.t
-
-    def draw(fields: Fields, location: Location) -> Callable[[], Json]:
-        hint = t("Agents and monitors refer to the location by this name.")
-        text_inputs = {
-            "name": fields.text("name", t("Name"), value=name, hint=hint).set_enabled(not name),
-            "city": fields.text("city", t("City"), value=location.city),
-            "carrier": fields.text("carrier", t("Carrier"), value=location.carrier),
-            "remark": fields.text("remark", t("Remark"), value=location.remark),
-        }
-        hint = t("Codes or names, one per line. Empty: the lines of its own address.")
-        lines = fields.lines("lines", t("Lines"), value=input_text(location.lines), hint=hint)
-
-        def read() -> Json:
-            texts = {field: (text_input.value or "").strip() for field, text_input in text_inputs.items()}
-            one_per_line = re.sub("[，、]", "\n", lines.value or "")  # Chinese commas separate lines too
-            return {**texts, "lines": read_lines(one_per_line)}
-
-        return read
-
-    await edit_document(ctx, Location, name, t("New location"), draw)
-
-
-def agent_state(t: Translator, location: LocationStatus) -> tuple[State, str]:
-    """The state of a location, and an explanation."""
-    if location.here:
-        return REPORTING, t("Checks run in the node itself")
-    if location.silent:
-        return NOT_REPORTING, t("Checks are assigned, but there are no recent reports")
-    if location.heard is None and not location.node:
-        return NO_AGENT, t("No agent has reported yet")
-    if not location.tasks:
-        return NO_CHECKS, t("No monitor checks an address from this location")
-    return REPORTING, t("Checks run in another node" if location.node else "The agent reports results")
 
 
 def _draw_about(ctx: PageContext) -> None:

@@ -1,4 +1,7 @@
-"""The page Weak points: the failures that leave clients without a server, overload a server, or go unnoticed."""
+"""The page Weak points: the failures that leave clients without a server, overload a server, or go unnoticed.
+
+Its second view simulates the failures that the user chooses.
+"""
 
 from __future__ import annotations
 
@@ -7,13 +10,14 @@ from collections.abc import Sequence
 from nicegui import ui
 
 from trunkline.console.diagnostics.query_form import set_page_url
-from trunkline.console.diagnostics.simulation_url import simulation_url
+from trunkline.console.diagnostics.simulation import SimulateView
+from trunkline.console.diagnostics.simulation_url import SIMULATE_VIEW, simulation_url
 from trunkline.console.i18n import Translator
 from trunkline.console.page import Group, Page, PageContext
 from trunkline.console.parts.data_table import ListPager
 from trunkline.console.parts.markup import Markup, MarkupElement, html_tag, item, span
 from trunkline.console.parts.refresh import RefreshTask
-from trunkline.console.parts.widgets import Text
+from trunkline.console.parts.widgets import Text, section_links
 from trunkline.errors import TrunklineError
 from trunkline.results.traffic import rate_text
 from trunkline.results.weak_points import FAILURE_KINDS, MAX_ROWS_OF_SORT, WeakPoint, WeakPoints
@@ -24,11 +28,20 @@ ROWS_PER_PAGE = 50
 
 
 async def build(ctx: PageContext) -> None:
-    """Builds the page. A search may take seconds, so it is repeated only on request."""
-    _WeakPointsPage(ctx)
+    """Builds the view that the URL parameter `view` selects."""
+    t = ctx.t
+    view = SIMULATE_VIEW if ctx.query.get("view") == SIMULATE_VIEW else "list"
+    titles = {"list": t("Failures that would hurt"), SIMULATE_VIEW: t("Simulate failures")}
+    section_links(t("Views"), f"{PATH}?view=", titles, view)
+    if view == SIMULATE_VIEW:
+        SimulateView(ctx)
+    else:
+        _ListView(ctx)
 
 
-class _WeakPointsPage:
+class _ListView:
+    """A search may take seconds, so it is repeated only on request."""
+
     def __init__(self, ctx: PageContext) -> None:
         self._ctx = ctx
         self._t = ctx.t
@@ -110,4 +123,12 @@ def _row(t: Translator, point: WeakPoint) -> Markup:
     )
 
 
-PAGE = Page(PATH, "Weak points", "gpp_maybe", build, position=23, group=Group.DIAGNOSTICS)
+PAGE = Page(
+    PATH,
+    "Weak points",
+    "gpp_maybe",
+    build,
+    position=23,
+    group=Group.DIAGNOSTICS,
+    parts={"Simulate failures": simulation_url(())},
+)

@@ -16,7 +16,7 @@ from trunkline.console.page import Page, PageContext
 from trunkline.console.parts.fields import Fields
 from trunkline.console.parts.formatting import MAX_LISTED, object_path
 from trunkline.console.parts.refresh import DocumentUpdates, RefreshTask
-from trunkline.console.parts.widgets import Text, focus, upload_button
+from trunkline.console.parts.widgets import Text, focus, panel, upload_button
 from trunkline.console.previews.confirm import confirm_by_name, confirm_write
 from trunkline.console.unsaved_input import leave_page
 from trunkline.console.zone.delegation import DelegationSection
@@ -76,6 +76,7 @@ class _ZonePage:
             actions = RowActions(self._save_row, self._delete_row, self._undo_row)
             self._table = RecordTable(self._t, actions, self._read_access_domains, may_write=self._may_edit_row)
         self._dynamic = DynamicRecords(ctx, self._draft.zone)
+        self._draw_settings()
         self._delegation = DelegationSection(ctx, lambda: self._draft.zone, self._switch_watch, on=self._is_watched)
         with self._delegation.section:
             parent_server = self._draw_field("parent_server", self._t("Server of the parent zone"))
@@ -209,18 +210,20 @@ class _ZonePage:
         self._focus_first_button()
 
     def _draw_head(self) -> None:
-        with ui.element("section").classes("panel"):
-            with ui.element("div").classes("row"):
-                ui.link(self._t("All zones"), "/zones")
-                ui.space()
-                self._first_button = ui.button(self._t("Download zone file"), icon="download", on_click=self._export)
-                self._first_button.props("flat")
-                if self._may_edit and self._may_write:
-                    upload_button(self._t, self._t("Import zone file"), self._import)
-                if self._may_write:
-                    delete = ui.button(self._t("Delete zone"), icon="delete", on_click=self._delete, color=None)
-                    delete.props("flat").classes("danger")
-            self._fields = Fields(self._t)
+        with ui.element("div").classes("row zone-actions"):
+            ui.link(self._t("All zones"), "/zones")
+            ui.space()
+            self._first_button = ui.button(self._t("Download zone file"), icon="download", on_click=self._export)
+            self._first_button.props("flat")
+            if self._may_edit and self._may_write:
+                upload_button(self._t, self._t("Import zone file"), self._import)
+            if self._may_write:
+                delete = ui.button(self._t("Delete zone"), icon="delete", on_click=self._delete, color=None)
+                delete.props("flat").classes("danger")
+        self._fields = Fields(self._t)
+
+    def _draw_settings(self) -> None:
+        with panel(self._t("Settings and transfers")):
             labels = {
                 "ttl": self._t("Default TTL (seconds)"),
                 "min_ttl": self._t("Minimum TTL of access domains (seconds)"),

@@ -12,7 +12,7 @@ from re import sub
 from trunkline.client import Json
 from trunkline.console.i18n import CHINESE, REASONS
 from trunkline.console.parts.formatting import POLICIES
-from trunkline.console.parts.state import BY_CODE, DOWN_FOR_SOME, FAILED_OVER, REDUCED, SOME_FAIL
+from trunkline.console.parts.state import BY_CODE, DEGRADED, DOWN_FOR_SOME, FAILED_OVER, FAILING, REDUCED, SOME_FAIL
 from trunkline.documents.words import words_of
 
 MAX_WORDS = 20
@@ -24,7 +24,7 @@ _LABEL_BY_CODE = {
     "reason:up_for": DOWN_FOR_SOME.label,
 }
 
-_PARTLY_FAILING_LABELS = [state.label for state in (BY_CODE["ok_alert"], FAILED_OVER, REDUCED, SOME_FAIL)]
+_PARTLY_FAILING_LABELS = [state.label for state in (FAILING, DEGRADED, FAILED_OVER, REDUCED, SOME_FAIL)]
 """The labels for the health `ok_alert`, which depend on the kind of object."""
 
 _ASCII_TEXT = "[ -~]+"

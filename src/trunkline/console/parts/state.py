@@ -9,7 +9,7 @@ from itertools import pairwise
 from trunkline.console.console_state import ObjectStatus
 from trunkline.console.i18n import Translator
 from trunkline.console.parts.markup import Markup, icon, join_markup, span
-from trunkline.reasons.causes import DEAD_ENDS
+from trunkline.reasons.causes import DEAD_ENDS, spares_users
 from trunkline.reasons.reason import Reason
 from trunkline.results.logs import LoggedStatus
 from trunkline.results.status import (
@@ -35,8 +35,10 @@ class State:
 
 UP = State("ok", "check_circle", "Up")
 NOT_MONITORED = State("unmonitored", "help", "Not monitored")
-DEGRADED = State("partly", "error", "Degraded")
+FAILING = State("down", "error", "Failing server")
 """An address that clients get, although one of its checks fails."""
+DEGRADED = State("partly", "error", "Degraded")
+"""A flattened address that has failures, but whose clients get only working IP addresses."""
 REDUCED = State("partly", "error", "Fewer servers")
 """A pool, an access domain or a line that works without some of its servers."""
 SOME_FAIL = State("partly", "error", "Some servers fail")
@@ -79,7 +81,7 @@ SKIPPING_STEPS = ("pool_down", "pools_down", "address_down", "addresses_down")
 SHARING_STEPS = ("in_turn", "by_weight", "by_network")
 """Steps of a choice that divide the queries among all available members."""
 
-_BY_HEALTH = {"ok": UP, "ok_alert": DEGRADED, "ok_no_monitor": NOT_MONITORED, "exceptional": DOWN}
+_BY_HEALTH = {"ok": UP, "ok_alert": FAILING, "ok_no_monitor": NOT_MONITORED, "exceptional": DOWN}
 _BY_MONITOR_HEALTH = {"ok": UP, "ok_alert": SOME_FAIL, "exceptional": DOWN}
 _BY_RESULT = {"ok": UP, "alert": DOWN}
 _BY_OVERRIDE = {"up": FORCED_UP, "down": FORCED_DOWN, "drain": DRAINING}
@@ -122,7 +124,13 @@ def state_of(row: ObjectStatus | LoggedStatus) -> State:
     is_address = isinstance(row, AddressStatus) or (isinstance(row, LoggedStatus) and row.kind == "address")
     if row.health == "ok_alert" and not is_address:
         return _reduced_state(row) if isinstance(row, DomainStatus) else REDUCED
-    return _BY_HEALTH.get(row.health, UNKNOWN)
+    return _health_state(row.health, row.reason)
+
+
+def _health_state(health: str, reason: Reason) -> State:
+    if health == "ok_alert" and spares_users(reason):
+        return DEGRADED
+    return _BY_HEALTH.get(health, UNKNOWN)
 
 
 def _reduced_state(row: DomainStatus) -> State:
@@ -137,7 +145,7 @@ def line_health_state(row: LineHealth) -> State:
     """The state of an address or a pool for the clients on one line."""
     if "some_addresses_available" in row.reason.codes:
         return REDUCED
-    return _BY_HEALTH.get(row.health, UNKNOWN)
+    return _health_state(row.health, row.reason)
 
 
 def task_state(task: TaskStatus | LocationReport) -> State:

@@ -1,0 +1,47 @@
+"""What Home shows at first sight: the problems that are not folded, and the recent changes."""
+
+from __future__ import annotations
+
+from collections import Counter
+
+import pytest
+
+from trunkline.console.i18n import CHINESE, Translator
+from trunkline.console.pages.home import ACTIONS, describe_changes
+from trunkline.console.problem_panel import unfolded_problems
+from trunkline.reasons.reason import text
+from trunkline.results import problem_kinds as kinds
+from trunkline.results.documents import RecordedChange
+from trunkline.results.problems import ProblemList
+
+
+@pytest.mark.parametrize(("worst", "drains"), [(kinds.OVERLOAD, ["drain:moved"]), (kinds.FAILING_SERVER, [])])
+def test_a_drain_that_moved_users_stays_visible_during_an_overload(worst: kinds.Kind, drains: list[str]) -> None:
+    problems = (
+        worst.problem("busy", text("")),
+        *(kinds.SPARE.problem(f"spare-{number}", text("")) for number in range(8)),
+        kinds.DRAIN.problem("moved", text(""), access_domains=1),
+        kinds.DRAIN.problem("unused", text("")),
+    )
+    listed = ProblemList(len(problems), problems, Counter(problem.kind for problem in problems))
+    assert [problem.id for problem in unfolded_problems(listed)[6:]] == drains
+
+
+@pytest.mark.parametrize(
+    ("language", "sentence"),
+    [
+        ("en", "created Pool A, Pool B; deleted Pool D; changed Contact ops; drained a; ended the override of b"),
+        ("zh", "新建了地址池 A，地址池 B；删除了地址池 D；修改了联系人 ops；摘除了 a；解除了 b 的强制状态"),
+    ],
+)
+def test_recent_changes_say_what_was_done(language: str, sentence: str) -> None:
+    changes = [
+        RecordedChange(kind="pool", key="A", before=None, after={}),
+        RecordedChange(kind="pool", key="D", before={}, after=None),
+        RecordedChange(kind="pool", key="B", before=None, after={}),
+        RecordedChange(kind="contact_group", key="ops", before={}, after={}),
+        RecordedChange(kind="override", key="a", before=None, after={"state": "drain"}),
+        RecordedChange(kind="override", key="b", before={"state": "drain"}, after=None),
+    ]
+    assert describe_changes(Translator(language), changes) == sentence
+    assert set(ACTIONS.values()) <= set(CHINESE)
