@@ -160,6 +160,11 @@ def test_too_few_answers_prove_no_overload(scale, is_corrected):
     assert bool(node.compiled.demand.ceilings) == is_corrected
 
 
+def test_a_slight_counted_overload_is_corrected_only_if_it_lasts():
+    node = Failover([(position, 100 * size) for position, size in with_large(38, 5)], room=4000)
+    assert node.run(4) == [108, 108, 108, 83]
+
+
 def test_beside_a_node_of_an_older_release_there_are_no_ceilings():
     node = Failover(with_large(20, 35))
     node.run(3)

@@ -37,6 +37,9 @@ MAX_CUTS = 1 + len(DEEPER_CUTS)
 BEARABLE = 1.1
 """An overload below this gets no deeper cuts, which could overload another server far more."""
 
+DOUBT_STEPS = 3
+"""A counted overload below BEARABLE may be chance, so it must last for the time of this many steps."""
+
 MIN_GAP = 0.07
 """If a share has fitted, and one less than this part larger has not, the shares of others made the difference."""
 
@@ -139,12 +142,14 @@ class Corrector:
     servers: frozenset[str] = frozenset()
     """The addresses that have clients without spill-over. A failure changes them, and outdates the search."""
     acted_at: float = -inf
+    overloaded_since: Mapping[str, float] = field(default_factory=dict)
 
     def after_overload(self, agreed: Demand, learned: Mapping[str, float], figures: Figures) -> Correction | None:
         """Lowers the ceilings of the overloaded addresses; None if there are none. If that has failed too often,
         returns to the best shares of the search. `learned` are the capacities that follow from the figures."""
         tolerated = self.rest.excess
-        names = [name for name, excess in figures.excess.items() if excess > OVERLOADED * tolerated.get(name, 0.0)]
+        worse = [name for name, excess in figures.excess.items() if excess > OVERLOADED * tolerated.get(name, 0.0)]
+        names = [name for name in worse if self._is_certain(name, figures)]
         if not (names and figures.total):
             return None
         is_recent = figures.now - self.acted_at <= ECHO_STEPS * figures.step_seconds
@@ -211,7 +216,15 @@ class Corrector:
                     tolerated[name] = excess
         rest = self.rest._replace(excess=tolerated if rested < self.rest.patience else {})
         is_recent = figures.now - self.acted_at <= ECHO_STEPS * figures.step_seconds
-        return replace(self, trials=self.trials if is_recent else (), lessons=lessons, rest=rest)
+        since = {name: self.overloaded_since.get(name, figures.now) for name in figures.excess}
+        return replace(
+            self, trials=self.trials if is_recent else (), lessons=lessons, rest=rest, overloaded_since=since
+        )
+
+    def _is_certain(self, name: str, figures: Figures) -> bool:
+        if figures.excess[name] >= BEARABLE or name in figures.stated or self.trials:
+            return True
+        return figures.now - self.overloaded_since.get(name, figures.now) >= DOUBT_STEPS * figures.step_seconds
 
     def _was_cut_too_deep(self, name: str, figures: Figures) -> bool:
         """Whether a first search has left an address half empty, and is short enough to try a share in between. A step

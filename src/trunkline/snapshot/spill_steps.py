@@ -171,7 +171,7 @@ class _Step:
         counted = CountedAnswers.of(answers if are_counted else ())
         is_due = is_settled and observation.at - corrector.acted_at >= self.delay
         if not (is_due and self._may_need_correction(counted)):
-            return Correction(corrector, self._towards(target, is_settled=is_settled))
+            return Correction(replace(corrector, overloaded_since={}), self._towards(target, is_settled=is_settled))
         figures = self._figures(target, counted)
         corrector = corrector.observed(figures)
         if correction := corrector.after_overload(agreed, learned, figures):
