@@ -3,6 +3,7 @@
 import asyncio
 import random
 from contextlib import AsyncExitStack, asynccontextmanager
+from functools import partial
 
 import dns.edns
 import dns.exception
@@ -81,9 +82,9 @@ FOR_IPV6 = Question(HOST._replace(type="AAAA"))
 SUBNET_REFUSED = HostResponse(ignores_subnet=True, lacks_subnet=True)
 
 
-def for_other_subnet(query):
+def for_other_subnet(query, scope=24):
     response = dns.message.from_wire(responding(A)(query))
-    response.use_edns(options=[dns.edns.ECSOption("10.2.0.0", 24, 24)])
+    response.use_edns(options=[dns.edns.ECSOption("10.2.0.0", 24, scope)])
     return response.to_wire()
 
 
@@ -110,6 +111,7 @@ def with_nxdomain_for_ipv6(query):
         (FOR_MOBILE, responding(A), HostResponse(("192.0.2.1",), 20, ignores_subnet=True, lacks_subnet=True)),
         (FOR_MOBILE, responding(rcode="REFUSED"), SUBNET_REFUSED),
         (FOR_MOBILE, for_other_subnet, SUBNET_REFUSED),
+        (FOR_MOBILE, partial(for_other_subnet, scope=0), HostResponse(("192.0.2.1",), 20, ignores_subnet=True)),
         (FOR_IPV6, with_nxdomain_for_ipv6, HostResponse((), 30)),
         (FOR_IPV6, responding(authority=[SOA], rcode="NXDOMAIN"), HostResponse((), 30, exists=False)),
     ],

@@ -80,13 +80,14 @@ async def test_an_empty_answer_is_cached_for_a_minute_at_most(harness, exists):
     assert negative_ttls["A"] == 60 < negative_ttls["TXT"]
 
 
-async def test_a_resolver_that_drops_subnets_is_a_problem(harness, quick_lookups):
+async def test_a_resolver_that_seems_to_drop_subnets_is_a_problem_until_a_host_shows_otherwise(harness, quick_lookups):
     harness.resolver.drops_subnets = True
     await harness.put(ZONE)
     async with harness.running():
         (message,) = await problems_become(harness, "hosts_not_by_line")
         assert f"get the same IP addresses of {CDN}" in message
-        harness.resolver.drops_subnets = False
+        for line in ("mobile", "cn_mobile_huabei", "telecom", "unicom"):
+            harness.resolver.set(CDN, "2001:db8::2", type_="AAAA", line=line, ttl=20)
         await problems_become(harness)
 
 

@@ -303,14 +303,17 @@ def _negative_ttl(response: WireMessage, cnames: Sequence[WireRecord]) -> int:
 def _scope_for(subnet: str, options: bytes) -> int | None:
     """The scope of the client subnet among the EDNS options of a response; None if they have no client subnet.
 
-    The scope 0 means that all clients get this response. Raises LookupFailed if the response is for another subnet.
+    The scope 0 means that all clients get this response; PowerDNS Recursor then repeats the subnet of whoever asked
+    first. Raises LookupFailed if the response is only for another subnet.
     """
     while options:
         code = int.from_bytes(options[:2])
         end = 4 + int.from_bytes(options[2:4])
         if code == dns.edns.OptionType.ECS:
             data = options[4:end]
-            if data[:_SCOPE_AT] + b"\0" + data[_SCOPE_AT + 1 :] != _wire_subnet(subnet):
+            is_same_subnet = data[:_SCOPE_AT] + b"\0" + data[_SCOPE_AT + 1 :] == _wire_subnet(subnet)
+            is_for_all = data[_SCOPE_AT : _SCOPE_AT + 1] == b"\0"
+            if not (is_same_subnet or is_for_all):
                 raise _SubnetRefused(Reason("invalid_dns_response", cause=Reason("response_to_other_question")))
             return data[_SCOPE_AT]
         options = options[end:]

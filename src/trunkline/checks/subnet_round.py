@@ -3,7 +3,7 @@
 A resolver should repeat the subnet in its response, with a scope: the clients for which the response is valid. Not all
 do, so one response alone says little:
 
-    Unbound, set to pass subnets on   a scope; it is 0 if the host answers all clients alike
+    Unbound, set to pass subnets on   a scope, which is 0 if the host answers all alike; no subnet if it ignores them
     PowerDNS Recursor, set likewise   no subnet in the responses that are by line
     systemd-resolved                  no subnet, because it drops subnets
     CoreDNS with a cache              passes the subnet on, and then gives that response to everybody, without a subnet
@@ -42,7 +42,8 @@ class SubnetEffect(Enum):
     ALIKE = auto()
     """The resolver understands subnets, and all get the same response."""
     DROPPED = auto()
-    """The resolver drops or refuses subnets, or does not keep their responses apart."""
+    """The resolver drops or refuses subnets, or does not keep their responses apart. A host that ignores subnets can
+    look the same."""
 
     @property
     def is_by_line(self) -> bool:

@@ -69,8 +69,8 @@ class HostProblems(Loop):
     def _not_by_line(self) -> Finding | None:
         """The problem that a large carrier gets the result for `default`, because the resolver drops subnets."""
         scheduler = self._hosts.scheduler
-        if any(scheduler.hosts_with(SubnetEffect.UNSCOPED)):
-            return None  # this resolver passes subnets on without saying so, and the other hosts answer alike
+        if any(scheduler.hosts_with(SubnetEffect.SCOPED)) or any(scheduler.hosts_with(SubnetEffect.UNSCOPED)):
+            return None  # this resolver passes subnets on, so it is the other hosts that ignore them
         names = set()
         carriers: set[str] = set()
         for host in scheduler.hosts_with(SubnetEffect.DROPPED):

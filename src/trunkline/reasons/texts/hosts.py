@@ -141,9 +141,9 @@ TEXTS = {
     ),
     "hosts_not_by_line": Text(
         "flattening is not by line: users of {lines:, } get the same IP addresses of {hosts:, }[ and {more} more], "
-        "because the resolver drops client subnets or mixes up their answers | name a resolver that passes them on "
+        "because the resolver drops client subnets, or the host ignores them | name a resolver that passes them on "
         "(--resolver), or run an agent on each of these lines",
-        "域名展平未区分线路：递归解析器丢弃了客户端子网或混用了其应答，{lines:、} 的用户得到 {hosts:、}"
+        "域名展平未区分线路：递归解析器丢弃了客户端子网，或主机忽略了客户端子网，{lines:、} 的用户得到 {hosts:、}"
         "[ 及另外 {more} 个主机] 的相同 IP 地址 | "
         "请指定会转发客户端子网的递归解析器（--resolver），或在这些线路上分别运行探测程序",
     ),
