@@ -21,7 +21,6 @@ from cdn import CDN_ZONE, LARGE_CACHES, PASS_SUBNETS_ON, Cdn
 from dns.rdatatype import RdataType
 from dns_client import DnsClient, Question
 from documents import CLIENTS
-from figures import record
 from node import Node, print_row, wait_for
 
 from trunkline.checks.lookup_queue import MAX_LOOKUPS_PER_SECOND
@@ -147,7 +146,6 @@ class Measurement:
         time.sleep(self.period)
         share = (self.node.worked() - cpu_before) / self.period
         lookups = self.addresses.queries - queries_before
-        record(title, cores=share)
         print_row(title, f"{share:.1%} of a core; {lookups:,} queries at the CDN in {self.period:g} s")
         return share
 
@@ -169,7 +167,6 @@ class Measurement:
         if waiting:
             sys.exit(f"{len(waiting)} answers have not changed in {2 * self.period:g} s")
         figures = f"median {statistics.median(delays):.1f} s, at most {max(delays):.1f} s"
-        record("change", seconds=max(delays))
         print_row("from a change to the new answer", f"{figures}, with a TTL of {self.ttl} s")
         return max(delays)
 

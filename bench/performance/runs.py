@@ -52,7 +52,6 @@ PARTS = {
     "dnstap": Part("dnstap"),
     "spill": Part("spill"),
     "alias": Part("alias"),
-    "flatten": Part("flatten"),
     "references": Part("references"),
     "zone": Part("zone"),
     "writers": Part("writers"),
