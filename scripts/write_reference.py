@@ -223,6 +223,10 @@ def command_line() -> Iterator[str]:
     root = typer.main.get_command(__main__.command_line())
     yield from _options(f"## {SHARED_OPTIONS}", shared_options())
     yield "They follow any command that uses a node. Other commands have only the options that are listed with them.\n"
+    yield (
+        "A command that the output suggests, such as `trunkline undo 3`, repeats the options that select the node. "
+        "The value of `--token` is never printed: use `--token-file` or the variable.\n"
+    )
     yield "## Exit codes\n\n| code | meaning |\n|---|---|"
     yield from (f"| {code} | {meaning} |" for code, meaning in EXIT_CODES.items())
     yield ""

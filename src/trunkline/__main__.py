@@ -8,7 +8,7 @@ from collections.abc import Mapping
 from typing import TYPE_CHECKING
 
 from trunkline.cli import completion
-from trunkline.cli.command_table import Entry, all_groups, entries_of
+from trunkline.cli.command_table import OLD_NAMES, UNLISTED, Entry, all_groups, entries_of
 from trunkline.runtime.memory import collect_rarely
 
 if TYPE_CHECKING:
@@ -21,21 +21,26 @@ LOCAL_COMMANDS: Mapping[str, Mapping[str, Entry]] = {
     "Inspect": {
         "compare": Entry("Compare the answers of another name server", "trunkline.compare.command:compare"),
     },
-    "Change": {
+    "Configure": {
         "check": Entry("Check files without a node", "trunkline.local_commands:check"),
         "import": Entry("Convert the export of another provider", "trunkline.importers.command:import_export"),
     },
-    "Operate": {
-        "backup": Entry("Save everything in a file, also while the node runs", "trunkline.local_commands:backup"),
-        "restore": Entry("Restore a backup for a stopped node", "trunkline.local_commands:restore"),
-    },
-    "Run": {
+    "Run on this machine": {
         "demo": Entry("Try it: a node and three test servers on this machine", "trunkline.local_commands:demo"),
         "serve": Entry("Run a node: DNS, health checks and the HTTP API", "trunkline.local_commands:serve"),
         "listen": Entry("Let the service's node invite other machines", "trunkline.joining.listen:listen_command"),
         "join": Entry("Make this machine a node or an agent", "trunkline.joining.command:join_command"),
-        "console": Entry("Run the web console", "trunkline.local_commands:console"),
+        "backup": Entry("Save everything in a file, also while the node runs", "trunkline.local_commands:backup"),
+        "restore": Entry("Restore a backup for a stopped node", "trunkline.local_commands:restore"),
+    },
+    UNLISTED: {
         "agent": Entry("Run health checks at another location", "trunkline.local_commands:agent"),
+        "console": Entry("Run the web console", "trunkline.local_commands:console"),
+        "nodes move-store": Entry(
+            "Move the configuration of a stopped node to etcd", "trunkline.local_commands:move_store"
+        ),
+    },
+    OLD_NAMES: {
         "move-store": Entry("Move the configuration of a stopped node to etcd", "trunkline.local_commands:move_store"),
     },
 }

@@ -83,6 +83,9 @@ def _log(log_format: str) -> Any:
 def serve(context: typer.Context, **options: Any) -> None:
     """Run a node until it is stopped. After `trunkline join`, the state folder has its options; given ones win.
 
+    Related commands: `trunkline agent` only checks servers, `trunkline console` runs the web console apart from a
+    node, `trunkline healthcheck` tests a node for a container, and `trunkline cookies` shows its DNS cookies.
+
     For example: trunkline serve --state /var/lib/trunkline --dns 192.0.2.53:53 --http 127.0.0.1:8300
     """
     with exit_codes():
@@ -115,7 +118,9 @@ def agent(
     location: Annotated[
         str | None,
         typer.Option(
-            "--place", help="The name of its location, one of `places` in the configuration; default: from the join."
+            "--location",
+            "--place",
+            help="The name of its location, one of `places` in the configuration; default: from the join.",
         ),
     ] = None,
     checks_at_once: ChecksAtOnce = 512,
@@ -143,7 +148,7 @@ def agent(
 
     After `trunkline join`, the state folder has its location, its token and the URLs of the nodes.
 
-    For example: trunkline agent --place beijing-telecom --url https://gtm.example.com
+    For example: trunkline agent --location beijing-telecom --url https://gtm.example.com
     """
     from trunkline.agents.joined_agent import find_joined_agent  # slow to import
 
@@ -156,7 +161,7 @@ def agent(
         location = location or joined.location
         token = token or read_token_file(joined.token_file)
     if not location:
-        raise typer.BadParameter(f"give --place, or first run `trunkline join`: no agent has joined with {state}")
+        raise typer.BadParameter(f"give --location, or first run `trunkline join`: no agent has joined with {state}")
     other_urls = read_other_nodes(other_node or [], token)
     from trunkline.agents.agent import run_agent  # slow to import
     from trunkline.runtime.trusted_authority import TrustedAuthority
@@ -249,7 +254,7 @@ def check(paths: Paths, origin: Origin = None, as_json: AsJson = False) -> None:
 
     For example: trunkline check gtm.yaml zones/
     """
-    from trunkline.alerts.channels import channel_problems
+    from trunkline.alerts.channels import channel_problems, with_apprise_urls
     from trunkline.cli.commands.check import check_paths
     from trunkline.lines.catalogue import published_codes
     from trunkline.lines.embedded import manifest
@@ -263,7 +268,7 @@ def check(paths: Paths, origin: Origin = None, as_json: AsJson = False) -> None:
             origin,
             known_lines=published_codes(),
             warn_of_lines=warn_of_lines,
-            check_channels=channel_problems if has_alerts() else lambda group: (),
+            check_channels=lambda group: channel_problems(with_apprise_urls(group)) if has_alerts() else (),
             as_json=as_json,
         )
 
@@ -327,16 +332,16 @@ def move_store(
 ) -> None:
     """Move the configuration of a stopped node into etcd, so that other nodes can share it.
 
-    For example: trunkline move-store etcd://10.0.0.1:2379/trunkline --state /var/lib/trunkline --dry-run
+    For example: trunkline nodes move-store etcd://10.0.0.1:2379/trunkline --state /var/lib/trunkline --dry-run
     """
     read_store(url, follow="")  # raises a usage error for an invalid URL
-    from trunkline.cli.output import count
+    from trunkline.cli.output import count, kind_title
     from trunkline.replication.etcd.url import EtcdUrl
     from trunkline.replication.etcd.url import move_store as move
 
     with exit_codes():
         copy = move(state / "store.sqlite", EtcdUrl.parse(url), dry_run=dry_run)
         outcome = "would be moved" if dry_run else f"are moved: start the node with --store {url}"
-        kinds = Counter(document.kind.replace("_", " ") for document in copy.contents.documents)
+        kinds = Counter(kind_title(document.kind) for document in copy.contents.documents)
         document_counts = ", ".join(count(number, kind) for kind, number in sorted(kinds.items()))
         print(f"revision {copy.contents.revision}: {document_counts} {outcome}")

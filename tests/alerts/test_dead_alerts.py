@@ -66,13 +66,13 @@ async def test_a_channel_fails_until_a_message_arrives_or_it_is_removed(tmp_path
     watch = AlertWatch(lambda: config, tmp_path)
     watch.note(ROBOT, "refused")
     watch.note(MAIL, "not set")
-    both = ["alerts do not reach channel 1 of the contact ops: refused; 1 more channel fails too"]
+    both = ["alerts do not reach channel 1 of the contact group ops: refused; 1 more channel fails too"]
     assert await problems_of(watch) == both
     assert "secret-path" not in (tmp_path / FAILING_CHANNELS).read_text()
 
     restarted = AlertWatch(lambda: config, tmp_path)
     assert await problems_of(restarted) == both
     restarted.note(ROBOT, None)
-    assert await problems_of(restarted) == ["alerts do not reach channel 2 of the contact ops: not set"]
+    assert await problems_of(restarted) == ["alerts do not reach channel 2 of the contact group ops: not set"]
     config = config_of(ContactGroup(name="ops", channels=(ROBOT,)), SUBSCRIBED)
     assert await problems_of(restarted) == []

@@ -118,7 +118,7 @@ def test_a_member_reaches_servers_of_both_kinds(context: ssl.SSLContext, member:
     ("context", "is_member", "cause"),
     [
         (signed_by(OTHERS), True, "not from this installation's authority.*new invitation.*TRUNKLINE_CA_CERT"),
-        (signed_by(OURS), False, "unknown authority.*TRUNKLINE_CA_CERT.*trunkline authority"),
+        (signed_by(OURS), False, "unknown authority.*TRUNKLINE_CA_CERT.*trunkline nodes authority"),
         (signed_by(OURS, days_ahead=40), True, "not yet valid.*clocks"),
         (issued_for("other.example.com"), True, "not valid for '127.0.0.1'"),
     ],

@@ -199,8 +199,9 @@ def test_without_arguments_all_commands_are_listed_on_one_screen(trunkline: Trun
     assert (shown.returncode, alone.returncode) == (0, 2)
     assert shown.stdout.startswith(alone.stdout)
     lines = alone.stdout.splitlines()
-    assert len(lines) <= 65
+    assert len(lines) <= 54
     assert max(map(len, lines)) <= 80
     listed = {line.split()[0] for line in lines if line.startswith("  ")}
-    assert {"show", "apply", "drain", "serve"} < listed
-    assert not listed & {"get", "list", "ls"}
+    assert len(listed) <= 40
+    assert {"invite", "join", "listen", "doctor", "set", "status", "drain", "undrain", "undo", "demo"} < listed
+    assert not listed & {"get", "list", "ls", "history", "cookies"}

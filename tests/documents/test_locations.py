@@ -10,7 +10,7 @@ BEIJING = Location(name="beijing")
 
 def test_an_unknown_location_is_refused_with_a_suggestion() -> None:
     assert problems(BEIJING, monitor("web", places=["bejing"])) == [
-        "monitor web: places.0: there is no place bejing (did you mean beijing?)"
+        "monitor web: places.0: there is no location bejing (did you mean beijing?)"
     ]
 
 

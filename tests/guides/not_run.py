@@ -17,7 +17,7 @@ class NotRun:
 
 NOT_RUN = (
     NotRun(
-        ("trunkline listen --place ns1", "sudo trunkline join tl1.…"),
+        ("trunkline listen --location ns1", "sudo trunkline join tl1.…"),
         needs="systemd, and the text of an invitation",
         checked_by="tests/guides/test_pasted_commands.py",
         instead="the story of Going live starts the node with the same options, and joins with the printed invitations",

@@ -220,7 +220,7 @@ def dynamic_updates(reader: Reader) -> None:
 def going_live(reader: Reader) -> None:
     """All members run on this machine. One other node is the provider, the resolver and the parent of the domain."""
     reader.run("python -m http.server 80")
-    reader.run("trunkline serve --place ns1 --dns 192.0.2.1:53 --https 192.0.2.1:8443")
+    reader.run("trunkline serve --location ns1 --dns 192.0.2.1:53 --https 192.0.2.1:8443")
     reader.write("site.yaml", reader.page.files()[0])
     ports = (
         "--dns 198.51.100.1:53 --http 127.0.0.1:8311 --https 198.51.100.1:8443 --advertise https://198.51.100.1:8443"
@@ -234,7 +234,7 @@ def going_live(reader: Reader) -> None:
     reader.run(f"trunkline serve {ELSEWHERE} --http 127.0.0.1:8310 --dns 198.51.100.53:53")
     reader.run(f"trunkline apply {ELSEWHERE} example.com.zone")
     reader.paste("trunkline drill").interrupt()
-    reader.wait_for("trunkline show places | grep -c reporting", "5")
+    reader.wait_for("trunkline show locations | grep -c reporting", "5")
 
 
 @story
@@ -419,7 +419,7 @@ def several_nodes(reader: Reader) -> None:
     https = "--https 198.51.100.1:8443 --tls-cert cert.pem --tls-key key.pem --advertise https://ns2.example.com:8443"
     reader.paste("trunkline serve --dns 198.51.100.1", adding=f"--http 127.0.0.1:8310 {https}")
     reader.wait_for("trunkline healthcheck")
-    reader.paste("trunkline promote")
+    reader.paste("trunkline nodes promote")
     reader.stop_servers()
 
     reader.run(f"export TRUNKLINE_STATE={STATE}; rm -r {STATE}")
@@ -427,9 +427,9 @@ def several_nodes(reader: Reader) -> None:
     reader.stop_servers()
     urls = "--listen-client-urls http://0.0.0.0:2379 --advertise-client-urls http://10.0.0.1:2379"
     reader.run(f"etcd --unsafe-no-fsync --data-dir etcd {urls}")
-    reader.paste("trunkline move-store etcd://10.0.0.1:2379/trunkline --state /var/lib/trunkline --dry-run")
-    reader.paste("trunkline move-store")
-    node = reader.paste("trunkline serve --place ns1")
+    reader.paste("trunkline nodes move-store etcd://10.0.0.1:2379/trunkline --state /var/lib/trunkline --dry-run")
+    reader.paste("trunkline nodes move-store")
+    node = reader.paste("trunkline serve --location ns1")
     reader.wait_for("trunkline healthcheck", "example.com")
     reader.paste("trunkline healthcheck")
     node.interrupt()
@@ -439,8 +439,8 @@ def several_nodes(reader: Reader) -> None:
 def tls(reader: Reader) -> None:
     write_certificate(reader)
     reader.paste("trunkline serve --https")
-    reader.wait_for("trunkline authority")
-    reader.paste("trunkline authority replace")
+    reader.wait_for("trunkline nodes authority")
+    reader.paste("trunkline nodes authority replace")
     reader.stop_servers()
     reader.paste("trunkline serve --https")
     wait_for_console(reader, "https://192.0.2.1:8301/")

@@ -204,7 +204,7 @@ CLOSED_ELSEWHERE: list[tuple[str, tuple[Plant, ...], str]] = [
         "connect to https://192.0.2.2:8443",
     ),
     ("token_expires:t", (token("replica", -0.1, 0.1),), "trunkline token create --role replica t-2"),
-    ("token_expires:t", (token("agent", -9, -1, place="mobile"),), "--role agent --place mobile t-2"),
+    ("token_expires:t", (token("agent", -9, -1, place="mobile"),), "--role agent --location mobile t-2"),
     ("token_expires:t", (token("operator", -80, 10),), "--role operator --expires 90d t-2"),
     (
         "certificate_expires:ns1",

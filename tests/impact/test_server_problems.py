@@ -120,7 +120,7 @@ def listed(documents: Config, down: Iterable[str], flapping: Mapping[str, Flaps]
             "tu",
             [
                 "failing_server: users of 1 access domain get a failing server: u failing (forced up: it works; "
-                f"checks fail {REFUSED})",
+                "checks fail, connection refused)",
                 f"failover: t down {REFUSED}: 10 access domains moved to d",
             ],
         ),
@@ -143,7 +143,7 @@ def listed(documents: Config, down: Iterable[str], flapping: Mapping[str, Flaps]
             "u",
             [
                 "failing_server: users of 1 access domain get a failing server: u failing (forced up: it works; "
-                f"checks fail ({SILENCED_FAILURE}))"
+                f"checks fail, {SILENCED_FAILURE})"
             ],
         ),
         (

@@ -121,7 +121,7 @@ def test_only_a_stopped_node_without_a_configuration_is_replaced(ns1: Node, gtm:
     with running_node(tmp_path) as node:
         eventually(node.is_ready)
         refusal = node.run("invite", "node", "ns3")
-        assert "restart it with --https 0.0.0.0:8443 --place " in refusal.stderr
+        assert "restart it with --https 0.0.0.0:8443 --location " in refusal.stderr
         assert "stop it" in run_join(word, tmp_path, *own_port()).stderr
         with node.client() as client:
             client.apply([monitor("web")])

@@ -140,6 +140,6 @@ async def test_a_move_that_is_left_unfinished_is_a_problem_until_it_ends(tmp_pat
     await harness.put(signed(move={"nameservers": "ns.old.example"}), keys)
     async with harness.running():
         (problem,) = await wait_until(lambda: harness.node.problems.present)
-        assert (problem.code, f"`trunkline dnssec {NAME}`" in problem.message) == ("move_overdue", True)
+        assert (problem.code, f"`trunkline zone dnssec {NAME}`" in problem.message) == ("move_overdue", True)
         await harness.put(signed())
         await wait_until(lambda: not harness.node.problems.present)

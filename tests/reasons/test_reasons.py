@@ -218,3 +218,15 @@ def test_a_reason_that_is_nested_too_deeply_is_refused(wrappers: str) -> None:
 @pytest.mark.parametrize("wrappers", ["r" * MAX_DEPTH, "rl" * (MAX_DEPTH // 2)], ids=["reasons", "reasons and lists"])
 def test_a_reason_at_the_limit_of_nesting_is_read(wrappers: str) -> None:
     assert str(read_reason(nested(wrappers), "the sentence")) == "innermost"
+
+
+@pytest.mark.parametrize(
+    ("language", "expected"),
+    [
+        ("en", "a (1) down (no (reply), fails at 4 of 5 locations)"),
+        ("zh", "a (1) 不可用（no (reply)，5 个探测点中 4 个失败）"),
+    ],
+)
+def test_templates_nest_no_brackets_and_leave_those_of_users(language: str, expected: str) -> None:
+    cause = Reason("failing_at", cause=Reason("text", text="no (reply)"), failing=4, count=5)
+    assert Language(REASONS[language])(Reason("address_down", address="a (1)", cause=cause)) == expected

@@ -118,9 +118,9 @@ async def test_etcd_that_lost_writes_is_refused_with_the_remedy(tmp_path: Path, 
         store = await join(tmp_path / "store", url)
     with running_etcd(backup, port):  # the event loop has not run meanwhile, so the store has noticed nothing
         if next_request == "check":
-            assert "trunkline move-store" in await problem(store)
+            assert "trunkline nodes move-store" in await problem(store)
         for _ in range(2):
-            with pytest.raises(StoreNotWritable, match="trunkline move-store"):
+            with pytest.raises(StoreNotWritable, match="trunkline nodes move-store"):
                 await write(store, 4)
         assert await pools(store) == [1, 2, 3]
         await store.close()

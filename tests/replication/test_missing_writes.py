@@ -17,7 +17,7 @@ pytestmark = pytest.mark.anyio
 
 
 async def replace_primary(store: ReplicatedStore, name: str, *others: str, force: bool = False) -> set[str]:
-    """Promotes the node as `trunkline promote` does; returns who could not be reached."""
+    """Promotes the node as `trunkline nodes promote` does; returns who could not be reached."""
     nodes = OtherNodes(store.roles, {name: store.roles.node_at(name) for name in others}, force=force)
     last = await nodes.newest_promotion()
     wanted = promotion(name, last.term + 1 if last else 1)

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 import signal
 import sqlite3
 import threading
@@ -111,7 +112,8 @@ def test_a_change_with_wait_returns_when_a_paused_node_answers_by_it(pair: Pair)
     resume = threading.Timer(1.0, replica.process.send_signal, [signal.SIGCONT])
     resume.start()
     done = primary.run("disable", "access_domain", "gtm.example.com/A", "--wait")
-    assert (done.returncode, done.stderr.rstrip("0123456789\n")) == (0, "to undo it: trunkline undo ")
+    assert done.returncode == 0
+    assert re.fullmatch(r"to undo it: trunkline undo \d+.*\n", done.stderr)
     assert addresses(replica, "gtm.example.com") == addresses(primary, "gtm.example.com") == {"127.9.9.9"}
     assert primary.run("enable", "access_domain", "gtm.example.com/A").returncode == 0
 

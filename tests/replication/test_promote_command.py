@@ -1,4 +1,4 @@
-"""What `trunkline promote` does at a node, by whom it can reach."""
+"""What `trunkline nodes promote` does at a node, by whom it can reach."""
 
 from __future__ import annotations
 
@@ -30,7 +30,7 @@ NODES = [ClusterNode(name=name, url=name, joined=1.0) for name in ("ns1", "ns2",
 
 
 class Command:
-    """`trunkline promote` at a node."""
+    """`trunkline nodes promote` at a node."""
 
     def __init__(self, node: Node) -> None:
         self.node = node
@@ -155,7 +155,7 @@ async def test_primary_with_an_old_backup_waits_for_the_nodes_with_newer_documen
     node = await start_node(first)
     command = Command(node)
     command.members.note(Member("ns2", NodeRole.REPLICA, "", 3, 3, time.time(), reachable=True, promotable=True))
-    with pytest.raises(Conflict, match="run `trunkline promote` at ns1 first"):
+    with pytest.raises(Conflict, match="run `trunkline nodes promote` at ns1 first"):
         await command.run("ns2")
     connections.cut("ns1", "ns2")
     with pytest.raises(Conflict, match="no node with revision 3 can be reached"):

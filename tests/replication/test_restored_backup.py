@@ -53,7 +53,9 @@ async def test_primary_with_an_old_backup_refuses_writes_until_an_operator_decid
     first, second = restored
     others = {"ns2": first.roles.node_at("ns2")}
     await first.roles.compare(others)
-    with pytest.raises(StoreNotWritable, match=r"ns2 has revision.*`trunkline promote`.*`trunkline promote --force`"):
+    with pytest.raises(
+        StoreNotWritable, match=r"ns2 has revision.*`trunkline nodes promote`.*`trunkline nodes promote --force`"
+    ):
         await write(first, 4)
     with pytest.raises(StoreNotWritable, match="old backup"):
         await first.check()
@@ -67,7 +69,7 @@ async def test_primary_with_an_old_backup_refuses_writes_until_an_operator_decid
 
 
 async def write_after_promotion(first: ReplicatedStore, second: ReplicatedStore, connections: Connections) -> None:
-    """`trunkline promote` takes the newer documents."""
+    """`trunkline nodes promote` takes the newer documents."""
     connections.repair()
     nodes = OtherNodes(first.roles, {"ns2": first.roles.node_at("ns2")})
     last = await nodes.newest_promotion()

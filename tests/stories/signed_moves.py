@@ -68,7 +68,7 @@ class World:
 
 
 class MovingZone:
-    """A zone at both providers, and an operator who does only what `trunkline dnssec` says."""
+    """A zone at both providers, and an operator who does only what `trunkline zone dnssec` says."""
 
     def __init__(
         self, world: World, name: str, direction: str, *, algorithm: str = "ECDSAP256SHA256", key_ttl: int = KEY_TTL

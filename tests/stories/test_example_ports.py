@@ -85,7 +85,9 @@ def test_the_demo_runs_beside_another_node_and_its_commands_work(tmp_path: Path)
             f"import trunkline.demo.run as run, trunkline.__main__ as m; run.CONSOLE_PORT = {other.getsockname()[1]}"
         )
         start = [sys.executable, "-c", f"{script}; m.main()", "demo"]
-        demo = subprocess.Popen(start, env=os.environ | other_node, stdout=subprocess.PIPE, text=True)
+        demo = subprocess.Popen(
+            start, env=os.environ | other_node, stdout=subprocess.PIPE, stderr=subprocess.PIPE, text=True
+        )
         try:
             assert demo.stdout
             shown = "".join(takewhile(lambda line: not line.startswith("Ctrl-C"), demo.stdout))
@@ -96,6 +98,8 @@ def test_the_demo_runs_beside_another_node_and_its_commands_work(tmp_path: Path)
             assert "127.2.2.2" in answers
         finally:
             demo.terminate()
-            rest, _ = demo.communicate()
+            rest, log = demo.communicate()
     assert (demo.returncode, rest.split()) == (0, ["stopped"])
+    assert "trunkline.audit" not in log
+    assert "[info" in log
     assert list(tmp_path.iterdir()) == []

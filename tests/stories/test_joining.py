@@ -125,7 +125,7 @@ def remove_the_primary_and_invite_it_again(ns2: Node, successor: Node) -> None:
     """It keeps its state folder, in which it is still the primary."""
     ns2.end(signal.SIGKILL)
     assert successor.run("promote").returncode == 0
-    assert "trunkline authority replace" in successor.run("nodes", "remove", "ns2").stderr
+    assert "trunkline nodes authority replace" in successor.run("nodes", "remove", "ns2").stderr
     successor.end()
     with running_node(successor.state, "--follow", "") as ns1:  # so it no longer sends the promotion to ns2
         eventually(ns1.is_fresh)

@@ -37,11 +37,11 @@ def test_operator_decides_which_documents_count(tmp_path: Path, option: tuple[st
 
             with running_node(tmp_path / "ns1", "--place", "ns1", http=http) as restored:
                 because = eventually(lambda: restored.readiness()[1], lambda reason: "old backup" in reason)
-                assert "`trunkline promote`" in because
+                assert "`trunkline nodes promote`" in because
                 eventually(restored.is_ready)
                 refused = restored.run("delete", "zone", "old.example")
                 assert refused.returncode != 0
-                assert "`trunkline promote --force`" in refused.stderr
+                assert "`trunkline nodes promote --force`" in refused.stderr
                 done = restored.run("promote", *option)
                 assert done.returncode == 0, done.stderr
                 for node in (restored, replica):

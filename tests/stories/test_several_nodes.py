@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from contextlib import ExitStack
 from pathlib import Path
 
@@ -55,7 +56,8 @@ def test_replica_answers_like_its_primary_forwards_writes_and_fails_over_alone(t
                 assert 'trunkline_node_reachable{node="ns2"} 1.0' in metrics
 
             done = replica.run("disable", "address", "server-mobile", "--wait", "--reason", "written at the replica")
-            assert (done.returncode, done.stderr.rstrip("0123456789\n")) == (0, "to undo it: trunkline undo ")
+            assert done.returncode == 0
+            assert re.fullmatch(r"to undo it: trunkline undo \d+.*\n", done.stderr)
             assert primary.ask(CLIENTS["mobile"]) != {MOBILE}
             assert primary.run("enable", "address", "server-mobile").returncode == 0
             eventually(lambda: replica.ask(CLIENTS["mobile"]), lambda answer: answer == {MOBILE})
@@ -73,7 +75,7 @@ def test_replica_answers_like_its_primary_forwards_writes_and_fails_over_alone(t
             refused = replica.run("disable", "address", "server-mobile")
             assert refused.returncode != 0
             assert "does not accept writes" in refused.stderr
-            assert "`trunkline promote`" in refused.stderr
+            assert "`trunkline nodes promote`" in refused.stderr
 
             with running_node(tmp_path / "ns1", http=http):
                 eventually(lambda: replica.run("disable", "address", "server-mobile").returncode == 0)

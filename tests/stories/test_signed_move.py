@@ -1,4 +1,4 @@
-"""Zones that BIND signs move in and out by the steps of `trunkline dnssec`, while Unbound and BIND validate."""
+"""Zones that BIND signs move in and out by the steps of `trunkline zone dnssec`, while Unbound and BIND validate."""
 
 from __future__ import annotations
 

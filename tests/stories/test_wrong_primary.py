@@ -49,7 +49,7 @@ def test_replica_of_a_primary_that_lost_its_disk_keeps_the_documents(tmp_path: P
             shutil.rmtree(primary.state)
             with running_node(tmp_path / "ns1", "--place", "ns1", http=http) as empty:
                 message = eventually(lambda: replica.readiness()[1], lambda reason: "lost its configuration" in reason)
-                assert "`trunkline promote --force`" in message
+                assert "`trunkline nodes promote --force`" in message
                 assert "token create" not in message
                 backup = tmp_path / "backup.sqlite"
                 done = run(["backup", str(backup), "--state", str(replica.state)], environment(), 60)

@@ -8,7 +8,7 @@ from difflib import get_close_matches
 from urllib.parse import unquote
 
 from trunkline.alerts.credentials import misread_credentials
-from trunkline.documents.alert_services import service_of
+from trunkline.documents.alert_services import CHATS, channel_url, service_of
 from trunkline.documents.contact_group import Channel, ContactGroup
 from trunkline.errors import Problem
 from trunkline.reasons.reason import Reason
@@ -74,6 +74,28 @@ def may_read_files(url: str) -> bool:
     return scheme_of(url) not in SCHEMES_WITHOUT_FILES or _FILE_PARAMETER.search(unquote(unquote(url))) is not None
 
 
+def with_apprise_urls(group: ContactGroup) -> ContactGroup:
+    """The group with an Apprise URL in place of each plain webhook URL, so that nodes of all releases can send to it.
+
+    A web address that Apprise understands by itself, such as that of Discord, stays as it is. This may import Apprise.
+    """
+    channels = tuple(_with_apprise_url(channel) for channel in group.channels)
+    return group if channels == group.channels else group.model_copy(update={"channels": channels})
+
+
+def _with_apprise_url(channel: Channel) -> Channel:
+    if scheme_of(channel.url) not in ("http", "https") or not has_alerts():
+        return channel
+    from trunkline.alerts.send import plugin_of
+
+    if plugin_of(channel.url) is not None:
+        return channel
+    try:
+        return Channel.model_validate(channel.model_dump() | {"url": channel_url(channel.url)})
+    except ValueError:  # `channel_problems` reports it
+        return channel
+
+
 def channel_problems(group: ContactGroup) -> list[Problem]:
     """A problem for each channel whose URL Apprise does not accept. URLs in environment variables are not checked.
 
@@ -116,7 +138,10 @@ def _refusal_reason(url: str) -> Reason:
 
     scheme = scheme_of(url)
     if scheme in ("http", "https"):
-        form = FORMS[service_of(url) or "json"]
+        service = service_of(url)
+        if service in CHATS and not url.startswith(CHATS[service].begins):
+            return Reason("incomplete_service_url", service=CHATS[service].name, begins=CHATS[service].begins)
+        form = FORMS[service or "json"]
         return Reason("webhook", remedy=Reason("write", name=form))
     if not scheme:
         return Reason("scheme_missing")

@@ -47,7 +47,7 @@ MAX_BODY = 4096
 """The maximum bytes of a request without a token."""
 
 UNNAMED = "here"
-"""The name of a single node without --place."""
+"""The name of a single node without --location."""
 
 
 class NewInvitation(Part):

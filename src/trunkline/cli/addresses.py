@@ -15,6 +15,7 @@ from trunkline.cli.kinds import LIKE_ENDPOINT, full_key, names_of
 from trunkline.cli.node_client import NodeClient
 from trunkline.cli.options import DURATION_EXAMPLES, read_duration
 from trunkline.cli.output import first_names
+from trunkline.cli.spaced_names import address_names
 from trunkline.client import Client
 from trunkline.errors import DocumentError, NotFound, Problem
 from trunkline.reasons.reason import text
@@ -135,7 +136,8 @@ def chosen_addresses(client: Client, names: Iterable[str] | None, pools: Iterabl
 
     Raises NotFound for an unknown pool, or a usage error if the result would be empty.
     """
-    addresses = [name for text in names or () for name in _names_meant_by(client, text)]
+    texts = address_names(client, list(names or ()))
+    addresses = [name for text in texts for name in _names_meant_by(client, text)]
     for pool in pools or ():
         members = client.get("pool", pool).body.get("addresses", ())
         addresses += [member["address"] for member in members]

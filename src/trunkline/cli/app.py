@@ -20,7 +20,7 @@ SYNONYMS: Mapping[str, str] = {"get": "show", "list": "show", "ls": "show"}
 """Names that users of other tools type. `--help` does not list them."""
 
 ROOT_OPTIONS = (
-    ("--version", "Show the version."),
+    ("--version", "Show the version, as `trunkline version` does."),
     ("--help, -h", "Show this help; after a command, the help of that command."),
     ("--install-completion", "Complete commands and names in this shell."),
     ("--show-completion", "Print what that adds to the shell's settings."),
@@ -48,14 +48,22 @@ def _details() -> str:
     return "\n\n".join(sections)
 
 
+def version() -> None:
+    """Show the version of this command. `trunkline show nodes` shows the versions of the nodes.
+
+    For example: trunkline version
+    """
+    print(f"trunkline {__version__}")
+
+
 def _show_version(is_requested: bool) -> None:
     if is_requested:
-        print(f"trunkline {__version__}")
+        version()
         raise typer.Exit
 
 
 def root_options(
-    version: Annotated[
+    show_version: Annotated[
         bool, typer.Option("--version", help="Show the version.", is_eager=True, callback=_show_version)
     ] = False,
 ) -> None:

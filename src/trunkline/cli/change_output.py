@@ -11,6 +11,7 @@ from rich.text import Text
 
 from trunkline.cli.errors import print_error
 from trunkline.cli.harm import print_harm, print_undo
+from trunkline.cli.hints import with_hints
 from trunkline.cli.output import MAX_ROWS, STYLES, Output, count, document_title, first_names, more, table
 from trunkline.cli.session import Session
 from trunkline.cli.traffic import render_loads
@@ -84,7 +85,7 @@ def print_warnings(result: ApplyResult, shown: Sequence[Problem] = ()) -> None:
     """Prints the warnings of a write to standard error, except those that its preview has `shown`."""
     warnings = [warning for warning in result.warnings if warning not in shown]
     for line in _warnings(warnings, list):
-        print_error(str(line))
+        print_error(with_hints(str(line)))
 
 
 def effect_of(result: ApplyResult) -> str:

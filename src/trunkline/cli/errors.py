@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import re
 import sys
-from collections.abc import Iterator, Mapping
+from collections.abc import Callable, Iterator, Mapping
 from contextlib import contextmanager
 
 import typer
@@ -44,12 +44,15 @@ DRAIN_UNCERTAIN = 15
 
 
 @contextmanager
-def exit_codes() -> Iterator[None]:
-    """Ends the command if the block raises a TrunklineError: prints the message, and exits with the error's code."""
+def exit_codes(complete: Callable[[str], str] = str) -> Iterator[None]:
+    """Ends the command if the block raises a TrunklineError: prints the message, and exits with the error's code.
+
+    `complete` may add to the message.
+    """
     try:
         yield
     except errors.TrunklineError as error:
-        print_error(str(error))
+        print_error(complete(str(error)))
         raise typer.Exit(exit_code_of(error)) from None
 
 

@@ -14,6 +14,7 @@ from typing import TYPE_CHECKING, Annotated
 import typer
 
 from trunkline.cli.errors import NOT_CONFIRMED, print_error
+from trunkline.cli.hints import hint
 from trunkline.cli.output import display_key
 from trunkline.errors import NotFound, NotReady
 
@@ -108,7 +109,7 @@ def print_undo(result: ApplyResult) -> None:
     """Prints the command that undoes a write, if there is one."""
     sys.stdout.flush()  # keeps the order of the lines if both outputs go to one file
     if result.undoable:
-        print_error(f"to undo it: trunkline undo {result.revision}")
+        print_error("to undo it: " + hint(f"trunkline undo {result.revision}"))
 
 
 def _is_interactive() -> bool:

@@ -33,7 +33,7 @@ _PARAMETERS_BY_VALUE = {
     "IP": "--from --parent --resolver",
     "LAYER": "--what",
     "LINE": "code",
-    "LOCATION": "--place",
+    "LOCATION": "--location",
     "MINUTES": "--every",
     "NAME": "--by --hostname --key --nameserver key",
     "PORT": "--port",

@@ -39,11 +39,14 @@ _SPELLINGS = {
 }
 """The kind for each word that users may type, such as `pool`, `pools` or `domain`."""
 
+_WORD_OF = {kind: kind for kind in SECTION_OF} | {"place": "location"}
+"""The spelling of each kind that messages and completions use."""
+
 LIKE_ENDPOINT = re.compile("[.:]")
 """Matches text that may be an endpoint instead of an address's name. Every endpoint contains a dot or a colon."""
 
 _ANY_THAT_CAN_BE_DISABLED = "access_domain, pool or address"
-_KINDS = "|".join([_ANY_THAT_CAN_BE_DISABLED, *SECTION_OF]).replace("_", "[_ ]")
+_KINDS = "|".join([_ANY_THAT_CAN_BE_DISABLED, *SECTION_OF, "location"]).replace("_", "[_ ]")
 _NOT_FOUND = re.compile(rf"there is no (?P<kinds>object|{_KINDS}) (?P<name>[^,;:]+)(, and never was)?")
 """The message of a NotFound error, such as "there is no pool mobile"."""
 
@@ -59,14 +62,14 @@ def read_kind(text: str) -> str:
     if spelling in _SPELLINGS:
         return _SPELLINGS[spelling]
     similar = similar_kind(text)
-    remedy = f"did you mean {similar}?" if similar else f"kinds are {', '.join(SECTION_OF)}"
+    remedy = f"did you mean {similar}?" if similar else f"kinds are {', '.join(_WORD_OF.values())}"
     raise typer.BadParameter(f"there is no kind {text!r}: {remedy}")
 
 
 def similar_kind(text: str) -> str | None:
     """The kind that is most similar to a misspelled word; None if no kind is similar."""
     close_matches = get_close_matches(_spelling(text), _SPELLINGS, n=1, cutoff=0.75)
-    return _SPELLINGS[close_matches[0]] if close_matches else None
+    return _WORD_OF[_SPELLINGS[close_matches[0]]] if close_matches else None
 
 
 def _spelling(text: str) -> str:
@@ -123,7 +126,7 @@ def find_by_name(client: Client, name: str, kinds: Sequence[str] = CAN_BE_DISABL
     if not matches:
         raise NotFound(Reason("no_steered_object" if kinds == CAN_BE_DISABLED else "no_object", name=name))
     if len(matches) > 1:
-        choices = " or ".join(f"{kind} {shell_word(key)}" for kind, key in matches)
+        choices = " or ".join(f"{_WORD_OF[kind]} {shell_word(key)}" for kind, key in matches)
         raise typer.BadParameter(f"several objects are named {name}: write {choices}")
     return matches[0]
 
@@ -135,7 +138,7 @@ def with_suggestion(client: Client, error: NotFound) -> NotFound:
         return error
     name = match["name"]
     mentioned_kinds = [kind.replace(" ", "_") for kind in re.split(", | or ", match["kinds"])]
-    kinds = NAMED_KINDS if mentioned_kinds == ["object"] else mentioned_kinds
+    kinds = NAMED_KINDS if mentioned_kinds == ["object"] else [_SPELLINGS[word] for word in mentioned_kinds]
     pages = {kind: client.json("GET", f"/v1/{SECTION_OF[kind]}", {"limit": PAGE}) for kind in kinds}
     keys = [key_of(kind, body) for kind, page in pages.items() for body in page]
     has_type = "/" in name
@@ -202,7 +205,7 @@ def kind_or_name(context: typer.Context, incomplete: str) -> list[str]:
 
 def kinds_only(incomplete: str) -> list[str]:
     """Completes a kind."""
-    return [kind for kind in SECTION_OF if kind.startswith(incomplete)]
+    return [word for word in _WORD_OF.values() if word.startswith(incomplete)]
 
 
 def name_after_kind(context: typer.Context, incomplete: str) -> list[str]:

@@ -5,6 +5,7 @@ from __future__ import annotations
 from typing import TYPE_CHECKING
 
 from trunkline.cli.change_output import changed_objects
+from trunkline.cli.hints import hint
 from trunkline.cli.output import Output, format_time, grid
 from trunkline.cli.session import Session
 from trunkline.client import Client
@@ -53,5 +54,5 @@ def _render(write: HistoryEntry) -> Output:
     if write.why:
         rows.append(("reason", write.why))
     yield grid(rows)
-    yield f"to preview the undo: trunkline undo {write.revision} --dry-run"
-    yield f"to undo it: trunkline undo {write.revision}"
+    yield "to preview the undo: " + hint(f"trunkline undo {write.revision} --dry-run")
+    yield "to undo it: " + hint(f"trunkline undo {write.revision}")

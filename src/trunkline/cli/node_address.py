@@ -196,6 +196,19 @@ def _read_token(state: Path) -> str | None:
         raise Unauthorized(Reason(code, path=str(state / "token"), error=str(error))) from None
 
 
+class TokenFromFile(str):
+    """The value of --token-file: the token, which remembers its file so that hints can name it."""
+
+    path: str
+
+
+def parse_token_file(path: str) -> TokenFromFile:
+    """Like `read_token_file`, for the option --token-file."""
+    token = TokenFromFile(read_token_file(path))
+    token.path = path
+    return token
+
+
 def read_token_file(path: str | Path) -> str:
     """Reads a file that contains only a token. Raises a usage error if the file is unreadable or has other content."""
     try:
@@ -218,7 +231,7 @@ def given_token(context: typer.Context, token: str | None, from_file: str | None
     source = context.get_parameter_source("token")
     if from_file and token and source and source.name == "COMMANDLINE":
         raise typer.BadParameter("--token and --token-file exclude each other: give one of them")
-    return from_file or token
+    return str(from_file) if from_file else token
 
 
 def running_node_url(state: Path) -> str | None:

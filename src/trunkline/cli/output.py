@@ -157,7 +157,12 @@ def ditto(text: str, above: str) -> Text:
 
 def document_title(kind: str, key: str) -> str:
     """A document in a sentence: `access domain www.example.com/A`."""
-    return f"{kind.replace('_', ' ')} {display_key(key)}"
+    return f"{kind_title(kind)} {display_key(key)}"
+
+
+def kind_title(kind: str) -> str:
+    """A kind in a sentence: `access domain`. The kind `place` is called location."""
+    return "location" if kind == "place" else kind.replace("_", " ")
 
 
 def display_key(key: str) -> str:
@@ -189,7 +194,7 @@ def first_names(names: Sequence[str], limit: int = 1) -> str:
 def singular(section: str) -> str:
     """What one document of a section is called: `access domain` for `access_domains`."""
     plural_ending = "es" if section.endswith("sses") else "s"
-    return section.removesuffix(plural_ending).replace("_", " ")
+    return kind_title(section.removesuffix(plural_ending))
 
 
 def more(left_out: int, noun: str = "") -> Iterable[Text]:

@@ -1,8 +1,9 @@
-"""The root of the command line: imports a command only when it is used, and lists all of them on one screen."""
+"""The root of the command line: imports a command only when it is used, and lists the commands on one screen."""
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterator, Mapping
+from collections import ChainMap
+from collections.abc import Callable, Container, Iterator, Mapping
 from importlib import import_module
 from inspect import signature
 from typing import Any
@@ -10,7 +11,7 @@ from typing import Any
 import typer
 from typer.core import TyperCommand, TyperGroup
 
-from trunkline.cli.command_table import Entry, Groups, entries_of
+from trunkline.cli.command_table import OLD_NAMES, Groups, entries_of, listed_groups
 from trunkline.cli.plain_values import skip_needless_checks
 from trunkline.cli.usage import PlainCommand, group_of
 
@@ -18,18 +19,26 @@ from trunkline.cli.usage import PlainCommand, group_of
 class LazyCommands(Mapping[str, Any]):
     """Commands by name, as Typer expects them. Each command is imported when it is first looked up."""
 
-    def __init__(self, entries: Mapping[str, Entry], synonyms: Mapping[str, str]) -> None:
-        self._sources = {name: entry.source for name, entry in entries.items()}
-        self._sources |= {name: entries[command].source for name, command in synonyms.items()}
-        self._hidden_names = synonyms.keys()
+    def __init__(self, sources: Mapping[str, str], hidden_names: Container[str] = ()) -> None:
+        """`sources` has the MODULE:NAME of each command. A name of two words is a subcommand of its first word."""
+        self._sources = {name: source for name, source in sources.items() if " " not in name}
+        self._added_sources = {name: source for name, source in sources.items() if " " in name}
+        self._hidden_names = hidden_names
         self._imported: dict[str, Any] = {}
 
     def __getitem__(self, name: str) -> Any:
         source = self._sources[name]
         if name not in self._imported:
-            is_hidden = name in self._hidden_names
-            self._imported[name] = _import_command(name, source, hidden=is_hidden)
+            command = _import_command(name, source, hidden=name in self._hidden_names)
+            if subcommands := self._subcommands_of(name):
+                command.commands = ChainMap(subcommands, command.commands)  # type: ignore[arg-type]
+            self._imported[name] = command
         return self._imported[name]
+
+    def _subcommands_of(self, group: str) -> LazyCommands:
+        prefix = f"{group} "
+        added = self._added_sources.items()
+        return LazyCommands({name.removeprefix(prefix): source for name, source in added if name.startswith(prefix)})
 
     def __iter__(self) -> Iterator[str]:
         return iter(self._sources)
@@ -46,8 +55,11 @@ def create_root_class(
     `--help` prints the list of commands, and then the text of `details`. Without arguments, only the list is printed.
     """
     entries = entries_of(groups)
-    commands = LazyCommands(entries, synonyms)
-    name_width = max(map(len, entries)) + 2
+    sources = {name: entry.source for group in groups.values() for name, entry in group.items()}
+    sources |= {synonym: sources[name] for synonym, name in synonyms.items()}
+    commands = LazyCommands(sources, hidden_names={*synonyms, *groups[OLD_NAMES]})
+    listed = listed_groups(groups)
+    name_width = max(map(len, entries_of(listed))) + 2
 
     class CommandList(TyperGroup):
         """The root command. Its help imports no command."""
@@ -71,7 +83,7 @@ def create_root_class(
         def _list(self, ctx: Any) -> str:
             """The text that lists the groups, with a line for each command."""
             parts = [f"Usage: {ctx.command_path} COMMAND [ARGS]...\n{about}\n"]
-            for title, group in groups.items():
+            for title, group in listed.items():
                 parts.append(typer.style(f"\n{title}\n", bold=True))
                 parts += (f"  {name:<{name_width}}{entry.about}\n" for name, entry in group.items())
             parts.append(f"\nDetails and an example of each command: {ctx.command_path} COMMAND --help\n")

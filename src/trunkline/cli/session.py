@@ -16,6 +16,7 @@ import typer
 from trunkline.cli import node_address
 from trunkline.cli.errors import escape, escape_quoted, exit_codes, print_error
 from trunkline.cli.help_text import SHARED_OPTIONS
+from trunkline.cli.hints import hints_for, with_hints
 from trunkline.cli.saved_logins import saved_login
 from trunkline.cli.usage import PlainCommand, group_of
 from trunkline.errors import NotFound, Unauthorized
@@ -55,7 +56,10 @@ Token = Annotated[
 TokenFile = Annotated[
     str | None,
     _shared_option(
-        "--token-file", metavar="FILE", parser=node_address.read_token_file, help="A file that contains only the token."
+        "--token-file",
+        metavar="FILE",
+        parser=node_address.parse_token_file,
+        help="A file that contains only the token.",
     ),
 ]
 State = Annotated[
@@ -90,6 +94,7 @@ class Session:
         """Prints `result` as JSON if the user gave `--json`. Otherwise prints `parts`, the same result for people.
 
         Parts that are plain strings bypass Rich: they may be long, and the terminal wraps them much faster than Rich.
+        Texts with `no_wrap` are not broken into lines either, so that a command in them can be copied.
         """
         if self.as_json:
             print_json(result, self.client.json_of)
@@ -100,7 +105,7 @@ class Session:
             if isinstance(part, str):
                 print(escape(part), file=self.terminal.file)
             else:
-                self.terminal.print(Escaped(part))
+                self.terminal.print(Escaped(part), soft_wrap=getattr(part, "no_wrap", None))
 
 
 Command = Callable[..., None]
@@ -149,7 +154,11 @@ def add_command(app: typer.Typer, command: Command, name: str, *, hidden: bool =
     @wraps(command)
     def run(**arguments: Any) -> None:
         shared_arguments = {name: arguments.pop(name) for name in shared_parameters}
-        with exit_codes(), _open_session(**shared_arguments) as session:
+        with (
+            hints_for(shared_arguments["context"]),
+            exit_codes(with_hints),
+            _open_session(**shared_arguments) as session,
+        ):
             command(session, **arguments)
 
     parameters = [*command_parameters, *shared_parameters.values()]

@@ -38,12 +38,17 @@ class PlainCommand(TyperCommand):
     def parse_args(self, ctx: Any, args: list[str]) -> list[str]:
         """Parses the arguments, and returns those that are left over. Raises BadParameter with a plain message."""
         skip_needless_checks(self.get_params(ctx))
+        refuses_extra = not (ctx.allow_extra_args or ctx.resilient_parsing)
+        ctx.allow_extra_args = True  # they are refused below, with a remedy
         try:
-            return super().parse_args(ctx, args)
+            extra = super().parse_args(ctx, args)
         except typer.BadParameter as error:
             for pattern, replacement in _PLAIN_MESSAGES:
                 error.message = re.sub(pattern, replacement, error.message or "")
             raise
+        if extra and refuses_extra:
+            ctx.fail(f"Got unexpected extra arguments ({' '.join(extra)}): put quotes around a text with spaces")
+        return extra
 
 
 class PlainGroup(TyperGroup):

@@ -7,18 +7,23 @@ import signal
 import socket
 import subprocess
 import sys
+import threading
 import time
 import urllib.request
-from collections.abc import Iterator
-from contextlib import contextmanager, nullcontext
+from collections.abc import Iterable, Iterator
+from contextlib import contextmanager
 from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Any
+
+from trunkline.runtime.logs import AUDIT
 
 DEMO_FOLDER = Path(__file__).parent
 CARRIERS = {"mobile": "127.1.1.1", "telecom": "127.2.2.2", "unicom": "127.3.3.3"}
 """The address of each carrier's web server."""
 START_TIMEOUT = 60.0
+LOG_TIMEOUT = 5.0
+"""Seconds to wait for the last lines of a node that has ended."""
 
 
 @dataclass
@@ -33,10 +38,11 @@ class ExampleSetup:
     console_port: int | None = None
     """The port of the web console; None for no console."""
     log: Path | None = None
-    """The file for the node's log; None for the terminal."""
+    """The file for the node's log; None for the terminal, which does not get the audit log."""
     servers: dict[str, subprocess.Popen[bytes]] = field(default_factory=dict)
     node: subprocess.Popen[bytes] | None = None
     program: tuple[str, ...] = (sys.executable, "-m", "trunkline")
+    _log_printer: threading.Thread | None = field(default=None, init=False)
 
     def start_server(self, carrier: str) -> None:
         """Starts the web server of a carrier."""
@@ -63,9 +69,13 @@ class ExampleSetup:
 
     def run_node(self, command: list[str]) -> None:
         """Starts the process of the node."""
-        log_file = self.log.open("wb") if self.log else nullcontext()
-        with log_file as log:
-            self.node = subprocess.Popen(command, stderr=log)
+        if self.log:
+            with self.log.open("wb") as log:
+                self.node = subprocess.Popen(command, stderr=log)
+            return
+        self.node = subprocess.Popen(command, stderr=subprocess.PIPE)
+        self._log_printer = threading.Thread(target=_print_log, args=[self.node.stderr], daemon=True)
+        self._log_printer.start()
 
     def trunkline(self, *arguments: str) -> str:
         """Runs a trunkline command against this node, and returns its output. If it fails, raises SystemExit."""
@@ -93,6 +103,8 @@ class ExampleSetup:
         for server in self.servers.values():
             server.kill()
             server.wait()
+        if self._log_printer:
+            self._log_printer.join(LOG_TIMEOUT)
 
     def _documents(self) -> Path:
         """Writes the example's configuration, with the port of these servers, to a file. Returns its path."""
@@ -111,6 +123,14 @@ class ExampleSetup:
                 return
             time.sleep(0.05)
         raise SystemExit(f"the node was not ready within {START_TIMEOUT:g} s")
+
+
+def _print_log(lines: Iterable[bytes]) -> None:
+    """Prints the node's log without the audit log, whose JSON is meant for programs."""
+    audit_mark = f'"logger": "{AUDIT}"'.encode()
+    for line in lines:
+        if audit_mark not in line:
+            print(line.decode(errors="replace"), end="", file=sys.stderr, flush=True)
 
 
 @contextmanager

@@ -59,6 +59,7 @@ class Channel(Part):
     url: Annotated[str, ADDRESS] = Field(
         "",
         description="an Apprise URL: mailto://, dingtalk://, wecombot://, feishu://, slack://, json:// …; "
+        "or the plain URL of a webhook, which is stored as an Apprise URL; "
         "at most 16,000 characters",
     )
     url_env: Annotated[str, SHORT_TEXT] = Field(

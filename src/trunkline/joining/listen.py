@@ -34,7 +34,12 @@ UNNAMED = options.read_place(None, alone=True)
 
 def listen_command(
     place: Annotated[
-        str | None, typer.Option(help="A name for the node and its location, if it has none; default: the host name.")
+        str | None,
+        typer.Option(
+            "--location",
+            "--place",
+            help="A name for the node and its location, if it has none; default: the host name.",
+        ),
     ] = None,
     https: Annotated[
         str | None, typer.Option(help=f"ADDRESS:PORT of its API for members; default: {DEFAULT_HTTPS}.")
@@ -48,7 +53,7 @@ def listen_command(
 
     The options are saved in the state folder. The service is started, or reloaded without a lost query.
 
-    For example: trunkline listen --place ns1
+    For example: trunkline listen --location ns1
     """
     given = node_options({"https": https, "advertise": advertise})
     with exit_codes():

@@ -31,6 +31,9 @@ _COMMAND = re.compile(r"`trunkline [^`]*`")
 _ARGUMENT = re.compile(r"(?<!`trunkline )\{(\w+)\}")
 """A parameter that is an argument of a command. In `trunkline {command} {name}`, this matches only `{name}`."""
 
+_BRACKETS = re.compile(r" \((?P<english>[^()]*)\)(?P<continues> (?!\|))?|（(?P<chinese>[^（）]*)）")
+"""A remark in round brackets, in a template."""
+
 REMEDY = " | "
 """Separates the message in a template from the remedy, which says how to correct the problem."""
 
@@ -111,6 +114,8 @@ class Form(NamedTuple):
     """What follows the colon of each parameter in the template, such as `,` for `{count:,}`."""
     arguments: tuple[str, ...]
     """The parameters that are arguments of commands. In a command, the parameter NAME is written as `quoted_NAME`."""
+    bracketed: frozenset[str]
+    """The parameters that are inside round brackets."""
 
 
 @cache
@@ -125,7 +130,7 @@ def required_names(template: str) -> frozenset[str]:
     return names_in(_OPTIONAL.sub("", template))
 
 
-def form_of(template: str, present: set[str]) -> Form:
+def form_of(template: str, present: set[str], *, in_brackets: bool = False) -> Form:
     """Prepares a template for a reason that has the parameters named in `present`.
 
     Templates have this syntax:
@@ -136,6 +141,8 @@ def form_of(template: str, present: set[str]) -> Form:
     {count:item|items}     a number with the singular or plural of a noun
     forced[ by {by}]       the part in square brackets is left out if one of its parameters is missing
     `trunkline get {name}` in a command between backticks, parameters are quoted for the shell
+
+    If the sentence will stand `in_brackets`, commas replace its own round brackets, so that brackets are never nested.
     """
 
     def keep_if_complete(optional: re.Match[str]) -> str:
@@ -143,6 +150,10 @@ def form_of(template: str, present: set[str]) -> Form:
         return content if names_in(content) <= present else ""
 
     selected_text = _OPTIONAL.sub(keep_if_complete, template)
+    remarks = (remark[0] for remark in _BRACKETS.finditer(selected_text))
+    bracketed = names_in(selected_text if in_brackets else "".join(remarks))
+    if in_brackets:
+        selected_text = _BRACKETS.sub(_with_commas, selected_text)
     arguments = tuple(name for command in _COMMAND.findall(selected_text) for name in _ARGUMENT.findall(command))
     selected_text = _COMMAND.sub(lambda command: _ARGUMENT.sub(r"{quoted_\1}", command[0]), selected_text)
     without_styles = ""
@@ -154,7 +165,13 @@ def form_of(template: str, present: set[str]) -> Form:
         if name and style:
             styles[name] = style
     message, _, remedy = without_styles.partition(REMEDY)
-    return Form(message, remedy, styles, arguments)
+    return Form(message, remedy, styles, arguments, bracketed)
+
+
+def _with_commas(remark: re.Match[str]) -> str:
+    if remark["chinese"] is not None:
+        return f"，{remark['chinese']}"
+    return f", {remark['english']}, " if remark["continues"] else f", {remark['english']}"
 
 
 def _escaped(text: str) -> str:
@@ -170,35 +187,40 @@ class Language:
     """The template for each code."""
     shown: Mapping[str, Callable[[Any], str]] = field(default_factory=dict)
     """Functions that format the values of certain parameters, by the name of the parameter."""
-    _forms: dict[tuple[str, ...], Form] = field(default_factory=dict, init=False)
-    """A cache. Each key is a code followed by the names of the parameters."""
+    _forms: dict[tuple[object, ...], Form] = field(default_factory=dict, init=False)
+    """A cache. Each key is `in_brackets`, a code, and the names of the parameters."""
 
-    def __call__(self, reason: Reason) -> str:
+    def __call__(self, reason: Reason, *, in_brackets: bool = False) -> str:
         """The sentence for a reason. Raises KeyError if the code is unknown or a parameter is missing."""
-        message, remedy = self.parts(reason)
-        return self.templates["with_remedy"].format(message=message, remedy=remedy) if remedy else message
+        message, remedy = self.parts(reason, in_brackets=in_brackets)
+        if not remedy:
+            return message
+        template = self.templates["with_remedy"]
+        if in_brackets:
+            template = _BRACKETS.sub(_with_commas, template)
+        return template.format(message=message, remedy=remedy)
 
-    def parts(self, reason: Reason) -> tuple[str, str]:
+    def parts(self, reason: Reason, *, in_brackets: bool = False) -> tuple[str, str]:
         """The sentence without its remedy, and the remedy. A parameter `remedy` replaces the template's remedy."""
         values = dict(reason.parameters)
-        form_key = (reason.code, *values)
+        form_key = (in_brackets, reason.code, *values)
         form = self._forms.get(form_key)
         if form is None:
-            form = form_of(self.templates[reason.code], set(values))
+            form = form_of(self.templates[reason.code], set(values), in_brackets=in_brackets)
             self._forms[form_key] = form
         for name in form.arguments:
             values[f"quoted_{name}"] = shell_arguments(str(values[name]))
         for name, value in values.items():
             # `format_map` handles plain texts and integers by itself, which is faster.
             if name in form.styles or name in self.shown or not isinstance(value, str | int):
-                values[name] = self._format(name, value, form.styles.get(name, ""))
+                values[name] = self._format(name, value, form.styles.get(name, ""), name in form.bracketed)
         remedy = values["remedy"] if "remedy" in values else form.remedy.format_map(values)
         return form.message.format_map(values), remedy
 
-    def _format(self, name: str, value: Any, style: str) -> str:
+    def _format(self, name: str, value: Any, style: str, in_brackets: bool) -> str:
         if isinstance(value, tuple):
             separator = style or ", "
-            return separator.join([self._format(name, member, "") for member in value])
+            return separator.join([self._format(name, member, "", in_brackets) for member in value])
         if name in self.shown:
             return self.shown[name](value)
         if isinstance(value, str):
@@ -210,7 +232,7 @@ class Language:
             return f"{value} {singular if value == 1 else plural}"
         if isinstance(value, float):
             return f"{value:.10g}"
-        return self(value)  # a nested reason
+        return self(value, in_brackets=in_brackets)  # a nested reason
 
 
 def _utc_time(at: float) -> str:
@@ -226,7 +248,20 @@ JUDGEMENT: Mapping[str, str] = {
 }
 """Judgement → how many members must be up, in words."""
 
-ENGLISH = Language(TEMPLATES, {"at": _utc_time, "judgement": lambda code: JUDGEMENT.get(code, code)})
+
+def _kind_word(kind: str) -> str:
+    return "location" if kind == "place" else str(kind)
+
+
+ENGLISH = Language(
+    TEMPLATES,
+    {
+        "at": _utc_time,
+        "judgement": lambda code: JUDGEMENT.get(code, code),
+        "kind": _kind_word,
+        "noun": _kind_word,
+    },
+)
 
 
 Parameter = str | int | float | Reason | tuple[str | Reason, ...]

@@ -233,7 +233,7 @@ def read_destinations(allowed: list[str] | None, denied: list[str] | None) -> De
 
 
 def read_place(text: str | None, *, alone: bool) -> str:
-    """The name of the node's location. `text` is the value of --place.
+    """The name of the node's location. `text` is the value of --location.
 
     The default is "here" for a single node, and the host name for a node in a cluster. In a cluster, raises a usage
     error if the name is not valid.
@@ -244,7 +244,7 @@ def read_place(text: str | None, *, alone: bool) -> str:
 
     name = text or socket.gethostname().partition(".")[0]
     if not re.fullmatch(NAME, name):
-        raise typer.BadParameter(f"--place {name!r} is not a valid name: no slash, no leading space")
+        raise typer.BadParameter(f"--location {name!r} is not a valid name: no slash, no leading space")
     return name
 
 

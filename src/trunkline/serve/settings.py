@@ -101,8 +101,10 @@ class Settings:
         place: Annotated[
             str | None,
             typer.Option(
+                "--location",
+                "--place",
                 help="Name of the location from which it checks servers; default: `here`, or with --follow or --store "
-                "the host name."
+                "the host name.",
             ),
         ] = None,
         checks_at_once: options.ChecksAtOnce = 512,

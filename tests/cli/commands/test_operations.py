@@ -231,7 +231,10 @@ def test_a_channel_that_fails_has_its_own_exit_code(run: Run) -> None:
     assert ended.exit_code == TEST_FAILED, ended.output
     assert re.search(r"json +no +connection refused", ended.stdout)
     assert "warning: ops gets only tests" in ended.stderr
-    expected = ("alerts do not reach the contact ops: connection refused", "alerts have no recipient in the settings")
+    expected = (
+        "alerts do not reach the contact group ops: connection refused",
+        "alerts have no recipient in the settings",
+    )
     eventually(lambda: run("status", "--all").stdout, lambda output: all(text in output for text in expected))
 
 

@@ -67,7 +67,7 @@ def test_resolvers_accept_a_zone_if_a_ds_record_fits_its_keys(
         (OWN, signed_with(key(2, made=time.time())), "nothing"),
         (OWN, TWO, "have the registrar replace the DS record"),
         ([OWN, NEW], TWO, "have the registrar delete the DS record"),
-        (NEW, TWO, "run `trunkline dnssec retire example.com`"),
+        (NEW, TWO, "run `trunkline zone dnssec retire example.com`"),
         (NEW, signed_with(key(2, ends=4e9), key(3)), "key "),
         (None, TWO, "the registrar can add the DS record"),
     ],

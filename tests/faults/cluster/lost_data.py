@@ -8,7 +8,7 @@ from time import monotonic, sleep
 
 from tests.faults.cluster.site import Site
 
-REMEDY = "trunkline move-store"
+REMEDY = "trunkline nodes move-store"
 
 WITHIN = 45.0
 """Seconds in which each node must refuse writes with the remedy, on a busy machine too."""

@@ -192,7 +192,7 @@ def restored_backup(trio: Trio) -> None:
     trio.until("ns2 answers", lambda: trio.is_ready(2))
     reply = trio.nodes[2].api.request("PUT", "/v1/addresses/wrong", address("wrong"), within=15)
     assert reply.status not in (200, 201), "a primary with an old backup accepts writes"
-    assert "trunkline promote --force" in reply.text, reply.text
+    assert "trunkline nodes promote --force" in reply.text, reply.text
     trio.request(2, "POST", "/v1/nodes/promote")
     assert "newer" in trio.names(2), "the newest write is gone"
     trio.until("ns3 accepts writes", lambda: accepts_writes(trio, 3))

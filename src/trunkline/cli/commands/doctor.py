@@ -10,6 +10,7 @@ import typer
 from rich.text import Text
 
 from trunkline.cli.errors import TEST_FAILED
+from trunkline.cli.hints import hint, with_hints
 from trunkline.cli.output import Output, count, format_time
 from trunkline.cli.session import Session
 from trunkline.reasons.shell import shell_word
@@ -46,7 +47,7 @@ def doctor(
     if accept is not None:
         if not reason.strip():
             raise typer.BadParameter("--accept needs --reason: say why the gap can stay")
-        undo = f"trunkline doctor --reopen {shell_word(accept)}"
+        undo = hint(f"trunkline doctor --reopen {shell_word(accept)}")
         session.print(client.accept_gap(accept, why=reason), [f"{accept} is accepted; to count it again: {undo}"])
     elif reopen is not None:
         session.print(client.reopen_gap(reopen, why=reason), [f"{reopen} counts again"])
@@ -67,7 +68,9 @@ def _render(checkup: Checkup, *, show_all: bool) -> Output:
         yield from _render_rule(shown)
         if len(shown) < len(gaps):
             at_least = "at least " if code in checkup.shortened else ""
-            yield Text(f"… and {at_least}{len(gaps) - len(shown)} more: trunkline doctor --all", "dim")
+            yield Text(
+                f"… and {at_least}{len(gaps) - len(shown)} more: {hint('trunkline doctor --all')}", "dim", no_wrap=True
+            )
         elif code in checkup.shortened:
             yield Text("… and more, which are listed when these are closed", "dim")
         yield ""
@@ -79,7 +82,7 @@ def _render(checkup: Checkup, *, show_all: bool) -> Output:
     if checkup.gaps:
         at_least = "at least " if checkup.shortened else ""
         total = at_least + count(len(checkup.gaps), "gap")
-        yield f"{total}; to leave one open: trunkline doctor --accept GAP --reason TEXT"
+        yield f"{total}; to leave one open: {hint('trunkline doctor --accept GAP --reason TEXT')}"
     else:
         yield Text("no gaps in what could be checked" if checkup.unchecked else "no gaps", "green")
 
@@ -90,6 +93,6 @@ def _render_rule(gaps: Sequence[Gap]) -> Output:
         yield Text.assemble((f"[{gap.id}]", "bold yellow"), " ", gap.summary)
     yield f"  risk: {gaps[0].consequence}"
     for remedy, with_remedy in groupby(gaps, key=lambda gap: gap.remedy):
-        yield f"  fix:  {remedy}"
+        yield f"  fix:  {with_hints(remedy)}"
         commands = dict.fromkeys(command for gap in with_remedy for command in gap.commands)
-        yield from (f"    {command}" for command in commands)  # as plain strings, they are not broken into lines
+        yield from (f"    {hint(command)}" for command in commands)  # as plain strings, they are not broken into lines

@@ -25,6 +25,7 @@ from trunkline.cli.addresses import (
 from trunkline.cli.change_output import print_warnings, render_moves
 from trunkline.cli.errors import DRAIN_UNCERTAIN, print_error
 from trunkline.cli.harm import RefuseHarm, Yes, confirm_harm, print_harm
+from trunkline.cli.hints import hint
 from trunkline.cli.options import DryRun, read_duration
 from trunkline.cli.output import Output, first_names, format_time
 from trunkline.cli.schedule import At, Repeats, TimeZone, describe_schedule, read_schedule
@@ -161,7 +162,7 @@ def _render_preview(preview: DrainPreview, schedule: Maintenance | None) -> Outp
 
 def _print_drains(session: Session, names: Sequence[str], *, wait: bool, is_single_address: bool) -> None:
     """Prints when the addresses expire from caches, and how to put them back. With `wait`, first awaits the expiry."""
-    way_back = f"to end the drain: trunkline undrain {shell_arguments(*names)}"
+    way_back = "to end the drain: " + hint(f"trunkline undrain {shell_arguments(*names)}")
     if wait:
         print_error(way_back)  # printed before the wait too, because the wait may fail or be interrupted
     drains = _confirmed_drains(session.client, names, MAX_CONFIRM_TIMEOUT if wait else CONFIRM_TIMEOUT)
@@ -214,10 +215,10 @@ def _plan_maintenance(session: Session, names: Sequence[str], schedule: Maintena
             lines.append(Text(f"this replaces the maintenance that was planned for {change.key}", "yellow"))
     arguments = shell_arguments(*names)
     if schedule.repeat:
-        lines.append(f"to skip the next occurrence: trunkline undrain --planned {arguments}")
-        lines.append(f"to end the series: trunkline undrain --series {arguments}")
+        lines.append("to skip the next occurrence: " + hint(f"trunkline undrain --planned {arguments}"))
+        lines.append("to end the series: " + hint(f"trunkline undrain --series {arguments}"))
     else:
-        lines.append(f"to cancel it: trunkline undrain --planned {arguments}")
+        lines.append("to cancel it: " + hint(f"trunkline undrain --planned {arguments}"))
     session.print(result, lines)
 
 

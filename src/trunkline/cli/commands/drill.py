@@ -15,6 +15,7 @@ from rich.text import Text
 from trunkline.cli.addresses import Address, put_overrides
 from trunkline.cli.change_output import print_warnings
 from trunkline.cli.errors import TEST_FAILED, print_error
+from trunkline.cli.hints import hint
 from trunkline.cli.kinds import full_key
 from trunkline.cli.options import DURATION_EXAMPLES, read_duration
 from trunkline.cli.output import MAX_ROWS, Output, count, first_names, format_time, grid, table
@@ -302,7 +303,7 @@ def _render(report: Report) -> Output:
     else:
         new_answers += f", in all caches after {expired_after:.0f} s"
     if report.recovered_after is None:
-        command = f"trunkline show {shell_arguments(report.address)}"
+        command = hint(f"trunkline show {shell_arguments(report.address)}")
         recovery = Text(f"{report.address} is not available again: {command}", "red")
     else:
         recovery = Text(f"{report.address} is available again after {report.recovered_after:.2f} s")

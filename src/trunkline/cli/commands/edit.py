@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from contextlib import suppress
 from enum import StrEnum
 from typing import TYPE_CHECKING, Annotated
 
@@ -21,11 +22,13 @@ from trunkline.cli.addresses import (
 from trunkline.cli.change_output import effect_of, print_change, print_plan, print_warnings
 from trunkline.cli.errors import print_error
 from trunkline.cli.harm import RefuseHarm, Yes, confirm_harm
+from trunkline.cli.hints import hint
 from trunkline.cli.kinds import (
     CAN_BE_DISABLED,
     enable_arguments,
     find_by_name,
     full_key,
+    is_kind,
     kinds_only,
     name_after_kind,
     read_kind,
@@ -36,6 +39,7 @@ from trunkline.cli.options import AllNodes, DryRun, IfRevision, Reason
 from trunkline.cli.output import Output, document_title, state_text
 from trunkline.cli.session import Session
 from trunkline.documents.kind_names import SECTION_OF
+from trunkline.errors import NotFound
 from trunkline.reasons.shell import shell_arguments
 
 if TYPE_CHECKING:
@@ -185,13 +189,18 @@ def _remaining_overrides(client: NodeClient, kind: str, key: str) -> Output:
         if name in names and override["state"] != "up":
             state = "drained" if override["state"] == "drain" else "forced down"
             yield Text(f"{name} is still {state}: {override['reason']}", "yellow")
-            yield f"to put it back: trunkline undrain {shell_arguments(name)}"
+            yield "to put it back: " + hint(f"trunkline undrain {shell_arguments(name)}")
 
 
 def _find_document(session: Session, arguments: list[str]) -> tuple[str, str]:
     """The kind and key of the document that the arguments `[KIND] NAME` refer to."""
     if len(arguments) == 1:
         return find_by_name(session.client, arguments[0])
+    with suppress(NotFound):  # a name with spaces may lack its quotes
+        if not is_kind(arguments[0]):
+            return find_by_name(session.client, " ".join(arguments))
+        if len(arguments) > 2 and read_kind(arguments[0]) in CAN_BE_DISABLED:
+            return find_by_name(session.client, " ".join(arguments[1:]), [read_kind(arguments[0])])
     if len(arguments) > 2:
         raise typer.BadParameter("only one object, as [KIND] NAME: put quotes around a name with spaces")
     kind = read_kind(arguments[0])
@@ -230,7 +239,7 @@ def rename(
 
 def rollback(
     session: Session,
-    revision: Annotated[int, typer.Argument(min=0, help="A revision in `trunkline history`.")],
+    revision: Annotated[int, typer.Argument(min=0, help="A revision in `trunkline log history`.")],
     dry_run: DryRun = False,
     if_revision: IfRevision = None,
     reason: Reason = "",
@@ -252,7 +261,7 @@ def rollback(
 
 def undo(
     session: Session,
-    revision: Annotated[int | None, typer.Argument(min=1, help="A revision in `trunkline history`.")] = None,
+    revision: Annotated[int | None, typer.Argument(min=1, help="A revision in `trunkline log history`.")] = None,
     dry_run: DryRun = False,
     if_revision: IfRevision = None,
     reason: Reason = "",

@@ -1,4 +1,4 @@
-"""The diagnostic commands probe, explain, simulate and references. They change nothing."""
+"""The diagnostic commands probe, explain and simulate. They change nothing."""
 
 from __future__ import annotations
 
@@ -12,7 +12,7 @@ from rich.tree import Tree
 
 from trunkline.cli.change_output import ListAll, changed_answers, groups_of
 from trunkline.cli.commands.weak_points import Check, Each, Only, Pairs, show_weak_points
-from trunkline.cli.kinds import full_key, kinds_only, name_after_kind, names_of, read_kind
+from trunkline.cli.kinds import names_of
 from trunkline.cli.options import TIME_EXAMPLES, read_optional_time
 from trunkline.cli.output import (
     MAX_ROWS,
@@ -20,7 +20,6 @@ from trunkline.cli.output import (
     count,
     display_key,
     ditto,
-    document_title,
     first_names,
     format_seconds,
     format_time,
@@ -232,28 +231,3 @@ def _failures(result: Simulation) -> Iterator[tuple[str, str | Text]]:
     if result.brake:
         yield "brake", Text(f"would hold the changes until it is released: {result.brake}", "yellow")
         yield "", "checks detect failures one after the other, so the first answers may still change"
-
-
-def references(
-    session: Session,
-    kind: Annotated[
-        str,
-        typer.Argument(
-            help="zone, monitor, address, pool, line, location or contact_group.", autocompletion=kinds_only
-        ),
-    ],
-    key: Annotated[str, typer.Argument(help="Its name.", autocompletion=name_after_kind)],
-) -> None:
-    """Show which objects refer to this one, directly or through others, and so depend on it.
-
-    For example: trunkline references address server-mobile
-    """
-    kind = read_kind(kind)
-    result = session.client.references(kind, full_key(session.client, kind, key))
-    if not result.referrers:
-        session.print(result, [Text(f"nothing refers to {document_title(result.kind, result.key)}")])
-        return
-    rows = table("kind", "name", "through")
-    for referrer in result.referrers:
-        rows.add_row(referrer.kind.replace("_", " "), referrer.key, referrer.through or Text("directly", "dim"))
-    session.print(result, [rows])

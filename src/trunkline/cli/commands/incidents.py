@@ -12,6 +12,7 @@ import typer
 from rich.text import Text
 
 from trunkline.cli import output
+from trunkline.cli.hints import hint
 from trunkline.cli.options import Limit, Since, Until, read_period
 from trunkline.cli.session import Session
 from trunkline.reasons.chinese import chinese_language
@@ -89,7 +90,7 @@ def _render(
             incident.id, output.time_cell(incident.began.high), write(incident.summary_reason), cause_text, ended
         )
     yield rows
-    yield Text(f"  for a report: trunkline log incidents {listed[0].id}", "dim")
+    yield "  for a report: " + hint(f"trunkline log incidents {listed[0].id}")
 
 
 def _render_availability(availability: NameAvailability) -> output.Output:

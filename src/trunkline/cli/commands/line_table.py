@@ -15,6 +15,7 @@ from rich.tree import Tree
 from trunkline.cli.commands.line_table_jobs import JOBS
 from trunkline.cli.commands.line_table_provinces import fetch_provinces, render_known_provinces
 from trunkline.cli.errors import TEST_FAILED
+from trunkline.cli.hints import hint
 from trunkline.cli.limited_file import read_limited
 from trunkline.cli.output import MAX_ROWS, Output, count, format_time, grid, more, table
 from trunkline.cli.session import Session, create_group
@@ -183,7 +184,7 @@ def _render_layers(result: TableStatus) -> Output:
         reason = f": {change.why}" if change.why else ""
         yield Text(f"{change.act} by {change.by} at {format_time(change.at)}{reason}", "dim")
     if result.previous:
-        yield Text("to use the previous table again: trunkline lines rollback", "dim")
+        yield "to use the previous table again: " + hint("trunkline lines rollback")
 
 
 def tree(

@@ -1,4 +1,4 @@
-"""The commands history and `trunkline log …`."""
+"""The commands `trunkline log …`."""
 
 from __future__ import annotations
 
@@ -29,7 +29,7 @@ Entry = TypeVar("Entry")
 Key = Annotated[str | None, typer.Option("--key", help="Only about the object with this name.")]
 
 MAX_CHANGES = 3
-"""The most changes that are printed for one write. `history KIND KEY` prints all changes of a document."""
+"""The most changes that are printed for one write. `log history KIND KEY` prints all changes of a document."""
 
 
 def history(
@@ -50,7 +50,7 @@ def history(
 ) -> None:
     """Show who changed what, when and why, newest first.
 
-    For example: trunkline history pool Mobile --since 2h --by alice
+    For example: trunkline log history pool Mobile --since 2h --by alice
     """
     filters = {**read_period(since, until), "by": by}
     if kind is not None and kind != "token":
@@ -71,7 +71,7 @@ def key_in_history(client: Client, kind: str, key: str) -> str:
     for candidate in keys:
         if client.history(kind, candidate, limit=1, changes=1):
             return candidate
-    raise NotFound(Reason("never_existed", kind=kind.replace("_", " "), name=output.display_key(key)))
+    raise NotFound(Reason("never_existed", kind=output.kind_title(kind), name=output.display_key(key)))
 
 
 def _render_writes(writes: Iterable[HistoryEntry], *, with_values: bool) -> output.Output:
@@ -214,6 +214,7 @@ def _tables(entries: Iterable[LoggedTable]) -> output.Output:
 _LOGS: Mapping[str, Command] = {
     "events": events,
     "incidents": incidents,
+    "history": history,
     "answers": answers,
     "health": log_command("health", LoggedStatus, "Show changes of the health of addresses and pools", _health),
     "alerts": log_command("alerts", LoggedAlert, "Show alerts, and their contact groups", _alerts),

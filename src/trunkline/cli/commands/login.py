@@ -27,6 +27,7 @@ def login(session: Session) -> None:
     """Sign in with your company's identity provider: open a link, and type a code into the console.
 
     Later commands with the same URL use this login, unless you give a token. The browser may be on another machine.
+    `trunkline logout` ends the login.
 
     For example: trunkline login --url https://gtm.example.com:8443
     """

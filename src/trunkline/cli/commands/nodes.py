@@ -1,7 +1,8 @@
-"""The commands `trunkline nodes …` and `trunkline promote`, for nodes that share documents."""
+"""The commands `trunkline nodes …`, for nodes that share documents."""
 
 from __future__ import annotations
 
+from collections import Counter
 from collections.abc import Sequence
 from typing import Annotated
 
@@ -9,7 +10,9 @@ import typer
 from rich.text import Text
 
 from trunkline.cli.change_output import reasons_of
+from trunkline.cli.commands.operations import authority
 from trunkline.cli.errors import print_error
+from trunkline.cli.hints import with_hints
 from trunkline.cli.output import Output, count, table, time_cell, time_column
 from trunkline.cli.session import Session, create_group
 from trunkline.results.nodes import Member, Promoted, RolloutState
@@ -19,7 +22,7 @@ NAMES = ("node", "nodes")
 
 SECRETS_REMAIN = (
     "Its disk still has the secrets of the store, among them the key of the authority. If you cannot erase that disk, "
-    "run `trunkline authority replace`: see docs/tls.md."
+    "run `trunkline nodes authority replace`: see docs/tls.md."
 )
 
 
@@ -43,7 +46,7 @@ def remove_node(session: Session, name: Annotated[str, typer.Argument(help="Name
         result = session.client.remove_node(name)
     session.print(result, [Text(f"node {result.name} is removed")])
     if not session.as_json:
-        print_error(SECRETS_REMAIN)
+        print_error(with_hints(SECRETS_REMAIN))
 
 
 def promote(
@@ -58,7 +61,7 @@ def promote(
     If the primary is gone, run the command on the replica itself: it first copies the writes that other nodes have. A
     primary restored from an old backup takes their newer configuration; with --force, it keeps its own.
 
-    For example: trunkline promote ns2
+    For example: trunkline nodes promote ns2
     """
     promoted = session.client.promote_node(name, force=force)
     session.print(promoted, _render_promoted(promoted))
@@ -80,15 +83,26 @@ def _render(nodes: Sequence[Member]) -> Output:
     rows = table("node", "role", "state", "revision", "answers", "version", time_column("last contact"))
     newest_revision = max(node.published for node in nodes)
     reachable = [node for node in nodes if node.reachable]  # the others' digests are out of date
-    digests = {node.digest for node in reachable if node.published == newest_revision and node.digest}
+    comparable = [node for node in reachable if node.published == newest_revision and node.digest]
+    digests = {node.digest for node in comparable}
     for node in nodes:
         last_contact = time_cell(node.heard) if node.heard else ""
         state = _state(node, newest_revision, same_answers=len(digests) < 2)
-        rows.add_row(node.name, node.role, state, str(node.published), node.digest, node.version, last_contact)
+        answers = _answers(node, comparable)
+        rows.add_row(node.name, node.role, state, str(node.published), answers, node.version, last_contact)
     yield rows
     yield from map(Text, reasons_of(nodes))
     if any(node.own_problems for node in nodes):
-        yield Text("`trunkline status` shows the problems", "dim")
+        yield Text(with_hints("`trunkline status` shows the problems"), "dim")
+
+
+def _answers(node: Member, comparable: Sequence[Member]) -> str:
+    """Whether a node gives the same answers as most of the comparable nodes. In a tie, the primary's are the usual."""
+    if node not in comparable:
+        return ""
+    primary_first = sorted(comparable, key=lambda other: other.role != "primary")
+    [(usual_digest, _)] = Counter(other.digest for other in primary_first).most_common(1)
+    return "same" if node.digest == usual_digest else "different"
 
 
 def _state(node: Member, newest_revision: int, *, same_answers: bool) -> Text:
@@ -111,5 +125,6 @@ def _state(node: Member, newest_revision: int, *, same_answers: bool) -> Text:
 
 
 commands = create_group(
-    "Show and remove nodes that share the configuration.", {"list": show_nodes, "remove": remove_node}
+    "Show and manage the nodes that share the configuration. To add one: `trunkline invite`.",
+    {"list": show_nodes, "remove": remove_node, "promote": promote, "authority": authority},
 )

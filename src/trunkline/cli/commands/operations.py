@@ -8,6 +8,7 @@ import typer
 from rich.text import Text
 
 from trunkline.cli.errors import TEST_FAILED, print_error
+from trunkline.cli.hints import hint, with_hints
 from trunkline.cli.kinds import names_of
 from trunkline.cli.options import Reason
 from trunkline.cli.output import Output, format_seconds, format_time, grid, table
@@ -47,7 +48,7 @@ def _render_brake(status: BrakeStatus) -> Output:
         ("holds", Text(status.because, "yellow")),
         ("since", format_time(status.since)),
         ("addresses", ", ".join(status.addresses)),
-        ("to release", "trunkline brake release --reason …"),
+        ("to release", hint("trunkline brake release --reason …")),
     ]
     yield grid(rows)
 
@@ -88,13 +89,14 @@ def authority(
 ) -> None:
     """Print the certificate of the authority with which the nodes sign their own, or replace the authority.
 
-    For example: trunkline authority replace --reason 'ns2 was removed'
+    For example: trunkline nodes authority replace --reason 'ns2 was removed'
     """
-    if is_requested("authority", ("replace",), action, reason):
+    if is_requested("nodes authority", ("replace",), action, reason):
         result = session.client.replace_authority(why=reason)
-        lines = [
+        save_command = hint("trunkline nodes authority > authority.pem")
+        lines: list[Text | str] = [
             Text(f"replaced; revision {result.revision}: nodes and agents change to the new authority by themselves"),
-            Text("renew open invitations, and your copies of the certificate: trunkline authority > authority.pem"),
+            f"renew open invitations, and your copies of the certificate: {save_command}",
         ]
         for node in session.client.nodes():
             if not node.reachable:
@@ -129,7 +131,7 @@ def send_test(
     rows = ((result.channel, sent_text(result.ok), result.detail) for result in results)
     session.print(results, [table("channel", "sent", "detail", rows=rows)])
     if no_alerts := results[0].no_alerts:
-        print_error(f"warning: {no_alerts}")
+        print_error(with_hints(f"warning: {no_alerts}"))
     if not all(result.ok for result in results):
         raise typer.Exit(TEST_FAILED)
 

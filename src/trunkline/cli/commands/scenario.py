@@ -13,6 +13,7 @@ from rich.text import Text
 from trunkline.cli.change_output import render_applied
 from trunkline.cli.commands.export import sections_to_yaml
 from trunkline.cli.harm import print_harm, print_undo
+from trunkline.cli.hints import with_hints
 from trunkline.cli.options import Reason
 from trunkline.cli.output import Output
 from trunkline.cli.session import Command, Session, create_group
@@ -147,7 +148,7 @@ def _render(result: ScenarioSetUp) -> Output:
     for note in result.notes:
         yield Text.assemble(("note: ", "dim"), note)
     for step in result.next_steps:
-        yield Text.assemble(("next: ", "dim"), step)
+        yield Text.assemble(("next: ", "dim"), with_hints(step))
     yield from map(Text, _record_lines(result))
 
 

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
+from functools import partial
 from itertools import chain
 from typing import Annotated
 
@@ -12,7 +13,9 @@ from rich.text import Text
 from trunkline.cli import kinds
 from trunkline.cli.commands.nodes import NAMES as NODES
 from trunkline.cli.commands.nodes import show_nodes
-from trunkline.cli.commands.status import document_counts, readiness
+from trunkline.cli.commands.references import references
+from trunkline.cli.commands.status import document_counts, readiness, summary
+from trunkline.cli.hints import hint
 from trunkline.cli.output import MAX_ROWS, Output, format_time, grid, state_text
 from trunkline.cli.session import Session
 from trunkline.cli.tables import TABLES, health_filter, resolved_hosts, results_by_location
@@ -76,6 +79,12 @@ def show(
     address: Annotated[str | None, typer.Option(help="Only pools that contain this address.")] = None,
     monitor: Annotated[str | None, typer.Option(help="Only addresses that this monitor checks.")] = None,
     team: Annotated[str | None, typer.Option(help="Only those of this team.")] = None,
+    with_references: Annotated[
+        bool, typer.Option("--references", help="Show which objects depend on the named one, instead of that object.")
+    ] = False,
+    as_summary: Annotated[
+        bool, typer.Option("--summary", help="Show only the numbers of objects and health checks.")
+    ] = False,
     watched: Watch = False,
 ) -> None:
     """Show the node, all objects of a kind, or one object with its status.
@@ -97,7 +106,24 @@ def show(
     filters = {name: value for name, value in options.items() if value is not None}
     if filters and (kind is None or key is not None):
         raise typer.BadParameter(f"{', '.join(filters)} can only filter a list: trunkline show KIND")
-    watch(session, lambda: _show(session, kind, key, filters), is_repeated=watched)
+    if as_summary and (kind is not None or with_references):
+        raise typer.BadParameter("--summary is about all objects: write only trunkline show --summary")
+    if as_summary:
+        print_output = partial(summary, session)
+    elif with_references:
+        print_output = partial(references, session, *_named_object(session.client, kind, key, filters))
+    else:
+        print_output = partial(_show, session, kind, key, filters)
+    watch(session, print_output, is_repeated=watched)
+
+
+def _named_object(client: Client, kind: str | None, key: str | None, filters: Filters) -> tuple[str, str]:
+    """Kind and key for the arguments `[KIND] NAME` of --references."""
+    if kind is not None and key is not None:
+        return kind, key
+    if kind is None or filters or kinds.is_kind(kind):
+        raise typer.BadParameter("--references needs one object: trunkline show pool NAME --references")
+    return _find(client, name=kind)
 
 
 def _show(session: Session, kind: str | None, key: str | None, filters: Filters) -> None:
@@ -167,10 +193,11 @@ def _render_all(node: NodeStatus, pages: Mapping[str, StatusPage[object]]) -> Ou
         *(("PROXY protocol", f"{address}, from {proxies}") for address in node.dns_proxy),
         *(("AF_XDP", f"{xdp.interface}: {xdp.mode} mode, queues: {xdp.queues}") for xdp in node.dns_xdp),
         ("line table", node.line_table),
-        ("objects", document_counts(node.documents) or "none yet: trunkline apply PATH"),
+        ("objects", document_counts(node.documents) or "none yet: " + hint("trunkline apply PATH")),
     ]
     if node.held:
-        rows.append(("brake", Text(f"holds changes: {node.held}; to release: trunkline brake release", "yellow")))
+        release = hint("trunkline brake release")
+        rows.append(("brake", Text(f"holds changes: {node.held}; to release: {release}", "yellow")))
     yield grid(rows)
     for kind, page in pages.items():
         if page.rows:
@@ -181,10 +208,10 @@ def _render_all(node: NodeStatus, pages: Mapping[str, StatusPage[object]]) -> Ou
 def _render_table(kind: str, page: StatusPage[object], limit: int) -> Output:
     yield TABLES[kind](page.rows[:limit])
     if page.count > limit:
-        command = f"trunkline show {SECTION_OF[kind]}"
+        command = f"trunkline show {'locations' if kind == 'place' else SECTION_OF[kind]}"
         if limit == MAX_TABLE_ROWS:  # the user has typed that command already
             command += " --json"
-        yield Text(f"  … and {page.count - limit:,} more: {command}", "dim")
+        yield Text(f"  … and {page.count - limit:,} more: {hint(command)}", "dim", no_wrap=True)
 
 
 def _show_one(session: Session, kind: str, key: str) -> None:

@@ -17,6 +17,7 @@ from trunkline.cli.addresses import (
     title_of,
 )
 from trunkline.cli.change_output import print_change, print_warnings
+from trunkline.cli.hints import hint
 from trunkline.cli.options import DURATION_EXAMPLES, Reason, read_duration
 from trunkline.cli.output import format_time
 from trunkline.cli.session import Session
@@ -34,7 +35,7 @@ def silence(
     """Stop the alerts about a known failure of addresses for a time. Answers do not change.
 
     An outage, or a failing server that is in answers, still causes an alert. So does a failure that outlasts the
-    silence.
+    silence. `trunkline unsilence` ends it early.
 
     For example: trunkline silence server-mobile --reason 'the carrier is on it' --for 4h
     """
@@ -55,7 +56,7 @@ def silence(
     lines = [
         f"no alerts about {title_of(names)} until {format_time(expires)}, except critical ones",
         *(f"this replaces the earlier silence of {name}" for name in replaced),
-        f"to end the silence: trunkline unsilence {shell_arguments(*names)}",
+        "to end the silence: " + hint(f"trunkline unsilence {shell_arguments(*names)}"),
     ]
     session.print(result, lines)
 

@@ -11,6 +11,7 @@ from rich.console import Console
 from rich.text import Text
 
 from trunkline.cli.errors import TEST_FAILED
+from trunkline.cli.hints import hint, with_hints
 from trunkline.cli.output import count, grid, singular, state_text
 from trunkline.cli.session import Session
 from trunkline.cli.watch import Watch, watch
@@ -94,8 +95,8 @@ def render(node: NodeStatus, listed: ProblemList, terminal: Console, now: float,
     yield from headline
     yield from texts
     if left_out := listed.count - len(texts):
-        hint = "" if show_all else ": trunkline status --all"
-        yield Text(f"… and {count(left_out, 'more problem')}{hint}", "dim")
+        way_to_all = "" if show_all else ": " + hint("trunkline status --all")
+        yield Text(f"… and {count(left_out, 'more problem')}{way_to_all}", "dim")
     if not listed.count:
         yield Text("no problems known" if unknown else "no problems", "green")
     yield from unknown
@@ -110,7 +111,7 @@ def _problem_text(problem: ListedProblem, now: float, *, with_details: bool) -> 
         text.append(f", for {duration(now - problem.since)}", "dim")
     if with_details:
         for sentence in problem.because.splitlines():
-            text.append(f"\n          {sentence}", "dim")
+            text.append(f"\n          {with_hints(sentence)}", "dim")
     return text
 
 
@@ -151,7 +152,7 @@ def _line_count(texts: Sequence[Text], terminal: Console) -> int:
 def summary(session: Session) -> None:
     """Show the numbers of objects and health checks.
 
-    For example: trunkline summary --json
+    For example: trunkline show --summary --json
     """
     result = session.client.summary()
     rows = [

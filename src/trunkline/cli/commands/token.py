@@ -32,7 +32,8 @@ def create(
     expires: Annotated[str | None, typer.Option("--expires", help="Lifetime: 90d, 12h …; default: unlimited.")] = None,
     role: Annotated[Role | None, typer.Option("--role", help=f"{ROLES} Default: admin.")] = None,
     location: Annotated[
-        str | None, typer.Option("--place", help="The only location for which an agent can use it; default: all.")
+        str | None,
+        typer.Option("--location", "--place", help="The only location for which an agent can use it; default: all."),
     ] = None,
     teams: Annotated[
         list[str] | None,

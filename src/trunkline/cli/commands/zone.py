@@ -1,4 +1,4 @@
-"""The command dnssec, and `trunkline zone …`."""
+"""The commands `trunkline zone …`."""
 
 from __future__ import annotations
 
@@ -12,6 +12,7 @@ from rich.text import Text
 from trunkline.cli.change_output import print_change
 from trunkline.cli.errors import TEST_FAILED
 from trunkline.cli.harm import RefuseHarm, Yes, confirm_harm
+from trunkline.cli.hints import with_hints
 from trunkline.cli.kinds import names_of
 from trunkline.cli.options import Reason
 from trunkline.cli.output import Output, format_time, grid, table
@@ -54,7 +55,7 @@ def dnssec(
     reject the zone's answers. For a zone that moves from or to another provider, also check that provider's keys, and
     keep track of the waits.
 
-    For example: trunkline dnssec example.com
+    For example: trunkline zone dnssec example.com
     """
     action, zone = _read_action_and_zone(words)
     servers = {"resolver": resolver, "parent": parent, "port": port}
@@ -67,7 +68,9 @@ def dnssec(
         deletion_notice = f"the old key is deleted at {format_time(retired.ends)}, when no cache needs it any more"
         session.print(retired, [deletion_notice, "next: nothing, the node deletes it by itself"])
     elif reason:
-        raise typer.BadParameter(f"--reason needs an action: trunkline dnssec roll {shell_word(zone)} --reason '…'")
+        raise typer.BadParameter(
+            f"--reason needs an action: trunkline zone dnssec roll {shell_word(zone)} --reason '…'"
+        )
     else:
         signing = session.client.dnssec(zone)
         at_parent = _check_parent(session, signing, servers)
@@ -96,7 +99,7 @@ def _read_action_and_zone(words: list[str]) -> tuple[str, str]:
         case [action, zone] if action in ACTIONS:
             return action, zone
         case [action] | [action, _] if action in ACTIONS:
-            raise typer.BadParameter(f"name the zone: trunkline dnssec {action} example.com")
+            raise typer.BadParameter(f"name the zone: trunkline zone dnssec {action} example.com")
     raise typer.BadParameter("write the name of one zone, and before it roll, retire or nothing")
 
 
@@ -117,7 +120,7 @@ def _render_signing(signing: ZoneSigningStatus, at_parent: ParentDs | None = Non
         yield from _render_move(signing.move, at_parent.move if at_parent else None)
     yield ""
     next_step = at_parent.next if at_parent and at_parent.next else signing.because
-    yield f"next: {next_step}"
+    yield f"next: {with_hints(next_step)}"
     if at_parent and at_parent.move:
         yield from (f"  {record}" for record in at_parent.move.records)
     if at_parent:
@@ -213,6 +216,6 @@ def delete_dynamic(
 
 
 commands = create_group(
-    "Check zones from outside; transfer secondary zones again; delete records from dynamic updates.",
-    {"check": check_zone, "retransfer": retransfer, "delete-dynamic": delete_dynamic},
+    "Check zones from outside; manage DNSSEC keys; transfer secondary zones again; delete dynamic records.",
+    {"check": check_zone, "dnssec": dnssec, "retransfer": retransfer, "delete-dynamic": delete_dynamic},
 )

@@ -6,7 +6,7 @@ import time
 from collections.abc import Iterable, Sequence
 from dataclasses import dataclass, replace
 
-from trunkline.alerts.channels import channel_problems
+from trunkline.alerts.channels import channel_problems, with_apprise_urls
 from trunkline.control.documents.authors import with_author
 from trunkline.control.documents.change import Change, Draft
 from trunkline.control.documents.new_problems import find_new_problems
@@ -52,6 +52,7 @@ def prepare(
     """
     change.expected.require_of_store(present)
     draft = _with_authors(change.derive(present), present, principal)
+    draft = _with_apprise_urls(draft)
     if principal.role is Role.VIEWER:
         draft = _without_guesses(draft, present)
     changed = []
@@ -116,6 +117,11 @@ def _planned_drains(documents: Iterable[Document], present: Config) -> set[Key]:
 def _with_authors(draft: Draft, present: Config, principal: Principal) -> Draft:
     now = time.time()
     return replace(draft, put=[with_author(document, present, by=principal.name, at=now) for document in draft.put])
+
+
+def _with_apprise_urls(draft: Draft) -> Draft:
+    put = [with_apprise_urls(document) if type(document) is ContactGroup else document for document in draft.put]
+    return replace(draft, put=put)
 
 
 def _without_guesses(draft: Draft, present: Config) -> Draft:

@@ -68,10 +68,11 @@ class Zone(Document):
         (), description="record sets; NS records at @ are required. Without this field, a stored zone keeps its own"
     )
     dnssec: bool = Field(
-        False, description="sign the zone; `trunkline dnssec NAME` shows the DS record that its parent needs"
+        False, description="sign the zone; `trunkline zone dnssec NAME` shows the DS record that its parent needs"
     )
     move: Move | None = Field(
-        None, description="the other provider, while a signed zone moves; `trunkline dnssec NAME` shows the next step"
+        None,
+        description="the other provider, while a signed zone moves; `trunkline zone dnssec NAME` shows the next step",
     )
     watch_delegation: bool = Field(
         False, description="repeat `trunkline zone check` every ten minutes, and alert if it keeps finding a fault"

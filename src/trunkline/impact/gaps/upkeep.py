@@ -60,7 +60,7 @@ def token_expires(installation: Installation) -> Findings:
         if token.expires is None or token.user or not _needs_successor(token, token.expires, installation.now):
             continue
         options = ["--role", token.role.value]
-        options += ["--place", token.place] if token.place else []
+        options += ["--location", token.place] if token.place else []
         options += [word for team in token.teams for word in ("--team", team)]
         if token.role not in (Role.AGENT, Role.REPLICA):
             options += ["--expires", f"{max(1, round((token.expires - token.created) / DAY))}d"]

@@ -136,8 +136,8 @@ TEXTS = {
         "稍后开始的维护需要结束时间 | 请选择持续时间",
     ),
     "not_in_history": Text(
-        "the history has no revision {revision} | `trunkline history` lists the revisions",
-        "变更历史中没有配置版本 {revision} | 可用 `trunkline history` 查看现有的配置版本",
+        "the history has no revision {revision} | `trunkline log history` lists the revisions",
+        "变更历史中没有配置版本 {revision} | 可用 `trunkline log history` 查看现有的配置版本",
     ),
     "nothing_to_undo": Text(
         "revision {revision} is already undone, or changed only what cannot be undone, such as tokens",

@@ -43,9 +43,9 @@ TEXTS = {
     ),
     "write_too_slow": Text(
         "{url} accepted the connection, but did not respond within {seconds} s: the node is busy or hangs. The change "
-        "may still be applied: see `trunkline history` before you repeat it",
+        "may still be applied: see `trunkline log history` before you repeat it",
         "{url} 已接受连接，但未在 {seconds} 秒内响应：节点繁忙或已卡死。变更仍有可能生效："
-        "重试之前请先查看 `trunkline history`",
+        "重试之前请先查看 `trunkline log history`",
     ),
     "with_origin_of_url": Text("{cause}; {origin}", "{cause}；{origin}"),
     "drill_leaves_none": Text(
@@ -89,8 +89,8 @@ TEXTS = {
     ),
     "history_without_changes": Text("the history has no change that can be undone", "变更历史中没有可撤销的变更"),
     "no_recent_change_by_user": Text(
-        "none of the last {count:,} writes is a change by a user: see `trunkline history`",
-        "最近 {count:,} 次写入都不是用户的变更：请查看 `trunkline history`",
+        "none of the last {count:,} writes is a change by a user: see `trunkline log history`",
+        "最近 {count:,} 次写入都不是用户的变更：请查看 `trunkline log history`",
     ),
     "download_failed": Text(
         "the download failed: {error} | download it elsewhere, and use --from-file",

@@ -6,10 +6,11 @@ TEXTS = {
     # Inviting
     "invitation_needs_https": Text(
         "this node does not listen with HTTPS beyond loopback | run `sudo trunkline listen` on its machine; without a "
-        "service, restart it with --https 0.0.0.0:8443[ --place {name}]"
-        "[, and run `trunkline rename place here {renamed}`]",
+        "service, restart it with --https 0.0.0.0:8443[ --location {name}]"
+        "[, and run `trunkline rename location here {renamed}`]",
         "本节点未在回环地址之外监听 HTTPS | 请在其所在机器上运行 `sudo trunkline listen`；没有服务时，"
-        "请加上 --https 0.0.0.0:8443[ --place {name}] 重启本节点[，并运行 `trunkline rename place here {renamed}`]",
+        "请加上 --https 0.0.0.0:8443[ --location {name}] 重启本节点"
+        "[，并运行 `trunkline rename location here {renamed}`]",
     ),
     "invitation_needs_https_url": Text(
         "other nodes know this node as {url}, to which invited members do not send their tokens | "
@@ -27,18 +28,18 @@ TEXTS = {
     ),
     "invitation_needs_name": Text(
         "this node has no name by which other nodes could call it | run `sudo trunkline listen` on its machine; "
-        "without a service, restart it with --place {name}[, and run `trunkline rename place here {renamed}`]",
+        "without a service, restart it with --location {name}[, and run `trunkline rename location here {renamed}`]",
         "本节点还没有可供其他节点使用的名称 | 请在其所在机器上运行 `sudo trunkline listen`；没有服务时，"
-        "请加上 --place {name} 重启本节点[，并运行 `trunkline rename place here {renamed}`]",
+        "请加上 --location {name} 重启本节点[，并运行 `trunkline rename location here {renamed}`]",
     ),
     "listen_without_service": Text(
         "this machine has no node that runs as trunkline.service | start `trunkline serve` with --https 0.0.0.0:8443 "
-        "and --place NAME instead",
+        "and --location NAME instead",
         "本机没有以 trunkline.service 运行的节点 | "
-        "请改为给 `trunkline serve` 加上 --https 0.0.0.0:8443 和 --place NAME",
+        "请改为给 `trunkline serve` 加上 --https 0.0.0.0:8443 和 --location NAME",
     ),
     "node_has_name": Text(
-        "this node has another name already | leave out --place", "本节点已有其他名称 | 请去掉 --place"
+        "this node has another name already | leave out --location", "本节点已有其他名称 | 请去掉 --location"
     ),
     "service_not_listening": Text(
         "{unit} has not started within {seconds} s, so its options stay as they were | see `journalctl -u {unit}`",

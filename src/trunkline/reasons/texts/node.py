@@ -126,14 +126,14 @@ TEXTS = {
         "检查已延迟一分钟以上：请为节点提供更多 CPU 时间，或调高 --max-checks",
     ),
     "node_name_taken": Text(
-        "another node named {name} runs at {url}: start each node with its own --place",
-        "另一个同名节点 {name} 正在 {url} 运行：请用不同的 --place 启动每个节点",
+        "another node named {name} runs at {url}: start each node with its own --location",
+        "另一个同名节点 {name} 正在 {url} 运行：请用不同的 --location 启动每个节点",
     ),
     "nodes_run_twice": Text(
         "two nodes run with the name {nodes:, }, perhaps a virtual machine and its clone: stop the wrong one, remove "
-        "everything from its state folder, and start it with its own --place",
+        "everything from its state folder, and start it with its own --location",
         "有两个节点同时以 {nodes:、} 为名运行，可能是虚拟机及其克隆：请停止多余的节点，清空其状态目录，"
-        "再用不同的 --place 启动",
+        "再用不同的 --location 启动",
     ),
     "two_primaries": Text(
         "{nodes: and } each accept writes that the other does not receive, perhaps because one is a copy of the "
@@ -148,9 +148,9 @@ TEXTS = {
     ),
     "primary_unreachable": Text(
         "node {nodes:, } cannot be reached; this node answers and fails over without it; writes are refused until the "
-        "primary is back, or until `trunkline promote` makes another node the primary",
+        "primary is back, or until `trunkline nodes promote` makes another node the primary",
         "节点 {nodes:、} 无法访问；本节点继续应答和故障切换；主节点恢复之前，"
-        "或用 `trunkline promote` 提升另一节点之前，写操作会被拒绝",
+        "或用 `trunkline nodes promote` 提升另一节点之前，写操作会被拒绝",
     ),
     "nodes_unreachable": Text(
         "node {nodes:, } cannot be reached; this node answers and fails over without it",

@@ -74,14 +74,14 @@ TEXTS = {
         "{nodes:、} 的问题未知，因为没有收到其状态",
     ),
     "channel_fails": Text(
-        "alerts do not reach [channel {number} of ]the contact {name}: {error}"
+        "alerts do not reach [channel {number} of ]the contact group {name}: {error}"
         "[; {more:more channel fails|more channels fail} too] | "
         "repair it, then run `trunkline alerts test {name}` on the same node",
         "告警无法送达联系人 {name}[ 的第 {number} 个渠道]：{error}[；另有 {more} 个渠道也发送失败] | "
         "修复后，请在同一节点上运行 `trunkline alerts test {name}`",
     ),
     "no_recipient": Text(
-        "alerts have no recipient in the settings, although the contact {name} exists | "
+        "alerts have no recipient in the settings, although the contact group {name} exists | "
         "run `trunkline set settings global {change}`",
         "虽然存在联系人 {name}，但全局设置不向任何人发送告警 | 请运行 `trunkline set settings global {change}`",
     ),

@@ -5,8 +5,8 @@ from trunkline.reasons.texts import Text
 TEXTS = {
     "diff_refused": Text("{cause}: send whole objects", "{cause}：请发送完整的对象"),
     "replica_same_name": Text(
-        "both nodes are named {name}: start the replica with another --place",
-        "两个节点都名为 {name}：请用另一个 --place 启动从节点",
+        "both nodes are named {name}: start the replica with another --location",
+        "两个节点都名为 {name}：请用另一个 --location 启动从节点",
     ),
     "line_table_from_future": Text(
         "the line table was chosen in the future: set the clocks of both nodes",
@@ -59,8 +59,8 @@ TEXTS = {
         "{name} 无法成为主节点：其 trunkline 版本过旧，请先升级",
     ),
     "primary_outdated": Text(
-        "{name} has an older configuration than other nodes: run `trunkline promote` at {name} first",
-        "{name} 的配置比其他节点旧：请先在 {name} 上运行 `trunkline promote`",
+        "{name} has an older configuration than other nodes: run `trunkline nodes promote` at {name} first",
+        "{name} 的配置比其他节点旧：请先在 {name} 上运行 `trunkline nodes promote`",
     ),
     "successor_fails": Text("{name} cannot become the primary: {cause}", "{name} 无法成为主节点：{cause}"),
     "handover_interrupted": Text(
@@ -69,9 +69,10 @@ TEXTS = {
         "与 {name} 的连接在交接期间中断：请重新运行该命令。如果届时无法连接 {name}，本节点将取而代之",
     ),
     "handover_refused": Text(
-        "{name} does not hand over: {cause}. `trunkline promote --force` continues without it, and without the writes "
-        "that only it has",
-        "{name} 未交出主节点角色：{cause}。`trunkline promote --force` 可绕过该节点继续，但会丢失仅存在于该节点的写入",
+        "{name} does not hand over: {cause}. `trunkline nodes promote --force` continues without it, and without the "
+        "writes that only it has",
+        "{name} 未交出主节点角色：{cause}。`trunkline nodes promote --force` 可绕过该节点继续，"
+        "但会丢失仅存在于该节点的写入",
     ),
     "handover_writes_late": Text(
         "{name} has handed over, but its last writes have not reached this node within {seconds} s: this node is the "
@@ -85,9 +86,9 @@ TEXTS = {
     ),
     "successor_without_url": Text(
         "{name} has no URL at which the other nodes could follow it: restart it with --https and --advertise. If "
-        "the primary is broken, you can instead stop the primary, and then run `trunkline promote` on {name}",
+        "the primary is broken, you can instead stop the primary, and then run `trunkline nodes promote` on {name}",
         "{name} 没有可供其他节点跟随的 URL：请加上 --https 和 --advertise 重启该节点。"
-        "如果主节点已损坏，也可以先停止主节点，再在 {name} 上运行 `trunkline promote`",
+        "如果主节点已损坏，也可以先停止主节点，再在 {name} 上运行 `trunkline nodes promote`",
     ),
     "replicas_without_url": Text(
         "{names:, } has no URL, so it may have writes that this node would not get, or become a second primary: "
@@ -120,9 +121,9 @@ TEXTS = {
     ),
     "successor_lost": Text(
         "{name} has got the last write, but cannot be reached any more. It is the primary as soon as it reaches "
-        "{primary}; if it is lost, run `trunkline promote` at another node",
+        "{primary}; if it is lost, run `trunkline nodes promote` at another node",
         "{name} 已收到最后的写入，但现在无法连接。该节点连上 {primary} 后即成为主节点；如果该节点已无法恢复，"
-        "请在另一节点上运行 `trunkline promote`",
+        "请在另一节点上运行 `trunkline nodes promote`",
     ),
     "promotion_unconfirmed": Text(
         "{name} does not know yet that this node is the primary",

@@ -3,10 +3,10 @@
 from trunkline.reasons.texts import Text
 
 _WHICH_DOCUMENTS = Text(
-    "to keep the replica's configuration, make it the primary with `trunkline promote --force`, or restore a "
+    "to keep the replica's configuration, make it the primary with `trunkline nodes promote --force`, or restore a "
     "backup of it at the other node. To take over the other node's configuration, stop the replica, remove "
     "everything in its state folder but `token`, `member.json`, `member-token` and `authority.pem`, and start it again",
-    "若要保留从节点的配置，请用 `trunkline promote --force` 将从节点提升为主节点，或在另一节点恢复从节点的备份；"
+    "若要保留从节点的配置，请用 `trunkline nodes promote --force` 将从节点提升为主节点，或在另一节点恢复从节点的备份；"
     "若要采用另一节点的配置，请停止从节点，"
     "删除其状态目录中除 `token`、`member.json`、`member-token` 和 `authority.pem` 以外的所有内容，再重新启动",
 )
@@ -166,8 +166,8 @@ TEXTS = {
     "store_busy": Text("an earlier change is still being written", "之前的变更仍在写入"),
     "write_timeout": Text(
         "the store has not finished within {seconds} s: {cause} | the change may still be made: look at `trunkline "
-        "history`, or repeat the request with the same Idempotency-Key",
-        "存储未在 {seconds} 秒内完成：{cause} | 该变更仍可能生效：请查看 `trunkline history`，"
+        "log history`, or repeat the request with the same Idempotency-Key",
+        "存储未在 {seconds} 秒内完成：{cause} | 该变更仍可能生效：请查看 `trunkline log history`，"
         "或用相同的 Idempotency-Key 重发请求",
     ),
     "writes_blocked": Text(
@@ -182,8 +182,8 @@ TEXTS = {
         "这是本节点自己的 URL | 若要作为主节点运行，请去掉 --follow；否则请填写另一节点的 URL",
     ),
     "start_or_promote": Text(
-        "start it again, or make this node the primary with `trunkline promote`",
-        "请重新启动主节点，或用 `trunkline promote` 将本节点提升为主节点",
+        "start it again, or make this node the primary with `trunkline nodes promote`",
+        "请重新启动主节点，或用 `trunkline nodes promote` 将本节点提升为主节点",
     ),
     "source_not_copied": Text("{name} cannot be copied: {error}", "无法复制 {name}：{error}"),
     "source_not_followed": Text("{name} cannot be followed: {error}", "无法跟随 {name}：{error}"),
@@ -203,11 +203,11 @@ TEXTS = {
     ),
     "primary_is_older": Text(
         "{nodes: and } has revision {newest}, this primary only {revision}, perhaps because an old backup was "
-        "restored on it | to take over the newer configuration, run `trunkline promote` at this node. To keep this "
-        "node's configuration on all nodes, run `trunkline promote --force` instead",
+        "restored on it | to take over the newer configuration, run `trunkline nodes promote` at this node. To keep "
+        "this node's configuration on all nodes, run `trunkline nodes promote --force` instead",
         "{nodes:、} 处于配置版本 {newest}，而本主节点只有配置版本 {revision}，可能是因为在本节点恢复了旧的备份 | "
-        "若要采用较新的配置，请在本节点执行 `trunkline promote`；若要让所有节点都使用本节点的配置，"
-        "请在本节点执行 `trunkline promote --force`",
+        "若要采用较新的配置，请在本节点执行 `trunkline nodes promote`；若要让所有节点都使用本节点的配置，"
+        "请在本节点执行 `trunkline nodes promote --force`",
     ),
     "source_has_others": Text(
         f"its revision {{revision}} differs from the replica's: the two have different configurations | "
@@ -217,9 +217,9 @@ TEXTS = {
     "etcd_is_older": Text(
         "etcd is at revision {found}, this node at {revision}: etcd was recreated, or restored from a backup | to "
         "lose no write, move the configuration of the node with the highest revision to another prefix with "
-        "`trunkline move-store`: see docs/several-nodes.md",
+        "`trunkline nodes move-store`: see docs/several-nodes.md",
         "etcd 处于配置版本 {found}，而本节点处于配置版本 {revision}：etcd 是新建的，或从备份恢复 | 为避免丢失写入，"
-        "请用 `trunkline move-store` 把配置版本最高的节点的配置迁移到另一前缀：参见 docs/zh-CN/several-nodes.md",
+        "请用 `trunkline nodes move-store` 把配置版本最高的节点的配置迁移到另一前缀：参见 docs/zh-CN/several-nodes.md",
     ),
     "etcd_full": Text(
         "etcd has no space: {alarms: and } | compact its history, defragment each member and disarm the alarm: "
@@ -303,9 +303,9 @@ TEXTS = {
     ),
     "authority_unknown": Text(
         "the certificate of {url} is from an unknown authority | set {variable} to a file with that authority's "
-        "certificate; for a node without --tls-cert, `trunkline authority` on its machine prints it",
+        "certificate; for a node without --tls-cert, `trunkline nodes authority` on its machine prints it",
         "{url} 的证书来自未知的颁发机构 | 请将 {variable} 设为该机构的证书文件；"
-        "如果节点未使用 --tls-cert，可在其机器上运行 `trunkline authority` 输出该证书",
+        "如果节点未使用 --tls-cert，可在其机器上运行 `trunkline nodes authority` 输出该证书",
     ),
     "authority_of_others": Text(
         "the certificate of {url} is not from this installation's authority, nor from another trusted one | if that "
@@ -319,8 +319,8 @@ TEXTS = {
         "{url} 的节点还没有本部署的颁发机构签发的证书 | 如果该节点并非正在启动，请查看其日志",
     ),
     "authority_damaged": Text(
-        "{path} contains no certificate | replace it with the output of `trunkline authority` on a node",
-        "{path} 中没有证书 | 请用节点上 `trunkline authority` 的输出替换该文件",
+        "{path} contains no certificate | replace it with the output of `trunkline nodes authority` on a node",
+        "{path} 中没有证书 | 请用节点上 `trunkline nodes authority` 的输出替换该文件",
     ),
     "authority_not_saved": Text(
         "the authority's certificate cannot be saved in {path}: {error}",

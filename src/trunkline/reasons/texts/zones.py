@@ -20,9 +20,9 @@ TEXTS = {
     ),
     "signing_ended": Text(
         "the zone is no longer signed: as long as its parent has a DS record, validating resolvers answer SERVFAIL | "
-        "keep it signed until that record is deleted and its TTL has expired: `trunkline dnssec {name}` shows it",
+        "keep it signed until that record is deleted and its TTL has expired: `trunkline zone dnssec {name}` shows it",
         "区域不再签名：只要父域仍有 DS 记录，校验 DNSSEC 的递归解析器就返回 SERVFAIL | 请继续签名，"
-        "直到该记录已删除且其 TTL 已过期，`trunkline dnssec {name}` 可查看",
+        "直到该记录已删除且其 TTL 已过期，`trunkline zone dnssec {name}` 可查看",
     ),
     "ds_without_ns": Text(
         "{name} has a DS record but no NS records, so it is not delegated | add NS records, or delete the DS record",
@@ -52,8 +52,8 @@ TEXTS = {
     ),
     # The next step
     "zone_signed": Text(
-        "signed from now on: `trunkline dnssec {name}` shows the DS record that its parent needs",
-        "从现在起签名：`trunkline dnssec {name}` 可查看父域需要的 DS 记录",
+        "signed from now on: `trunkline zone dnssec {name}` shows the DS record that its parent needs",
+        "从现在起签名：`trunkline zone dnssec {name}` 可查看父域需要的 DS 记录",
     ),
     "not_signed": Text(
         "the zone is not signed | "
@@ -77,15 +77,15 @@ TEXTS = {
         "现在可以请域名注册商在父域添加密钥 {tag} 的 DS 记录",
     ),
     "replace_ds": Text(
-        "have the registrar replace the DS record of key {old} with that of key {new}, then run `trunkline dnssec "
+        "have the registrar replace the DS record of key {old} with that of key {new}, then run `trunkline zone dnssec "
         "retire {name}`",
-        "请域名注册商将密钥 {old} 的 DS 记录替换为密钥 {new} 的，然后运行 `trunkline dnssec retire {name}`",
+        "请域名注册商将密钥 {old} 的 DS 记录替换为密钥 {new} 的，然后运行 `trunkline zone dnssec retire {name}`",
     ),
     "delete_old_ds": Text(
-        "have the registrar delete the DS record of key {tag}, then run `trunkline dnssec retire {name}`",
-        "请域名注册商删除密钥 {tag} 的 DS 记录，然后运行 `trunkline dnssec retire {name}`",
+        "have the registrar delete the DS record of key {tag}, then run `trunkline zone dnssec retire {name}`",
+        "请域名注册商删除密钥 {tag} 的 DS 记录，然后运行 `trunkline zone dnssec retire {name}`",
     ),
-    "retire_key": Text("run `trunkline dnssec retire {name}`", "请运行 `trunkline dnssec retire {name}`"),
+    "retire_key": Text("run `trunkline zone dnssec retire {name}`", "请运行 `trunkline zone dnssec retire {name}`"),
     "nothing_to_do": Text("nothing", "无需操作"),
     "key_ends": Text(
         "key {tag} is deleted at {at}, when no cache needs it any more; there is nothing to do until then",
@@ -93,13 +93,13 @@ TEXTS = {
     ),
     # Why keys cannot be changed now
     "one_key": Text(
-        "the zone has only one key | `trunkline dnssec roll {name}` adds a new one",
-        "区域只有一个密钥 | `trunkline dnssec roll {name}` 可添加新密钥",
+        "the zone has only one key | `trunkline zone dnssec roll {name}` adds a new one",
+        "区域只有一个密钥 | `trunkline zone dnssec roll {name}` 可添加新密钥",
     ),
     "two_keys": Text(
         "the zone already has an old and a new key | "
-        "have the DS record replaced, then run `trunkline dnssec retire {name}`",
-        "区域已有新旧两个密钥 | 请先替换 DS 记录，然后运行 `trunkline dnssec retire {name}`",
+        "have the DS record replaced, then run `trunkline zone dnssec retire {name}`",
+        "区域已有新旧两个密钥 | 请先替换 DS 记录，然后运行 `trunkline zone dnssec retire {name}`",
     ),
     "old_ds_needed": Text(
         "the parent still has the DS record of key {old} | "
@@ -110,10 +110,10 @@ TEXTS = {
     # The DS records at the parent
     "parent_with_other_ds": Text(
         "no DS record at the parent matches a key of the zone, so validating resolvers answer SERVFAIL | have the "
-        "registrar replace them: `trunkline dnssec {name}` shows the right one; but if another provider still serves "
-        "the zone, keep them, and set move in its configuration",
+        "registrar replace them: `trunkline zone dnssec {name}` shows the right one; but if another provider still "
+        "serves the zone, keep them, and set move in its configuration",
         "父域的 DS 记录与区域的密钥都不符，因此校验 DNSSEC 的递归解析器返回 SERVFAIL | 请域名注册商替换，"
-        "`trunkline dnssec {name}` 会给出正确的记录；但如果区域仍由其他服务商解析，请保留这些记录，"
+        "`trunkline zone dnssec {name}` 会给出正确的记录；但如果区域仍由其他服务商解析，请保留这些记录，"
         "并在区域的配置中设置 move",
     ),
     "parent_has_ds": Text("the parent has the DS record of key {tags:, }", "父域有密钥 {tags:、} 的 DS 记录"),

@@ -1,0 +1,37 @@
+"""What `trunkline show --references` prints: the objects that depend on one."""
+
+from __future__ import annotations
+
+from typing import Annotated
+
+import typer
+from rich.text import Text
+
+from trunkline.cli.kinds import full_key, kinds_only, name_after_kind, read_kind
+from trunkline.cli.output import document_title, kind_title, table
+from trunkline.cli.session import Session
+
+
+def references(
+    session: Session,
+    kind: Annotated[
+        str,
+        typer.Argument(
+            help="zone, monitor, address, pool, line, location or contact_group.", autocompletion=kinds_only
+        ),
+    ],
+    key: Annotated[str, typer.Argument(help="Its name.", autocompletion=name_after_kind)],
+) -> None:
+    """Show which objects refer to this one, directly or through others, and so depend on it.
+
+    For example: trunkline show address server-mobile --references
+    """
+    kind = read_kind(kind)
+    result = session.client.references(kind, full_key(session.client, kind, key))
+    if not result.referrers:
+        session.print(result, [Text(f"nothing refers to {document_title(result.kind, result.key)}")])
+        return
+    rows = table("kind", "name", "through")
+    for referrer in result.referrers:
+        rows.add_row(kind_title(referrer.kind), referrer.key, referrer.through or Text("directly", "dim"))
+    session.print(result, [rows])
