@@ -51,6 +51,10 @@ async def test_a_mail_contains_the_alert() -> None:
     assert "03:04:08 UTC" in mail.as_string()
 
 
+async def no_pause(seconds):
+    pass
+
+
 async def test_a_refused_recipient_does_not_repeat_the_mail_to_the_others() -> None:
     results = Results()
     delivery = Delivery(results)
@@ -59,6 +63,15 @@ async def test_a_refused_recipient_does_not_repeat_the_mail_to_the_others() -> N
         (result,) = await results.next()
     assert (result.ok, result.tries, server.got.qsize()) == (False, 1, 2)
     assert result.detail == "the mail server refused 1 of 3 recipients; the others got the message"
+
+
+async def test_a_full_mailbox_does_not_repeat_a_critical_mail_to_the_others_for_a_day() -> None:
+    results = Results()
+    delivery = Delivery(results, sleep=no_pause, monotonic=partial(next, itertools.count(step=60)))
+    async with MailServer().serving() as server, running(delivery):
+        delivery.take(replace(alert(3), severity=Severity.CRITICAL), [group(f"{server.url},full%40example.com")])
+        (result,) = await results.next()
+    assert (result.ok, result.tries, server.got.qsize()) == (False, 5, 5)
 
 
 async def test_a_webhook_can_pair_a_failure_with_its_end() -> None:
@@ -77,10 +90,6 @@ async def test_a_webhook_can_pair_a_failure_with_its_end() -> None:
 
 async def test_a_critical_alert_is_repeated_for_longer_than_a_warning() -> None:
     errors = ["refused"] * 20
-
-    async def no_pause(seconds):
-        pass
-
     results = Results()
     minutes = partial(next, itertools.count(step=60))
     delivery = Delivery(

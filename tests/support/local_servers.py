@@ -73,6 +73,8 @@ class MailServer:
     async def handle_RCPT(self, server, session, envelope, address, options):  # noqa: N802
         if address.startswith("unknown@"):
             return "550 no such user"
+        if address.startswith("full@"):
+            return "452 mailbox full"
         envelope.rcpt_tos.append(address)
         return "250 OK"
 

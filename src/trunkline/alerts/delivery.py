@@ -17,7 +17,7 @@ from typing import NamedTuple
 from trunkline.alerts.attempt import TIMEOUT, MessageType, Send, begin, error_within, send
 from trunkline.alerts.channels import destination_of, missing_url, title_of, url_of
 from trunkline.alerts.pace import Pace
-from trunkline.alerts.text import Alert, FinalError, message_of_all
+from trunkline.alerts.text import Alert, FinalError, PartialError, message_of_all
 from trunkline.documents.contact_group import BAD, Channel, ContactGroup, LanguageCode, Severity
 from trunkline.results.logs import DeliveryResult
 from trunkline.runtime.logs import log
@@ -151,8 +151,8 @@ class Delivery:
         return error, finished_alerts
 
     def _gives_up(self, pending: PendingAlert, error: str) -> bool:
-        is_critical = pending.alert.severity is Severity.CRITICAL
-        max_tries = MAX_CRITICAL_TRIES if is_critical else len(self._retry_delays) + 1
+        must_arrive = pending.alert.severity is Severity.CRITICAL and not isinstance(error, PartialError)
+        max_tries = MAX_CRITICAL_TRIES if must_arrive else len(self._retry_delays) + 1
         return isinstance(error, FinalError) or pending.tries >= max_tries
 
     def _begin(self, url: str, batch: list[PendingAlert]) -> Attempt:

@@ -33,7 +33,7 @@ from trunkline.alerts.credentials import misread_credentials
 from trunkline.alerts.limits import TextLimit, limit_of
 from trunkline.alerts.markup import as_plain_text
 from trunkline.alerts.refusals import reason_of, refusal_of
-from trunkline.alerts.text import ComposeMessage, FinalError
+from trunkline.alerts.text import ComposeMessage, FinalError, PartialError
 from trunkline.health.events import Message
 from trunkline.runtime.destinations import Destinations
 
@@ -102,14 +102,15 @@ def _extra_fields(service: str, plugin: NotifyBase, message: Message) -> Mapping
     return {}
 
 
-def _refused_recipients(plugin: NotifyBase, captured: list[Any]) -> FinalError | None:
-    """The error if a mail server has refused some recipients for good, and has taken the mail for all others."""
+def _refused_recipients(plugin: NotifyBase, captured: list[Any]) -> PartialError | None:
+    """The error if a mail server has refused some recipients, and has taken the mail for all others."""
     errors = {item for item in captured if isinstance(item, BaseException)}
     refusals = [error for error in errors if isinstance(error, smtplib.SMTPRecipientsRefused)]
     is_permanent = all(code >= SMTP_PERMANENT for error in refusals for code, _ in error.recipients.values())
     total = len(getattr(plugin, "targets", ()))
-    if is_permanent and 0 < len(refusals) == len(errors) < total:
-        return FinalError(f"the mail server refused {len(refusals)} of {total} recipients; the others got the message")
+    if 0 < len(refusals) == len(errors) < total:
+        error_type = FinalError if is_permanent else PartialError
+        return error_type(f"the mail server refused {len(refusals)} of {total} recipients; the others got the message")
     return None
 
 

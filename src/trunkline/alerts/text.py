@@ -124,8 +124,14 @@ class Alert:
             return self
 
 
-class FinalError(str):
-    """Why a message was not sent to everyone, if another attempt would only repeat it to those who have it."""
+class PartialError(str):
+    """Why a message was not sent to everyone. Another attempt repeats it to those who have it."""
+
+    __slots__ = ()
+
+
+class FinalError(PartialError):
+    """A `PartialError` that another attempt would not cure."""
 
     __slots__ = ()
 
