@@ -22,8 +22,12 @@ def console(shared_console: TutorialConsole) -> TutorialConsole:
     """The console after all three servers were down."""
     tutorial = shared_console.tutorial
     tutorial.restore()
-    for server in tutorial.servers.values():
+    *others, last = tutorial.servers.values()
+    for server in others:
         server.kill()
+    # The servers may continue different incidents of earlier tests. The outage must be in the newest one.
+    eventually(tutorial.node.answers, lambda answers: len(set().union(*answers.values())) == 1)
+    last.kill()
     with tutorial.node.client() as client:
         eventually(
             lambda: [one.summary for one in client.logged_incidents(limit=1)],
