@@ -97,6 +97,13 @@ class SimulatedSite:
     def stop_servers(self, *servers):
         self.broken |= {(server, carrier) for server in servers for carrier in CARRIERS}
 
+    def set_clock_back(self, seconds):
+        self.now -= seconds
+        self._due = [(planned - seconds, *action) for planned, *action in self._due]
+        self._cached = {}
+        self.health = HealthState()
+        self.health.expect(expected_of(self.config, "node"), self.now)
+
     def apply(self, *documents):
         self.config = self.config.changed(documents, (), self.config.revision + 1)
         self.state = advance(self.state, config=self.config, verdicts=self.health.verdicts).state

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Sequence
 
+from trunkline.health.by_line import category_of
 from trunkline.impact.history.failures import Failure, Interruption
 from trunkline.impact.history.summary import seconds_without_service
 from trunkline.impact.incidents import ANY
@@ -30,20 +31,34 @@ def availability_of(
         recent = [period for period in of_name if not period.ended or period.ended.high > since]
         interruptions += recent
         incident_count += bool(recent)
-    named = sorted({*lines, *(period.audience.line for period in interruptions)} - {ANY, DEFAULT})
-    rows = [_of_line(line, interruptions, since, now) for line in (*named, DEFAULT if named else ANY)]
+    configured = frozenset(lines)
+    named = sorted({*configured, *(period.audience.line for period in interruptions)} - {ANY, DEFAULT})
+    rows = [_of_line(line, configured, interruptions, since, now) for line in (*named, DEFAULT if named else ANY)]
     stops = [gap for gap in gaps if not gap.location]
     unknown = sum(max(0.0, (gap.until or now) - max(gap.since, since)) for gap in stops)
     return NameAvailability(name, since, now, unknown, incident_count, tuple(rows))
 
 
-def _of_line(line: str, interruptions: Sequence[Interruption], since: float, now: float) -> LineAvailability:
+def _of_line(
+    line: str, configured: frozenset[str], interruptions: Sequence[Interruption], since: float, now: float
+) -> LineAvailability:
     """What concerned only some users of the line counts towards the upper bound of the seconds, not the lower one."""
     wider_lines = {ANY, line, *(set(ancestors(line)) - {DEFAULT})}
     on_line = [period for period in interruptions if line == ANY or period.audience.line in wider_lines]
-    narrower = [period for period in interruptions if line != DEFAULT and line in ancestors(period.audience.line)]
+    other_lines = {period.audience.line for period in interruptions} - wider_lines
+    overlapping = {other for other in other_lines if _may_share_users(line, other, configured)}
+    of_some = [period for period in interruptions if period.audience.line in overlapping]
     of_all_users = [period for period in on_line if not period.audience.is_partial]
     low = seconds_without_service(of_all_users, since, now, now).low
-    high = seconds_without_service([*on_line, *narrower], since, now, now).high
+    high = seconds_without_service([*on_line, *of_some], since, now, now).high
     window = max(now - since, 1.0)
     return LineAvailability(line, Bounds(low, high), Bounds(100 * (1 - high / window), 100 * (1 - low / window)))
+
+
+def _may_share_users(line: str, other: str, configured: frozenset[str]) -> bool:
+    """Whether users on a line may have been recorded under another one: a part of it, or a region for a carrier."""
+    if line in (ANY, DEFAULT):
+        return False
+    if other == DEFAULT:
+        return (configured - {DEFAULT}).isdisjoint((line, *ancestors(line)))
+    return line in ancestors(other) or category_of(line) is not category_of(other)

@@ -8,12 +8,13 @@ from typing import NamedTuple
 
 from trunkline.documents.access_domain import AccessDomain
 from trunkline.documents.config import Config, Key
+from trunkline.documents.kind_names import ACCESS_DOMAIN_TYPES
 from trunkline.documents.line_names import lines_in
 from trunkline.health.by_line import category_of, main_lines
 from trunkline.health.status import Health, Status
 from trunkline.impact.analyses import outages_of
 from trunkline.impact.incidents import ANY, keys_by_choices, widest_lines
-from trunkline.impact.outages import names_of
+from trunkline.impact.outages import Outage, names_of
 from trunkline.lines.catalogue import DEFAULT, Category, chain
 from trunkline.results.incidents import Level
 from trunkline.snapshot.state import EngineState
@@ -45,6 +46,21 @@ class Exposure(NamedTuple):
     ttl: int
 
 
+class Part(NamedTuple):
+    """An address as the users on a line see it. With an `ip`, only that IP address of a flattened host."""
+
+    line: str
+    ip: str = ""
+
+
+class _Effect(NamedTuple):
+    """Users have no service from the access domains with these keys."""
+
+    audience: Audience
+    keys: Sequence[str]
+    causes: frozenset[Key]
+
+
 def failing_addresses(state: EngineState) -> dict[str, Status]:
     """The addresses in use that the checks find down, at least for one line, record type or IP address."""
     statuses = state.current.addresses.items()
@@ -54,20 +70,28 @@ def failing_addresses(state: EngineState) -> dict[str, Status]:
 
 def is_worse(before: Status | None, now: Status) -> bool:
     """Whether an address that fails now has begun to fail, or fails for further lines or IP addresses."""
-    if before is now:
-        return False
+    return before is not now and (before is None or not _fails(before) or bool(further_parts(before, now)))
+
+
+def further_parts(before: Status | None, now: Status) -> frozenset[Part]:
+    """What has begun to fail of an address that failed in part before. Empty if it did not."""
     if before is None or not _fails(before):
-        return True
-    if dict(now.down_ips).keys() - dict(before.down_ips).keys():
-        return True
-    codes = {DEFAULT, *(code for code, _ in (*before.lines, *now.lines))}
-    clients = [chain(*lines_in(code)) for code in codes]
-    return any(_is_down(now, client) and not _is_down(before, client) for client in clients)
+        return frozenset()
+    statuses = [before, now, *(of_ip for _, of_ip in (*before.down_ips, *now.down_ips))]
+    lines = {DEFAULT, *(code for status in statuses for code, _ in status.lines)}
+    parts = (Part(line, ip) for line in lines for ip in ("", *dict(now.down_ips)))
+    return frozenset(part for part in parts if fails_in(now, part) and not fails_in(before, part))
+
+
+def fails_in(status: Status, part: Part) -> bool:
+    """Whether this part of an address is down."""
+    of_part = dict(status.down_ips).get(part.ip) if part.ip else status
+    return of_part is not None and _is_down(of_part, chain(*lines_in(part.line)))
 
 
 def caught_users(before: EngineState, failed: Statuses) -> list[Exposure]:
     """The users who were given one of these addresses until its failure became known."""
-    return _given_failing(before, "failover", failed, known=before.current.addresses)
+    return _exposures(_given_failing(before, "failover", failed, known=before.current.addresses), before)
 
 
 def unserved_users(state: EngineState, failing: Statuses) -> list[Exposure]:
@@ -77,7 +101,8 @@ def unserved_users(state: EngineState, failing: Statuses) -> list[Exposure]:
     answered = {
         name: status for name, status in failing.items() if name in held or _is_kept_by_operator(used.get(name))
     }
-    return [*_without_server(state), *_given_failing(state, "failing", answered, known={})]
+    without_server = [effect for outage in outages_of(state) for effect in _without_server(outage, state)]
+    return _exposures([*without_server, *_given_failing(state, "failing", answered, known={})], state)
 
 
 def _fails(status: Status) -> bool:
@@ -98,18 +123,32 @@ def _is_kept_by_operator(status: Status | None) -> bool:
     return any(on_line.available and on_line.health is Health.EXCEPTIONAL for on_line in statuses)
 
 
-def _without_server(state: EngineState) -> Iterator[Exposure]:
-    config = state.config
-    for outage in outages_of(state):
-        causes = frozenset(outage.causes)
-        if outage.keys:
-            of_all = _exposure(Audience("down", ANY), outage.keys, causes, config)
-            yield of_all
-            for line in _main_lines_of_name(config.access_domains[outage.keys[0]], config):
-                yield of_all._replace(audience=Audience("down", line))
-        if outage.partial_keys:
-            for line in {*main_lines(sorted(outage.lines)), *(outage.lines & {DEFAULT})}:
-                yield _exposure(Audience("down", line), outage.partial_keys, causes, config)
+def _without_server(outage: Outage, state: EngineState) -> list[_Effect]:
+    """The names of an outage share a cause, but each has its own lines."""
+    keys_by_line: defaultdict[str, list[str]] = defaultdict(list)
+    for keys in _by_choices(outage.keys, state):
+        for line in (ANY, *_main_lines_of_name(state.config.access_domains[keys[0]], state.config)):
+            keys_by_line[line] += keys
+    for keys in _by_choices(outage.partial_keys, state):
+        for line in _lines_without_server(state.config.access_domains[keys[0]], state):
+            keys_by_line[line] += keys
+    causes = frozenset(outage.causes)
+    return [_Effect(Audience("down", line), keys, causes) for line, keys in keys_by_line.items()]
+
+
+def _by_choices(keys: Iterable[str], state: EngineState) -> Iterable[list[str]]:
+    """These access domains, in groups that have the same answers."""
+    groups: defaultdict[int, list[str]] = defaultdict(list)
+    for key in keys:
+        groups[id(state.compiled.choices[key])].append(key)
+    return groups.values()
+
+
+def _lines_without_server(domain: AccessDomain, state: EngineState) -> set[str]:
+    """A region is left out beside a carrier, whose location it repeats, unless the name is steered by it."""
+    choices = state.compiled.choices[domain.key]
+    lines = widest_lines(view[0] if view else DEFAULT for view, choice in choices.items() if choice.lacks_server)
+    return {*main_lines(lines), *(configured_lines(domain, state.config) | {DEFAULT}).intersection(lines)}
 
 
 def _main_lines_of_name(domain: AccessDomain, config: Config) -> Collection[str]:
@@ -118,12 +157,30 @@ def _main_lines_of_name(domain: AccessDomain, config: Config) -> Collection[str]
     return lines if 1 < len(lines) <= MAX_TIMELINES else ()
 
 
-def _exposure(audience: Audience, keys: Collection[str], causes: frozenset[Key], config: Config) -> Exposure:
-    ttl = max(config.access_domains[key].ttl for key in keys)
-    return Exposure(audience, frozenset(names_of(keys)), causes, ttl)
+def _exposures(effects: Sequence[_Effect], state: EngineState) -> list[Exposure]:
+    """If a name still works for another record type, only some of its users are affected."""
+    lost: defaultdict[str, set[str]] = defaultdict(set)
+    for audience, keys, _ in effects:
+        if not audience.is_partial:
+            lost[audience.line].update(keys)
+
+    def has_working_type(name: str, line: str) -> bool:
+        keys = (f"{name}/{type_}" for type_ in ACCESS_DOMAIN_TYPES)
+        return any(key not in lost[line] and key not in lost[ANY] for key in keys if key in state.compiled.choices)
+
+    exposures = []
+    for audience, keys, causes in effects:
+        ttl = max(state.config.access_domains[key].ttl for key in keys)
+        names = frozenset(names_of(keys))
+        partly = names if audience.is_partial else {name for name in names if has_working_type(name, audience.line)}
+        if wholly := names - partly:
+            exposures.append(Exposure(audience, wholly, causes, ttl))
+        if partly:
+            exposures.append(Exposure(audience._replace(is_partial=True), frozenset(partly), causes, ttl))
+    return exposures
 
 
-def _given_failing(state: EngineState, level: Level, failing: Statuses, known: Statuses) -> list[Exposure]:
+def _given_failing(state: EngineState, level: Level, failing: Statuses, known: Statuses) -> list[_Effect]:
     """The users whose answers have an address that is `failing` for them, but not according to `known`."""
     config = state.config
     pools = {pool for name in failing for pool in config.pools_of_address.get(name, ())}
@@ -135,8 +192,7 @@ def _given_failing(state: EngineState, level: Level, failing: Statuses, known: S
             for line, is_partial in _lines_that_get(name, failing[name], known.get(name), domain, state):
                 keys_by_effect[name, Audience(level, line, is_partial)] += keys
     return [
-        _exposure(audience, keys, frozenset({("address", name)}), config)
-        for (name, audience), keys in keys_by_effect.items()
+        _Effect(audience, keys, frozenset({("address", name)})) for (name, audience), keys in keys_by_effect.items()
     ]
 
 
@@ -147,7 +203,8 @@ def _lines_that_get(
     choices = state.compiled.choices[domain.key]
     configured = configured_lines(domain, state.config)
     deciding = frozenset(line for view in choices for line in view)
-    clients = state.compiler.views(configured | _main_lines_of(status, known)).distinct
+    answered_apart = {*main_lines(sorted(deciding)), DEFAULT}  # by other failures, or a flattened host
+    clients = state.compiler.views(configured | answered_apart | _main_lines_of(status, known)).distinct
     is_whole_by_client: dict[View, bool] = {}
     for client in clients:
         if choice := choices.get(view_of(client, deciding)):

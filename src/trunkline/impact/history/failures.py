@@ -14,7 +14,7 @@ from trunkline.documents.failover_time import JITTER, monitor_detection_time
 from trunkline.documents.monitors.monitor import Monitor
 from trunkline.health.lost_locations import DELIVERY_TIME
 from trunkline.health.observation import Report
-from trunkline.impact.history.exposure import Audience
+from trunkline.impact.history.exposure import Audience, Part
 from trunkline.reasons.reason import Reason
 from trunkline.results.checks import TaskState
 from trunkline.results.incidents import Bounds, ReportGap
@@ -43,7 +43,7 @@ class Interruption:
         Other nodes may change their answers a little earlier or later, and caches keep the last one.
         """
         low = max(self.began.high, earliest - DELIVERY_TIME)
-        high = cleared + DELIVERY_TIME + self.ttl + CACHE_ROUNDING
+        high = max(low, cleared + DELIVERY_TIME + self.ttl + CACHE_ROUNDING)  # the clock may have been set back
         return Interruption(self.audience, names or self.names, self.ttl, self.began, cleared, Bounds(low, high))
 
 
@@ -55,7 +55,8 @@ FailureId = tuple[Key, float]
 class Failure:
     """One failure of `cause`, with what it meant for users. `ended` is None while it lasts.
 
-    `beside` names a few other causes, without which the users would have had a working server.
+    `beside` names a few other causes, without which the users would have had a working server. If the address
+    failed in part already, `parts` has what this failure added. It ends when these are repaired.
     """
 
     incident: str
@@ -66,6 +67,7 @@ class Failure:
     interruptions: tuple[Interruption, ...] = ()
     beside: tuple[str, ...] = ()
     ended: Bounds | None = None
+    parts: frozenset[Part] = frozenset()
 
     @property
     def id(self) -> FailureId:

@@ -6,15 +6,19 @@ from collections import defaultdict
 from collections.abc import Collection, Iterable, Sequence
 from dataclasses import dataclass
 from functools import cache, cached_property
+from heapq import nsmallest
 
 from trunkline.documents.config import Key
 from trunkline.impact.history.exposure import Exposure
 from trunkline.impact.history.failures import Failure, Interruption
-from trunkline.impact.history.summary import about_names, incident_of, outage_spans, users_in_words
+from trunkline.impact.history.summary import incident_of, outage_spans, users_in_words, with_subject
 from trunkline.impact.history.tracker import IncidentTracker
 from trunkline.reasons.durations import duration
 from trunkline.reasons.reason import Reason
 from trunkline.results.incidents import LoggedIncident
+
+MAX_SMALL_GROUP = 50
+"""Larger groups of names are united only once, because thousands of alerts may have them in common."""
 
 _HEADLINES = {"down": "down_for_users", "failing": "users_get_failing_server", "failover": "users_are_moved"}
 
@@ -34,6 +38,7 @@ class IncidentNews:
     def __init__(self, tracker: IncidentTracker, now: float) -> None:
         self._tracker = tracker
         self._now = now
+        self._united = cache(_united)
         self._incident = cache(self._find_incident)
         self._last_outage_seconds = cache(self._find_last_outage_seconds)
         self._incident_of_causes = cache(lambda causes: self._newest_incident(self._last_failures(causes)))
@@ -53,7 +58,7 @@ class IncidentNews:
             return None
         code = _HEADLINES[affected[0].audience.level]
         users = users_in_words(group.audience for group in affected)
-        return UserNews(incident, about_names(code, [group.names for group in affected], users=users))
+        return UserNews(incident, self._about(code, [group.names for group in affected], users=users))
 
     def of_recovery(self, addresses: Collection[str], since: float) -> UserNews | None:
         """What has ended after `since` with the recovery of these addresses; None if no user was affected."""
@@ -61,7 +66,7 @@ class IncidentNews:
         returns = [back for back in map(self._tracker.returns.get, causes) if back and back.at > since]
         if returns and (incident := self._incident(returns[0].incident)):
             length = duration(self._last_outage_seconds(incident.id))
-            return UserNews(incident, about_names("back_after", [back.names for back in returns], length=length))
+            return UserNews(incident, self._about("back_after", [back.names for back in returns], length=length))
         failures = [
             failure for failure in self._last_failures(causes) if not failure.ended or failure.ended.high > since
         ]
@@ -80,6 +85,12 @@ class IncidentNews:
                 by_cause[cause].append(exposure)
         return by_cause
 
+    def _about(self, code: str, groups: Sequence[frozenset[str]], **parameters: object) -> Reason:
+        """A sentence whose subject are the names in these groups."""
+        many, first = self._united(frozenset(group for group in groups if len(group) > MAX_SMALL_GROUP))
+        few = {name for group in groups if len(group) <= MAX_SMALL_GROUP for name in group if name not in many}
+        return with_subject(code, min([*first, *few]), len(many) + len(few), **parameters)
+
     def _last_failures(self, causes: Iterable[Key]) -> list[Failure]:
         return [failure for failure in map(self._tracker.last_failure, causes) if failure]
 
@@ -93,3 +104,9 @@ class IncidentNews:
         interruptions = (period for failure in self._tracker.failures_of(incident) for period in failure.interruptions)
         spans = outage_spans(interruptions, self._now)
         return sum(end - start for start, end in spans[-1:])
+
+
+def _united(groups: Iterable[frozenset[str]]) -> tuple[frozenset[str], list[str]]:
+    """All names in these groups, and a list with the first one."""
+    names: frozenset[str] = frozenset().union(*groups)
+    return names, nsmallest(1, names)

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import math
 from collections import Counter
-from collections.abc import Iterable, Sequence
+from collections.abc import Iterable, Iterator, Sequence
 from functools import lru_cache
 from heapq import nsmallest
 
@@ -39,7 +39,6 @@ def incident_of(failures: Sequence[Failure], gaps: Iterable[ReportGap], now: flo
     counts = Counter(failure.cause for failure in failures)
     names, name_count = first_names(frozenset(period.names for period in interruptions))
     summary = _summary(interruptions, max(counts.values()), now)
-    moves = (period.cleared for period in interruptions if period.cleared and period.audience.level != "down")
     until = ended.high if ended else now
     overlapping = [gap for gap in gaps if gap.since < until and began.low < (gap.until or now)]
     return LoggedIncident(
@@ -54,7 +53,7 @@ def incident_of(failures: Sequence[Failure], gaps: Iterable[ReportGap], now: flo
         failures=max(counts.values()),
         began=began,
         detected=failures[0].detected,
-        answer_changed=min(moves, default=None),
+        answer_changed=min((time for failure in failures for time in _moves(failure)), default=None),
         caches_expired=served_again.high if served_again else None,
         ended=ended,
         down_seconds=_length(outage_spans(interruptions, now)),
@@ -91,6 +90,11 @@ def first_names(groups: frozenset[frozenset[str]]) -> tuple[tuple[str, ...], int
 def about_names(code: str, groups: Iterable[frozenset[str]], **parameters: object) -> Reason:
     """A sentence whose subject are the names in these groups. Its template gets the parameters `name` or `names`."""
     (name, *_), count = first_names(frozenset(groups))
+    return with_subject(code, name, count, **parameters)
+
+
+def with_subject(code: str, name: str, count: int, **parameters: object) -> Reason:
+    """A sentence about `count` names, of which this is the first."""
     if count == 1:
         return Reason(code, name=name, **parameters)
     return Reason(code, names=Reason("name_and_more", name=name, count=count - 1), **parameters)
@@ -111,6 +115,17 @@ def users_in_words(audiences: Iterable[Audience]) -> Reason:
         others = Reason("others" if DEFAULT in whole_lines else "some_others")
     code = "some_users_on" if whole_lines.isdisjoint(named) else "users_on"
     return Reason(code, lines=tuple(named[:MAX_NAMED_LINES]), others=others)
+
+
+def _moves(failure: Failure) -> Iterator[float]:
+    """When users got another server. Those who were kept on it did not, if it has recovered or the period goes on."""
+    beginnings = {period.began.high for period in failure.interruptions}
+    recovered = failure.ended.low if failure.ended else math.inf
+    for period in failure.interruptions:
+        if period.cleared is None or period.audience.level == "down":
+            continue
+        if period.audience.level == "failover" or (period.cleared < recovered and period.cleared not in beginnings):
+            yield period.cleared
 
 
 def _summary(interruptions: Sequence[Interruption], failures: int, now: float) -> Reason:

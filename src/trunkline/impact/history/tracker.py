@@ -9,10 +9,10 @@ This module has no clock: times are arguments, in seconds since the epoch.
 from __future__ import annotations
 
 from collections import defaultdict
-from collections.abc import Callable, Container, Iterable, Mapping, Sequence
+from collections.abc import Callable, Iterable, Mapping, Sequence
 from dataclasses import replace
 from datetime import UTC, datetime
-from functools import cached_property
+from functools import cache, cached_property
 from heapq import nsmallest
 from itertools import islice
 from typing import NamedTuple
@@ -26,6 +26,8 @@ from trunkline.impact.history.exposure import (
     Statuses,
     caught_users,
     failing_addresses,
+    fails_in,
+    further_parts,
     is_worse,
     unserved_users,
 )
@@ -61,7 +63,9 @@ class _Step:
         self.state = state
         self.at = at
         self.began = began
-        self._known = known
+        self.known = known
+        self.returned: defaultdict[tuple[Key, str], set[frozenset[str]]] = defaultdict(set)
+        """For a server that has recovered and an incident: the names whose outage has ended."""
         self._unserved = unserved
 
     @cached_property
@@ -76,7 +80,7 @@ class _Step:
         pools = {reference.pool for domain in domains if domain for reference in domain.pools}
         servers = {reference.address for pool in pools for reference in config.pools[pool].addresses}
         statuses = self.state.current.addresses
-        return {("address", name) for name in servers if self._known.get(name) != statuses[name]}
+        return {("address", name) for name in servers if self.known.get(name) != statuses[name]}
 
 
 class IncidentTracker:
@@ -138,6 +142,7 @@ class IncidentTracker:
         if before and worse:
             self._add_failovers(caught_users(before, worse), step)
         self._begin_interruptions(self._end_interruptions(step), step)
+        self._note_returns(step)
         self._end_failures(state, failing, at)
         if self._count > MAX_FAILURES:
             self.forget(before=0.0)
@@ -150,11 +155,11 @@ class IncidentTracker:
         for failure in sorted(logged, key=lambda failure: failure.detected):
             interruptions = tuple(replace(period, names=self._shared(period.names)) for period in failure.interruptions)
             self._harmful.add(failure.incident)
-            self._store(replace(failure, interruptions=interruptions))
+            self._last[failure.cause] = self._store(replace(failure, interruptions=interruptions))
         self._changed = {}
         for failure in list(self._open.values()):
             ended = tuple(period if period.ended else period.end(stopped, started) for period in failure.interruptions)
-            self._store(replace(failure, interruptions=ended))
+            self._last[failure.cause] = self._store(replace(failure, interruptions=ended))
         self._add_unlogged(unlogged, started)
         if self._state:
             self._end_failures(self._state, failing_addresses(self._state), started)
@@ -189,7 +194,8 @@ class IncidentTracker:
                 later = tuple(_not_before(period, started) for period in failure.interruptions)
                 self._store(replace(earlier, interruptions=earlier.interruptions + later, ended=failure.ended))
             else:
-                self._store(replace(failure, incident=renamed.get(failure.incident, failure.incident)))
+                incident = renamed.get(failure.incident, failure.incident)
+                self._last[failure.cause] = self._store(replace(failure, incident=incident))
 
     def _add_failovers(self, caught: Iterable[Exposure], step: _Step) -> None:
         """Records the users who have got another answer. Those who still have no service are recorded as that."""
@@ -223,21 +229,48 @@ class IncidentTracker:
         recovered = step.changed_servers_of(served)
         delay = max((recovery_time(cause, step.state.config) for cause in recovered), default=0.0)
         if interruption.audience.level == "down" and (back := served - step.names_down):
-            self.returns |= dict.fromkeys(recovered, Return(step.at, back, incident))
+            shared = self._shared(back)
+            for cause in recovered:
+                step.returned[cause, incident].add(shared)
         return interruption.end(step.at - delay, step.at, self._shared(served))
+
+    def _note_returns(self, step: _Step) -> None:
+        """A server may bring back several names, one location after another."""
+        config = step.state.config
+        union = cache(lambda groups: frozenset().union(*groups))
+        for (cause, incident), groups in step.returned.items():
+            earlier = self.returns.get(cause)
+            if earlier and earlier.incident == incident and step.at - earlier.at <= recovery_time(cause, config):
+                groups.add(earlier.names)
+            self.returns[cause] = Return(step.at, union(frozenset(groups)), incident)
 
     def _begin_interruptions(self, recorded: Mapping[Audience, set[str]], step: _Step) -> None:
         """Records the users who have just lost their service."""
+        suffering = cache(lambda: self._suffering(step))
+        unexplained = step.at if step.known else self._stop.high or step.at  # after a restart, it has continued
         for audience, names, causes, ttl in self.unserved:
             new_names = names.difference(recorded.get(audience, ()))
             if new_names and causes:
-                failure = self._failure_behind(new_names, causes, step)
-                began = step.began.get(failure.cause, Bounds(step.at, step.at))
+                failure = self._failure_behind(new_names, causes, suffering(), step)
+                began = step.began.get(failure.cause, Bounds(unexplained, unexplained))
                 others = nsmallest(MAX_IN_SENTENCE, (name for _, name in causes - {failure.cause}))
                 failure = replace(failure, beside=tuple(others) or failure.beside)
                 self._add(failure, Interruption(audience, self._shared(new_names), ttl, began))
+                suffering().update(dict.fromkeys(new_names, failure.id))
 
-    def _failure_behind(self, names: frozenset[str], causes: frozenset[Key], step: _Step) -> Failure:
+    def _suffering(self, step: _Step) -> dict[str, FailureId]:
+        """For each name: the newest failure from which some of its users have suffered until now."""
+        return {
+            name: failure.id
+            for failure in self._open.values()
+            for period in failure.interruptions
+            if period.cleared in (None, step.at, self._stop.high)
+            for name in period.names
+        }
+
+    def _failure_behind(
+        self, names: frozenset[str], causes: frozenset[Key], suffering: Mapping[str, FailureId], step: _Step
+    ) -> Failure:
         """The failure that has just left these names without service for some users.
 
         That is a server that has just failed, or else the failure from which other users of the names already suffer.
@@ -246,18 +279,14 @@ class IncidentTracker:
         changed = step.changed_servers_of(names)
         if just_failed := step.began.keys() & (causes | changed):
             return self._last[max(just_failed)]
-        for failure in reversed(self._open.values()):
-            present = (period for period in failure.interruptions if period.cleared in (None, step.at, self._stop.high))
-            if any(not period.names.isdisjoint(names) for period in present):
-                return failure
+        if present := [self._open[suffering[name]] for name in names if name in suffering]:
+            return max(present, key=lambda failure: (failure.detected, failure.cause))
         return self._note_failure(max(causes & changed or causes), Bounds(step.at, step.at), step)
 
-    def _end_failures(self, state: EngineState, failing: Container[str], at: float) -> None:
+    def _end_failures(self, state: EngineState, failing: Statuses, at: float) -> None:
         """Ends the failures that are repaired, or that a newer failure of the same cause has replaced."""
         for failure in list(self._open.values()):
-            kind, name = failure.cause
-            still_fails = kind == "address" and name in failing and self._last.get(failure.cause) is failure
-            if still_fails or not all(period.ended for period in failure.interruptions):
+            if self._still_fails(failure, failing) or not all(period.ended for period in failure.interruptions):
                 continue
             if failure.incident not in self._harmful:
                 self._remove([failure])
@@ -265,7 +294,19 @@ class IncidentTracker:
             earliest = at - recovery_time(failure.cause, state.config)
             if earliest <= self._stop.high:
                 earliest = min(earliest, self._stop.low)
-            self._store(replace(failure, ended=Bounds(max(failure.began.high, earliest), at)))
+            ended = _after(Bounds(earliest, at), failure.began.high)
+            self._store(replace(failure, ended=ended))
+        for failure in reversed(self._open.values()):
+            self._last.setdefault(failure.cause, failure)
+
+    def _still_fails(self, failure: Failure, failing: Statuses) -> bool:
+        kind, name = failure.cause
+        if kind != "address" or name not in failing:
+            return False
+        if failure.parts:
+            return any(fails_in(failing[name], part) for part in failure.parts)
+        last = self._last.get(failure.cause, failure)
+        return last is failure or bool(last.parts)
 
     def _has_open_failure(self, cause: Key) -> bool:
         return cause in self._last and not self._last[cause].ended
@@ -275,17 +316,20 @@ class IncidentTracker:
         kind, name = cause
         reason = step.state.current.addresses[name].reason if kind == "address" else NO_ENABLED_ADDRESS
         last = self._last.get(cause)
+        statuses = step.state.current.addresses
+        parts = further_parts(step.known.get(name), statuses[name]) if cause in step.began else frozenset()
         if last and not last.ended and began.low <= last.detected:
-            return self._store(replace(last, reason=reason))
-        if last and last.ended:
+            return self._store(replace(last, reason=reason, parts=last.parts and last.parts | parts))
+        if last and last.ended and last.ended.low <= step.at:  # otherwise the clock was set back
             began = _after(began, last.ended.low)
         incident = last.incident if last and self._recurs(last, step) else self._incident_at(began, step.at)
-        return self._store(Failure(incident, cause, reason, began, step.at))
+        self._last[cause] = Failure(incident, cause, reason, began, step.at, parts=parts)
+        return self._store(self._last[cause])
 
     def _recurs(self, last: Failure, step: _Step) -> bool:
         """Whether a failure began or ended so recently that a new one of its cause is part of the same incident."""
         last_change = last.ended.high if last.ended else last.detected
-        is_recent = step.at - last_change < step.state.config.settings.alerts.flapping_seconds
+        is_recent = abs(step.at - last_change) < step.state.config.settings.alerts.flapping_seconds
         return is_recent and last.incident in self._harmful
 
     def _incident_at(self, began: Bounds, at: float) -> str:
@@ -309,7 +353,7 @@ class IncidentTracker:
         elif failure.interruptions:
             self._harmful.add(failure.incident)
             self._changed |= failures
-        if self._last.get(failure.cause, failure).detected <= failure.detected:
+        if self._last.get(failure.cause, failure).id == failure.id:
             self._last[failure.cause] = failure
         if failure.ended:
             self._open.pop(failure.id, None)

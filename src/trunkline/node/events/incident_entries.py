@@ -15,7 +15,7 @@ from collections.abc import Callable, Mapping, Sequence
 from dataclasses import asdict, astuple
 from typing import Any
 
-from trunkline.impact.history.exposure import Audience
+from trunkline.impact.history.exposure import Audience, Part
 from trunkline.impact.history.failures import Failure, Interruption
 from trunkline.reasons.reason import read_reason
 from trunkline.results.incidents import Bounds, ReportGap
@@ -39,6 +39,7 @@ def failure_entry(at: float, failure: Failure, key_of: Callable[[frozenset[str]]
         "detected": failure.detected,
         "ended": _json_of(failure.ended),
         "beside": list(failure.beside),
+        "parts": [list(part) for part in sorted(failure.parts)],
         "interruptions": [_interruption_json(period, key_of(period.names)) for period in failure.interruptions],
     }
     return LogEntry(INCIDENT, at, FAILURE, f"{failure.detected!r} {kind} {name}", body)
@@ -86,6 +87,7 @@ def failure_of(entry: LogEntry, names: Mapping[str, frozenset[str]]) -> Failure 
         interruptions=tuple(_interruption_of(part, names[part["names"]]) for part in body["interruptions"]),
         beside=tuple(body["beside"]),
         ended=_bounds_of(body["ended"]),
+        parts=frozenset(Part(*part) for part in body.get("parts", ())),
     )
 
 
