@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import asyncio
+import threading
 from collections.abc import AsyncIterator
 from contextlib import asynccontextmanager
 from dataclasses import replace
@@ -14,7 +16,7 @@ import pytest
 from tests.support import given
 from tests.support.changes import request
 from tests.support.in_process_node import NodeHarness
-from tests.support.waiting import wait_until
+from tests.support.waiting import TIMEOUT, wait_until
 from trunkline.control.documents import submit
 from trunkline.control.sign_in import user_tokens
 from trunkline.control.tokens import create_token, hash_of, revoke_token
@@ -25,11 +27,13 @@ from trunkline.documents.sign_in import Rights
 from trunkline.documents.token import Token, User
 from trunkline.errors import NotReady, StoreUnreadable
 from trunkline.node import store_session
-from trunkline.node.disk.revocations_file import REVOCATIONS
+from trunkline.node.disk import revocations_file
+from trunkline.node.disk.revocations_file import REVOCATIONS, RevocationsFile, read_revocations, save_revocations
 from trunkline.node.node import Node
 from trunkline.node.sent_changes import as_sent, read_changes
 from trunkline.node.unwritten_changes import StoredVersion, UnwrittenChange, UnwrittenChanges
 from trunkline.replication.unwritten_messages import changes_to_send, take_changes
+from trunkline.runtime import supervise
 
 pytestmark = pytest.mark.anyio
 
@@ -105,6 +109,33 @@ async def running(harness: NodeHarness) -> AsyncIterator[Node]:
 @pytest.fixture(autouse=True)
 def quick_retries(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(store_session, "RETRY_DELAY", 0.01)
+    monkeypatch.setattr(supervise, "WRITE_RETRY_DELAY", 0.01)
+
+
+@pytest.fixture(autouse=True)
+def time_for_a_slow_disk(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(revocations_file, "SAVE_TIMEOUT", TIMEOUT)
+
+
+async def test_a_revocation_waits_for_a_save_that_another_task_has_begun(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    disk_responds = threading.Event()
+
+    def save_late(path: Path, revocations: list[UnwrittenChange]) -> None:
+        disk_responds.wait(TIMEOUT)
+        save_revocations(path, revocations)
+
+    monkeypatch.setattr(revocations_file, "save_revocations", save_late)
+    file = RevocationsFile(tmp_path / REVOCATIONS)
+    revocations = [made(None, WITH_TOKEN)]
+    tasks = [asyncio.create_task(file.keep(revocations)) for _ in range(2)]
+    await asyncio.sleep(0)  # both begin
+    has_returned_early = any(task.done() for task in tasks)
+    disk_responds.set()
+    await asyncio.gather(*tasks)
+    assert not has_returned_early
+    assert read_revocations(tmp_path / REVOCATIONS) == revocations
 
 
 async def sign_in(node: Node, secret: str = "secret") -> Token:

@@ -26,6 +26,9 @@ class RevocationsFile:
         self._path = path
         self._saved: set[Stamp] = set()
         self._thread = ThreadPoolExecutor(1, thread_name_prefix="revocations")
+        self._saving: asyncio.Future[None] | None = None
+        self._wait_until = 0.0
+        """The loop's time after which nobody waits for the latest save."""
 
     async def read(self) -> Sequence[UnwrittenChange]:
         """The saved revocations."""
@@ -34,12 +37,15 @@ class RevocationsFile:
         return revocations
 
     async def keep(self, revocations: Sequence[UnwrittenChange]) -> None:
-        """Saves these revocations, unless the file has exactly these."""
+        """Returns when the file has exactly these revocations, also if another task has begun to save them."""
+        loop = asyncio.get_running_loop()
         stamps = {change.stamp for change in revocations}
         if stamps != self._saved:
             self._saved = stamps
-            saving = asyncio.get_running_loop().run_in_executor(self._thread, save_revocations, self._path, revocations)
-            await asyncio.wait({saving}, timeout=SAVE_TIMEOUT)
+            self._saving = loop.run_in_executor(self._thread, save_revocations, self._path, revocations)
+            self._wait_until = loop.time() + SAVE_TIMEOUT
+        if self._saving and not self._saving.done():
+            await asyncio.wait({self._saving}, timeout=max(self._wait_until - loop.time(), 0.0))
 
 
 def read_revocations(path: Path) -> Sequence[UnwrittenChange]:
