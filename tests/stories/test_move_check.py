@@ -114,7 +114,8 @@ async def test_without_a_command_the_wait_begins_and_faults_are_reported(
         move = {"nameservers": "127.0.0.1", "keys": other_key.dnskey}
         destinations = Destinations(denied=read_networks(DENIED))
         harness = NodeHarness(tmp_path, resolvers=(("127.0.0.1", provider.dns),), destinations=destinations)
-        await harness.put(shop("new", move=move, parent_server=DENIED))
+        # The port of the parent is also that of the name servers.
+        await harness.put(shop("new", move=move, parent_server=f"{DENIED}:{provider.dns}"))
         async with harness.running():
             node = harness.node
             await wait_until(lambda: SHOP in node.stored.zone_keys and node.stored.zone_keys[SHOP].move)
