@@ -22,7 +22,7 @@ from tests.api.two_teams import SECRET, TwoTeams, two_teams
 from tests.support.waiting import TIMEOUT
 from trunkline.alerts.delivery import Delivery
 from trunkline.alerts.text import Alert
-from trunkline.control.documents import prepare
+from trunkline.control.documents import prepare, submit
 from trunkline.control.teams.names import NameRights
 from trunkline.documents.config import Config
 
@@ -143,6 +143,12 @@ async def send_requests(folder: Path, seed: int, counts: Counter[tuple[str, bool
 
 async def settle(teams: TwoTeams) -> None:
     assert await teams.node.revisions.wait_for(teams.node.stored.revision, within=TIMEOUT)
+
+
+@pytest.fixture(autouse=True)
+def stored_overrides(monkeypatch: pytest.MonkeyPatch) -> None:
+    """An override that bypassed a slow store would get another revision, and so change the requests that follow."""
+    monkeypatch.setattr(submit, "URGENT_TIMEOUT", TIMEOUT)
 
 
 @pytest.fixture
