@@ -40,7 +40,7 @@ def test_a_line_is_removed_from_a_simulation_right_after_another_was_added(open_
         page.keyboard.press("Enter")
         wait_for_update_with(page, "Remove China Unicom")
         page.get_by_label("Remove China Mobile").click()
-    expect(page).to_have_url(re.compile(r"\?line=unicom$"))
+    expect(page).to_have_url(re.compile(r"&line=unicom$"))
 
 
 def test_a_form_takes_several_changes_of_its_list_in_a_row(open_page: Open) -> None:
