@@ -1,5 +1,6 @@
 """What a node answers and reports if its resolver or a host does not give each line public IP addresses."""
 
+import asyncio
 from ipaddress import ip_network
 
 import dns.message
@@ -10,9 +11,11 @@ from tests.support.changes import apply
 from tests.support.in_process_node import MOBILE, TELECOM, NodeHarness
 from tests.support.waiting import wait_until
 from trunkline.checks import lookup_scheduler
+from trunkline.checks.host_query import HostResponse, Question
 from trunkline.checks.lookup_queue import LookupQueue
 from trunkline.control.diagnostics.engine_query import client_query
 from trunkline.control.diagnostics.explain import explain
+from trunkline.documents.host import Host
 from trunkline.lines.lookup_subnets import lookup_subnets
 from trunkline.node import host_lookups
 from trunkline.node.internal_ips import unexpected_internal_ips
@@ -43,9 +46,10 @@ def quick_lookups(monkeypatch):
 
 
 async def problems_become(harness, *codes):
-    """Returns their messages."""
+    """Waits until these are the problems with hosts and lookups. Returns their messages."""
     problems = await wait_until(
-        lambda: list(harness.node.problems.present), lambda found: tuple(problem.code for problem in found) == codes
+        lambda: [problem for problem in harness.node.problems.present if problem.code.startswith(("hosts", "lookups"))],
+        lambda found: tuple(problem.code for problem in found) == codes,
     )
     return [problem.message for problem in problems]
 
@@ -147,3 +151,25 @@ async def test_a_host_in_an_own_zone_follows_the_documents_by_line_at_once(harne
         await harness.first_checks()
         await harness.put(*documents)
         await wait_until(lambda: harness.query(APEX) == {NEAR_NODE} and harness.query(APEX, MOBILE) == {NEAR_MOBILE})
+
+
+@pytest.mark.parametrize("line", ["", "mobile"])
+async def test_a_lookup_is_repeated_if_its_host_is_published_while_it_runs(line):
+    host = Host(CDN, "A")
+    lookups = []
+    published_ips = ()
+
+    async def resolve(question):
+        nonlocal published_ips
+        response = HostResponse(published_ips, ttl=300)
+        if question.line == line and not published_ips:
+            published_ips = (NEAR_NODE,)
+            scheduler.look_up_now(host)
+        return response
+
+    scheduler = lookup_scheduler.LookupScheduler(resolve, "here", lookups.append)
+    scheduler.assign(host, [Question(host, line, "192.0.2.0/24" if line else "")])
+    running = asyncio.create_task(scheduler.run())
+    await wait_until(lambda: len(lookups) == 2)
+    running.cancel()
+    assert [lookup.ips for lookup in lookups] == [(), (NEAR_NODE,)]

@@ -85,12 +85,15 @@ class _Job:
     """What the last round has found."""
     alike_slowdown: int = MAX_ALIKE_SLOWDOWN
     retry_slowdown: int = 1
+    is_outdated: bool = False
+    """Whether the host may have changed since the job began to run, so that it has to be repeated at once."""
 
     def run_in(self, seconds: float) -> None:
-        self.timer = asyncio.get_running_loop().call_later(seconds, self.run_now)
+        self.timer = asyncio.get_running_loop().call_later(0 if self.is_outdated else seconds, self.run_now)
 
     def run_now(self) -> None:
-        """Makes the job due, unless it is due or running already."""
+        """Makes the job due. A running job may have got its responses already, so it runs again when it has ended."""
+        self.is_outdated = True
         if self.timer:
             self.timer.cancel()
             self.timer = None
@@ -172,6 +175,7 @@ class LookupScheduler:
             queue.put(job, is_repeat=False)
 
     async def _run_plain(self, job: _Job) -> None:
+        job.is_outdated = False
         question = Question(job.host)
         response = await attempt(self._resolve, question)
         if not job.questions:
@@ -188,6 +192,7 @@ class LookupScheduler:
     async def _run_round(self, job: _Job) -> None:
         if not job.questions:
             return
+        job.is_outdated = False
         outcome = await ask_by_subnet(self._resolve, job.questions, job.effect)
         if not job.questions:
             return
