@@ -65,8 +65,10 @@ def divide_as_counted(counted: Counted, compiled: Compiled, table: LineTable) ->
 
 def _is_usable(given: Given, layout: _Layout) -> bool:
     """Whether the counted answers say more about the present load than a computation does."""
+    if not given.seconds:
+        return False
     if not given.is_restarted:
-        return given.seconds > 0
+        return True
     is_computable = not (layout.is_sticky or layout.is_flattened)  # the queries by line then tell the answers
     if is_computable or not given.rates:
         return False

@@ -217,3 +217,14 @@ def test_the_answers_of_nodes_add_up_and_those_of_an_older_node_are_computed(nod
     queries.take([Reading("ns2", 2, 0.0, 2.0, uncounted)])
     assert node.loads(queries.read()) == {busy: 10, idle: 2}
     assert queries.answers()[KEY].estimated == 4
+
+
+def test_loads_are_computed_while_one_node_has_not_counted_a_name_that_is_enabled_again(node: Metered) -> None:
+    node.put(weighted(a=1, b=1), given.domain(GTM, ["P"]))
+    node.period(10, {MOBILE: 4})
+    queries = QuerySum(node.meter, "ns1", lambda: ("ns2",), clock=lambda: 0.0)
+    queries.take([Reading("ns2", 1, 0.0, 2.0, node.meter.read())])
+    node.put(given.domain(GTM, ["P"], enabled=False))
+    node.wait(0)
+    node.put(given.domain(GTM, ["P"]))
+    assert node.loads(queries.read()) == {"a": 4, "b": 4}
