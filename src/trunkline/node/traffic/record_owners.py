@@ -27,11 +27,13 @@ def record_owners(choices: Choices, resolutions: Iterable[Resolutions]) -> Owner
 
 
 def _ips_of(host_name: str, resolutions: Iterable[Resolutions]) -> set[str]:
+    hosts = Host(host_name, "A"), Host(host_name, "AAAA")
+    versions = (resolved.of(host) for resolved in resolutions for host in hosts)
+    distinct_versions = {id(version): version for version in versions}.values()  # most changes concern other hosts
     ips: set[str] = set()
-    for resolved in resolutions:
-        for host in (Host(host_name, "A"), Host(host_name, "AAAA")):
-            for _, result in resolved.of(host).results:
-                ips.update(result.ips, result.former_ips)
+    for version in distinct_versions:
+        for _, result in version.results:
+            ips.update(result.ips, result.former_ips)
     return ips
 
 
