@@ -64,9 +64,10 @@ async def test_answers_arrive_with_their_reading_which_is_also_valid_without_the
     monkeypatch.setattr(QueryReadings, "step", AsyncMock(return_value=Outcome()))
     given = Given({"a": 3.0}, began=88.0, seconds=12.0, is_current=True, is_restarted=True)
     answers = {"gtm.example.com/A": given}
-    async with Cluster(tmp_path).running() as (first, second, _):
+    async with Cluster(tmp_path).running() as (first, second, third):
         first.node.queries.clock = lambda: 100.0
         second.node.queries.clock = lambda: 500.0
+        third.node.queries.clock = lambda: 900.0  # it may relay the reading first
         first.node.queries.take([Reading("ns1", 1, 100.0, 2.0, Counted(60, COUNTS, 0, answers=answers))])
         news = await news_for(first.node, KnownDemand(), 100.0)
         take_news(second.node, DEMAND_NEWS.validate_json(DEMAND_NEWS.dump_json(news)))

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Mapping
+from math import inf
 from pathlib import Path
 from typing import Any
 
@@ -18,6 +19,7 @@ from tests.support.waiting import wait_until
 from trunkline.control.diagnostics.simulate import Failing, simulate
 from trunkline.documents.node_documents import ClusterNode
 from trunkline.errors import NotFound
+from trunkline.node.loops import sampling
 from trunkline.node.loops.loop import Now
 from trunkline.node.traffic import query_rates
 from trunkline.node.traffic.query_sum import Reading
@@ -112,13 +114,17 @@ async def test_an_overloaded_survivor_is_a_problem_and_is_named_in_the_alert_of_
         assert await problems({TELECOM: 3}) == []
 
 
-async def test_a_large_network_overloads_its_server_whatever_the_weights_say_and_is_named(tmp_path: Path) -> None:
+async def test_a_large_network_overloads_its_server_whatever_the_weights_say_and_is_named(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr(sampling, "MAX_SAMPLES_PER_SECOND", inf)  # a minute of queries arrives in a moment
     limited = [address.model_copy(update={"capacity": 3}) for address in ADDRESSES[:2]]
     pool = given.pool("P", weighted("address", a=1, b=1), policy="weight", sticky=True)
     async with serving(tmp_path, *limited, pool, given.domain(GTM, ["P"])) as clients:
         node = clients.node
         (busy,) = clients.minute({MOBILE: 4})
         await wait_until(lambda: node.engine.default_sampling)
+        node.engine.sample_by_default(1)  # returns only when the engine has the setting
         clients.minute({MOBILE: 4})
         await wait_until(lambda: node.overload.main_senders)
         (row,) = [row for row in node.problem_lister.list(node.problem_sources).problems if row.kind == "overload"]
