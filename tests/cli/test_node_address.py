@@ -270,5 +270,5 @@ def test_a_node_that_is_too_busy_is_not_blamed_on_the_url(
         ended = run(cli, command, str(file), "--url", url, "--token", "x")
     assert ended.exit_code == 7
     assert ended.stderr.startswith(f"{url} accepted the connection, but did not respond within 0.1 s")
-    assert "--url" not in ended.stderr
+    assert "the URL is from" not in ended.stderr
     assert ("may still be applied" in ended.stderr) == may_be_applied

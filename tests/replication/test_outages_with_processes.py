@@ -108,6 +108,8 @@ def test_a_change_with_wait_returns_when_a_paused_node_answers_by_it(pair: Pair)
     """certbot and lego: the validation of a certificate fails while a name server lags."""
     primary = pair.primary
     replica = pair.replica
+    with primary.client() as client:  # --wait waits only for nodes that the primary knows
+        eventually(client.nodes, lambda nodes: any(node.name == "ns2" and node.heard for node in nodes))
     replica.process.send_signal(signal.SIGSTOP)
     resume = threading.Timer(1.0, replica.process.send_signal, [signal.SIGCONT])
     resume.start()
