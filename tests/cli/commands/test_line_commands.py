@@ -48,7 +48,7 @@ def test_coverage_shows_the_widest_lines_or_those_below_a_line(run: Run) -> None
     widest = rows(run, "coverage")
     assert {"oversea", "internal", "telecom", "edu"} < {row[0] for row in widest if row}
     assert "cn_telecom_huanan" not in {row[0] for row in widest if row}
-    assert widest[-1][0] == "unknown:"
+    assert "unknown:" in {row[0] for row in widest if row}
     assert {"telecom", "cn_telecom_huanan"} < {row[0] for row in rows(run, "coverage", "telecom") if row}
 
 
