@@ -333,10 +333,10 @@ class IncidentTracker:
         return is_recent and last.incident in self._harmful
 
     def _incident_at(self, began: Bounds, at: float) -> str:
-        """A recent incident that may have begun at the same moment; otherwise the ID for a new one."""
+        """A lasting incident that may have begun at the same moment; otherwise the ID for a new one."""
         for failures in islice(reversed(self._incidents.values()), MAX_COMPARED):
             first = next(iter(failures.values()))
-            if began.low <= first.began.high and first.began.low <= began.high:
+            if not first.ended and began.low <= first.began.high and first.began.low <= began.high:
                 return first.incident
         return datetime.fromtimestamp(at, UTC).strftime(ID_FORMAT)
 
