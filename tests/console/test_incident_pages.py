@@ -8,7 +8,7 @@ import pytest
 from playwright.sync_api import Browser, expect
 
 from tests.console.console_server import TutorialConsole
-from tests.console.steps import CANVAS, IS_AS_WIDE_AS_THE_WINDOW, SIZES, serious
+from tests.console.steps import CANVAS, EVERY_CHANGE, IS_AS_WIDE_AS_THE_WINDOW, SIZES, serious
 from tests.support.waiting import eventually
 
 TEXTS = {
@@ -22,10 +22,12 @@ def console(shared_console: TutorialConsole) -> TutorialConsole:
     """The console after all three servers were down."""
     tutorial = shared_console.tutorial
     tutorial.restore()
+    with tutorial.node.client() as client:
+        client.put(EVERY_CHANGE)
     *others, last = tutorial.servers.values()
     for server in others:
         server.kill()
-    # The servers may continue different incidents of earlier tests. The outage must be in the newest one.
+    # On a slow machine the servers fail in different incidents. The outage must be in the newest one.
     eventually(tutorial.node.answers, lambda answers: len(set().union(*answers.values())) == 1)
     last.kill()
     with tutorial.node.client() as client:

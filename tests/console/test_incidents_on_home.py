@@ -6,7 +6,7 @@ from playwright.sync_api import expect
 
 from tests.console.conftest import Open
 from tests.console.console_server import TutorialConsole
-from tests.console.steps import serious
+from tests.console.steps import EVERY_CHANGE, serious
 from tests.support.given import domain
 
 NAMES = 200
@@ -15,7 +15,8 @@ NAMES = 200
 def test_a_dead_server_is_one_problem_and_can_be_drained(open_page: Open, console: TutorialConsole) -> None:
     with console.tutorial.node.client() as client:
         gtm = client.get("access_domain", "gtm.example.com/A").body
-        client.apply([domain(**{**gtm, "name": f"n{number}.example.com"}) for number in range(NAMES)])
+        domains = [domain(**{**gtm, "name": f"n{number}.example.com"}) for number in range(NAMES)]
+        client.apply([*domains, EVERY_CHANGE])
     page = open_page("/")
     expect(page.get_by_text("No problems: everything in use is available.")).to_be_visible()
     expect(page.get_by_role("heading", name="Problems")).to_be_hidden()

@@ -1,16 +1,12 @@
 """A spill-over on a real node: on the canvas, on Home, in a preview and in the metrics, in both languages."""
 
-import socket
-
 from playwright.sync_api import expect
 
 from tests.console.steps import SIZES, card, choose
 from tests.support import given
-from tests.support.steady_queries import steady_queries
 from tests.support.waiting import eventually
 from trunkline.console.canvas.graph import _share_rows
 from trunkline.console.i18n import Translator
-from trunkline.control.diagnostics.engine_query import client_query
 from trunkline.reasons.reason import text
 from trunkline.results.shares import ClientShare
 from trunkline.results.status import LineStatus
@@ -25,22 +21,19 @@ IS_CUT_OFF = "(text) => text.scrollWidth > text.clientWidth || text.scrollHeight
 
 
 def test_pages_show_the_shares(console, open_page):
-    """Both servers are too small, so the shares follow their capacities whatever the rate of queries is."""
+    """Both servers are too small, so the shares follow their capacities. With this TTL they stay during the test."""
     node = console.tutorial.node
-    with node.client() as client, socket.socket(type=socket.SOCK_DGRAM) as sender, steady_queries(node, NAME):
+    with node.client() as client:
         client.apply(
             [
                 given.address("server-small", "192.0.2.1", capacity=3),
                 given.address("server-tiny", "192.0.2.2", capacity=2),
                 given.pool("Both", ["server-small", "server-tiny"], policy="sequence"),
-                given.domain(NAME, ["Both"], ttl=1, spill_over=True),
+                given.domain(NAME, ["Both"], ttl=3600, spill_over=True),
             ]
         )
-        sender.settimeout(30)
-        query = client_query(NAME, "A", "192.0.2.9").to_wire()
-        for _ in range(600):
-            sender.sendto(query, ("127.0.0.1", node.dns))
-            sender.recv(1500)
+        demand = {"version": [10**6, 1], "rates": [{"lines": ["default"], "queries": {f"{NAME}/A": [20]}}]}
+        client.request("POST", "/v1/replication/demand", json={"agreed": {**demand, "capacities": {}}})
         labels = f'address="server-tiny",line="default",name="{NAME}",pool="Both",type="A"'
         series = f"trunkline_spill_share_ratio{{{labels}}} 0.4\n"
         metrics = eventually(lambda: client.request("GET", "/metrics").text, lambda page: series in page)
