@@ -11,7 +11,7 @@ import httpx
 import pytest
 
 from tests.api.route_roles import roles_by_route
-from tests.support.given import address, monitor, records, zone
+from tests.support.given import address, domain, monitor, records, zone
 from tests.support.node_process import NodeProcess
 from trunkline.api.router import PREFIX
 from trunkline.cli.files import documents_of
@@ -141,6 +141,7 @@ def test_every_route_refuses_all_other_roles(clients: Mapping[Role, httpx.Client
 PARAMETERS: Mapping[str, dict[str, str]] = {
     "/explain": {"name": "www.example.com", "from": "192.0.2.1"},
     "/probe": {"name": "www.example.com"},
+    "/availability": {"name": "www.example.org"},
     "/checks": {"address": "a"},
     "/series": {"kind": "line_queries"},
     "/simulate": {"address": "a"},
@@ -156,7 +157,7 @@ PARAMETERS: Mapping[str, dict[str, str]] = {
 def test_channel_urls_are_only_visible_to_admins(gtm: Client, clients: Mapping[Role, httpx.Client]) -> None:
     updates = [{"key": {"name": "dhcp", "secret": "c2VjcmV0"}}]
     updated = zone("example.org", updates=updates, dynamic_records=[records("pc", "A", "192.0.2.8")])
-    gtm.apply([GROUP, SETTINGS, address("a"), updated])
+    gtm.apply([GROUP, SETTINGS, address("a"), updated, domain("www.example.org", enabled=False)])
     revision = gtm.documents().revision
     gtm.put(ContactGroup.model_validate({**GROUP.model_dump(), "remark": "at night"}))
     gtm.test_contact_group("on-call")

@@ -197,7 +197,8 @@ async def test_the_plan_of_a_viewer_confirms_no_guess_and_says_so(teams: TwoTeam
         return sections
 
     to_right = await teams.do("viewer", "POST /plan", with_new_header(SECRET))
-    assert to_right == await teams.do("viewer", "POST /plan", with_new_header("d3JvbmctZ3Vlc3M="))
+    to_wrong = await teams.do("viewer", "POST /plan", with_new_header("d3JvbmctZ3Vlc3M="))
+    assert to_right == {**to_wrong, "revision": to_right["revision"]}  # the node also writes by itself
     assert [change["key"] for change in to_right["documents"]] == ["shared-secret"]
     assert "secrets were not compared" in str(to_right["warnings"])
 
