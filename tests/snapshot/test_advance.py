@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from dataclasses import replace
 from random import Random
 
 from tests.support import given
@@ -12,6 +13,7 @@ from trunkline.documents.config import differences
 from trunkline.documents.node_documents import BrakeRelease
 from trunkline.documents.settings import Brake, Settings
 from trunkline.snapshot.advance import advance, advance_health
+from trunkline.snapshot.changes import answer_changes
 from trunkline.snapshot.state import EngineState
 
 ONE = "one.example.com/A"
@@ -82,3 +84,22 @@ def test_a_step_has_the_changed_answers() -> None:
         (ONE, LEFT, RIGHT)
     ]
     assert (answer(state), answer(step.state)) == (LEFT, RIGHT)
+
+
+def test_a_region_that_only_follows_the_location_of_a_carrier_is_not_logged() -> None:
+    config = given.config(
+        two_names(),
+        given.domain(
+            "one.example.com", [{"pool": "Left", "lines": ["mobile", "default"]}, "Right"], policy="source_nearest"
+        ),
+    )
+    regions = table({"10.1.0.0/16": ["mobile", "cn_region_beijing"], "10.2.0.0/16": ["cn_region_beijing"]})
+    verdicts = dict(given.verdicts(config))
+    state = advance(EngineState.empty(regions), config=config, verdicts=verdicts).state
+    (task,) = [task for task in verdicts if task.address == "left"]
+    down = LEFT_DOWN[task]
+    verdicts[task] = replace(verdicts[task], lines=(("mobile", down), ("cn_region_huabei", down)))
+    step = advance(state, verdicts=verdicts, changed=["left"])
+    all_changes = answer_changes(state.compilation, step.state.compilation, [ONE])
+    assert {change.line for change in all_changes} == {"mobile", "cn_region_huabei"}
+    assert {change.line for change in step.changes.changes} == {"mobile"}

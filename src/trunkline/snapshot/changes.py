@@ -2,8 +2,8 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Sequence
-from functools import cached_property
+from collections.abc import Iterable, Sequence, Set
+from functools import cache, cached_property
 from typing import NamedTuple
 
 from dns.rdatatype import RdataType
@@ -15,8 +15,9 @@ from trunkline.documents.large_sort import sorted_in_steps
 from trunkline.documents.zones.alias import ALIAS
 from trunkline.documents.zones.targets import Targets
 from trunkline.health.availability import NO_ENABLED_ADDRESS
+from trunkline.health.by_line import category_of
 from trunkline.health.status import DISABLED
-from trunkline.lines.catalogue import DEFAULT
+from trunkline.lines.catalogue import DEFAULT, Category, ancestors
 from trunkline.lines.ranges import Labels
 from trunkline.reasons.reason import Reason, steps
 from trunkline.results.answers import AnswerChange
@@ -60,9 +61,10 @@ def answer_changes(
 def first_answer_changes(before: Compilation, after: Compilation, keys: Iterable[str], limit: int) -> FirstChanges:
     """The first `limit` of `answer_changes`. The others are only counted, which is much faster.
 
-    Changes of shares alone are left out: the small steps of spill-over would flood the log.
+    Changes of shares alone are left out: the small steps of spill-over would flood the log. So are the regions that
+    only follow the locations of carriers.
     """
-    comparison = Comparison(before, after)
+    comparison = Comparison(before, after, with_following_regions=False)
     changes: list[AnswerChange] = []
     unlisted_count = 0
     for key in sorted_in_steps(set(keys)):
@@ -124,8 +126,15 @@ class Comparison:
     """Compares the answers before and after a change, once for all access domains with the same settings."""
 
     def __init__(
-        self, before: Compilation, after: Compilation, *, with_ttl: bool = False, with_shares: bool = False
+        self,
+        before: Compilation,
+        after: Compilation,
+        *,
+        with_ttl: bool = False,
+        with_shares: bool = False,
+        with_following_regions: bool = True,
     ) -> None:
+        self._with_following_regions = with_following_regions
         self._before = _Side(*before)
         self._after = _Side(*after)
         self._with_ttl = with_ttl
@@ -202,8 +211,18 @@ class Comparison:
                 switches[line, id(old), id(new)] = _Switch(line, old, new, old_addresses, new_addresses)
         if len(self._switches_by_settings) >= MAX_CACHED_SETTINGS:
             self._switches_by_settings.clear()
-        self._switches_by_settings[settings] = list(switches.values())
+        left_out = self._following_regions(key, {switch.line for switch in switches.values()})
+        self._switches_by_settings[settings] = [switch for switch in switches.values() if switch.line not in left_out]
         return self._switches_by_settings[settings]
+
+    def _following_regions(self, key: str, lines: Set[str]) -> Set[str]:
+        """The regions of mainland China among these lines that an access domain for carriers does not use. Their health
+        differs only because each carrier's location is in a region too."""
+        regions = set() if self._with_following_regions else set(filter(_is_mainland_region, lines))
+        if not (regions and key in self._before.choices and key in self._after.choices):
+            return frozenset()
+        configured = configured_lines(self._after.config.access_domains[key], self._after.config)
+        return regions - configured if Category.ISP in map(category_of, configured) else frozenset()
 
     def _explanation(self, key: str, choice: Choice | None) -> tuple[Reason, str]:
         """The reason for the new answer, and its sentence."""
@@ -242,6 +261,11 @@ class Comparison:
     @cached_property
     def _client_classes(self) -> Iterable[Labels]:
         return dict.fromkeys([*self._before.compiler.table.classes, *self._after.compiler.table.classes])
+
+
+@cache
+def _is_mainland_region(line: str) -> bool:
+    return "internal" in (line, *ancestors(line))
 
 
 def _percentages(choice: Choice | None) -> set[tuple[str, float]]:
