@@ -21,8 +21,6 @@ OBSERVED_TTLS = 200
 
 MAX_UTILISATION = 1.1
 MIN_RESTING = 0.95
-MIN_RESTING_WITHOUT_CLOUD = 0.8
-"""If all servers have a limit, the few trials of six TTLs cannot find every assignment that fits."""
 MAX_SHOWN_ERROR = 0.05
 MAX_RESTLESS = 0.15
 """A draw swings if a resolver changes servers in more than this part of the TTLs after RESTING_TTLS."""
@@ -90,16 +88,16 @@ def main() -> int:
                 + ("a standby and a server without a limit" if has_cloud else "all servers limited")
             )
             results = [try_draw(seed, count, has_cloud=has_cloud) for seed in seeds]
-            verdicts.append(_report(results, MIN_RESTING if has_cloud else MIN_RESTING_WITHOUT_CLOUD))
+            verdicts.append(_report(results))
     return 0 if all(verdicts) else 1
 
 
-def _report(results: Sequence[Result], min_resting: float) -> bool:
+def _report(results: Sequence[Result]) -> bool:
     """Prints the results, and returns whether all limits hold."""
     fitting = [result for result in results if result.draw.can_fit()]
     resting = sum(result.rests for result in fitting) / len(fitting)
     print(f"  some assignment fits in {len(fitting)} of {len(results)} draws")
-    print(f"  rest below {MAX_UTILISATION:.0%} within {SETTLING_TTLS} TTLs: {resting:.1%} (limit {min_resting:.0%})")
+    print(f"  rest below {MAX_UTILISATION:.0%} within {SETTLING_TTLS} TTLs: {resting:.1%} (limit {MIN_RESTING:.0%})")
     for states_load in (False, True):
         rests = [result.rests for result in fitting if result.draw.states_load == states_load]
         print(f"    with {'stated load' if states_load else 'a capacity'}: {sum(rests)} of {len(rests)}")
@@ -109,7 +107,7 @@ def _report(results: Sequence[Result], min_resting: float) -> bool:
     print(f"  overloads that are not reported: {hidden}")
     print(f"  largest error of a shown load: {shown_error:.1%} (limit {MAX_SHOWN_ERROR:.0%})")
     print(f"  later TTLs in which a resolver moves, in the worst draw: {restless:.1%} (limit {MAX_RESTLESS:.0%})")
-    return resting >= min_resting and not hidden and shown_error <= MAX_SHOWN_ERROR and restless <= MAX_RESTLESS
+    return resting >= MIN_RESTING and not hidden and shown_error <= MAX_SHOWN_ERROR and restless <= MAX_RESTLESS
 
 
 if __name__ == "__main__":

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections import defaultdict, deque
+from collections import Counter, defaultdict, deque
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from functools import cached_property
@@ -23,8 +23,10 @@ from trunkline.health.demand import Demand
 from trunkline.health.given import Given
 from trunkline.impact.counted import Counted
 from trunkline.impact.loads import Distribution
+from trunkline.node.loops.senders import MAX_SAMPLES
 from trunkline.results.traffic import overload_threshold
 from trunkline.snapshot.compile import Compiler, steered_key
+from trunkline.snapshot.large_networks import Sampled
 from trunkline.snapshot.spill_steps import Measured, Pacer
 from trunkline.snapshot.state import EngineState
 from trunkline.steering.sticky import winner
@@ -146,7 +148,7 @@ class Failover:
 
     def _decide(self) -> None:
         stated = self.utilisation() if self.draw.states_load else {}
-        measured = Measured(self.query_rates(), stated, {KEY: self.given()})
+        measured = Measured(self.query_rates(), stated, {KEY: self.given()}, self.sampled)
         demand = self._pacer.next_demand(COMPILER, self.compiled, self._availability, measured, self.now)
         if demand is not None:
             self._publish((), demand)
@@ -162,6 +164,14 @@ class Failover:
         seconds = min(max(age, TICK), WINDOW)
         rates = self._answer_rates(seconds)
         return Given(rates, self.now - seconds, seconds, is_current=age > 0, is_restarted=age < WINDOW)
+
+    def sampled(self) -> Sampled:
+        """The queries that a node has sampled. They have their own random numbers, so that no other figure depends on
+        whether they are read."""
+        networks = [resolver.network for resolver in self.draw.resolvers]
+        queries = [resolver.queries for resolver in self.draw.resolvers]
+        chance = Random(f"{networks[0]} {self.now}")
+        return Counter((KEY, network) for network in chance.choices(networks, queries, k=MAX_SAMPLES))
 
     def utilisation(self) -> dict[str, float]:
         """How full each server with a limit really is. A `capacity` is for answers, and a stated load for users."""

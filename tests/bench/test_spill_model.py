@@ -42,3 +42,8 @@ def test_the_loads_come_to_rest_behind_ten_resolvers(seed):
     result = try_draw(seed, 10, has_cloud=True, observed_ttls=30)
     assert result.rests
     assert result.shown_error <= MAX_SHOWN_ERROR
+
+
+@pytest.mark.parametrize("seed", [4, 15, 30, 75])
+def test_the_loads_come_to_rest_although_no_shares_fit_without_a_salt(seed):
+    assert try_draw(seed, 10, has_cloud=False, observed_ttls=30).rests

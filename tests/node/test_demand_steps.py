@@ -9,7 +9,10 @@ import pytest
 
 from tests.node.first_node import KEY, FirstNode, counted
 from tests.support import given
+from trunkline.documents.dns_name import text_to_wire
+from trunkline.engine import Sample
 from trunkline.health.demand import NO_DEMAND, Demand
+from trunkline.health.given import Given
 from trunkline.health.utilisation import StatedOverload
 from trunkline.node.disk.saved_state import SavedState, rows_of, state_of
 from trunkline.node.loops.loop import Now
@@ -30,7 +33,8 @@ class Decider(FirstNode):
         self.agreement = Agreement()
         self._state = EngineState.empty(given.carriers())
         self.configure(spill_over=spill_over)
-        self.steps = DemandSteps(self.agreement, self.sum, self.published, dict)
+        self.samples: list[Sample] = []
+        self.steps = DemandSteps(self.agreement, self.sum, self.published, dict, lambda _: self.samples)
         self.watch = MissingDemandWatch(self.sum, self.published)
 
     def configure(self, *, spill_over: bool) -> None:
@@ -138,12 +142,28 @@ def test_nodes_end_with_the_same_demand_in_whichever_order_they_learn_of_decisio
     assert [version.step for version in winners] == [2]
 
 
+async def test_the_sampled_queries_choose_a_salt_when_the_shares_overload() -> None:
+    node = Decider()
+    node.agreement.decide(Demand({KEY: (60.0, 0.0)}))
+    question = text_to_wire("gtm.example.com"), 1
+    senders = [f"11.0.{number}.1" for number in range(10)] * 100
+    node.samples = [Sample(0.0, sender, None, "udp", question, 0, True, None, 1, 60) for sender in senders]
+    node.local = counted(20, 0)._replace(answers={KEY[0]: Given({"a": 20.0}, 0.0, 60.0, is_current=True)})
+    for _ in range(5):
+        node.now += 10
+        for name in ("ns2", "ns3"):
+            node.hear(name, node.local)
+        await node.steps.step(Now(0.0, node.now))
+    assert node.agreement.newest.demand.salts.keys() == {"a"}
+
+
 def test_the_saved_state_has_the_agreed_demand() -> None:
     agreement = Agreement()
     agreement.decide(Demand({KEY: (0.1, 2 / 3), ("other.example.com/A", ("default",)): (5.0,)}, {"a": 1 / 3}))
-    agreement.decide(replace(agreement.newest.demand, ceilings={"a": 0.25}, too_coarse=frozenset("b")))
+    agreement.decide(replace(agreement.newest.demand, ceilings={"a": 0.25}, too_coarse=frozenset("b"), salts={"a": 7}))
     saved = agreement.newest
     loaded = state_of(rows_of(SavedState(1, {}, agreed=saved))).agreed
     assert loaded.version == saved.version
     assert (loaded.demand.rates, loaded.demand.capacities) == (saved.demand.rates, saved.demand.capacities)
     assert (loaded.demand.ceilings, loaded.demand.too_coarse) == ({"a": 0.25}, {"b"})
+    assert loaded.demand.salts == {"a": 7}

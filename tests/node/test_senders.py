@@ -1,13 +1,15 @@
-"""The sender that makes most of the demand for an address."""
+"""The large senders in sampled queries, and the one that makes most of the demand for an address."""
 
 from __future__ import annotations
+
+from ipaddress import ip_network
 
 import pytest
 
 from tests.support import given
 from trunkline.documents.dns_name import text_to_wire
 from trunkline.engine import Sample
-from trunkline.node.loops.senders import Senders, main_senders
+from trunkline.node.loops.senders import Senders, count_by_network, main_senders
 
 MEMBERS = [{"address": "a", "lines": ["mobile"]}, {"address": "b", "lines": ["default"]}]
 
@@ -38,3 +40,21 @@ def test_a_sender_is_named_if_it_makes_most_of_the_demand(queries: list[Sample],
     senders.examine(queries, now=50)
     reason = main_senders(senders.recent(now=60), ["a"], given.state(config).compiled).get("a")
     assert str(reason).startswith("{} sends about {} %".format(*named)) if named else reason is None
+
+
+@pytest.mark.parametrize(
+    ("subnet", "network"),
+    [
+        (None, "192.0.2.0/24"),
+        ("0.0.0.0/0", "192.0.2.0/24"),
+        ("10.1.0.0/16", "10.1.0.0/24"),
+        ("2001:db8:0:100::/56", "2001:db8::/48"),
+    ],
+)
+def test_a_sample_counts_for_the_network_that_selects_its_answer(subnet: str | None, network: str) -> None:
+    domain = given.domain("*.example.com", ["P"])
+    config = given.config(given.zone(), given.addresses("a", "b"), given.pool("P", "ab"), domain)
+    queries = [sample._replace(subnet=subnet) for sample in samples(3, "192.0.2.1")]
+    queries.append(queries[0]._replace(question=(text_to_wire("example.org"), 1)))
+    counts = count_by_network(queries, given.state(config).compiled)
+    assert counts == {("*.example.com/A", ip_network(network)): 3}

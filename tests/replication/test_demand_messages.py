@@ -47,7 +47,7 @@ async def test_counts_and_demand_are_relayed_once_whatever_the_clocks_say(
         for member, now in ((first, 5e9), (second, 7.0), (third, 900.0)):
             member.node.queries.clock = lambda now=now: now
         first.node.queries.take([Reading("ns1", 1, 5e9 - 1, 2.0, Counted(60, COUNTS, 0))])
-        first.node.agreement.decide(Demand(COUNTS, {"a": 1 / 3}, {"a": 0.25}, frozenset("b")))
+        first.node.agreement.decide(Demand(COUNTS, {"a": 1 / 3}, {"a": 0.25}, frozenset("b"), {"a": 7}))
         await fetch(second, first)
         await fetch(third, second)
         assert await fetch(third, first) == await fetch(first, third) == DemandNews()
@@ -55,7 +55,7 @@ async def test_counts_and_demand_are_relayed_once_whatever_the_clocks_say(
         assert third.node.queries.read().counts == {key: list(counts) for key, counts in COUNTS.items()}
         await wait_until(lambda: third.node.publisher.compiled.demand.capacities == {"a": 1 / 3})
         relayed = third.node.agreement.newest.demand
-        assert (relayed.ceilings, relayed.too_coarse) == ({"a": 0.25}, {"b"})
+        assert (relayed.ceilings, relayed.too_coarse, relayed.salts) == ({"a": 0.25}, {"b"}, {"a": 7})
 
 
 async def test_answers_arrive_with_their_reading_which_is_also_valid_without_them(
@@ -104,8 +104,14 @@ def test_senseless_numbers_are_refused(numbers: list[float]) -> None:
         {"rates": [{"lines": [], "queries": {"gtm.example.com/A": []}}]},
         {"capacities": {"a": 1e-320}},
         {"ceilings": {"a": 0}},
+        {"salts": {"a": -1}},
     ],
 )
 def test_a_demand_that_no_step_could_start_from_is_refused(figures: dict[str, object]) -> None:
     with pytest.raises(ValidationError):
         DEMAND_NEWS.validate_json(json.dumps({"agreed": {"version": [1, 1], "rates": [], "capacities": {}, **figures}}))
+
+
+def test_salts_are_sent_only_if_there_are_any() -> None:
+    news = DEMAND_NEWS.validate_json(json.dumps({"agreed": {"version": [1, 1], "rates": [], "capacities": {}}}))
+    assert b"salts" not in DEMAND_NEWS.dump_json(news)

@@ -23,6 +23,9 @@ MIN_LEARNED_CAPACITY = 1e-6
 MIN_CEILING = 1e-6
 """The lowest ceiling in a demand."""
 
+MAX_SALT = 2**31
+"""The highest salt in a demand."""
+
 
 @dataclass(frozen=True, eq=False)
 class Demand:
@@ -35,6 +38,8 @@ class Demand:
     """For each address that its shares have overloaded: the largest part of its competition's queries that it gets."""
     too_coarse: frozenset[str] = frozenset()
     """The addresses that stay overloaded, because no shares were found with which all resolvers fit."""
+    salts: Mapping[str, int] = field(default_factory=dict)
+    """For the addresses of a competition: a number that changes which client networks make up each share."""
 
     def __bool__(self) -> bool:
         return bool(self.rates or self.capacities)

@@ -8,13 +8,14 @@ from __future__ import annotations
 
 import asyncio
 import math
+import operator
 from collections.abc import Iterable, Mapping
 from dataclasses import dataclass, field
 from typing import Annotated
 
 from pydantic import Field, TypeAdapter
 
-from trunkline.health.demand import MIN_CEILING, MIN_LEARNED_CAPACITY, Counts, Demand, Lines, by_lines
+from trunkline.health.demand import MAX_SALT, MIN_CEILING, MIN_LEARNED_CAPACITY, Counts, Demand, Lines, by_lines
 from trunkline.health.given import Answers, Given
 from trunkline.impact.counted import Counted
 from trunkline.node.node import Node
@@ -33,6 +34,7 @@ Amount = Annotated[float, Field(ge=0, le=1e15, allow_inf_nan=False)]
 Number = Annotated[int, Field(ge=0, le=10**15)]
 Capacity = Annotated[float, Field(ge=MIN_LEARNED_CAPACITY, le=1e15, allow_inf_nan=False)]
 Ceiling = Annotated[float, Field(ge=MIN_CEILING, le=1)]
+Salt = Annotated[int, Field(ge=1, le=MAX_SALT)]
 
 
 @dataclass(frozen=True, slots=True)
@@ -58,6 +60,7 @@ class SentDemand:
     capacities: Mapping[str, Capacity]
     ceilings: Mapping[str, Ceiling] = field(default_factory=dict)
     too_coarse: frozenset[str] = frozenset()
+    salts: Annotated[Mapping[str, Salt], Field(exclude_if=operator.not_)] = field(default_factory=dict)
 
 
 @dataclass(frozen=True, slots=True)
@@ -145,7 +148,8 @@ async def compose_news(node: Node, readings: Iterable[Reading], others_version: 
 
 def _sent_demand(agreed: AgreedDemand) -> SentDemand:
     demand = agreed.demand
-    return SentDemand(agreed.version, _grouped(demand.rates), demand.capacities, demand.ceilings, demand.too_coarse)
+    rates = _grouped(demand.rates)
+    return SentDemand(agreed.version, rates, demand.capacities, demand.ceilings, demand.too_coarse, demand.salts)
 
 
 def _grouped(counts: Counts) -> tuple[QueriesByName, ...]:
@@ -203,7 +207,7 @@ def take_news(node: Node, news: DemandNews) -> None:
     now = node.queries.clock()
     node.queries.take(_reading_of(reading, now) for reading in news.readings)
     if sent := news.agreed:
-        demand = Demand(_ungrouped(sent.rates), sent.capacities, sent.ceilings, sent.too_coarse)
+        demand = Demand(_ungrouped(sent.rates), sent.capacities, sent.ceilings, sent.too_coarse, sent.salts)
         node.agreement.take(AgreedDemand(Version(*sent.version), demand))
 
 

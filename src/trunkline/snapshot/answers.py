@@ -61,7 +61,7 @@ def _flattened_group(pool: ChosenPool) -> Group:
 
 def _keys(draw: Draw, kind: Kind, members: Iterable[ChosenPool | ChosenAddress]) -> tuple[int, ...]:
     """The keys of the members of a sticky list; empty for other lists."""
-    return tuple(member_key(kind, member.name) for member in members) if draw is Draw.STICKY else ()
+    return tuple(member_key(kind, member.name, member.salt) for member in members) if draw is Draw.STICKY else ()
 
 
 def _each_record_once(groups: Iterable[Group]) -> list[Group]:

@@ -85,6 +85,10 @@ class Competition(NamedTuple):
         monitors = (config.monitors[ref.monitor] for name in self.addresses for ref in config.addresses[name].monitors)
         return max((monitor.interval for monitor in monitors if monitor.utilisation_header), default=0.0)
 
+    def salt(self, demand: Demand) -> int:
+        """The salt of its shares. Its addresses have different ones only if competitions have been joined."""
+        return max(demand.salts.get(name, 0) for name in self.addresses)
+
     def capacities(self, config: Config, demand: Demand) -> dict[str, float]:
         """The capacity of each address: the configured or the learned one, whichever is lower."""
         capacities = {}

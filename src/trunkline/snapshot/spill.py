@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Collection, Mapping, Sequence, Set
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from typing import NamedTuple
 
 from trunkline.documents.access_domain import AccessDomain
@@ -16,6 +16,7 @@ from trunkline.snapshot.competitions import Competition, Competitions, Competito
 from trunkline.snapshot.counted_clients import CountedClients
 from trunkline.steering.candidates import AnswerKey, answer_key
 from trunkline.steering.spill_choices import Choices, Claim, Portions, spill_over, with_shares_of
+from trunkline.steering.sticky import salted
 
 
 @dataclass(frozen=True)
@@ -65,7 +66,9 @@ class SpillOver:
     def divide_claims(self, competition: Competition, claims: Sequence[Claim], demand: Demand) -> list[Choices]:
         """Like `divide`, with the claim of each competitor."""
         capacities = competition.capacities(self.config, demand)
-        return spill_over(claims, capacities, demand.ceilings, self.config, self.availability)
+        divided = spill_over(claims, capacities, demand.ceilings, self.config, self.availability)
+        salt = competition.salt(demand)
+        return [_with_salt(choices, salt) for choices in divided] if salt else divided
 
     def update(
         self,
@@ -185,6 +188,13 @@ def has_spill(choices: Choices) -> bool:
 def without_spill(choices: Choices) -> Choices:
     """Returns the choices as they would be without spill-over."""
     return {view: choice.usual for view, choice in choices.items()} if has_spill(choices) else choices
+
+
+def _with_salt(choices: Choices, salt: int) -> Choices:
+    changed = {
+        view: replace(choice, pools=salted(choice.pools, salt)) for view, choice in choices.items() if choice.takes_salt
+    }
+    return {**choices, **changed} if changed else choices
 
 
 def _with_other_choices(keys: Sequence[str], former_choices: Mapping[str, Choices], choices: Choices) -> list[str]:

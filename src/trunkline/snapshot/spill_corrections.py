@@ -95,7 +95,7 @@ class Figures(NamedTuple):
     """The overloaded addresses, each with its load divided by the load that it should have."""
 
 
-class _Trial(NamedTuple):
+class Trial(NamedTuple):
     """A demand whose shares overloaded some addresses."""
 
     demand: Demand
@@ -135,7 +135,7 @@ class _Rest(NamedTuple):
 class Corrector:
     """The memory of the deciding node for one competition. Its methods return a new memory and the next demand."""
 
-    trials: tuple[_Trial, ...] = ()
+    trials: tuple[Trial, ...] = ()
     """The overloads of the present search for shares that fit."""
     lessons: Mapping[str, _Lesson] = field(default_factory=dict)
     rest: _Rest = field(default_factory=_Rest)
@@ -154,7 +154,7 @@ class Corrector:
             return None
         is_recent = figures.now - self.acted_at <= ECHO_STEPS * figures.step_seconds
         earlier = self.trials
-        trials = (*earlier, _Trial(agreed, figures))
+        trials = (*earlier, Trial(agreed, figures))
         lessons = {**self.lessons, **{name: self._lesson(name, earlier, figures) for name in names}}
         if best := _best_at_end(trials, names):
             excess = best.figures.excess
@@ -170,7 +170,7 @@ class Corrector:
             cut_earlier = {name for trial in earlier for name in trial.figures.excess}
             underused = [name for name in cut_earlier if figures.used.get(name, inf) < NEARLY_FULL]
             ceilings |= {name: _next_ceiling(name, trials) for name in underused}
-        demand = Demand(agreed.rates, learned, ceilings, agreed.too_coarse.intersection(tolerated))
+        demand = Demand(agreed.rates, learned, ceilings, agreed.too_coarse.intersection(tolerated), agreed.salts)
         return Correction(replace(self, trials=trials, lessons=lessons, acted_at=figures.now), demand)
 
     def without_overload(self, agreed: Demand, figures: Figures) -> Correction:
@@ -234,7 +234,7 @@ class Corrector:
         is_first = is_short and name not in self.trials[0].demand.ceilings
         return is_first and figures.used.get(name, inf) < HALF_EMPTY
 
-    def _lesson(self, name: str, earlier: Sequence[_Trial], figures: Figures) -> _Lesson:
+    def _lesson(self, name: str, earlier: Sequence[Trial], figures: Figures) -> _Lesson:
         """An overload that no change of the shares has caused may be a passing peak, so it adds no patience."""
         patience = self.lessons[name].patience if name in self.lessons else figures.step_seconds
         is_echo = figures.now - figures.changed_at <= ECHO_STEPS * figures.step_seconds
@@ -255,11 +255,11 @@ def _grown(patience: float, figures: Figures) -> float:
     return max(min(PATIENCE_GROWTH * patience, MAX_PATIENCE), PATIENCE_STEPS * figures.step_seconds)
 
 
-def _excesses(name: str, trials: Sequence[_Trial]) -> list[float]:
+def _excesses(name: str, trials: Sequence[Trial]) -> list[float]:
     return [trial.figures.excess[name] for trial in trials if name in trial.figures.excess]
 
 
-def _best_at_end(trials: Sequence[_Trial], names: Sequence[str]) -> _Trial | None:
+def _best_at_end(trials: Sequence[Trial], names: Sequence[str]) -> Trial | None:
     """The trial to rest at if the search ends here; None if it goes on. `names` are overloaded in the last trial."""
     bearable = [trial for trial in trials if trial.is_bearable]
     if (bearable and len(trials) >= MAX_CUTS) or any(len(_excesses(name, trials)) > MAX_CUTS for name in names):
@@ -269,7 +269,7 @@ def _best_at_end(trials: Sequence[_Trial], names: Sequence[str]) -> _Trial | Non
     return None
 
 
-def _next_ceiling(name: str, trials: Sequence[_Trial]) -> float:
+def _next_ceiling(name: str, trials: Sequence[Trial]) -> float:
     """A part between the smallest one that has overloaded an address, and the largest one below it that has fitted."""
     aim = AIM if len(trials) == 1 else LATER_AIM
     overloading = []

@@ -76,6 +76,10 @@ class CompetitionLoads:
         """The queries per second that the present shares are meant to give each address."""
         return self._loads(self._published, demand)
 
+    def intended_by(self, all_choices: Sequence[Choices], demand: Demand) -> Mapping[str, float]:
+        """Like `intended`, for other choices of the competitors."""
+        return self._loads(self._portions_with(all_choices), demand)
+
     def usual(self, demand: Demand) -> Mapping[str, float]:
         """The queries per second of each address without spill-over."""
         return self._loads(self._usual, demand)
@@ -141,7 +145,7 @@ class CompetitionLoads:
         if not overloaded:
             return {}
         uncorrected = self.choices_with(replace(demand, ceilings={}))
-        loads = self._loads(self._portions_with(uncorrected), demand)
+        loads = self.intended_by(uncorrected, demand)
         capacities = self.capacities(demand)
         excess = {name: used / max(1.0, loads.get(name, 0.0) / capacities[name]) for name, used in overloaded.items()}
         return {name: factor for name, factor in excess.items() if factor > OVERLOADED}

@@ -6,7 +6,7 @@ measurement would swing. A failure is not slowed down: it changes the shares at 
 
 from __future__ import annotations
 
-from collections.abc import Mapping, Sequence
+from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass, replace
 from math import exp, fsum, inf
 from types import MappingProxyType
@@ -18,9 +18,11 @@ from trunkline.health.demand import NO_DEMAND, Demand, Lines, Rates
 from trunkline.health.given import Answers, Given
 from trunkline.snapshot.competitions import Competition, Competitions
 from trunkline.snapshot.compile import Compiled, Compiler, steered_key
+from trunkline.snapshot.large_networks import Sampled
 from trunkline.snapshot.spill import SpillOver, has_spill
 from trunkline.snapshot.spill_corrections import OVERLOADED, Correction, Corrector, Figures
 from trunkline.snapshot.spill_figures import CompetitionLoads, CountedAnswers
+from trunkline.snapshot.spill_salts import with_best_salt
 from trunkline.steering.choice import Choice
 from trunkline.steering.shares import shares
 from trunkline.steering.spill_choices import Choices
@@ -63,6 +65,8 @@ class Measured(NamedTuple):
     """By address."""
     answers: Answers | None = MappingProxyType({})
     """None while a node of an older release is among the nodes."""
+    sampled: Callable[[], Sampled] = dict
+    """Returns the queries that the deciding node has sampled. It is called only when shares are corrected."""
 
 
 class _Observation(NamedTuple):
@@ -165,7 +169,7 @@ class _Step:
         stated = self.measured.utilisation if is_settled and not agreed.too_coarse else {}
         learned = self.loads.learned(observation.average, stated)
         target = replace(agreed, rates=observation.average.rates, capacities=learned)
-        if self.measured.answers is None:  # an older node knows no ceilings, and would answer differently
+        if self.measured.answers is None:  # an older node knows no ceilings or salts, and would answer differently
             demand = self._towards(target, is_settled=is_settled)
             return Correction(Corrector(), Demand(demand.rates, demand.capacities))
         counted = CountedAnswers.of(answers if are_counted else ())
@@ -175,12 +179,19 @@ class _Step:
         figures = self._figures(target, counted)
         corrector = corrector.observed(figures)
         if correction := corrector.after_overload(agreed, learned, figures):
-            return correction
+            return self._with_best_salt(correction)
         demand = self._towards(target, is_settled=True)
         moves_clients = demand is not agreed and _largest_move(self.loads.present, self.loads.choices_with(demand))
         if moves_clients or not figures.total:
             return Correction(corrector, demand)
         return corrector.without_overload(demand, figures)
+
+    def _with_best_salt(self, correction: Correction) -> Correction:
+        trials = correction.corrector.trials
+        if not trials:  # the search has ended
+            return correction
+        demand = with_best_salt(correction.demand, self.loads, trials, self.measured.sampled())
+        return correction._replace(demand=demand)
 
     def _answers(self) -> list[Given]:
         answers = self.measured.answers or {}
@@ -277,7 +288,8 @@ def _part_for(competition: Competition, demand: Demand) -> Demand:
                 rates[key, lines] = tuple(demand.rates[key, lines])
     capacities = {name: demand.capacities[name] for name in competition.addresses if name in demand.capacities}
     ceilings = {name: demand.ceilings[name] for name in competition.addresses if name in demand.ceilings}
-    return Demand(rates, capacities, ceilings, demand.too_coarse.intersection(competition.addresses))
+    salts = {name: demand.salts[name] for name in competition.addresses if name in demand.salts}
+    return Demand(rates, capacities, ceilings, demand.too_coarse.intersection(competition.addresses), salts)
 
 
 def _joined(demands: Sequence[Demand]) -> Demand:
@@ -286,16 +298,18 @@ def _joined(demands: Sequence[Demand]) -> Demand:
     capacities: dict[str, float] = {}
     ceilings: dict[str, float] = {}
     too_coarse: set[str] = set()
+    salts: dict[str, int] = {}
     for demand in demands:
         rates |= {name: _rounded(line_rates) for name, line_rates in demand.rates.items()}
         capacities |= demand.capacities
         ceilings |= demand.ceilings
         too_coarse |= demand.too_coarse
-    return Demand(rates, capacities, ceilings, frozenset(too_coarse))
+        salts |= demand.salts
+    return Demand(rates, capacities, ceilings, frozenset(too_coarse), salts)
 
 
 def _figures_of(demand: Demand) -> tuple[object, ...]:
-    return demand.rates, demand.capacities, demand.ceilings, demand.too_coarse
+    return demand.rates, demand.capacities, demand.ceilings, demand.too_coarse, demand.salts
 
 
 def _under_present_lines(demand: Demand, compiled: Compiled) -> Demand:
@@ -353,6 +367,8 @@ def _largest_move(before: Sequence[Choices], after: Sequence[Choices]) -> float:
 
 
 def _moved_part(old: Choice, new: Choice) -> float:
+    if old.takes_salt and new.takes_salt and old.pools[0].salt != new.pools[0].salt:
+        return 1.0
     old_parts = {(share.pool, share.address): share.part for share in shares(old)}
     gains = (share.part - old_parts.get((share.pool, share.address), 0.0) for share in shares(new))
     return fsum(gain for gain in gains if gain > 0)

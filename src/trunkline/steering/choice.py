@@ -57,6 +57,8 @@ class ChosenAddress(NamedTuple):
     weight: int
     records: tuple[str, ...] = ()
     is_flattened: bool = False
+    salt: int = 0
+    """Changes which client networks get this member of a sticky list."""
 
     @classmethod
     def of(cls, address: Address, weight: int) -> ChosenAddress:
@@ -88,6 +90,8 @@ class ChosenPool(NamedTuple):
     steps: tuple[Reason, ...]
     served: str | None = None
     rule: str = ""
+    salt: int = 0
+    """Like that of an address."""
 
     @property
     def reason(self) -> Reason:
@@ -230,6 +234,11 @@ class Choice:
         if any(address.is_flattened for pool in self.pools for address in pool.addresses):
             return False
         return bool(self.endpoints) and all(endpoint_type(endpoint) == "domain" for endpoint in self.endpoints)
+
+    @property
+    def takes_salt(self) -> bool:
+        """Whether spill-over may draw these clients anew. It may not if they were promised sticky answers."""
+        return bool(self.spill) and self.is_sticky and not self.usual.is_sticky
 
     @property
     def is_sticky(self) -> bool:

@@ -7,7 +7,7 @@ must agree in every bit.
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Iterable, Sequence
 from functools import cache, lru_cache
 from hashlib import blake2b
 from ipaddress import IPv4Network, IPv6Network, ip_address, ip_network
@@ -38,13 +38,22 @@ def is_sticky(domain: AccessDomain, config: Config) -> bool:
 
 
 @lru_cache(maxsize=16_384)
-def member_key(kind: Kind, name: str) -> int:
+def member_key(kind: Kind, name: str, salt: int = 0) -> int:
     """An odd number of 64 bits that identifies a member in every list, on every node.
 
     The kind is part of it, so the draws among pools and among addresses are independent even if they have equal names.
     """
-    digest = blake2b(f"{kind} {name}".encode(), digest_size=8).digest()
+    text = f"{salt} {kind} {name}" if salt else f"{kind} {name}"
+    digest = blake2b(text.encode(), digest_size=8).digest()
     return int.from_bytes(digest) | 1
+
+
+def salted(pools: Iterable[ChosenPool], salt: int) -> tuple[ChosenPool, ...]:
+    """The pools with this salt in all their members. Each salt gives all networks another draw."""
+    return tuple(
+        pool._replace(salt=salt, addresses=tuple(address._replace(salt=salt) for address in pool.addresses))
+        for pool in pools
+    )
 
 
 def client_network(client: str) -> Network:
@@ -55,7 +64,7 @@ def client_network(client: str) -> Network:
 
 def winner(network: Network, kind: Kind, members: Sequence[Weighted]) -> Weighted:
     """The member that a network gets."""
-    keys = [member_key(kind, member.name) for member in members]
+    keys = [member_key(kind, member.name, member.salt) for member in members]
     weights = [member.weight for member in members]
     return members[winning_position(network, keys, weights)]
 

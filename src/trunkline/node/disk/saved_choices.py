@@ -9,6 +9,7 @@ from typing import Any
 from trunkline.health.status import Status
 from trunkline.steering.brake import HeldAnswers, History, Move
 from trunkline.steering.choice import Choice, ChosenAddress, ChosenPool, Draw, Hold, Spill, SpillShare
+from trunkline.steering.sticky import salted
 
 Json = Mapping[str, Any]
 
@@ -65,6 +66,7 @@ def _read_move(row: list[Any]) -> Move:
 def _choice_json(choice: Choice, status_json: Callable[[Status], Json]) -> Json:
     spill = choice.spill
     hold = choice.hold
+    salt = choice.pools[0].salt if choice.pools else 0
     return {
         "draw": choice.draw.name,
         "pools": [_pool_json(pool) for pool in choice.pools],
@@ -73,6 +75,7 @@ def _choice_json(choice: Choice, status_json: Callable[[Status], Json]) -> Json:
         "served": choice.served,
         "spill": [_choice_json(spill.usual, status_json), [[*share] for share in spill.shares]] if spill else None,
         "hold": {name: status_json(status) for name, status in hold.statuses.items()} if hold else None,
+        **({"salt": salt} if salt else {}),
     }
 
 
@@ -89,7 +92,7 @@ def _read_choice(row: Json, read_status: Callable[[Json], Status]) -> Choice:
     hold = None
     if row["hold"] is not None:
         hold = Hold({name: read_status(status) for name, status in row["hold"].items()})
-    pools = tuple(map(_read_pool, row["pools"]))
+    pools = salted(map(_read_pool, row["pools"]), row.get("salt", 0))
     return Choice(Draw[row["draw"]], pools, row["line"], row["rule"], (), row["served"], spill=spill, hold=hold)
 
 

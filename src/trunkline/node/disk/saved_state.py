@@ -77,6 +77,8 @@ def _demand_rows(agreed: AgreedDemand) -> Iterator[Row]:
     body: dict[str, Any] = {"version": agreed.version, "capacities": dict(demand.capacities)}
     if demand.ceilings or demand.too_coarse:
         body |= {"ceilings": dict(demand.ceilings), "too_coarse": sorted(demand.too_coarse)}
+    if demand.salts:
+        body["salts"] = dict(demand.salts)
     yield "demand", "", 0, body
     for number, (lines, rates) in enumerate(by_lines(demand.rates).items()):
         yield "demand_rates", str(number), 0, {"lines": lines, "rates": rates}
@@ -88,7 +90,8 @@ def _read_demand(body: Mapping[str, Any], groups: Iterable[Mapping[str, Any]]) -
         lines = tuple(group["lines"])
         for key, rates_by_line in group["rates"].items():
             rates[key, lines] = tuple(rates_by_line)
-    demand = Demand(rates, body["capacities"], body.get("ceilings", {}), frozenset(body.get("too_coarse", ())))
+    too_coarse = frozenset(body.get("too_coarse", ()))
+    demand = Demand(rates, body["capacities"], body.get("ceilings", {}), too_coarse, body.get("salts", {}))
     return AgreedDemand(Version(*body["version"]), demand)
 
 

@@ -1,4 +1,4 @@
-"""Finds the sender that makes most of the demand for an address, from sampled queries."""
+"""Finds the large senders in sampled queries: for spill-over, and the one that makes most of an address's demand."""
 
 from __future__ import annotations
 
@@ -13,6 +13,8 @@ from trunkline.node.loops.sampling import possible_keys
 from trunkline.node.traffic.query_rates import WINDOW
 from trunkline.reasons.reason import Reason
 from trunkline.snapshot.compile import Compiled
+from trunkline.snapshot.large_networks import Sampled
+from trunkline.steering.sticky import Network, client_network
 
 MAX_SAMPLES = 2000
 
@@ -68,9 +70,24 @@ def first_sender(senders: Mapping[str, Reason], addresses: Iterable[str]) -> Rea
     return next((senders[address] for address in addresses if address in senders), None)
 
 
+def count_by_network(samples: Iterable[Sample], compiled: Compiled) -> Sampled:
+    """Counts the samples by access domain and by the network that selects a sticky answer. Blocks, so call it in a
+    thread."""
+    counts: Counter[tuple[str, Network]] = Counter()
+    for sample in samples:
+        if sample.question and (key := _key_of(sample.question, compiled)):
+            address, _, prefix_length = (sample.subnet or "/0").partition("/")
+            counts[key, client_network(sample.client if prefix_length == "0" else address)] += 1
+    return counts
+
+
+def _key_of(question: tuple[bytes, int], compiled: Compiled) -> str | None:
+    return next((key for key in possible_keys(question, with_wildcards=True) if key in compiled.choices), None)
+
+
 def _addresses_for(question: tuple[bytes, int], line: str, compiled: Compiled) -> frozenset[str]:
     """The addresses that the clients on a line get for this question, or would get without spill-over."""
-    key = next((key for key in possible_keys(question, with_wildcards=True) if key in compiled.choices), None)
+    key = _key_of(question, compiled)
     if key is None:
         return frozenset()
     by_view = compiled.choices[key].items()

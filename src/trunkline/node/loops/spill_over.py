@@ -5,13 +5,15 @@ from __future__ import annotations
 import asyncio
 import math
 from collections.abc import Callable, Mapping, Sequence
+from functools import cache
 
 from trunkline.documents.access_domain import AccessDomain
 from trunkline.documents.pool import Address
+from trunkline.engine import Sample
 from trunkline.health.demand import NO_DEMAND, Demand, Lines, Rates
 from trunkline.impact.analyses import spills_of
 from trunkline.node.loops.loop import WATCH_CPU_SHARE, Loop, Now, Outcome, Trigger
-from trunkline.node.loops.senders import first_sender
+from trunkline.node.loops.senders import count_by_network, first_sender
 from trunkline.node.problems import Finding
 from trunkline.node.traffic.agreed_demand import Agreement
 from trunkline.node.traffic.query_rates import MIN_COUNTED_SECONDS, WINDOW
@@ -34,7 +36,8 @@ rise, because the true demand is at least what the remaining nodes count."""
 class DemandSteps(Loop):
     """Moves the agreed demand towards the queries of all nodes; `Pacer` says how far and when.
 
-    `utilisation` returns what servers state about their load now, by address.
+    `utilisation` returns what servers state about their load now, by address. `samples` returns the queries that
+    this node has recently sampled, given the monotonic time.
     """
 
     name = "spill_over"
@@ -48,12 +51,14 @@ class DemandSteps(Loop):
         queries: QuerySum,
         published: Callable[[], EngineState],
         utilisation: Callable[[], Mapping[str, float]],
+        samples: Callable[[float], Sequence[Sample]],
     ) -> None:
         super().__init__()
         self._agreement = agreement
         self._queries = queries
         self._published = published
         self._utilisation = utilisation
+        self._samples = samples
         self._pacer = Pacer()
         self._decided_at = -math.inf
         self._unused_since: float | None = None
@@ -94,6 +99,7 @@ class DemandSteps(Loop):
             return None
         # Capacities are not learned from partial figures, which would make every server look too small.
         utilisation = {} if overdue else self._utilisation()
+        samples = self._samples(now)
 
         def decide() -> Demand | None:
             counted = self._queries.read()
@@ -102,7 +108,8 @@ class DemandSteps(Loop):
             rates = _at_least(counted.rates, compiled.demand.rates) if overdue else counted.rates
             has_older_node = any(reading.counted.answers is None for reading in self._queries.readings.values())
             answers = {} if overdue else counted.answers  # partial figures would show wrong proportions
-            measured = Measured(rates, utilisation, None if has_older_node else answers)
+            sampled = cache(lambda: count_by_network(samples, compiled))
+            measured = Measured(rates, utilisation, None if has_older_node else answers, sampled)
             return self._pacer.next_demand(published.compiler, compiled, published.availability, measured, now)
 
         return await asyncio.to_thread(decide)
