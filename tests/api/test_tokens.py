@@ -67,7 +67,9 @@ def test_an_agents_token_can_be_bound_to_one_location(node: NodeProcess, gtm: Cl
     gtm.revoke_token("agent-1")
 
 
-@pytest.mark.parametrize(("role", "error"), [("viewer", "only tokens with the role agent"), ("agent", "no place mars")])
+@pytest.mark.parametrize(
+    ("role", "error"), [("viewer", "only tokens with the role agent"), ("agent", "no location mars")]
+)
 def test_a_token_cannot_be_bound_to_what_it_does_not_report_for(gtm: Client, role: str, error: str) -> None:
     with pytest.raises(DocumentError, match=error):
         gtm.create_token("agent-1", role=role, location="mars")

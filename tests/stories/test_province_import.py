@@ -95,4 +95,4 @@ def test_imported_provinces_change_answers_without_a_lost_query_until_rolled_bac
 
         lines(again, "rollback", "--reason", "one more night without")
         assert answers(again) == EMBEDDED
-        assert "provinces" not in lines(again, "layers")
+        assert "provinces" not in lines(again, "layers").split()

@@ -176,3 +176,19 @@ class SimulatedSite:
     def _write(self, entries):
         for entry in entries:
             self.log[entry.kind, entry.key] = replace(entry, body=json.loads(json.dumps(entry.body)))
+
+
+def everywhere(*servers):
+    return {(server, carrier) for server in servers for carrier in CARRIERS}
+
+
+def hurt_carriers(incident):
+    lines = {timeline.line for timeline in incident.timelines}
+    return set(CARRIERS) if "any" in lines else lines - {"default"}
+
+
+def outage(site, broken, seconds=76):
+    site.broken = set(broken)
+    site.run(seconds)
+    site.broken = set()
+    site.run(30)

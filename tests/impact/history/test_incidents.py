@@ -5,7 +5,16 @@ from unittest.mock import patch
 
 import pytest
 
-from tests.impact.history.simulated_site import CARRIERS, NAME, START, SimulatedSite, carrier_config
+from tests.impact.history.simulated_site import (
+    CARRIERS,
+    NAME,
+    START,
+    SimulatedSite,
+    carrier_config,
+    everywhere,
+    hurt_carriers,
+    outage,
+)
 from tests.support import given
 from trunkline.alerts.language import alert_language
 from trunkline.client.incident_report import report_of
@@ -14,23 +23,6 @@ from trunkline.errors import NotFound
 from trunkline.impact.history import tracker
 from trunkline.impact.history.availability import availability_of
 from trunkline.reasons.durations import DAY, duration
-
-
-def everywhere(*servers):
-    return {(server, carrier) for server in servers for carrier in CARRIERS}
-
-
-def hurt_carriers(incident):
-    lines = {timeline.line for timeline in incident.timelines}
-    return set(CARRIERS) if "any" in lines else lines - {"default"}
-
-
-def outage(site, broken, seconds=76):
-    site.broken = set(broken)
-    site.run(seconds)
-    site.broken = set()
-    site.run(30)
-
 
 FAILURES = {
     "a server": (everywhere("mobile"), True, "failover"),

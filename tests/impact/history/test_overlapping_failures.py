@@ -2,8 +2,16 @@
 
 import pytest
 
-from tests.impact.history.simulated_site import CARRIERS, NAME, START, SimulatedSite, carrier_config
-from tests.impact.history.test_incidents import everywhere, hurt_carriers, outage
+from tests.impact.history.simulated_site import (
+    CARRIERS,
+    NAME,
+    START,
+    SimulatedSite,
+    carrier_config,
+    everywhere,
+    hurt_carriers,
+    outage,
+)
 from tests.support import given
 from trunkline.impact.history.availability import availability_of
 from trunkline.impact.history.exposure import Audience, caught_users
