@@ -1,5 +1,7 @@
 """Incidents stay right if failures overlap, if names share servers or have two record types, and if the clock jumps."""
 
+from dataclasses import replace
+
 import pytest
 
 from tests.impact.history.simulated_site import (
@@ -13,6 +15,8 @@ from tests.impact.history.simulated_site import (
     outage,
 )
 from tests.support import given
+from tests.support.line_table import table
+from trunkline.health.status import Health, Status
 from trunkline.impact.history.availability import availability_of
 from trunkline.impact.history.exposure import Audience, caught_users
 from trunkline.impact.history.failures import Failure, Interruption
@@ -20,6 +24,8 @@ from trunkline.impact.history.news import IncidentNews
 from trunkline.impact.history.tracker import IncidentTracker
 from trunkline.reasons.reason import text
 from trunkline.results.incidents import Bounds
+from trunkline.snapshot.advance import advance
+from trunkline.snapshot.state import EngineState
 
 API = "api.example.com"
 UNUSED_PATH = ("mobile", "telecom")
@@ -158,3 +164,14 @@ def test_an_outage_of_many_names_continues_from_the_start_of_the_next_process() 
     second.take(up, 200, lambda address: Bounds(90, 95))
     headline = IncidentNews(second, 200).of_recovery(["server-7", "shared"], since=100).headline
     assert str(headline) == "server-0.example.com and 59 more names are back after 105 s"
+
+
+def test_a_part_of_a_carrier_is_reported_as_some_of_its_users() -> None:
+    config = given.config(given.address("a"), given.pool("P", ["a"]), given.domain(NAME, ["P"]))
+    areas = table({"10.1.0.0/16": ["cn_mobile_beijing"], "10.2.0.0/16": ["cn_mobile_guangdong"]})
+    state = advance(EngineState.empty(areas), config=config).state
+    up = Status(Health.OK, True, text("connected"))
+    down = Status(Health.EXCEPTIONAL, False, text("refused"))
+    split = replace(up, lines=(("cn_mobile_huabei", down), ("default", up)))
+    (exposure,) = caught_users(state, {"a": split})
+    assert exposure.audience == Audience("failover", "mobile", is_partial=True)

@@ -15,7 +15,7 @@ from trunkline.health.status import Health, Status
 from trunkline.impact.analyses import outages_of
 from trunkline.impact.incidents import ANY, keys_by_choices, widest_lines
 from trunkline.impact.outages import Outage, names_of
-from trunkline.lines.catalogue import DEFAULT, Category, chain
+from trunkline.lines.catalogue import DEFAULT, Category, ancestors, chain
 from trunkline.results.incidents import Level
 from trunkline.snapshot.state import EngineState
 from trunkline.snapshot.views import View, view_of
@@ -204,7 +204,8 @@ def _lines_that_get(
     configured = configured_lines(domain, state.config)
     deciding = frozenset(line for view in choices for line in view)
     answered_apart = {*main_lines(sorted(deciding)), DEFAULT}  # by other failures, or a flattened host
-    clients = state.compiler.views(configured | answered_apart | _main_lines_of(status, known)).distinct
+    differing = {*answered_apart, *_main_lines_of(status, known)}
+    clients = state.compiler.views(configured | differing | set(filter(_is_whole_network, chain(*differing)))).distinct
     is_whole_by_client: dict[View, bool] = {}
     for client in clients:
         if choice := choices.get(view_of(client, deciding)):
@@ -233,8 +234,13 @@ def _main_lines_of(*statuses: Status | None) -> frozenset[str]:
 
 
 def _line_of(client: View, configured: Collection[str]) -> str:
-    """The line under which a client is reported. A region counts only if the name is steered by it."""
-    return next((line for line in client if line in configured or category_of(line) < Category.REGION), DEFAULT)
+    """The line under which a client is reported. A region or a part of a carrier counts only if the name is steered by
+    it."""
+    return next((line for line in chain(*client) if line in configured or _is_whole_network(line)), DEFAULT)
+
+
+def _is_whole_network(line: str) -> bool:
+    return category_of(line) < Category.REGION and ancestors(line) == (DEFAULT,)
 
 
 def _failed_records(addresses: Iterable[ChosenAddress], status: Status | None, type_: str, client: View) -> set[str]:
