@@ -12,6 +12,7 @@ from pathlib import Path
 from typing import Any, Literal, get_args, get_origin
 
 import typer
+from manual.pages import GENERATED
 from pydantic import AwareDatetime, BaseModel
 from pydantic.fields import FieldInfo
 from reference_limits import bounds, limits, number, span
@@ -75,7 +76,6 @@ the place of the remedy in the table."""
 WITHOUT_EFFECT = """These settings do not change answers, or not while they have the given value. Every other setting
 that [`trunkline import`](../move-a-zone.md) does not convert is listed in its messages."""
 COMMON_OF_SCENARIOS = "Every scenario has these options, except that `custom` has none about health checks and pools:"
-HEADER = "<!-- Written by `make docs`; change the code, not this file. -->\n"
 
 
 def main() -> None:
@@ -91,7 +91,7 @@ def main() -> None:
         "sizes": limits(),
     }
     for name, text in pages.items():
-        (REFERENCE / f"{name}.md").write_text("\n".join([HEADER, *text]).rstrip() + "\n")
+        (REFERENCE / f"{name}.md").write_text("\n".join([GENERATED, *text]).rstrip() + "\n")
 
 
 def settings_without_effect() -> Iterator[str]:

@@ -16,7 +16,11 @@ README = Path("README.md")
 CHINESE_README = Path("README.zh-CN.md")
 DOCS = Path("docs")
 CHINESE_DOCS = DOCS / "zh-CN"
+REFERENCE = DOCS / "reference"
 PICTURES = (".png", ".svg")
+
+GENERATED = "<!-- Written by `make docs`; change the code, not this file. -->\n"
+"""The first line of a generated page."""
 
 CODE_BLOCK = re.compile(r"^ *(?P<fence>`{3,}).*?^ *(?P=fence)$", re.DOTALL | re.MULTILINE)
 LINK = r"""(?P<before>\]\(|<img src=")(?!https?:|mailto:)(?P<file>[^)"#\s]+)(?P<anchor>#[^)\s]*)?"""
@@ -54,8 +58,21 @@ def translation(source: Path, language: Language) -> Path:
         return source
     if source == README:
         return CHINESE_README
-    chinese = CHINESE_DOCS / source.name
-    return chinese if source.parent == DOCS and (ROOT / chinese).is_file() else source
+    if not source.is_relative_to(DOCS):
+        return source
+    chinese = CHINESE_DOCS / source.relative_to(DOCS)
+    return chinese if (ROOT / chinese).is_file() else source
+
+
+def is_generated(file: Path) -> bool:
+    """Whether `make docs` writes this page."""
+    return (ROOT / file).read_text(encoding="utf-8").startswith(GENERATED)
+
+
+def hand_written_pages() -> list[Path]:
+    """The guides, and the pages of the reference that are not generated. Each must have a translation."""
+    pages = (path.relative_to(ROOT) for folder in (DOCS, REFERENCE) for path in sorted((ROOT / folder).glob("*.md")))
+    return [page for page in pages if not is_generated(page)]
 
 
 def linked_source(file: Path, link: str) -> Path:
@@ -66,8 +83,8 @@ def linked_source(file: Path, link: str) -> Path:
         raise SiteError(f"{file} links to {link}, which is not in the repository")
     if target == CHINESE_README:
         return README
-    if target.parent == CHINESE_DOCS:
-        return DOCS / target.name
+    if target.is_relative_to(CHINESE_DOCS):
+        return DOCS / target.relative_to(CHINESE_DOCS)
     return target / README if (ROOT / target / README).is_file() else target
 
 
@@ -134,7 +151,7 @@ def page_text(source: Path, language: Language) -> str:
             return match[0]
         target = linked_source(file, match["file"])
         anchor = match["anchor"] or ""
-        if anchor and file == source:
+        if anchor:
             anchor = _translated_anchor(anchor, target, language)
         return match["before"] + os.path.relpath(site_path(target), site_path(source).parent) + anchor
 
@@ -143,11 +160,11 @@ def page_text(source: Path, language: Language) -> str:
 
 
 def _translated_anchor(anchor: str, source: Path, language: Language) -> str:
-    """The anchor of the heading at the same position in the translation; none if the headings differ."""
+    """For an English anchor, that of the heading at the same position in the translation; none if headings differ."""
     english = anchors(source)
     translated = anchors(translation(source, language))
     if anchor not in english:
-        return anchor  # the generator reports it
+        return anchor  # it is translated already, or the generator reports it
     return translated[english.index(anchor)] if len(translated) == len(english) else ""
 
 

@@ -6,6 +6,8 @@ import re
 from dataclasses import dataclass
 from pathlib import Path
 
+from manual.pages import README, REFERENCE, hand_written_pages
+
 ROOT = Path(__file__).parents[2]
 BLOCK = re.compile(r"^ *```(\w*)\n(.*?)^ *```$", re.DOTALL | re.MULTILINE)
 SHELL = ("sh", "console")
@@ -85,5 +87,11 @@ def _masked(output: str) -> str:
     return "".join(re.sub("|".join(VARIABLE), "#", line).rstrip() + "\n" for line in output.splitlines())
 
 
-PAGE_FILES = [ROOT / "README.md", *sorted(ROOT.glob("docs/*.md")), ROOT / "docs" / "reference" / "api.md"]
-PAGES = {path.stem: Page.of(path.stem, path.read_text()) for path in PAGE_FILES}
+def _name(page: Path) -> str:
+    """The name of the file, with a prefix for a page of the reference that has the name of a guide."""
+    is_taken = page.parent == REFERENCE and (ROOT / "docs" / page.name).exists()
+    return f"reference-{page.stem}" if is_taken else page.stem
+
+
+PAGE_FILES = [README, *hand_written_pages(), REFERENCE / "api.md"]
+PAGES = {_name(path): Page.of(_name(path), (ROOT / path).read_text()) for path in PAGE_FILES}

@@ -11,6 +11,7 @@ from typing import Any
 
 import pytest
 import typer
+from manual.pages import hand_written_pages, is_generated
 
 from trunkline.__main__ import command_line
 from trunkline.cli.files import read_paths
@@ -23,7 +24,7 @@ from trunkline.lines.catalogue import published_codes
 ROOT = Path(__file__).parents[2]
 PROSE = [
     *ROOT.glob("*.md"),
-    *(path for path in (ROOT / "docs").rglob("*.md") if path.parent.name != "reference"),
+    *(path for path in (ROOT / "docs").rglob("*.md") if not is_generated(path)),
     *(ROOT / "examples").rglob("*.py"),
     *(ROOT / "examples").rglob("*.md"),
 ]
@@ -115,14 +116,17 @@ def code_blocks(path: Path) -> list[str]:
 
 
 GUIDES = sorted((ROOT / "docs").glob("*.md"))
-CHINESE = {"README.md": "README.zh-CN.md", **{f"docs/{page.name}": f"docs/zh-CN/{page.name}" for page in GUIDES}}
-"""Each guide, and its translation."""
+CHINESE = {
+    "README.md": "README.zh-CN.md",
+    **{str(page): f"docs/zh-CN/{page.relative_to('docs')}" for page in hand_written_pages()},
+}
+"""Each hand-written page, and its translation."""
 
 
-@pytest.mark.parametrize("page", GUIDES, ids=lambda path: path.stem)
+@pytest.mark.parametrize("page", hand_written_pages(), ids=str)
 def test_the_objects_that_a_guide_shows_are_valid(page: Path) -> None:
     """Each by itself: most refer to others that the page does not show."""
-    for text in re.findall(r"```yaml\n(.*?)```", page.read_text(), re.DOTALL):
+    for text in re.findall(r"```yaml\n(.*?)```", (ROOT / page).read_text(), re.DOTALL):
         if text.partition(":")[0] in SECTIONS:
             assert read_texts([(page.name, text)])
 
@@ -168,7 +172,7 @@ def test_every_alert_rule_links_to_a_section_of_troubleshooting() -> None:
 
 
 def test_every_link_leads_to_a_file_and_a_heading() -> None:
-    pages = [path for path in PROSE if path.suffix == ".md"] + sorted((ROOT / "docs" / "reference").glob("*.md"))
+    pages = sorted({*(path for path in PROSE if path.suffix == ".md"), *ROOT.glob("docs/**/*.md")})
     links = [(page, *link) for page in pages for link in LINK.findall(page.read_text())]
     broken = []
     for page, file, anchor in links:

@@ -9,6 +9,7 @@ from functools import cache
 from pathlib import Path
 
 import pytest
+from manual.pages import hand_written_pages
 
 from trunkline.api.app import create_bare_app
 
@@ -48,7 +49,7 @@ NOT_IN_GUIDES = {
 QUOTED = re.compile(r"^```.*?^```$|`[^`]*`|\]\([^)]*\)|“[^”]*”", re.DOTALL | re.MULTILINE)
 """Code, targets of links, and labels of the console, which are as the product shows them."""
 
-GUIDES = {*ROOT.glob("README*.md"), *ROOT.glob("docs/*.md"), *ROOT.glob("docs/zh-CN/*.md")}
+GUIDES = {*ROOT.glob("README*.md"), *(ROOT / page for page in hand_written_pages()), *ROOT.glob("docs/zh-CN/**/*.md")}
 
 
 @cache
