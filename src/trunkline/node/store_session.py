@@ -294,19 +294,26 @@ class StoreSession:
         """Reads the documents, and runs all tasks until one of them raises an exception."""
         self.is_used_elsewhere = False
         await self.follower.store_opened(store)
-        await self._adopt(await store.read())
+        writes = await self._read_and_watch(store)
         self._store = store
         async with asyncio.TaskGroup() as group:
-            group.create_task(self._follow_documents(store))
+            group.create_task(self._follow_documents(store, writes))
             group.create_task(self._wait_for_handover())
             group.create_task(self._watch_store(store))
             for task in (self._write_backlog, self._saved.follow, *self.tasks):
                 group.create_task(restart_on_error(partial(task, store), task.__qualname__))
 
-    async def _follow_documents(self, store: Store) -> None:
+    async def _read_and_watch(self, store: Store) -> AsyncIterator[Write]:
+        """Replaces `config` with the documents of the store, and returns the writes that follow them."""
+        contents = await store.read()
+        writes = store.watch(contents.revision)  # first, because the store may be replaced while they are parsed
+        await self._adopt(contents)
+        return writes
+
+    async def _follow_documents(self, store: Store, writes: AsyncIterator[Write]) -> None:
         while True:
             with suppress(StoreReplaced):
-                async for write in store.watch(self.config.revision):
+                async for write in writes:
                     await self._take_write(write)
                     self._parsed = {}
                     self._candidate = None
@@ -314,7 +321,7 @@ class StoreSession:
                     del write  # frees a write that may be large, instead of keeping it until the next one arrives
                     await self.follower.documents_changed()
                 return
-            await self._adopt(await store.read())
+            writes = await self._read_and_watch(store)
 
     async def _take_write(self, write: Write) -> None:
         """Updates `config` with a write. The unwritten changes that outlast the write stay in effect."""

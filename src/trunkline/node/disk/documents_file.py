@@ -64,14 +64,15 @@ class DocumentsFile:
     async def _follow(self, store: Store) -> None:
         """Appends each write, until the file is so large that it has to be written again."""
         revision = await store.revision()
+        writes = store.watch(revision)
         if self._is_outdated or await asyncio.to_thread(self._journal.last) != revision:
             contents = await store.read()
+            writes = store.watch(contents.revision)
             rows = ((document.kind, document.key, document.revision, document.body) for document in contents.documents)
-            revision = contents.revision
-            await asyncio.to_thread(self._journal.write, rows, revision)
+            await asyncio.to_thread(self._journal.write, rows, contents.revision)
             self._is_outdated = False
         self._problems.clear(DOCUMENTS_NOT_SAVED)
-        async for written in store.watch(revision):
+        async for written in writes:
             # A small write is appended at once, while the store still has it in memory. After a delay, the store would
             # have to read it again.
             run = asyncio.to_thread if len(written.changes) <= MAX_OBJECTS_IN_LOOP else in_background

@@ -205,10 +205,14 @@ class SqliteStore:
             self._history.replace_all(last)
             self._used_keys.replace_all(used_keys)
 
-        self._requested_writes += 1
-        await self._thread.run_transaction(replace_all)
-        self._replacements += 1
-        self._notifier.notify()
+        async def replace_and_notify() -> None:
+            self._requested_writes += 1
+            await self._thread.run_transaction(replace_all)
+            self._replacements += 1
+            self._notifier.notify()
+
+        # The thread commits even if the caller is cancelled, and the watches must then learn of it too.
+        await asyncio.shield(replace_and_notify())
 
     async def add_used_keys(self, used_keys: Sequence[UsedToken]) -> None:
         """For a replica: adds idempotency keys that were used in the source store."""
@@ -227,7 +231,10 @@ class SqliteStore:
         await self._thread.run_transaction(lambda: self._history.prepend(writes))
 
     def watch(self, after: Revision) -> AsyncIterator[Write]:
-        """See Store.watch. Raises StoreReplaced after `replace`, because revision numbers may then be reused."""
+        """See Store.watch. Raises StoreReplaced after `replace`, because revision numbers may then be reused.
+
+        Call it directly after reading the revision: it does not notice a replacement before the call.
+        """
         replacements_at_start = self._replacements
 
         async def fetch(revision: Revision) -> Sequence[Write]:
