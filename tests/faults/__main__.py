@@ -48,9 +48,10 @@ def main() -> None:
     with ThreadPoolExecutor(options.jobs) as pool:
         results = [*pool.map(lambda name: _run(name, known[name], short=options.short), wanted)]
     print(_table(results, known))
-    print(f"{monotonic() - began:.0f} s; what happened in each run: {LOGS}/")
-    if any(one.reasons and not known[one.name].known for one in results):
-        sys.exit(1)
+    print(f"{monotonic() - began:.0f} s; what happened in each run: {LOGS}/", flush=True)
+    failed = [result for result in results if result.reasons and not known[result.name].known]
+    if failed:  # repeated at the end, because CI services may keep only that
+        sys.exit("\n".join(f"{result.name} FAILED: {_why(result, known[result.name])}" for result in failed))
 
 
 def find() -> dict[str, Fault]:
