@@ -302,13 +302,11 @@ def move_from_octodns(reader: Reader) -> None:
 @story
 def move_from_alibaba(reader: Reader) -> None:
     samples = {"records.json": "alidns-records-*", "weights.json": "alidns-weights.json", "gtm.json": "alidns-gtm.json"}
-    convert_samples(reader, "alidns", samples, ("records.json", "gtm.json", "records.csv"))
-
-
-@story
-def move_from_dnspod(reader: Reader) -> None:
+    reader.write("records.csv", "记录类型,主机记录,线路,记录值\nA,www,默认,192.0.2.1\nA,www,电信,192.0.2.2\n")
+    start_node(reader, options="--resolver 127.0.0.1:9")
+    convert_samples(reader, samples, ("alidns records.json", "alidns gtm.json"))
     samples = {"records.json": "dnspod-records.json", "lines.json": "dnspod-lines.json"}
-    convert_samples(reader, "dnspod", samples, ("records.json", "records.csv"))
+    convert_samples(reader, samples, ("dnspod records.json", "alidns records.csv", "dnspod records.csv"))
 
 
 @story
@@ -320,20 +318,20 @@ def move_from_route53(reader: Reader) -> None:
     reader.run("trunkline apply gtm.yaml")
 
 
-def convert_samples(reader: Reader, source: str, samples: dict[str, str], first_files: tuple[str, ...]) -> None:
-    """Pastes the import that begins with each of `first_files`, and applies it. `samples` has patterns of exports."""
+def convert_samples(reader: Reader, samples: dict[str, str], imports: tuple[str, ...]) -> None:
+    """Pastes the import that begins with each of `imports`, and applies it. `samples` has patterns of exports."""
     for name, pattern in samples.items():
         reader.write(name, "".join(path.read_text() for path in (ROOT / "tests/importers/exports").glob(pattern)))
-    reader.write("records.csv", "记录类型,主机记录,线路,记录值\nA,www,默认,192.0.2.1\nA,www,电信,192.0.2.2\n")
-    start_node(reader, options="--resolver 127.0.0.1:9")
-    for first_file in first_files:
-        reader.paste(f"trunkline import {source} {first_file}")
+    for arguments in imports:
+        reader.paste(f"trunkline import {arguments}")
         reader.run("trunkline apply gtm.yaml")
 
 
 @story
 def move_a_zone(reader: Reader) -> None:
-    """One other node is the former provider, the resolver, and the server of the parent zone."""
+    """One other node is the former provider, the resolver, and the server of the parent zone.
+
+    It has another address on one line, and a name that the import has left out."""
     records = [
         ("www", "A", "203.0.113.5", "default", "ENABLE"),
         ("www", "A", "203.0.113.9", "mobile", "ENABLE"),
@@ -351,23 +349,12 @@ def move_a_zone(reader: Reader) -> None:
     reader.paste("trunkline apply")
     changed = (reader.folder / "gtm.yaml").read_text().replace("203.0.113.9", "203.0.113.7")
     start_other_node(reader, changed, "--dns 198.51.100.53:53")
+    soa = "SOA ns1.alidns.com. provider 1 3600 600 86400 60"
+    records_there = f"@ {soa}\n@ NS ns1.example.net.\n@ NS ns2.example.net.\n@ MX 5 mx1.example.net.\n"
+    reader.write("example.com.zone", f"$TTL 600\n{records_there}shop A 192.0.2.80\n")
     reader.write("com.zone", f"{ZONE_FILE.replace('192.0.2.53', '198.51.100.53')}ns1.alidns A 198.51.100.53\n")
     reader.write("example.net.zone", f"{ZONE_FILE.replace('192.0.2.53', '192.0.2.1')}ns2 A 198.51.100.1\n")
-    reader.run(f"trunkline apply {ELSEWHERE} com.zone example.net.zone")
-    reader.paste("trunkline compare", exit_code=11)
-
-
-@story
-def compare(reader: Reader) -> None:
-    """One other node is the former provider and the resolver. The node lacks one name and one type of its zone."""
-    start_node(reader)
-    reader.write("example.com.zone", f"{ZONE_FILE}www 60 A 203.0.113.5\n")
-    reader.run("trunkline apply example.com.zone")
-    reader.run(f"trunkline serve {ELSEWHERE} --http 127.0.0.1:8310 --dns 198.51.100.53:53")
-    at_provider = ZONE_FILE.replace("hostmaster", "provider")
-    reader.write("example.com.zone", f"{at_provider}www 600 A 203.0.113.5\nwww AAAA 2001:db8::5\nold A 192.0.2.99\n")
-    reader.write("com.zone", f"{ZONE_FILE}ns1.alidns A 198.51.100.53\n")
-    reader.run(f"trunkline apply {ELSEWHERE} com.zone example.com.zone")
+    reader.run(f"trunkline apply {ELSEWHERE} com.zone example.com.zone example.net.zone")
     reader.paste("trunkline compare", exit_code=11)
 
 
@@ -465,8 +452,11 @@ def dnstap(reader: Reader) -> None:
 
 
 @story
-def dnsdist(reader: Reader) -> None:
+def floods_and_proxies(reader: Reader) -> None:
     """Queries to the page's address come from an address of China Telecom."""
+    start_node(reader)
+    reader.paste_before("trunkline serve")
+    reader.stop_servers()
     if not shutil.which("dnsdist"):
         pytest.skip("needs dnsdist: `make tools` installs it")
     write_certificate(reader)
@@ -494,17 +484,16 @@ def tokens(reader: Reader) -> None:
 
 
 @story
-def zone_files(reader: Reader) -> None:
+def zones(reader: Reader) -> None:
+    """The node that has secondary servers is the primary server of the section before it."""
+    settings, secondary, primary = reader.page.files()
     reader.write("db.example.com", ZONE_FILE)
     reader.write("zones/example.net.zone", ZONE_FILE)
-    reader.write("zones/settings.yaml", reader.page.files()[0])
+    reader.write("zones/settings.yaml", settings)
     start_node(reader)
-
-
-@story
-def zone_transfers(reader: Reader) -> None:
-    """The node of the page's second half is the primary server of the first."""
-    secondary, primary = reader.page.files()
+    reader.paste("trunkline apply zones/")
+    reader.stop_servers()
+    reader.run(f"rm -r {STATE}")
     start_other_node(reader, primary, "--dns 192.0.2.1:53 --dns 192.0.2.10:53")
     start_node(reader, secondary, "--dns 192.0.2.53:53")
     reader.wait_for("trunkline show zone example.com", "ns2.example.com")

@@ -2,7 +2,7 @@
 
 A wide IP picks a pool. The pool tries its preferred, alternate and fallback mode; the last one ignores health. With
 the fallback mode none, the wide IP picks another pool, and finally its last resort. What remains goes to BIND, which
-has the addresses of all members. docs/move-from-f5.md names the points that the manual leaves open.
+has the addresses of all members. docs/reference/import-rules.md names what the manual leaves open.
 """
 
 from collections import defaultdict
