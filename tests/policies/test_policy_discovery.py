@@ -89,7 +89,7 @@ def test_removed_policy_is_unknown() -> None:
 
 @pytest.mark.parametrize("name", TRAITS)
 def test_every_policy_has_its_section(name: str) -> None:
-    assert f"\n## {name}\n" in (ROOT / "docs" / "policies.md").read_text()
+    assert f"\n### {name}\n" in (ROOT / "docs" / "steering.md").read_text()
 
 
 @pytest.mark.slow

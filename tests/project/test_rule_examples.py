@@ -130,7 +130,7 @@ async def test_the_brake(row: list[str], steps: list[list[str]], harness: NodeHa
             assert not harness.node.publisher.held, "it ends when the checks return to their former results"
 
 
-@pytest.mark.parametrize("row", table("policies", "`web-1`"))
+@pytest.mark.parametrize("row", table("steering", "`web-1`"))
 def test_fastest(row: list[str]) -> None:
     servers = given.addresses("web-1", "web-2", monitors=["web"])
     pool = given.pool("Web", ["web-1", "web-2"], policy="fastest")
@@ -161,7 +161,7 @@ def test_fallback_rules(row: list[str], parent_lines: bool) -> None:
     choice = given.choice(config, *lines.values(), down=names(row[0]))
     pool, *rule = names(row[2] if parent_lines else row[1])
     assert [chosen.name for chosen in choice.pools] == [pool]
-    assert rule in ([], [choice.rule])
+    assert rule in ([], [choice.rule_name])
 
 
 def test_who_receives_an_alert() -> None:

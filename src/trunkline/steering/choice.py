@@ -21,7 +21,7 @@ RULE_NAMES: Mapping[str, str] = {
     "Q2": "first_available",
     "Q3": "no_matching_line",
 }
-"""The names of the rules that have short codes (see docs/steering.md). For every other rule, the code is its name."""
+"""The names of the rules that have short codes (docs/reference/steering-rules.md). Other codes are their own names."""
 
 FALLBACK_RULES = ("F2", "F3", "last_good", "given_records", "servfail", "empty", "as_if_up")
 """The rules for when nothing is available. `as_if_up` can also apply to the clients of single lines."""
@@ -36,7 +36,7 @@ Down = tuple[tuple[str, Reason], ...]
 """The addresses of an access domain that are not available for some clients, each with the reason."""
 
 ZONE_RECORDS = "zone_records"
-"""The rule used when no access domain answers for the name (Q9 in docs/steering.md)."""
+"""The rule used when no access domain answers for the name."""
 
 ALIAS_RECORD = "alias_record"
 """The rule used when an ALIAS record answers for the name."""
@@ -154,7 +154,7 @@ class Choice:
     `rule` is what decided, one of:
 
     - the policy
-    - a fallback rule (F1, F2, F3, Q2, Q3; see docs/steering.md), among the pools or the addresses of the only pool
+    - a fallback rule (F1, F2, F3, Q2, Q3; see RULE_NAMES), among the pools or the addresses of the only pool
     - the access domain's setting for the case that nothing is available (see FALLBACK_RULES)
 
     `down` has the unavailable addresses; None if they are not recorded. The choice depends only on these addresses, the

@@ -100,8 +100,8 @@ def _all_down_records(domain: AccessDomain) -> Choice:
 def _whole_pool(domain: AccessDomain, pools: Members, config: Config) -> Choice:
     """All addresses of one pool in rotation, regardless of their health, because some may still work.
 
-    If the policy uses lines, the first pool on the default line answers (F2 in docs/steering.md). Otherwise, or if no
-    pool is on the default line, the first pool answers (F3).
+    If the policy uses lines, the first pool on the default line answers (F2). Otherwise, or if no pool is on the
+    default line, the first pool answers (F3).
     """
     default_pools = [pool for pool in pools if DEFAULT in pool.lines]
     if default_pools and find_policy(domain.policy).by_line:
