@@ -235,6 +235,9 @@ class Testbed:
                 self.node.start()
                 begun = monotonic()
                 self.wait("the node answers after its restart", lambda: self.queries.last_answered > begun)
+                # Queries have queued up during the start, and their responses may overflow the client's socket.
+                answering = monotonic()
+                self.wait("it has answered the queries that waited", lambda: self.queries.last_answered > answering)
             self.wait("it is ready after the restart", lambda: self.node.api.request("GET", "/readyz").status == 200)
         self.node.interruptions.append(Interruption(killed, monotonic(), monotonic() - killed))
 
