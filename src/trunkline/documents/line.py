@@ -58,7 +58,9 @@ class CustomLine(Document):
     kind: ClassVar[str] = "line"
 
     name: LineCode = Field(description="the line's code, as pools refer to it")
-    title: Annotated[str, SHORT_TEXT] = Field("", description="a comment; at most 500 characters")
+    title: Annotated[str, SHORT_TEXT] = Field(
+        "", description="the name that is shown in place of the code; at most 500 characters"
+    )
     networks: Annotated[tuple[str, ...], AfterValidator(normalize_prefixes)] = Field(
         (), description="CIDR prefixes, IPv4 and IPv6; they take precedence over AS numbers"
     )

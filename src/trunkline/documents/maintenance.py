@@ -10,7 +10,7 @@ from zoneinfo import ZoneInfo
 
 from pydantic import AwareDatetime, Field, StringConstraints, model_validator
 
-from trunkline.documents.document import Document
+from trunkline.documents.document import Document, Name
 from trunkline.documents.pool import Override
 from trunkline.documents.reading.text_length import REASON, SHORT_TEXT
 from trunkline.documents.time_zones import find_time_zone
@@ -39,6 +39,7 @@ class Maintenance(Document):
 
     kind: ClassVar[str] = "maintenance"
 
+    name: Name = Field(description="the address's name")
     reason: Annotated[str, StringConstraints(min_length=1), REASON] = Field(
         description="the reason of the drain; at most 4,000 characters"
     )

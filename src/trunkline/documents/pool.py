@@ -6,7 +6,7 @@ from typing import Annotated, ClassVar, Literal, Self
 
 from pydantic import Field, StringConstraints, ValidationInfo, field_validator, model_validator
 
-from trunkline.documents.document import Document
+from trunkline.documents.document import Document, Name
 from trunkline.documents.endpoint import Endpoint, EndpointType, endpoint_type
 from trunkline.documents.host import shown_endpoint
 from trunkline.documents.reading.text_length import REASON, SHORT_TEXT
@@ -97,6 +97,7 @@ class Override(Document):
 
     kind: ClassVar[str] = "override"
 
+    name: Name = Field(description="the address's name")
     state: Literal["up", "down", "drain"] = Field(
         description="the state of the address; drain: not used in new answers, so that clients leave it as their "
         "caches expire"

@@ -162,7 +162,10 @@ class Retention(Part):
         365, description="days that configuration changes are kept; rollback and explain reach as far back"
     )
     alert_days: Days = Field(90, description="days that alerts are kept")
-    switch_days: Days = Field(90, description="days that changes of answers are kept; explain reaches as far back")
+    switch_days: Days = Field(
+        90,
+        description="days that incidents, and changes of answers and of health, are kept; explain reaches as far back",
+    )
     node_days: Days = Field(30, description="days until an unreachable node is removed from the list of nodes")
     log_megabytes: Annotated[int, Field(strict=True, ge=1, le=1_000_000)] = Field(
         500, description="approximate disk space of all logs; above it the oldest entries are deleted earlier"
@@ -207,9 +210,10 @@ class Settings(Document):
     brake: Brake = Field(Brake(), description="limit on answers that change at once")
     tie: Literal["down", "keep"] | None = Field(
         None,
-        description="the status of a server that exactly half of the locations find down: down, or keep for its "
-        "previous status. The default is down with one node. With several nodes it is keep, so that one node's broken "
-        "uplink takes no server out of answers, unless a location with reference addresses finds it down",
+        description="with failure_rate 50, the status of a server that exactly half of the locations find down: down, "
+        "or keep for its previous status. The default is down with one node. With several nodes it is keep, so that "
+        "one node's broken uplink takes no server out of answers, unless a location with reference addresses finds it "
+        "down",
     )
     by_line: bool = Field(
         False,
@@ -226,7 +230,9 @@ class Settings(Document):
     rate_limit: RateLimit = Field(RateLimit(), exclude=True, description="limits per client network")
     floods: Floods = Field(Floods(), description="deprecated: use rate_limit", json_schema_extra={"deprecated": True})
     dns: DnsSettings = Field(DnsSettings(), description="DNS server options, and the query log")
-    alert_groups: Groups = Field((), description="contacts that receive alerts; none: no alerts are sent")
+    alert_groups: Groups = Field(
+        (), description="the contact groups that receive alerts, except those of access domains with instance_config"
+    )
     alert_events: tuple[Event, ...] = Field(
         tuple(map(Event, DOMAIN_EVENTS)),
         description="events that cause alerts; if all events of addresses and pools are listed, problems of a node "

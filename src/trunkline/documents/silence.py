@@ -6,7 +6,7 @@ from typing import Annotated, ClassVar
 
 from pydantic import Field, StringConstraints
 
-from trunkline.documents.document import Document
+from trunkline.documents.document import Document, Name
 from trunkline.documents.pool import Seconds
 from trunkline.documents.reading.text_length import REASON, SHORT_TEXT
 from trunkline.reasons.reason import Reason
@@ -18,10 +18,11 @@ class Silence(Document):
 
     kind: ClassVar[str] = "silence"
 
+    name: Name = Field(description="the address's name")
     reason: Annotated[str, StringConstraints(min_length=1), REASON] = Field(
         description="the reason; shown wherever a failure of the address is shown; at most 4,000 characters"
     )
-    expires: Seconds = Field(description="seconds since the epoch, when it ends")
+    expires: Seconds = Field(description="seconds since the epoch, when it ends; at most 90 days ahead")
     by: Annotated[str, SHORT_TEXT] = Field(
         "", description="the author, always set from the token; at most 500 characters"
     )

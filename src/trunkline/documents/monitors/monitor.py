@@ -172,7 +172,11 @@ class PortMonitor(Monitor):
     takes_port: ClassVar[bool] = True
     default_port: ClassVar[int | None] = None
 
-    port: Port | None = Field(None, description="port to check, unless the address names one")
+    port: Port | None = Field(
+        None,
+        description="port to check, unless the address names one; default: 80 for http and tcp, 443 for https, 53 for "
+        "dns, 50051 for grpc",
+    )
 
     def port_for(self, address_port: int | None) -> int | None:
         """The first port that is set: the address's, the monitor's, or the protocol's default. None if none is set."""
@@ -185,7 +189,11 @@ class Location(Document):
     kind: ClassVar[str] = "place"
 
     city: Annotated[str, SHORT_TEXT] = Field("", description="a comment; at most 500 characters")
-    carrier: Annotated[str, SHORT_TEXT] = Field("", description="a comment; at most 500 characters")
+    carrier: Annotated[str, SHORT_TEXT] = Field(
+        "",
+        description="the carrier that it should be on: without lines, `trunkline doctor` reports if its address is on "
+        "another; at most 500 characters",
+    )
     lines: Annotated[tuple[LineReference, ...], Field(max_length=100)] = Field(
         (), description="the lines whose clients it stands for, with all wider ones; default: those of its own address"
     )

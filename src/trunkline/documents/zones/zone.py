@@ -65,7 +65,9 @@ class Zone(Document):
         1, description="seconds; the lowest TTL that its access domains may have"
     )
     records: tuple[RecordSet, ...] = Field(
-        (), description="record sets; NS records at @ are required. Without this field, a stored zone keeps its own"
+        (),
+        description="record sets; NS records at @ are required, unless it has primaries. Without this field, a stored "
+        "zone keeps its own",
     )
     dnssec: bool = Field(
         False, description="sign the zone; `trunkline zone dnssec NAME` shows the DS record that its parent needs"
