@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Iterable, Iterator
+from collections.abc import Callable, Iterable, Iterator
 from pathlib import Path
 from typing import Any
 
@@ -26,6 +26,13 @@ from trunkline.results.line_table import MAX_FILE_BYTES
 ENGINE = Path(__file__).parents[1] / "engine" / "src"
 BOUNDS = ("ge", "gt", "le", "min_length", "max_length")
 
+Translate = Callable[[str], str]
+"""Returns an English text in the language of a page."""
+
+
+def in_english(text: str) -> str:
+    return text
+
 
 def bounds(metadata: Iterable[Any]) -> dict[str, float]:
     """The constraints in the annotations of a field."""
@@ -46,11 +53,13 @@ def number(value: float) -> str:
     return f"{value:,}"
 
 
-def span(minimum: float | None, maximum: float | None) -> str:
+def span(minimum: float | None, maximum: float | None, t: Translate = in_english) -> str:
     """The range in words: "1 to 100", "at least 1", "at most 100", or an empty text."""
     if minimum is None:
-        return "" if maximum is None else f"at most {number(maximum)}"
-    return f"at least {number(minimum)}" if maximum is None else f"{number(minimum)} to {number(maximum)}"
+        return "" if maximum is None else t("at most {maximum}").format(maximum=number(maximum))
+    if maximum is None:
+        return t("at least {minimum}").format(minimum=number(minimum))
+    return t("{minimum} to {maximum}").format(minimum=number(minimum), maximum=number(maximum))
 
 
 def limits() -> Iterator[str]:

@@ -15,7 +15,8 @@ import typer
 from manual.pages import GENERATED
 from pydantic import AwareDatetime, BaseModel
 from pydantic.fields import FieldInfo
-from reference_limits import bounds, limits, number, span
+from reference_limits import Translate, bounds, in_english, limits, number, span
+from reference_zh import in_chinese
 
 from trunkline import __main__
 from trunkline.api.app import create_bare_app
@@ -31,7 +32,7 @@ from trunkline.lines.embedded import embedded
 from trunkline.reasons.catalogue import TOPICS
 from trunkline.reasons.reason import REMEDY, Reason, steps
 
-REFERENCE = Path(__file__).parent.parent / "docs" / "reference"
+DOCS = Path(__file__).parent.parent / "docs"
 API_EXAMPLES = Path(__file__).with_name("api_examples.md")
 EXAMPLE = steps(
     Reason("pool_down", pool="Unicom", cause=Reason("no_answer", seconds=1)),
@@ -80,18 +81,20 @@ COMMON_OF_SCENARIOS = "Every scenario has these options, except that `custom` ha
 
 def main() -> None:
     """Writes the pages."""
-    REFERENCE.mkdir(parents=True, exist_ok=True)
     pages = {
-        "documents": documents(),
-        "api": api(),
-        "command-line": command_line(),
-        "import": settings_without_effect(),
-        "lines": lines(),
-        "reasons": reasons(),
-        "sizes": limits(),
+        "reference/documents.md": documents(),
+        "reference/api.md": api(),
+        "reference/command-line.md": command_line(),
+        "reference/import.md": settings_without_effect(),
+        "reference/lines.md": lines(),
+        "reference/reasons.md": reasons(),
+        "reference/sizes.md": limits(),
+        "zh-CN/reference/documents.md": documents(in_chinese),
     }
     for name, text in pages.items():
-        (REFERENCE / f"{name}.md").write_text("\n".join([GENERATED, *text]).rstrip() + "\n")
+        path = DOCS / name
+        path.parent.mkdir(parents=True, exist_ok=True)
+        path.write_text("\n".join([GENERATED, *text]).rstrip() + "\n", encoding="utf-8")
 
 
 def settings_without_effect() -> Iterator[str]:
@@ -109,31 +112,36 @@ def settings_without_effect() -> Iterator[str]:
         yield ""
 
 
-def documents() -> Iterator[str]:
+def documents(t: Translate = in_english) -> Iterator[str]:
     """A table for each kind of object, and for each part of it."""
-    yield "# Configuration\n"
-    yield "A file maps these sections to lists of objects. [Sizes and numbers](sizes.md) has further limits.\n"
+    yield f"# {t('Configuration')}\n"
+    yield t("English | [简体中文](../zh-CN/reference/documents.md)") + "\n"
+    yield t("A file maps these sections to lists of objects. [Sizes and numbers](sizes.md) has further limits.") + "\n"
     for section, model in SECTIONS.items():
-        yield from _model(f"## `{section}`", model)
+        yield from _model(f"## `{section}`", model, t)
         for part in dict.fromkeys(_parts(model)):
-            yield from _model(f"### {_capitalized(_title(part))}", part)
+            yield from _model(f"### {_capitalized(t(_title(part)))}", part, t)
         if model is Monitor:
-            yield from _protocols()
+            yield from _protocols(t)
 
 
-def _protocols() -> Iterator[str]:
+def _protocols(t: Translate) -> Iterator[str]:
     """The additional fields of monitors for each protocol."""
     for protocol, model in sorted(PROTOCOLS.items()):
-        yield from _model(f"### monitor: {protocol}", model, without=Monitor.model_fields)
+        title = t("monitor: {protocol}").format(protocol=protocol)
+        yield from _model(f"### {title}", model, t, without=Monitor.model_fields)
 
 
-def _model(title: str, model: type[BaseModel], without: Container[str] = ()) -> Iterator[str]:
-    yield f"{title}\n\n{_first_paragraph(model.__doc__)}\n\n| field | type | default | meaning |\n|---|---|---|---|"
+def _model(title: str, model: type[BaseModel], t: Translate, without: Container[str] = ()) -> Iterator[str]:
+    yield f"{title}\n\n{t(_first_paragraph(model.__doc__))}\n"
+    yield t("| field | type | default | meaning |")
+    yield "|---|---|---|---|"
     for name, field in model.model_fields.items():
         if name in without:
             continue
-        kind = _type(field.annotation, field.metadata)
-        yield f"| `{name}` | {kind} | {_default(field)} | {_cell(field.description)} |"
+        kind = _type(field.annotation, t, field.metadata)
+        meaning = t(_first_paragraph(field.description))
+        yield f"| `{name}` | {kind} | {_default(field, t)} | {_cell(meaning)} |"
     yield ""
 
 
@@ -155,45 +163,54 @@ def _capitalized(text: str) -> str:
     return text[0].upper() + text[1:]
 
 
-def _type(annotation: Any, metadata: Sequence[Any] = ()) -> str:
+def _type(annotation: Any, t: Translate, metadata: Sequence[Any] = ()) -> str:
     """The type in words, with the limits that the annotations set."""
     origin = get_origin(annotation)
     arguments = [argument for argument in get_args(annotation) if argument is not Ellipsis]
     limit = bounds(metadata)
-    length = span(limit.get("min_length"), limit.get("max_length"))
-    length_note = f" ({length})" if length else ""
+    length = span(limit.get("min_length"), limit.get("max_length"), t)
+    length_note = t(" ({length})").format(length=length) if length else ""
     if origin is Literal:
-        return ", ".join(f"`{value}`" for value in arguments)
+        return _values(arguments, t)
     if origin is tuple:
-        return f"list{length_note} of {_type(arguments[0])}"
+        return t("list{length} of {entry}").format(length=length_note, entry=_type(arguments[0], t))
     if origin is Mapping:
-        key, value = arguments
-        return f"mapping{length_note} of {_type(key)} to {_type(value)}"
+        key, value = (_type(argument, t) for argument in arguments)
+        return t("mapping{length} of {key} to {value}").format(length=length_note, key=key, value=value)
     if origin in (typing.Union, types.UnionType):
-        return " or ".join(_type(argument, metadata) for argument in arguments if argument is not type(None))
+        return t(" or ").join(_type(argument, t, metadata) for argument in arguments if argument is not type(None))
     if origin is typing.Annotated:
         base, *annotations = arguments
-        return _type(base, [*annotations, *metadata])
+        return _type(base, t, [*annotations, *metadata])
     if isinstance(annotation, type) and issubclass(annotation, Enum):
-        return ", ".join(f"`{member.value}`" for member in annotation)
+        return _values((member.value for member in annotation), t)
     if annotation not in WORDS:
-        title = _title(annotation)
+        title = t(_title(annotation))
         anchor = title.lower().replace(" ", "-")
         return f"[{title}](#{anchor})"
     if "max_length" in limit:
-        return f"text of {length} characters"
-    above = f"above {number(limit['gt'])}" if "gt" in limit else ""
-    parts = (WORDS[annotation], above, span(limit.get("ge"), limit.get("le")))
-    return ", ".join(part for part in parts if part)
+        return t("text of {length} characters").format(length=length)
+    return _with_range(t(WORDS[annotation]), limit, t)
 
 
-def _default(field: FieldInfo) -> str:
+def _with_range(kind: str, limit: Mapping[str, float], t: Translate) -> str:
+    above = t("above {minimum}").format(minimum=number(limit["gt"])) if "gt" in limit else ""
+    for part in filter(None, (above, span(limit.get("ge"), limit.get("le"), t))):
+        kind = t("{kind}, {range}").format(kind=kind, range=part)
+    return kind
+
+
+def _values(values: Iterable[object], t: Translate) -> str:
+    return t(", ").join(f"`{value}`" for value in values)
+
+
+def _default(field: FieldInfo, t: Translate) -> str:
     """The default as a cell. It is empty for a part, which has its own table, and for a value that means "not set"."""
     if field.is_required():
-        return "required"
+        return t("required")
     value = field.default
     if value and isinstance(value, tuple):
-        return ", ".join(f"`{entry}`" for entry in value)
+        return _values(value, t)
     is_unset = value == 0 and bounds(field.metadata).get("ge", 0) > 0
     if isinstance(value, BaseModel) or is_unset or value in (None, "", (), {}):
         return ""

@@ -2,15 +2,18 @@
 
 from __future__ import annotations
 
+import json
 import re
 from pathlib import Path
 
 import pytest
 import write_reference
+from reference_zh import CONSOLE_TEXTS, TEXTS, in_chinese
 
 ROOT = Path(__file__).parents[2]
 
 PAGES = ["documents.md", "api.md", "command-line.md", "lines.md", "reasons.md", "sizes.md"]
+PATHS = [*(f"reference/{page}" for page in PAGES), "reference/import.md", "zh-CN/reference/documents.md"]
 
 
 @pytest.fixture(scope="module")
@@ -18,14 +21,42 @@ def generated(tmp_path_factory: pytest.TempPathFactory) -> Path:
     """A folder with the pages as `make docs` writes them now."""
     folder = tmp_path_factory.mktemp("reference")
     with pytest.MonkeyPatch.context() as patch:
-        patch.setattr(write_reference, "REFERENCE", folder)
+        patch.setattr(write_reference, "DOCS", folder)
         write_reference.main()
     return folder
 
 
-@pytest.mark.parametrize("page", PAGES)
+@pytest.mark.parametrize("page", PATHS)
 def test_reference_pages_are_up_to_date(page: str, generated: Path) -> None:
-    assert (generated / page).read_text() == (ROOT / "docs" / "reference" / page).read_text(), "run `make docs`"
+    assert (generated / page).read_text() == (ROOT / "docs" / page).read_text(), "run `make docs`"
+
+
+@pytest.fixture(scope="module")
+def english_texts() -> list[str]:
+    """The texts of the configuration's page that need a translation."""
+    texts: dict[str, str] = {}
+    list(write_reference.documents(lambda text: texts.setdefault(text, text)))
+    return list(texts)
+
+
+def test_every_text_of_the_configuration_is_translated(english_texts: list[str]) -> None:
+    missing = [text for text in english_texts if not TEXTS.get(text) and text not in CONSOLE_TEXTS]
+    entries = "".join(f'{json.dumps(text, ensure_ascii=False)}: "",\n' for text in missing)
+    assert not missing, f"translate these into Chinese in scripts/reference_zh.py, then run `make docs`:\n{entries}"
+
+
+def test_every_translation_is_used(english_texts: list[str]) -> None:
+    unused = "\n".join(text for text in TEXTS if text not in english_texts)
+    assert not unused, (
+        f"these English texts have changed or are gone; remove them from scripts/reference_zh.py:\n{unused}"
+    )
+
+
+def test_translations_have_the_same_numbers_code_and_names_of_fields(english_texts: list[str]) -> None:
+    def literals(text: str) -> set[str]:
+        return set(re.findall(r"`[^`]*`|{\w+}|[a-z]+(?:_[a-z]+)+|\d+(?:[,.]\d+)*", text))
+
+    assert [text for text in english_texts if literals(text) != literals(in_chinese(text))] == []
 
 
 def test_every_field_and_route_has_a_description() -> None:

@@ -63,6 +63,14 @@ def test_a_page_without_a_translation_has_the_english_text() -> None:
     assert page_text(Path("ARCHITECTURE.md"), CHINESE).startswith("# Architecture\n")
 
 
+def test_a_page_of_the_reference_has_its_translation() -> None:
+    page = Path("docs/reference/documents.md")
+    assert linked_source(Path("docs/zh-CN/limits.md"), "reference/documents.md") == page
+    assert "\n# 配置\n" in page_text(page, CHINESE)
+    assert "(sizes.md)" in page_text(page, CHINESE)
+    assert "(documents.md#引用数量上限)" in page_text(Path("docs/reference/sizes.md"), CHINESE)
+
+
 def test_a_link_from_a_page_without_a_translation_leads_to_the_translated_heading() -> None:
     assert "(backup-and-upgrades.md#存储格式)" in page_text(Path("CHANGELOG.md"), CHINESE)
 
