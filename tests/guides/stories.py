@@ -389,11 +389,6 @@ def backup_and_upgrades(reader: Reader) -> None:
 
 
 @story
-def scenarios(reader: Reader) -> None:
-    start_node(reader)
-
-
-@story
 def several_nodes(reader: Reader) -> None:
     if not shutil.which("etcd"):
         pytest.skip("needs etcd: `make tools` installs it")

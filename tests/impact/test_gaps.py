@@ -277,7 +277,7 @@ def test_a_gap_is_found_alone_and_has_its_remedy(id: str, plants: tuple[Plant, .
 def test_every_rule_is_planted_and_documented() -> None:
     assert {id.partition(":")[0] for id, *_ in (*CLOSED_BY_COMMANDS, *CLOSED_ELSEWHERE)} == RULES.keys()
     docs = Path(__file__).parents[2] / "docs"
-    for page in (docs / "production-checklist.md", docs / "zh-CN" / "production-checklist.md"):
+    for page in (docs / "reference" / "doctor.md", docs / "zh-CN" / "reference" / "doctor.md"):
         assert [code for code in RULES if f"| `{code}` |" not in page.read_text()] == []
 
 

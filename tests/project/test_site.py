@@ -44,7 +44,7 @@ def test_the_menus_of_both_languages_have_the_same_order() -> None:
         ("docs/zh-CN/agents.md", "tls.md", "docs/tls.md"),
         ("docs/zh-CN/agents.md", "../reference/api.md", "docs/reference/api.md"),
         ("README.md", "README.zh-CN.md", "README.md"),
-        ("docs/scenarios.md", "../examples/scenarios", "examples/scenarios/README.md"),
+        ("docs/getting-started.md", "../examples/scenarios", "examples/scenarios/README.md"),
         ("docs/decisions", "0005-rest-api.md", "docs/decisions/0005-rest-api.md"),
     ],
 )

@@ -20,7 +20,10 @@ tls:
   secret: ""
 
 # An existing Secret whose key `token` has the admin token of the first node. Without it the first node creates a token, and
-# a Secret for it. Not used with `store`.
+# a Secret for it, the only one that it may change, so Argo CD works too. It tries for at least a minute. If that fails, it
+# starts anyway, and the log of its container `token` says why replicas cannot. Not used with `store`.
+# That Secret also gets the authority's certificate. If your own has no key `authority`, a new replica trusts the authority
+# that the first node presents at first contact.
 tokenSecret: ""
 
 # More options of `trunkline serve`, such as --threads=2.

@@ -12,7 +12,7 @@ class Gap:
     """Something that works today, but will go wrong or make a failure worse.
 
     `id`        the code, then a colon and the name of the object if the gap belongs to one
-    `code`      the rule that has found it; see docs/production-checklist.md
+    `code`      the rule that has found it; see docs/reference/doctor.md
     `commands`  the commands of the remedy, quoted for a shell; a word in capitals stands for a value to fill in
     """
 

@@ -1,7 +1,7 @@
 """All rules of `trunkline doctor`, and their evaluation.
 
 A new rule needs a row in RULES, a text `because_of_CODE` for its consequence, a planted gap in the tests, and a row in
-docs/production-checklist.md. Its code is part of the API, and stored when a gap is accepted.
+docs/reference/doctor.md. Its code is part of the API, and stored when a gap is accepted.
 """
 
 from __future__ import annotations
