@@ -115,7 +115,8 @@ def markdown(file: Path) -> str:
 
 
 def title(file: Path) -> str:
-    return HEADING.findall(markdown(file))[0]
+    headings: list[str] = HEADING.findall(markdown(file))
+    return headings[0]
 
 
 def anchors(file: Path) -> list[str]:
