@@ -24,7 +24,6 @@ VERSION_FILES = {
 
 CHANGELOG = ROOT / "CHANGELOG.md"
 NEXT = "Unreleased"
-MAX_LINES = 10
 
 
 def git(*arguments: str) -> str:
@@ -52,9 +51,8 @@ def check(version: str) -> None:
         raise SystemExit(f"the tag v{version} exists: choose a higher version")
     if git("status", "--porcelain"):
         raise SystemExit("there are changes that are not committed: see git status")
-    lines = [line for line in notes(NEXT).splitlines() if line]
-    if not 0 < len(lines) <= MAX_LINES:
-        raise SystemExit(f"CHANGELOG.md needs 1 to {MAX_LINES} lines under '## {NEXT}', and has {len(lines)}")
+    if not notes(NEXT):
+        raise SystemExit(f"CHANGELOG.md has no notes under '## {NEXT}'")
 
 
 def _numbers(version: str) -> list[int]:

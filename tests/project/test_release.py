@@ -180,6 +180,14 @@ def test_a_release_is_tagged_with_its_notes_and_followed_by_the_next_version(clo
     assert output(clone, sys.executable, "packaging/release.py", "--notes") == "- Something new."
 
 
+def test_long_notes_are_released_with_their_subheadings(clone: Path) -> None:
+    notes = "### Before you upgrade\n\n" + "\n".join(f"- Step {number}." for number in range(50))
+    (clone / "CHANGELOG.md").write_text(CHANGELOG.replace("- Something new.", notes))
+    output(clone, "git", "commit", "--all", "--message=Write the notes")
+    assert release(clone, "0.2.0").returncode == 0
+    assert output(clone, "git", "tag", "--list", "--format=%(contents)") == f"trunkline 0.2.0\n\n{notes}"
+
+
 @pytest.mark.parametrize(
     ("version", "preparation", "message"),
     [
@@ -187,7 +195,7 @@ def test_a_release_is_tagged_with_its_notes_and_followed_by_the_next_version(clo
         ("0.1.9", "", "choose 0.2.0 or higher"),
         ("0.2.0", "git tag v0.2.0", "the tag v0.2.0 exists"),
         ("0.2.0", "echo >> CHANGELOG.md", "not committed"),
-        ("0.2.0", "sed -i /new/d CHANGELOG.md && git commit -am Empty", "needs 1 to 10 lines"),
+        ("0.2.0", "sed -i /new/d CHANGELOG.md && git commit -am Empty", "has no notes"),
         ("0.2.0", "", "the build failed"),
     ],
 )
