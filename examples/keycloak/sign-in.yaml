@@ -1,4 +1,4 @@
-# Sign-in with the realm of realm.json; see docs/sign-in.md.
+# Sign-in with the realm of realm.json; see docs/sign-in-and-teams.md.
 # There is only one object of settings: if you have one, add `sign_in` to it.
 teams:
   - {name: shop, names: [shop.example.com]}

@@ -176,18 +176,9 @@ def alerts(reader: Reader) -> None:
 
 
 @story
-def sign_in(reader: Reader) -> None:
-    reader.write("client-secret", "a secret\n")
-    start_node(reader, reader.page.files()[0])
-
-
-@story
-def connections(reader: Reader) -> None:
+def failures(reader: Reader) -> None:
     reader.paste("trunkline serve")
     reader.run("trunkline status")
-
-
-STORIES["failures"] = connections
 
 
 @story
@@ -388,49 +379,91 @@ def backup_and_upgrades(reader: Reader) -> None:
     reader.stop_servers()
 
 
+def join_node(reader: Reader, invitation: str, state: str, address: str, http_port: int) -> None:
+    """Pastes the command that `invite` has printed, and starts the node, which a reader has on another machine."""
+    ports = f"--dns {address}:53 --http 127.0.0.1:{http_port} --https {address}:8443 --advertise https://{address}:8443"
+    reader.run(f"{re.findall(r'sudo (.*)', invitation)[0]} --state {state} {ports}")
+    reader.run(f"trunkline serve --state {state}")
+
+
+def delegate_to_nodes(reader: Reader, ns1_address: str) -> None:
+    """At the node that is the resolver and the parent of gtm.example.com."""
+    records = f"gtm NS ns1.gtm\ngtm NS ns2.gtm\nns1.gtm A {ns1_address}\nns2.gtm A 198.51.100.1\n"
+    reader.write("example.com.zone", ZONE_FILE.replace("192.0.2.53", "198.51.100.53") + records)
+    reader.run(f"trunkline apply {ELSEWHERE} example.com.zone")
+
+
+def replace_dead_primary(reader: Reader) -> None:
+    primary = reader.run("trunkline serve --location ns1 --dns 192.0.2.1:53 --https 192.0.2.1:8443")
+    zone = ZONE_FILE.replace("192.0.2.53", "192.0.2.1") + "@ NS ns2\nns2 A 198.51.100.1\n"
+    reader.write("gtm.example.com.zone", zone)
+    reader.run("trunkline apply gtm.example.com.zone")
+    join_node(reader, reader.paste("trunkline invite node ns2").output, "ns2", "198.51.100.1", 8311)
+    reader.run("export TRUNKLINE_STATE=ns2")
+    reader.wait_for("trunkline show nodes | grep -c ' up .* same '", "2")
+    primary.interrupt()
+    reader.run(f"trunkline serve {ELSEWHERE} --http 127.0.0.1:8310 --dns 198.51.100.53:53")
+    delegate_to_nodes(reader, "192.0.2.1")
+    join_node(reader, reader.paste("trunkline invite node ns1").output, "new-ns1", "203.0.113.1", 8312)
+    gaps = reader.paste("trunkline doctor", exit_code=11).output
+    reader.run(re.findall(r"trunkline set zone .*", gaps)[0] + " --wait")
+    delegate_to_nodes(reader, "203.0.113.1")
+    reader.paste("trunkline nodes promote ns1")
+    reader.stop_servers()
+
+
 @story
 def several_nodes(reader: Reader) -> None:
     if not shutil.which("etcd"):
         pytest.skip("needs etcd: `make tools` installs it")
-    write_certificate(reader)
-    reader.run("export TRUNKLINE_CA_CERT=ca.pem")
-    certificate = "--tls-cert cert.pem --tls-key key.pem --advertise https://ns1.example.com:8443"
-    reader.paste("trunkline serve --dns 192.0.2.1", adding=certificate)
-    reader.paste("trunkline token create")
-    reader.run("export TRUNKLINE_STATE=elsewhere")
-    https = "--https 198.51.100.1:8443 --tls-cert cert.pem --tls-key key.pem --advertise https://ns2.example.com:8443"
-    reader.paste("trunkline serve --dns 198.51.100.1", adding=f"--http 127.0.0.1:8310 {https}")
-    reader.wait_for("trunkline healthcheck")
-    reader.paste("trunkline nodes promote")
-    reader.stop_servers()
+    replace_dead_primary(reader)
 
     reader.run(f"export TRUNKLINE_STATE={STATE}; rm -r {STATE}")
     start_node(reader, EXAMPLE)
     reader.stop_servers()
     urls = "--listen-client-urls http://0.0.0.0:2379 --advertise-client-urls http://10.0.0.1:2379"
     reader.run(f"etcd --unsafe-no-fsync --data-dir etcd {urls}")
-    reader.paste("trunkline nodes move-store etcd://10.0.0.1:2379/trunkline --state /var/lib/trunkline --dry-run")
-    reader.paste("trunkline nodes move-store")
     node = reader.paste("trunkline serve --location ns1")
     reader.wait_for("trunkline healthcheck", "example.com")
-    reader.paste("trunkline healthcheck")
     node.interrupt()
+    reader.paste("trunkline nodes move-store")
+    reader.run("trunkline serve --location ns1 --store etcd://10.0.0.1:2379/trunkline-2")
+    reader.wait_for("trunkline healthcheck", "example.com")
 
 
 @story
-def tls(reader: Reader) -> None:
+def nodes(reader: Reader) -> None:
     write_certificate(reader)
+    reader.run("export TRUNKLINE_CA_CERT=ca.pem")
+    certificate = "--tls-cert cert.pem --tls-key key.pem --advertise https://ns1.example.com:8443"
+    start_node(reader, options=f"--location ns1 --https 192.0.2.1:8443 {certificate}")
+    reader.paste("trunkline token create")
+    reader.run("export TRUNKLINE_STATE=elsewhere")
+    reader.paste("trunkline serve", adding="--http 127.0.0.1:8310")
+    reader.wait_for("trunkline show nodes", "primary")
+
+
+@story
+def security(reader: Reader) -> None:
+    write_certificate(reader)
+    start_node(reader)
+    reader.run(f"env TRUNKLINE_STATE={STATE} trunkline show; cp {STATE}/token token")
+    reader.paste("trunkline token revoke")
+    reader.stop_servers()
     reader.paste("trunkline serve --https")
     reader.wait_for("trunkline nodes authority")
-    reader.paste("trunkline nodes authority replace")
+    reader.paste("TRUNKLINE_CA_CERT=")
     reader.stop_servers()
     reader.paste("trunkline serve --https")
     wait_for_console(reader, "https://192.0.2.1:8301/")
     reader.stop_servers()
     reader.paste("trunkline status --url unix:")
+    reader.write("gtm.yaml", EXAMPLE)
+    reader.run("trunkline apply gtm.yaml")
+    reader.paste("trunkline nodes authority replace")
     reader.stop_servers()
-    start_node(reader, options="--https 192.0.2.1:8443")
-    reader.run(f"cp {STATE}/token token")
+    reader.paste("trunkline serve --deny-destination")
+    reader.run("trunkline status")
 
 
 @story
@@ -465,17 +498,12 @@ def floods_and_proxies(reader: Reader) -> None:
 
 
 @story
-def teams(reader: Reader) -> None:
+def sign_in_and_teams(reader: Reader) -> None:
+    reader.write("client-secret", "a secret\n")
     example_node(reader)
     for name, text in zip(("teams.yaml", "shop.yaml", "shop-mail.yaml"), reader.page.files(), strict=True):
         reader.write(name, text)
     reader.paste("trunkline delete pool", exit_code=12)
-
-
-@story
-def tokens(reader: Reader) -> None:
-    start_node(reader)
-    reader.run(f"env TRUNKLINE_STATE={STATE} trunkline show")
 
 
 @story

@@ -41,7 +41,7 @@ def test_the_menus_of_both_languages_have_the_same_order() -> None:
 @pytest.mark.parametrize(
     ("file", "link", "source"),
     [
-        ("docs/zh-CN/agents.md", "tls.md", "docs/tls.md"),
+        ("docs/zh-CN/agents.md", "security.md", "docs/security.md"),
         ("docs/zh-CN/agents.md", "../reference/api.md", "docs/reference/api.md"),
         ("README.md", "README.zh-CN.md", "README.md"),
         ("docs/getting-started.md", "../examples/scenarios", "examples/scenarios/README.md"),
@@ -54,8 +54,8 @@ def test_a_link_leads_to_the_english_source_of_a_page(file: str, link: str, sour
 
 @pytest.mark.parametrize("link", ["missing.md", "../.."])
 def test_a_link_to_no_file_of_the_repository_is_an_error(link: str) -> None:
-    with pytest.raises(SiteError, match=re.escape(f"docs/tls.md links to {link}, which is not in the repository")):
-        linked_source(Path("docs/tls.md"), link)
+    with pytest.raises(SiteError, match=re.escape(f"docs/security.md links to {link}, which is not in the repository")):
+        linked_source(Path("docs/security.md"), link)
 
 
 def test_a_page_without_a_translation_has_the_english_text() -> None:

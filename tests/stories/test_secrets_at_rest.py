@@ -1,5 +1,5 @@
 """After everything that takes a secret was used: no file, log, metric, process or page for viewers has one that
-docs/secrets.md does not name."""
+docs/reference/access.md does not name."""
 
 from __future__ import annotations
 

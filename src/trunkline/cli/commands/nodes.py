@@ -22,7 +22,7 @@ NAMES = ("node", "nodes")
 
 SECRETS_REMAIN = (
     "Its disk still has the secrets of the store, among them the key of the authority. If you cannot erase that disk, "
-    "run `trunkline nodes authority replace`: see docs/tls.md."
+    "run `trunkline nodes authority replace`: see docs/security.md."
 )
 
 
