@@ -280,8 +280,11 @@ class Bed:
         pid = site.node.pid
         started = monotonic()
         queries = self._queries[number]
+        answering = inf  # the responses to the queries that have queued up until then may overflow the socket
         while site.node.pid == pid and site.node.runs:
-            if queries.last_answered > started and site.is_ready():
+            if queries.last_answered > started:
+                answering = min(answering, monotonic())
+            if queries.last_answered > answering and site.is_ready():
                 killed = self._presence.down.pop(number)
                 now = monotonic()
                 self._down[number].append(Interruption(killed, now, now - killed))
