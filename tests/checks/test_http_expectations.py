@@ -86,7 +86,7 @@ async def test_the_response_must_meet_every_expectation(answer, fields, failure)
 )
 async def test_the_example_of_the_manual_judges_status_line_and_headers(answer: Answer, ok: bool) -> None:
     async with serve(answer) as port:
-        observation = await NetworkProber().check(from_the_manual("Front", "http-monitors.md"), "127.0.0.1", port)
+        observation = await NetworkProber().check(from_the_manual("Front"), "127.0.0.1", port)
     assert observation.ok is ok
 
 

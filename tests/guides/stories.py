@@ -134,11 +134,13 @@ def troubleshooting(reader: Reader) -> None:
 def agents(reader: Reader) -> None:
     write_certificate(reader)
     address = "addresses: [{name: beijing, endpoint: 192.0.2.1, monitors: [web]}]\n"
+    address += "monitors: [{name: web, protocol: http, interval: 5, timeout: 2}]\n"
     start_node(reader, reader.page.files()[0] + address, "--https 192.0.2.1:8443 --tls-cert cert.pem --tls-key key.pem")
     reader.paste("trunkline token create")
     reader.run("export TRUNKLINE_CA_CERT=ca.pem TRUNKLINE_STATE=elsewhere")
     reader.paste("trunkline agent")
     reader.wait_for(f"trunkline show address beijing --state {STATE} | grep 'beijing-telecom.*refused'")
+    reader.run(f"export TRUNKLINE_STATE={STATE}")
 
 
 @story
@@ -350,12 +352,23 @@ def move_a_zone(reader: Reader) -> None:
 
 
 @story
-def overrides(reader: Reader) -> None:
-    servers = reader.run("python -m http.server 8080")
-    start_node(reader, EXAMPLE)
+def testing_failures(reader: Reader) -> None:
+    example_node(reader)
     reader.paste("trunkline drill").interrupt()
     reader.wait_for("dig @127.0.0.1 -p 5300 gtm.example.com +short", "127.1.1.1")
-    reader.write("gtm.yaml", example(8080) + "settings: [{name: global, brake: {per_cent: 30}}]\n")
+
+
+@story
+def failover(reader: Reader) -> None:
+    """At the end the tutorial's servers stop, so that the brake has something to release."""
+    servers = reader.run("python -m http.server 8080")
+    node = reader.run("trunkline serve")
+    reader.write("gtm.yaml", EXAMPLE)
+    reader.run("trunkline apply gtm.yaml")
+    reader.paste_before("trunkline serve")
+    node.interrupt()
+    reader.paste("trunkline set settings")
+    reader.write("gtm.yaml", example(8080))
     reader.run("trunkline apply gtm.yaml")
     reader.wait_for("trunkline show addresses | grep -c 'HTTP 200'", "3")
     servers.interrupt()

@@ -61,7 +61,7 @@ async def put_tutorial(harness: NodeHarness, *changes: Document) -> None:
     tutorial = given.TUTORIAL.read_text().replace("port: 8080", f"port: 8080\n    places: [{', '.join(LOCATIONS)}]")
     agent_lines = FoundLines(name="beijing-telecom", lines=shared_lines([BEIJING_TELECOM], with_provinces()))
     await harness.put(*read(tutorial.replace("timeout: 1", "timeout: 0.1")), Location(name="third"), agent_lines)
-    await harness.put(*read(PAGES["health-by-line"].files()[0]), Settings(by_line=True))
+    await harness.put(*read(PAGES["agents"].files()[0]), Settings(by_line=True))
     for change in changes:
         await harness.put(change)
 
@@ -98,7 +98,7 @@ async def test_health_by_line(harness: NodeHarness) -> None:
     await put_tutorial(harness)
     async with harness.running():
         await harness.first_checks()
-        for row, broken in zip(table("health-by-line", "failure"), BROKEN_PATHS, strict=True):
+        for row, broken in zip(table("agents", "failure"), BROKEN_PATHS, strict=True):
             await report(harness, broken)
             answers = [harness.query("gtm.example.com", CLIENTS[line]) for line in ("mobile", "telecom", "unicom")]
             assert [[SERVERS[ip] for ip in answer] for answer in answers] == [names(cell) for cell in row[1:4]], row
@@ -114,7 +114,7 @@ DOWN_IN_TURN = (
 
 
 @pytest.mark.anyio
-@pytest.mark.parametrize(("row", "steps"), list(zip(table("overrides", "within a minute"), DOWN_IN_TURN, strict=True)))
+@pytest.mark.parametrize(("row", "steps"), list(zip(table("failover", "within a minute"), DOWN_IN_TURN, strict=True)))
 async def test_the_brake(row: list[str], steps: list[list[str]], harness: NodeHarness) -> None:
     await put_tutorial(harness, Settings(brake=Brake(per_cent=30, window=3600)))
     async with harness.running():

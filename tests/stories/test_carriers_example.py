@@ -33,7 +33,7 @@ def wait_for(terminal, process, wanted):
 
 
 def test_only_the_users_on_the_cut_path_move_and_without_by_line_they_are_stuck():
-    cut = rows_of((ROOT / "docs" / "health-by-line.md").read_text())
+    cut = rows_of((ROOT / "docs" / "agents.md").read_text())
     whole = [["mobile", "1", "ok", "2", "ok", "3", "ok", "server-mobile"], *cut[1:]]
     stuck = [[*cut[0][:-1], "server-mobile:", "unreachable"], *cut[1:]]
     terminal, other_end = pty.openpty()
