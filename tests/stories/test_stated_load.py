@@ -54,7 +54,7 @@ def nginx(folder: Path) -> Iterator[int]:
 def documents(port: int) -> Iterator[Document]:
     """An address and a monitor for each path. Only the agent checks them."""
     yield Location(name="beijing")
-    load_header = from_the_manual("Shop-load", "http-monitors.md").utilisation_header
+    load_header = from_the_manual("Shop-load", "capacity.md").utilisation_header
     fields = {"protocol": "https", "port": port, "interval": 1, "timeout": 1, "places": ["beijing"]}
     for name in UTILISATIONS:
         yield given.monitor(f"{name}-check", path=f"/{name}", load_header=load_header, **fields)
