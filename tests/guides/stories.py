@@ -362,7 +362,7 @@ def testing_failures(reader: Reader) -> None:
 def failover(reader: Reader) -> None:
     """At the end the tutorial's servers stop, so that the brake has something to release."""
     servers = reader.run("python -m http.server 8080")
-    node = reader.run("trunkline serve")
+    node = reader.run("trunkline serve --dns 127.0.0.1:5300")
     reader.write("gtm.yaml", EXAMPLE)
     reader.run("trunkline apply gtm.yaml")
     reader.paste_before("trunkline serve")
