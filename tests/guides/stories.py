@@ -90,9 +90,9 @@ def write_certificate(reader: Reader) -> None:
 
 
 def write_revisions(reader: Reader, count: int) -> None:
-    """So that the revision exists that the page rolls back to."""
-    patch = f"""{CURL} -X PATCH 127.0.0.1:8300/v1/pools/Global -o /dev/null -d '{{"remark": "'$number'"}}'"""
-    reader.run(f"for number in $(seq {count}); do {patch}; done")
+    """So that the revision exists that the page undoes. Each creates its own object, so that none conflicts."""
+    put = f"""{CURL} -X PUT 127.0.0.1:8300/v1/monitors/m$number -o /dev/null -d '{{"protocol": "ping"}}'"""
+    reader.run(f"for number in $(seq {count}); do {put}; done")
 
 
 def wait_for_console(reader: Reader, url: str = "http://127.0.0.1:8301/") -> None:
@@ -165,11 +165,11 @@ def capacity(reader: Reader) -> None:
 @story
 def configuration(reader: Reader) -> None:
     example_node(reader, EXAMPLE.replace("server-unicom", "dc1"))
-    write_revisions(reader, 40)
     reader.write("zones/example.net.zone", ZONE_FILE)
     reader.paste("trunkline delete pool Mobile", exit_code=5)
     reader.paste("trunkline set settings global dns.nsid=null")
     reader.wait_for("trunkline export", "query_log: 1000")
+    write_revisions(reader, 40)
 
 
 @story
@@ -377,12 +377,37 @@ def failover(reader: Reader) -> None:
 
 @story
 def logs_and_metrics(reader: Reader) -> None:
-    """The page asks about the past."""
+    """The page asks about the past. The dnstap file is read once the node has written the message."""
     reader.run("export SECONDS_AGO=600")
     example_node(reader)
     reader.run("unset SECONDS_AGO")
     reader.stop_servers()
     example_node(reader)
+    reader.paste_before("trunkline serve")
+    if not shutil.which("dnstap-read"):
+        pytest.skip("needs dnstap-read: `make tools` installs it")
+    reader.stop_servers()
+    reader.run("python -m http.server 8080")
+    reader.paste("trunkline serve")
+    reader.paste("dig")
+    reader.wait_for("dnstap-read queries.dnstap", "www.example.com/IN/A")
+
+
+@story
+def incidents(reader: Reader) -> None:
+    """A server fails and returns. Its report has the same lines as that of the page."""
+
+    def labels(report: str) -> list[str]:
+        return [re.split(r": | \d", line)[0] for line in report.splitlines()]
+
+    reader.environment["TRUNKLINE_STATE"] = ".trunkline"
+    tutorial = start_tutorial(reader)
+    stop_mobile_server(reader, tutorial)
+    reader.wait_for("trunkline log incidents", "not yet")
+    reader.run(re.findall(r"kill -CONT \d+", tutorial)[0])
+    (command,) = re.findall(r"for a report: (.*)", reader.run("trunkline log incidents").output)
+    reader.wait_for(command, "Ended: ")
+    assert sorted(labels(reader.run(command).output)) == sorted(labels(reader.page.files("text")[1]))
 
 
 @story
@@ -477,19 +502,6 @@ def security(reader: Reader) -> None:
     reader.stop_servers()
     reader.paste("trunkline serve --deny-destination")
     reader.run("trunkline status")
-
-
-@story
-def dnstap(reader: Reader) -> None:
-    """The file is read once the node has written the message."""
-    if not shutil.which("dnstap-read"):
-        pytest.skip("needs dnstap-read: `make tools` installs it")
-    reader.run("python -m http.server 8080")
-    reader.paste("trunkline serve")
-    reader.write("gtm.yaml", EXAMPLE)
-    reader.run("trunkline apply gtm.yaml")
-    reader.paste("dig")
-    reader.wait_for("dnstap-read queries.dnstap", "www.example.com/IN/A")
 
 
 @story

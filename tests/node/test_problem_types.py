@@ -127,28 +127,47 @@ async def shown(tmp_path_factory: pytest.TempPathFactory) -> Mapping[ProblemType
     return by_type
 
 
-def severities_in(page: str, words: Mapping[str, str]) -> dict[str, str]:
-    """The severity of each kind in the table of a page, in the table's order."""
-    rows = re.findall(r"^\| `(\w+)` \| (\w+) \|", (ROOT / "docs" / page).read_text(), re.MULTILINE)
-    return {kind: words.get(severity, severity) for kind, severity in rows}
+@dataclass(frozen=True)
+class Manual:
+    """The tables of the page about problems, with severities in English."""
+
+    severities: Mapping[str, str]
+    """By kind, in the table's order."""
+    types: Sequence[tuple[str, str, str]]
+    """The code, severity and kind of each node problem."""
+
+    @classmethod
+    def of(cls, page: str, words: Mapping[str, str]) -> Manual:
+        _, of_kinds, of_types, *_ = (ROOT / "docs" / page).read_text().split("\n## ")
+        kinds = re.findall(r"^\| `(\w+)` \| (\w+) \|", of_kinds, re.MULTILINE)
+        types = re.findall(r"^\| `(\w+)` \| (\w+) \| `(\w+)` \|", of_types, re.MULTILINE)
+        return cls(
+            {kind: words.get(severity, severity) for kind, severity in kinds},
+            [(code, words.get(severity, severity), kind) for code, severity, kind in types],
+        )
 
 
 MANUALS = (
-    severities_in("problems.md", {}),
-    severities_in("zh-CN/problems.md", {"严重": "critical", "警告": "warning", "计划内": "planned"}),
+    Manual.of("reference/problems.md", {}),
+    Manual.of("zh-CN/reference/problems.md", {"严重": "critical", "警告": "warning", "计划内": "planned"}),
 )
 
 
 @pytest.mark.parametrize("manual", MANUALS, ids=["English", "Chinese"])
-def test_the_manual_has_all_kinds_in_their_order(manual: Mapping[str, str]) -> None:
-    assert list(manual.items()) == [(kind.name, kind.severity) for kind in KINDS]
+def test_the_manual_has_all_kinds_in_their_order(manual: Manual) -> None:
+    assert list(manual.severities.items()) == [(kind.name, kind.severity) for kind in KINDS]
+
+
+@pytest.mark.parametrize("manual", MANUALS, ids=["English", "Chinese"])
+def test_the_manual_has_all_node_problems(manual: Manual) -> None:
+    assert sorted(manual.types) == sorted((one.code, one.kind.severity, one.kind.name) for one in TYPES)
 
 
 async def test_every_type_has_the_severity_of_the_manual_everywhere(shown: Mapping[ProblemType, Shown]) -> None:
     for problem_type in TYPES:
         views = shown[problem_type]
         kind = problem_type.kind.name
-        expected = (kind, MANUALS[0][kind])
+        expected = (kind, MANUALS[0].severities[kind])
         counted = re.findall(r'trunkline_problems{kind="(\w+)",severity="(\w+)"} 1', views.metrics)
         described = re.findall(r'trunkline_problem_info{code=".+",kind="(\w+)",severity="(\w+)"', views.metrics)
         assert (views.row.kind, views.row.severity) == expected, problem_type

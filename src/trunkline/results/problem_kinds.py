@@ -1,6 +1,6 @@
 """The kinds of problems, the worst first. Home, `status`, the API, alerts and metrics all rank by this table.
 
-A new kind needs a row in KINDS, a label in `console/problem_panel.py`, and a row in docs/problems.md.
+A new kind needs a row in KINDS, a label in `console/problem_panel.py`, and a row in docs/reference/problems.md.
 """
 
 from __future__ import annotations

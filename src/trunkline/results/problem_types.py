@@ -1,6 +1,6 @@
 """The types of node problems. The list of problems, alerts and metrics all take their properties from this table.
 
-A new problem needs only an entry here, and a title in `reasons/texts/faults.py`.
+A new problem needs an entry here, a title in `reasons/texts/faults.py`, and a row in docs/reference/problems.md.
 Its code is part of the API and of the metrics.
 """
 

@@ -13,7 +13,7 @@ class ListedProblem:
     """One cause of trouble, and what it means for users.
 
     `id`              stays the same while the problem lasts
-    `kind`            decides the rank; see docs/problems.md
+    `kind`            decides the rank; see docs/reference/problems.md
     `severity`        "critical", "warning", or "planned" for what operators did or have planned
     `summary`         one short line
     `because`         the details; empty if the summary says everything
