@@ -82,7 +82,6 @@ NOT_RUN = (
     NotRun(
         (
             "systemctl daemon-reload",
-            "sudo systemctl enable --now trunkline",
             "systemctl enable --now trunkline",
             "systemctl restart trunkline",
             "systemctl reload trunkline",
@@ -90,12 +89,6 @@ NOT_RUN = (
         needs="a running systemd",
         checked_by="make test-packages",
         instead="ExecStart= and ExecReload= of the unit run as the service's user, on port 53 beside another resolver",
-    ),
-    NotRun(
-        ("sudo trunkline apply gtm.yaml", "dig @127.0.0.1 example.net NS +short"),
-        needs="the service of an installed package",
-        checked_by="make test-packages",
-        instead="the package's command applies the tutorial to the service, which is queried on port 53",
     ),
     NotRun(
         (

@@ -29,9 +29,11 @@ def pages_of(entries: Menu) -> list[str]:
 
 
 @pytest.mark.parametrize("language", LANGUAGES, ids=lambda language: language.code)
-def test_the_menu_has_every_guide_once(language: Language) -> None:
+def test_the_menu_has_every_guide_and_page_of_the_reference_once(language: Language) -> None:
+    docs = ROOT / "docs"
+    files = [str(file.relative_to(docs)) for file in (*docs.glob("*.md"), *docs.glob("reference/*.md"))]
     pages = pages_of(menu(language))
-    assert [guide.name for guide in ROOT.glob("docs/*.md") if pages.count(guide.name) != 1] == []
+    assert [file for file in files if pages.count(file) != 1] == []
 
 
 def test_the_menus_of_both_languages_have_the_same_order() -> None:
