@@ -171,6 +171,13 @@ def test_every_alert_rule_links_to_a_section_of_troubleshooting() -> None:
     assert set(sections) <= anchors(ROOT / "docs" / "troubleshooting.md")
 
 
+def test_every_page_that_the_product_names_exists() -> None:
+    files = [*(ROOT / "src").rglob("*.py"), *(ROOT / "packaging").glob("*.*"), *EXAMPLES]
+    named = {page for file in files for page in re.findall(r"docs/[\w/-]+\.md", file.read_text())}
+    assert named
+    assert {page for page in named if not (ROOT / page).is_file()} == set()
+
+
 def test_every_link_leads_to_a_file_and_a_heading() -> None:
     pages = sorted({*(path for path in PROSE if path.suffix == ".md"), *ROOT.glob("docs/**/*.md")})
     links = [(page, *link) for page in pages for link in LINK.findall(page.read_text())]
