@@ -108,6 +108,15 @@ def outcomes_of(runs, subject, networks):
             process.terminate()
 
 
+def results_of(runs, subject, networks):
+    """The outcome of each run, in their order. Prints the progress."""
+    results = {}
+    for run, outcome in outcomes_of(runs, subject, max(networks, 1)):
+        results[run] = outcome
+        print(f"{len(results)}/{len(runs)} {progress_line(run, outcome)}", flush=True)
+    return {run: results[run] for run in runs}
+
+
 def main():
     options = read_options()
     if reason := obstacle():
@@ -125,11 +134,10 @@ def main():
     choices = product(options.within, rows, options.seeds)
     runs = [Run(row, PROMISES[within], seed, judges_incidents) for within, row, seed in choices]
     runs = list(dict.fromkeys(runs))
-    results = {}
-    for run, outcome in outcomes_of(runs, subject, max(options.networks, 1)):
-        results[run] = outcome
-        print(f"{len(results)}/{len(runs)} {progress_line(run, outcome)}", flush=True)
-    results = {run: results[run] for run in runs}
+    results = results_of(runs, subject, options.networks)
+    if options.save:  # one moment in which the machine was too slow would waste all figures
+        unjudged_runs = [run for run, outcome in results.items() if outcome.is_too_slow]
+        results |= results_of(unjudged_runs, subject, options.networks // 2)
     print_table(results)
     unjudged = sum(outcome.is_too_slow for outcome in results.values())
     failed = sum(bool(outcome.problems) for outcome in results.values()) - unjudged
