@@ -14,6 +14,7 @@ from pathlib import Path
 ROOT = Path(__file__).resolve().parents[2]
 README = Path("README.md")
 CHINESE_README = Path("README.zh-CN.md")
+SECURITY_POLICY = Path("SECURITY.md")
 DOCS = Path("docs")
 CHINESE_DOCS = DOCS / "zh-CN"
 REFERENCE = DOCS / "reference"
@@ -93,6 +94,8 @@ def site_path(source: Path) -> Path:
     path = source.relative_to(DOCS) if source.is_relative_to(DOCS) else source
     if source.suffix in PICTURES:
         return path
+    if source == SECURITY_POLICY:  # the guide docs/security.md has its name
+        return Path("security-policy.md")
     if source.name == README.name:
         return path.with_name("index.md")
     if (ROOT / source).is_dir():

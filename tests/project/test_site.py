@@ -5,6 +5,7 @@ from __future__ import annotations
 import functools
 import re
 import threading
+from collections import Counter
 from collections.abc import Iterator
 from html.parser import HTMLParser
 from http.server import SimpleHTTPRequestHandler, ThreadingHTTPServer
@@ -15,7 +16,18 @@ import pytest
 from chromium import MISSING, find_chromium
 from manual.build import build_site
 from manual.navigation import Menu, menu
-from manual.pages import CHINESE, ENGLISH, LANGUAGES, ROOT, Language, SiteError, linked_source, page_text
+from manual.pages import (
+    CHINESE,
+    ENGLISH,
+    LANGUAGES,
+    ROOT,
+    Language,
+    SiteError,
+    all_sources,
+    linked_source,
+    page_text,
+    site_path,
+)
 from playwright.sync_api import Page, Route, expect, sync_playwright
 
 GENERATOR = ROOT / ".cache" / "site-tools" / "bin" / "zensical"
@@ -34,6 +46,11 @@ def test_the_menu_has_every_guide_and_page_of_the_reference_once(language: Langu
     files = [str(file.relative_to(docs)) for file in (*docs.glob("*.md"), *docs.glob("reference/*.md"))]
     pages = pages_of(menu(language))
     assert [file for file in files if pages.count(file) != 1] == []
+
+
+def test_no_two_pages_have_the_same_address() -> None:
+    addresses = Counter(map(site_path, all_sources()))
+    assert [address for address, count in addresses.items() if count > 1] == []
 
 
 def test_the_menus_of_both_languages_have_the_same_order() -> None:
