@@ -1,14 +1,13 @@
 """Calls in daemon threads: the event loop gets the result, and nothing waits for a call that never ends."""
 
 import asyncio
-import os
 import subprocess
 import sys
 import threading
 
 import pytest
 
-from trunkline.runtime.threads import LOWEST_PRIORITY, in_daemon_thread, yield_to_other_threads
+from trunkline.runtime.threads import in_daemon_thread
 
 pytestmark = pytest.mark.anyio
 
@@ -67,19 +66,10 @@ async def test_call_that_ends_after_its_loop_is_ignored(monkeypatch: pytest.Monk
 def test_process_ends_while_a_call_hangs() -> None:
     script = """
 import asyncio, threading
-from trunkline.runtime.threads import LOWEST_PRIORITY, in_daemon_thread, yield_to_other_threads
+from trunkline.runtime.threads import in_daemon_thread
 async def main():
     in_daemon_thread(threading.Event().wait, 600)
 asyncio.run(main())
 """
     done = subprocess.run([sys.executable, "-c", script], timeout=30, capture_output=True, text=True, check=True)
     assert done.stderr == ""
-
-
-async def test_only_the_thread_that_yields_gets_the_lowest_priority() -> None:
-    def own() -> int:
-        return os.getpriority(os.PRIO_PROCESS, threading.get_native_id())
-
-    before = own()
-    assert await in_daemon_thread(lambda: (yield_to_other_threads(), own())) == (None, LOWEST_PRIORITY)
-    assert own() == before

@@ -1,12 +1,14 @@
 """Runs blocking calls in threads, and decides which work may delay other work.
 
 Python runs one thread at a time. Each additional busy thread therefore delays the event loop, which runs health checks.
+
+No thread may get a lower priority. On a busy machine it would wait for a processor for seconds, and if it holds the GIL
+or a lock of SQLite at that moment, the event loop waits too.
 """
 
 from __future__ import annotations
 
 import asyncio
-import os
 import sys
 import threading
 from collections.abc import Callable, Iterator
@@ -20,9 +22,6 @@ SWITCH_INTERVAL = 0.0001
 
 Each health check waits for its turn several times. With Python's default of 5 ms and 500 checks per second, checks
 began a second late while documents were compiled in a thread."""
-
-LOWEST_PRIORITY = 19
-"""The highest nice value; see nice(1). On Linux each thread has a priority of its own."""
 
 MAX_OBJECTS_IN_LOOP = 64
 """Work on up to this many documents is done in the event loop. Work on more documents is done in a thread."""
@@ -71,12 +70,6 @@ def in_daemon_thread(call: Callable[P, T], *args: P.args, **kwargs: P.kwargs) ->
     except RuntimeError as error:
         future.set_exception(error)
     return future
-
-
-def yield_to_other_threads() -> None:
-    """Gives the current thread the lowest priority. Use it for work in C code, such as SQLite, that nothing awaits."""
-    with suppress(OSError):
-        os.setpriority(os.PRIO_PROCESS, threading.get_native_id(), LOWEST_PRIORITY)
 
 
 def favor_event_loop() -> None:

@@ -13,7 +13,7 @@ from time import monotonic
 
 from trunkline.errors import StoreUnreadable
 from trunkline.reasons.reason import Reason
-from trunkline.runtime.threads import in_daemon_thread, yield_to_other_threads
+from trunkline.runtime.threads import in_daemon_thread
 from trunkline.store.sqlite.errors import primary_code
 
 MIN_INTERVAL = 10.0
@@ -67,7 +67,6 @@ def connect_read_only(path: Path) -> sqlite3.Connection:
 
 def _timed_search(path: Path) -> tuple[str, float]:
     """Returns the damage, and the seconds that the search took."""
-    yield_to_other_threads()
     started_at = monotonic()
     damage = find_damage(path)
     return damage, monotonic() - started_at
