@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import json
 import re
+import shlex
 import shutil
 import sys
 from collections.abc import Callable
@@ -191,6 +192,50 @@ def console(reader: Reader) -> None:
     start_node(reader)
     reader.paste("trunkline console")
     wait_for_console(reader)
+
+
+@story
+def kubernetes(reader: Reader) -> None:
+    """nsupdate sends the updates that ExternalDNS 0.21.0 sends with the page's arguments."""
+    zone, shop = reader.page.files()
+    secrets = dict(re.findall(r"name: (\w+), algorithm: hmac-sha256, secret: (\S+)}", zone))
+
+    def records(action: str, cluster: str, ip: str) -> list[str]:
+        owner = f"heritage=external-dns,external-dns/owner={cluster},external-dns/resource=service/default/shop"
+        host = f"{cluster}.example.com"
+        return [f"{action} {host} 60 A {ip}", f'{action} _owner-a.{host} 60 TXT "{owner}"']
+
+    def update(key: str, *changes: str) -> str:
+        lines = shlex.join(["server 192.0.2.1", "zone example.com", *changes, "send"])
+        return f"printf '%s\\n' {lines} | nsupdate -v -y hmac-sha256:{key}:{secrets[key]}"
+
+    def wait_for_answer(ip: str) -> None:
+        reader.wait_for("dig @192.0.2.1 shop.example.com +short", ip)
+
+    east, moved, west = "198.51.100.10", "198.51.100.11", "203.0.113.10"
+    servers = {ip: reader.run(f"python -m http.server 80 --bind {ip}") for ip in (east, moved, west)}
+    start_node(reader, options="--dns 192.0.2.1:53 --resolver 192.0.2.1:53")
+    reader.write("zone.yaml", zone)
+    reader.write("shop.yaml", shop.replace("interval: 5, timeout: 2", "interval: 1, timeout: 1"))
+    reader.paste("trunkline apply zone.yaml")
+    reader.run(update("east", *records("add", "east", east)))
+    reader.run(update("west", *records("add", "west", west)))
+    reader.paste_rest()
+
+    for name in ("west", "shop", "a-east"):
+        assert "REFUSED" in reader.run(f"! {update('east', f'add {name}.example.com 60 A {moved}')}").output
+    transfer = reader.run(f"dig @192.0.2.1 -y hmac-sha256:east:{secrets['east']} example.com AXFR +noall +answer")
+    names = [line.split()[0] for line in transfer.output.splitlines()]
+    assert names == ["example.com.", "east.example.com.", "_owner-a.east.example.com.", "example.com."]
+
+    reader.run(update("east", *records("delete", "east", east), *records("add", "east", moved)))
+    wait_for_answer(moved)
+    reader.run(update("east", *records("delete", "east", moved)))
+    wait_for_answer(west)
+    reader.run(update("east", *records("add", "east", east)))
+    wait_for_answer(east)
+    servers[east].interrupt()
+    wait_for_answer(west)
 
 
 @story
