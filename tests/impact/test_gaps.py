@@ -266,6 +266,17 @@ def test_the_printed_commands_close_a_gap(id: str, plants: tuple[Plant, ...]) ->
     assert ids(installation) == []
 
 
+@pytest.mark.parametrize("listener", ["203.0.113.1", "0.0.0.0", "10.0.0.1"], ids=["public", "wildcard", "behind NAT"])
+def test_the_address_of_a_replaced_node_is_corrected_and_not_recommended(listener: str) -> None:
+    silent = Reason("nameserver_silent", address="192.0.2.1", error="timed out")
+    replacement = node("ns1", listener, url="https://203.0.113.1:8443")
+    delegations = {ZONE: Observation(silent, [Fault(FAULTY, silent)])}
+    gaps = {gap.code: gap for gap in examined(planted(facts(nodes=(replacement, NS2), delegations=delegations))).gaps}
+    (command,) = gaps["ns_records_differ"].commands
+    assert "203.0.113.1" in command
+    assert "192.0.2.1" not in command + gaps["faulty_delegation"].remedy
+
+
 @pytest.mark.parametrize(("id", "plants", "remedy"), CLOSED_ELSEWHERE, ids=[id for id, *_ in CLOSED_ELSEWHERE])
 def test_a_gap_is_found_alone_and_has_its_remedy(id: str, plants: tuple[Plant, ...], remedy: str) -> None:
     (gap,) = examined(planted(*plants)).gaps

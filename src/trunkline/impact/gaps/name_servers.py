@@ -45,18 +45,25 @@ def one_name_server(installation: Installation) -> Findings:
 def ns_records_differ(installation: Installation) -> Findings:
     """Nodes that no NS record leads to, and NS records that lead to no node."""
     for zone in _zones(installation):
-        machines = list(_machines(zone, installation))
-        nodes = [node for node in installation.nodes if not any(_is_at(node, machine) for machine in machines)]
-        strangers = [machine for machine in machines if not any(_is_at(node, machine) for node in installation.nodes)]
-        assumed = _pair_by_number(nodes, strangers)
-        if zone.secondaries or zone.primaries or zone.move:  # other name servers are expected
-            strangers = []
-        if zone.secondaries and len(nodes) == len(installation.nodes):  # a hidden primary
-            continue
-        if nodes or strangers:
-            yield _difference(zone, nodes, strangers, assumed, machines)
-        elif assumed:
-            yield Unknown(Reason("unchecked_ns_addresses", zone=zone.name, nodes=assumed), zone.name)
+        if finding := _compare_with_nodes(zone, installation):
+            yield finding
+
+
+def _compare_with_nodes(zone: Zone, installation: Installation) -> Finding | Unknown | None:
+    machines = list(_machines(zone, installation))
+    nodes = [node for node in installation.nodes if not any(_is_at(node, machine) for machine in machines)]
+    strangers = [machine for machine in machines if not any(_is_at(node, machine) for node in installation.nodes)]
+    observation = installation.delegations.get(zone.name)
+    assumed = _pair_by_number(nodes, strangers, has_faults=bool(observation and observation.faults))
+    if zone.secondaries or zone.primaries or zone.move:  # other name servers are expected
+        strangers = []
+    if zone.secondaries and len(nodes) == len(installation.nodes):  # a hidden primary
+        return None
+    if nodes or strangers:
+        return _difference(zone, nodes, strangers, assumed, machines)
+    if assumed:
+        return Unknown(Reason("unchecked_ns_addresses", zone=zone.name, nodes=assumed), zone.name)
+    return None
 
 
 def _zones(installation: Installation) -> list[Zone]:
@@ -113,10 +120,21 @@ def _may_be_at(node: Member, machine: _Machine) -> bool:
     return all(map(is_internal, listeners)) and not any(map(is_internal, machine.addresses))
 
 
-def _pair_by_number(nodes: list[Member], machines: list[_Machine]) -> tuple[str, ...]:
-    """Removes each node, with a machine that it may be, from the lists. Returns the names of the removed nodes."""
+def _has_public_url(node: Member) -> bool:
+    host = urlsplit(node.url).hostname
+    return host is not None and endpoint_type(host) == "IPv4" and not is_internal(host)
+
+
+def _pair_by_number(nodes: list[Member], machines: list[_Machine], *, has_faults: bool) -> tuple[str, ...]:
+    """Removes each node, with a machine that it may be, from the lists. Returns the names of the removed nodes.
+
+    A node may have another public address than that in its URL. But if the delegation `has_faults`, it is likelier that
+    the zone still has the address of a machine that the node has replaced.
+    """
     names = []
     for node in tuple(nodes):
+        if has_faults and _has_public_url(node):
+            continue
         if machine := next((machine for machine in machines if _may_be_at(node, machine)), None):
             nodes.remove(node)
             machines.remove(machine)
@@ -226,4 +244,6 @@ def _delegation_finding(zone: Zone, observation: Observation, installation: Inst
             records += [f"{server}. {'AAAA' if ':' in address else 'A'} {address}" for address in addresses]
     summary = Reason("located", where=zone.name, cause=several([fault.reason for fault in observation.faults]))
     remedy = Reason("close_delegation", records=tuple(records))
+    if isinstance(_compare_with_nodes(zone, installation), Finding):  # the parent must not copy wrong records
+        remedy = Reason("close_delegation_after_zone")
     return Finding(zone.name, summary, remedy, [f"trunkline zone check {shell_arguments(zone.name)}"])

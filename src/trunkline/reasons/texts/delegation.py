@@ -40,8 +40,9 @@ TEXTS = {
         "父域没有 {name} 的胶水记录 | 请在注册商处填写其地址",
     ),
     "parent_with_other_glue": Text(
-        "the parent's glue for {name} has {addresses:, }, but the zone has {in_zone:, } | correct it at the registrar",
-        "父域中 {name} 的胶水记录为 {addresses:、}，而本区域中为 {in_zone:、} | 请在注册商处更正",
+        "the parent's glue for {name} has {addresses:, }, but the zone has {in_zone:, } | "
+        "correct the wrong one, at the registrar or in the zone",
+        "父域中 {name} 的胶水记录为 {addresses:、}，而本区域中为 {in_zone:、} | 请在注册商处或本区域中更正有误的一方",
     ),
     "nameserver_skipped": Text(
         "not checked: this node cannot send to {addresses:, }",

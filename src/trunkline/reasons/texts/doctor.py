@@ -14,6 +14,10 @@ TEXTS = {
         "give the parent zone exactly these records, open port 53 for UDP and TCP, and check again: {records:; }",
         "请在父域配置以下记录（不多不少），开放 UDP 和 TCP 的 53 端口，然后重新检查：{records:；}",
     ),
+    "close_delegation_after_zone": Text(
+        "first correct the zone's own records (ns_records_differ), then give the parent zone the same, and check again",
+        "请先更正区域自己的记录（ns_records_differ），再在父域配置相同的记录，然后重新检查",
+    ),
     "gap_one_name_server": Text("this node is the only name server", "本节点是唯一的 NS 服务器"),
     "because_of_one_name_server": Text(
         "if it fails, no name resolves, although your servers work",
@@ -149,7 +153,7 @@ TEXTS = {
         "replace the files of --tls-cert and --tls-key; the node reads them without a restart",
         "请替换 --tls-cert 和 --tls-key 指定的文件；节点无需重启即可读取",
     ),
-    "gap_no_backup": Text("no backup has been made", "尚未做过备份"),
+    "gap_no_backup": Text("none of the present nodes has made a backup", "现有节点都没有做过备份"),
     "gap_old_backup": Text("the last backup was made at {at}", "上次备份的时间是 {at}"),
     "because_of_no_backup": Text(
         "with the disks, you would lose the configuration, its history, tokens and DNSSEC keys",
