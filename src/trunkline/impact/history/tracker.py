@@ -1,7 +1,8 @@
 """Follows the states of the engine, and records each failure that users may have noticed.
 
 A failure joins an incident in two cases: it may have begun at the same moment as that incident, or its cause has failed
-in that incident less than `flapping_seconds` ago. Otherwise it begins a new one.
+in that incident less than `flapping_seconds` ago. Otherwise it begins a new one. The first rule wins: a failure that
+has joined by the second rule leaves again if another cause turns out to have failed at the same moment.
 
 This module has no clock: times are arguments, in seconds since the epoch.
 """
@@ -43,7 +44,7 @@ MAX_FAILURES = 20_000
 """The number of failures that are kept. Beyond it, the oldest incidents are forgotten."""
 
 MAX_COMPARED = 10
-"""The number of recent incidents that a new failure may join."""
+"""The number of recent incidents, and of recent failures, that a new failure may join."""
 
 
 class Return(NamedTuple):
@@ -322,7 +323,8 @@ class IncidentTracker:
             return self._store(replace(last, reason=reason, parts=last.parts and last.parts | parts))
         if last and last.ended and last.ended.low <= step.at:  # otherwise the clock was set back
             began = _after(began, last.ended.low)
-        incident = last.incident if last and self._recurs(last, step) else self._incident_at(began, step.at)
+        continued = last.incident if last and self._recurs(last, step) else None
+        incident = self._incident_at(began) or self._split_off(began, continued) or continued or _id_at(step.at)
         self._last[cause] = Failure(incident, cause, reason, began, step.at, parts=parts)
         return self._store(self._last[cause])
 
@@ -332,13 +334,37 @@ class IncidentTracker:
         is_recent = abs(step.at - last_change) < step.state.config.settings.alerts.flapping_seconds
         return is_recent and last.incident in self._harmful
 
-    def _incident_at(self, began: Bounds, at: float) -> str:
-        """A lasting incident that may have begun at the same moment; otherwise the ID for a new one."""
-        for failures in islice(reversed(self._incidents.values()), MAX_COMPARED):
-            first = next(iter(failures.values()))
-            if not first.ended and began.low <= first.began.high and first.began.low <= began.high:
-                return first.incident
-        return datetime.fromtimestamp(at, UTC).strftime(ID_FORMAT)
+    def _incident_at(self, began: Bounds) -> str | None:
+        """A lasting incident that may have begun at the same moment."""
+        for incident in islice(reversed(self._incidents), MAX_COMPARED):
+            first = self._first_failure(incident)
+            if not first.ended and _may_coincide(began, first.began):
+                return incident
+        return None
+
+    def _split_off(self, began: Bounds, continued: str | None) -> str | None:
+        """Moves the recurring failures that may have begun at the same moment into a new incident, and returns it.
+
+        None if there are none outside the incident `continued`: servers that flap together stay in their incident.
+        """
+
+        def is_simultaneous_relapse(failure: Failure) -> bool:
+            is_relapse = not _may_coincide(failure.began, self._first_failure(failure.incident).began)
+            return is_relapse and _may_coincide(failure.began, began)
+
+        recent = islice(reversed(self._open.values()), MAX_COMPARED)
+        if not any(failure.incident != continued and is_simultaneous_relapse(failure) for failure in recent):
+            return None
+        relapses = list(filter(is_simultaneous_relapse, self._open.values()))
+        incident = _id_at(relapses[0].detected)
+        self._remove(relapses)
+        self._harmful.add(incident)  # the log has these failures under their former incident, and must be corrected
+        for failure in relapses:
+            self._store(replace(failure, incident=incident))
+        return incident
+
+    def _first_failure(self, incident: str) -> Failure:
+        return next(iter(self._incidents[incident].values()))
 
     def _add(self, failure: Failure, interruption: Interruption) -> None:
         interruption = _not_before(interruption, failure.began.low)
@@ -382,6 +408,14 @@ def _names_by(exposures: Iterable[Exposure], key: Callable[[Audience], object]) 
     for exposure in exposures:
         names[key(exposure.audience)] |= exposure.names
     return names
+
+
+def _id_at(detected: float) -> str:
+    return datetime.fromtimestamp(detected, UTC).strftime(ID_FORMAT)
+
+
+def _may_coincide(first: Bounds, second: Bounds) -> bool:
+    return first.low <= second.high and second.low <= first.high
 
 
 def _after(bounds: Bounds, time: float) -> Bounds:
