@@ -113,6 +113,7 @@ class Site:
 
 
 NONE = ": no working server for 2 access domains"
+STABLE = "a is up again, and no longer flapping"
 
 STORIES = {
     "a failover is one message, not one more for the pool": ("a,", ["a is down", "a is up again"]),
@@ -144,7 +145,7 @@ STORIES = {
     ),
     "the other server fails during a drain": ("~a,~a b", [f"b is down{NONE}"]),
     "a repair during a drain": ("a,~a a,~a", ["a is down", "a is up again"]),
-    "flapping ends up": ("a,,a,,a,,a,,+299,+1", ["a is down", "a is up again", "a is flapping", "a is up again"]),
+    "flapping ends up": ("a,,a,,a,,a,,+299,+1", ["a is down", "a is up again", "a is flapping", STABLE]),
     "flapping ends down": (
         "a,,a,,a,a +300,",
         ["a is down", "a is up again", "a is flapping", "a is down", "a is up again"],
@@ -152,7 +153,7 @@ STORIES = {
     "flapping ends in a drain": ("a,,a,,a,~a a,~a a +300", ["a is down", "a is up again", "a is flapping"]),
     "flapping is repaired while it is disabled": (
         "a,,a,-a a,-a,,+300",
-        ["a is down", "a is up again", "a is flapping", "pool A is available again"],
+        ["a is down", "a is up again", "a is flapping", "pool A is available again, and no longer flapping"],
     ),
     "a drain begins while the other monitor has time": ("a/http,~a a/http,~a a/http +60", []),
     "flapping ends degraded": (
@@ -188,7 +189,7 @@ SHORT_FAILURES = {
     "one is only logged": ("a@mobile, , +400", []),
     "two far apart": ("a@mobile, , +400 a@mobile, , +400", []),
     "six": ("a@mobile, , " * 6 + "+200", [FLAPPING]),
-    "stable again": ("a@mobile, , " * 3 + "+250 a@mobile, , +250, +100", [FLAPPING, "a is up again"]),
+    "stable again": ("a@mobile, , " * 3 + "+250 a@mobile, , +250, +100", [FLAPPING, STABLE]),
     "then for good": (
         "a@mobile, , " * 2 + "a@mobile, +30 a@mobile, +400 a@mobile",
         [FLAPPING, "a is down for China Mobile"],

@@ -164,7 +164,7 @@ def _alert(change: StatusChange, users: Users, impacts: _Impacts, config: Config
     message = alert_message(change, config, users, impact, flapping_window if announces_flapping else None)
     news = impacts.news(change)
     if news:
-        message = _users_first(message, news, event)
+        message = _users_first(message, news, change)
     recipient_groups = () if decision.not_sent else recipients(event, change.subject, users, config)
     groups = _subscribed_groups(recipient_groups, event, decision.severity, config)
     alert = Alert.of(next(_temporary_numbers), change.status.at, event, kind, key, message, groups, decision.severity)
@@ -176,17 +176,25 @@ def _alert(change: StatusChange, users: Users, impacts: _Impacts, config: Config
     return replace(alert, users=AffectedUsers.of(news.incident)) if news else alert
 
 
-def _users_first(message: AlertReasons, news: UserNews, event: Event) -> AlertReasons:
-    """The message with the users in its title. A recovery also begins with what they have been through."""
-    title = message.title
-    if news.headline:
-        fault = dict(title.parameters)["title"] if title.code == "without_server" else title
-        title = Reason("users_first", headline=news.headline, title=fault)
-    elif news.lasted and title.code in ("address_passes", "pool_back"):
-        title = Reason("recovered_after", title=title, length=news.lasted)
-    if event in BAD:
+def _users_first(message: AlertReasons, news: UserNews, change: StatusChange) -> AlertReasons:
+    """The message with the users in its title. A recovery also begins with what they have been through.
+
+    At the end of flapping the recovery is minutes old, so a title about users would read like a second outage.
+    """
+    is_problem = change.event in BAD
+    title = message.title if change.is_stable and not is_problem else _title_with_users(message.title, news)
+    if is_problem:
         return AlertReasons(title, message.body)
     return AlertReasons(title, Reason("message", sentences=(news.incident.summary_reason, message.body)))
+
+
+def _title_with_users(title: Reason, news: UserNews) -> Reason:
+    if news.headline:
+        fault = dict(title.parameters)["title"] if title.code == "without_server" else title
+        return Reason("users_first", headline=news.headline, title=fault)
+    if news.lasted and title.code in ("address_passes", "pool_back"):
+        return Reason("recovered_after", title=title, length=news.lasted)
+    return title
 
 
 def _causing_addresses(change: StatusChange, events: Events, config: Config) -> tuple[str, ...]:

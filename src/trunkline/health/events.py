@@ -246,7 +246,9 @@ def alert_message(
         sentences.append(Reason("with_server_again", count=impact.without_server))
     if flapping:
         sentences.append(Reason("flapping_pause", seconds=flapping))
-    if change.is_stable:
+    if change.is_stable and change.event not in BAD:
+        title = Reason("and_stable", title=title)
+    elif change.is_stable:
         sentences.append(Reason("stable_again"))
     sentences += _status_sentences(change)
     sentences += _related_object_sentences(kind, key, config, users)

@@ -32,3 +32,14 @@ def test_servers_that_flap_together_are_one_incident() -> None:
         outage(site, everywhere("mobile", "unicom"), seconds=30)
     (incident,) = site.incidents()
     assert (cause_names(incident), incident.failures) == (["mobile", "unicom"], 4)
+
+
+def test_the_end_of_flapping_does_not_announce_the_end_of_the_outage_again() -> None:
+    site = SimulatedSite()
+    outage(site, everywhere("mobile"), seconds=30)
+    outage(site, everywhere(*CARRIERS))
+    assert site.messages[-1].body.startswith(f"{NAME} was down for")
+    site.messages.clear()
+    site.run(330)
+    assert site.titles[0].startswith("mobile is up again, and no longer flapping")
+    assert not any("after" in title for title in site.titles)

@@ -36,6 +36,7 @@ TEXTS = {
         "恢复后不久再次异常。状态稳定 {seconds} 秒后才会发送下一条告警",
     ),
     "stable_again": Text("It is no longer flapping", "状态已不再抖动"),
+    "and_stable": Text("{title}, and no longer flapping", "{title}，状态已不再抖动"),
     "degraded_answered": Text(
         "Clients still get it, although a monitor finds it down",
         "有监控判定其异常，但用户仍会解析到该地址",
