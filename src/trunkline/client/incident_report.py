@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import math
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 
 from trunkline.reasons.durations import duration
 from trunkline.reasons.reason import Reason
@@ -13,10 +13,11 @@ from trunkline.results.incidents import Bounds, LoggedIncident, Timeline
 def report_of(incident: LoggedIncident) -> Reason:
     """The whole report, with one fact in each line."""
     more_names = incident.name_count - len(incident.names)
+    timelines = _distinct_timelines(incident.timelines)
     sentences = (
         Reason("report_title", id=incident.id, summary=incident.summary_reason),
         Reason("report_names", names=tuple(incident.names), more=more_names or None),
-        *(Reason("report_users", users=users_of(line), length=length_of(line.seconds)) for line in incident.timelines),
+        *(Reason("report_users", users=users_of(line), length=length_of(line.seconds)) for line in timelines),
         *causes_of(incident),
         *course_of(incident),
         Reason("report_method"),
@@ -75,6 +76,14 @@ def length_of(seconds: Bounds) -> Reason:
 def percent_text(percent: float) -> str:
     """An availability, rounded down so that only a name without any interruption has 100 %."""
     return "100 %" if percent >= 100 else f"{math.floor(percent * 1000) / 1000:.3f} %"
+
+
+def _distinct_timelines(timelines: Sequence[Timeline]) -> list[Timeline]:
+    """The timelines without those that add nothing to the timeline of all users."""
+    first, *others = timelines
+    if first.line != "any" or any(period.is_partial for period in first.periods):
+        return list(timelines)
+    return [first, *(timeline for timeline in others if timeline.seconds.high > first.seconds.high)]
 
 
 def _time_of(bounds: Bounds) -> Reason:

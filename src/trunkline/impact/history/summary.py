@@ -3,8 +3,10 @@
 from __future__ import annotations
 
 import math
+from bisect import bisect_right
 from collections import Counter
 from collections.abc import Iterable, Iterator, Sequence
+from dataclasses import replace
 from functools import lru_cache
 from heapq import nsmallest
 
@@ -24,6 +26,8 @@ MAX_PERIODS = 200
 
 MAX_NAMED_LINES = 5
 """The number of lines that a sentence names."""
+
+TOTAL_OUTAGE = Audience("down", ANY)
 
 Span = tuple[float, float]
 
@@ -154,7 +158,7 @@ def _summary(interruptions: Sequence[Interruption], failures: int, now: float) -
 def _timelines(interruptions: Sequence[Interruption], now: float) -> tuple[Timeline, ...]:
     """A timeline for each line. What concerned all users comes first, and is part of each of the others too."""
     by_line: dict[str, list[Interruption]] = {}
-    for period in interruptions:
+    for period in _with_widened_outages(interruptions):
         by_line.setdefault(period.audience.line, []).append(period)
     for line in by_line.keys() - {ANY}:
         by_line[line] += by_line.get(ANY, ())
@@ -162,6 +166,39 @@ def _timelines(interruptions: Sequence[Interruption], now: float) -> tuple[Timel
         Timeline(line, seconds_without_service(by_line[line], 0.0, math.inf, now), _periods(by_line[line]))
         for line in sorted(by_line, key=lambda line: (line != ANY, line == DEFAULT, line))
     )
+
+
+def _with_widened_outages(interruptions: Sequence[Interruption]) -> list[Interruption]:
+    """Widens the bounds of each outage for all users, so that they contain that outage as each line has seen it.
+
+    Locations notice its beginning and its end one after the other. That says nothing about the users on their lines.
+    """
+    outages = [period for period in interruptions if period.audience == TOTAL_OUTAGE]
+    others = [period for period in interruptions if period.audience != TOTAL_OUTAGE]
+    outages.sort(key=lambda outage: outage.began.low)
+    beginnings = [outage.began.low for outage in outages]
+    widened = list(outages)
+    for period in others:
+        index = bisect_right(beginnings, period.began.high) - 1
+        if index >= 0 and _ends_with(period, outages[index]):
+            widened[index] = _widened(widened[index], period)
+    return [*widened, *others]
+
+
+def _ends_with(period: Interruption, outage: Interruption) -> bool:
+    """Whether a period was over when all locations had had time to notice the end of the outage."""
+    if outage.cleared is None or outage.ended is None:
+        return True
+    time_to_notice = outage.cleared - outage.ended.low
+    return period.cleared is not None and period.cleared <= outage.cleared + time_to_notice
+
+
+def _widened(outage: Interruption, period: Interruption) -> Interruption:
+    began = Bounds(min(outage.began.low, period.began.low), outage.began.high)
+    ended = outage.ended
+    if ended and period.ended:
+        ended = Bounds(ended.low, max(ended.high, period.ended.high))
+    return replace(outage, began=began, ended=ended)
 
 
 def _periods(interruptions: Iterable[Interruption]) -> tuple[Period, ...]:
