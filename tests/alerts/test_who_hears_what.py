@@ -69,8 +69,8 @@ class Site:
 
     def step(self, state: str) -> list[Alert]:
         """After a second, or `+seconds`: `a` is down, `a/http` fails one monitor, `~a` is drained, `!a` with alerts,
-        `a@mobile` is down for that line, `-a` is disabled, `?a` is silenced. `restart`: a new process takes over
-        before."""
+        `a@mobile` is down for that line, `-a` is disabled, `?a` is silenced, `*a` is in a drill.
+        `restart`: a new process takes over before."""
         words = state.split()
         if "restart" in words:
             self.gate = Gate()
@@ -85,7 +85,8 @@ class Site:
             self.config.addresses[word[1:]].model_copy(update={"enabled": False}) for word in words if word[0] == "-"
         ]
         silences = [Silence(name=word[1:], reason="known", expires=9e9) for word in words if word[0] == "?"]
-        config = self.config.changed([*drains, *disabled, *silences], (), 2)
+        drills = [Override(name=word[1:], state="down", reason="failover drill") for word in words if word[0] == "*"]
+        config = self.config.changed([*drains, *drills, *disabled, *silences], (), 2)
         verdicts = {
             task: replace(UNKNOWN, state=TaskState.ALERT if fails else TaskState.OK, reason=text("seen"))
             for address in config.addresses.values()
@@ -114,6 +115,7 @@ class Site:
 
 NONE = ": no working server for 2 access domains"
 STABLE = "a is up again, and no longer flapping"
+DRILL = ["failover drill: pool A is no longer available", "failover drill: pool A is available again"]
 
 STORIES = {
     "a failover is one message, not one more for the pool": ("a,", ["a is down", "a is up again"]),
@@ -160,6 +162,11 @@ STORIES = {
         "a,,a,a/http,a/http +300",
         ["a is down", "a is up again", "a is flapping", "a is degraded (+1 more)"],
     ),
+    "a drill": ("*a,", DRILL),
+    "a drill soon after a failure": ("a,,*a,,+300", ["a is down", "a is up again", *DRILL]),
+    "two drills": ("*a,,*a,", DRILL * 2),
+    "a real failure during a drill": ("*a,*a b", [DRILL[0], f"b is down{NONE}"]),
+    "the server fails during its drill": ("*a,*a a,a,", [DRILL[0], "a is down", "a is up again"]),
     "rare failures": ("a,,a +300", ["a is down", "a is up again", "a is down"]),
     "flapping becomes critical": (
         "a,,a,,b,a b,b,a b",
@@ -177,6 +184,10 @@ def test_people_get_one_message_for_each_thing_that_they_must_know(states: str, 
 @pytest.mark.parametrize("channel", [MAIL, SMS], ids=["mail", "sms"])
 def test_restarts_change_no_message(states: str, channel: Channel) -> None:
     assert Site().titles(states.replace(",", ",restart "), channel) == Site().titles(states, channel)
+
+
+def test_a_failure_soon_after_a_drill_is_not_flapping() -> None:
+    assert Site().titles("*a,,a", POOLS) == [DRILL[0], "pool A is no longer available"]
 
 
 def test_every_change_is_sent_if_flapping_is_turned_off() -> None:

@@ -165,6 +165,8 @@ def _alert(change: StatusChange, users: Users, impacts: _Impacts, config: Config
     news = impacts.news(change)
     if news:
         message = _users_first(message, news, change)
+    if change.is_drill:
+        message = replace(message, title=Reason("in_drill", title=message.title))
     recipient_groups = () if decision.not_sent else recipients(event, change.subject, users, config)
     groups = _subscribed_groups(recipient_groups, event, decision.severity, config)
     alert = Alert.of(next(_temporary_numbers), change.status.at, event, kind, key, message, groups, decision.severity)

@@ -230,7 +230,7 @@ class Gate:
             return Decision(severity, Reason("unsent_in_maintenance"))
         was_flapping = sent.is_flapping
         is_new_failure = is_problem and sent.severity is None and not _remains_degraded(change, sent.recovered)
-        is_relapse = is_new_failure and at - sent.recovered < window
+        is_relapse = is_new_failure and at - sent.recovered < window and not change.is_drill
         if is_relapse or change.recovery is not None:  # `_short_failure` sets `recovery` for a flapping subject
             sent.is_flapping = True
         if sent.is_flapping:
@@ -238,7 +238,7 @@ class Gate:
         has_become_critical = is_problem and is_critical and sent.severity is not Severity.CRITICAL
         if was_flapping and not has_become_critical:
             return Decision(severity, Reason("unsent_while_flapping"), is_flapping=True)
-        recovered_at = -math.inf if change.is_planned else at  # the end of planned work does not count for flapping
+        recovered_at = -math.inf if change.is_planned or change.is_drill else at  # these do not count for flapping
         worst_severity = sent.note(is_problem, severity, recovered_at)
         if is_problem:
             return Decision(severity, is_flapping=sent.is_flapping)

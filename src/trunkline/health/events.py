@@ -19,6 +19,7 @@ from trunkline.health.status import Health, Status
 from trunkline.lines.catalogue import chain
 from trunkline.reasons.catalogue import TEMPLATES
 from trunkline.reasons.causes import spares_users
+from trunkline.reasons.drills import is_due_to_drill
 from trunkline.reasons.reason import Reason, names_in
 from trunkline.results.problem_types import ProblemType
 
@@ -91,6 +92,12 @@ class StatusChange:
         if self.status.planned:
             return True
         return self.event not in BAD and self.before is not None and self.before.planned
+
+    @property
+    def is_drill(self) -> bool:
+        """Whether the change is the beginning or the end of a failover drill."""
+        failure = self.status if self.event in BAD else self.before
+        return failure is not None and is_due_to_drill(failure.reason)
 
 
 @dataclass(frozen=True, slots=True)

@@ -47,6 +47,20 @@ def test_a_server_leaves_the_answers_and_returns(run: Run, gtm: Client, monkeypa
     assert gtm.list("override").body == []
 
 
+def test_a_drill_with_its_own_reason_is_still_called_a_drill(
+    run: Run, gtm: Client, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    reasons = []
+
+    def read_reasons(*_: object) -> tuple[str, str, tuple[()]]:
+        reasons.extend(document["reason"] for document in gtm.list("override").body)
+        return "completed", "", ()
+
+    monkeypatch.setattr(drill, "_follow", read_reasons)
+    assert run("drill", "server-mobile", "--reason", "new rack").exit_code == 0
+    assert reasons == ["failover drill: new rack"]
+
+
 def test_it_returns_at_once_if_another_server_fails(run: Run, gtm: Client) -> None:
     thread = during_a_drill(gtm, lambda: gtm.put(override("server-unicom", "down")))
     ended = run("drill", "server-mobile", "--for", "5m")

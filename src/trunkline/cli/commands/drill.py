@@ -23,6 +23,7 @@ from trunkline.cli.session import Session
 from trunkline.cli.watch import LONG_POLL_TIMEOUT
 from trunkline.client import Client
 from trunkline.errors import Conflict, NotFound, Unreachable
+from trunkline.reasons.drills import DRILL, drill_reason
 from trunkline.reasons.reason import Reason, reason_of
 from trunkline.reasons.shell import shell_arguments
 from trunkline.results.status import AddressStatus, DomainStatus, OverrideStatus, PoolStatus
@@ -35,8 +36,6 @@ CLOCK_TOLERANCE = 2.0
 
 INTERRUPTED = 130
 """The exit code after Ctrl-C."""
-
-DEFAULT_REASON = str(Reason("change_drill"))
 
 MAX_NAMES = 10
 """The most names that a message lists."""
@@ -105,7 +104,7 @@ def drill(
         int,
         typer.Option("--min-remaining", min=0, help="How many other available addresses each access domain must have."),
     ] = 1,
-    reason: Annotated[str, typer.Option("--reason", help="Shown wherever the address is shown.")] = DEFAULT_REASON,
+    reason: Annotated[str, typer.Option("--reason", help="Shown wherever the address is shown.")] = DRILL,
 ) -> None:
     """Test a failover: take a server out of service for a while, and show who moves where, and how fast.
 
@@ -124,7 +123,7 @@ def drill(
         print_error(f"the largest TTL is {before.ttl} s: clients with a cached answer may not move within {duration}")
     started = time.time()
     try:
-        report = _run(session.client, server, before, reason, duration)
+        report = _run(session.client, server, before, drill_reason(reason), duration)
     except Unreachable as error:
         end = format_time(started + seconds)
         raise Unreachable(Reason("drill_contact_lost", cause=reason_of(error), name=server, end=end)) from None

@@ -37,6 +37,7 @@ TEXTS = {
     ),
     "stable_again": Text("It is no longer flapping", "状态已不再抖动"),
     "and_stable": Text("{title}, and no longer flapping", "{title}，状态已不再抖动"),
+    "in_drill": Text("failover drill: {title}", "故障切换演练：{title}"),
     "degraded_answered": Text(
         "Clients still get it, although a monitor finds it down",
         "有监控判定其异常，但用户仍会解析到该地址",
