@@ -148,6 +148,10 @@ STORIES = {
     "the other server fails during a drain": ("~a,~a b", [f"b is down{NONE}"]),
     "a repair during a drain": ("a,~a a,~a", ["a is down", "a is up again"]),
     "flapping ends up": ("a,,a,,a,,a,,+299,+1", ["a is down", "a is up again", "a is flapping", STABLE]),
+    "a failure soon after flapping has ended": (
+        "a,,a,,+300,a +60",
+        ["a is down", "a is up again", "a is flapping", STABLE, "a is down"],
+    ),
     "flapping ends down": (
         "a,,a,,a,a +300,",
         ["a is down", "a is up again", "a is flapping", "a is down", "a is up again"],

@@ -238,7 +238,8 @@ class Gate:
         has_become_critical = is_problem and is_critical and sent.severity is not Severity.CRITICAL
         if was_flapping and not has_become_critical:
             return Decision(severity, Reason("unsent_while_flapping"), is_flapping=True)
-        recovered_at = -math.inf if change.is_planned or change.is_drill else at  # these do not count for flapping
+        counts_for_flapping = not (change.is_planned or change.is_drill or change.is_stable)
+        recovered_at = at if counts_for_flapping else -math.inf
         worst_severity = sent.note(is_problem, severity, recovered_at)
         if is_problem:
             return Decision(severity, is_flapping=sent.is_flapping)
@@ -266,10 +267,11 @@ class Gate:
             sent = _Sent()
             for alert in logged_alerts:
                 self._sent[subject] = sent
+                is_stable = sent.is_flapping and not alert.is_flapping  # its recovery was a whole window earlier
                 sent.is_flapping = alert.is_flapping
                 self._count(subject, alert.event, alert.at, config)
                 if not alert.not_sent:
-                    sent.note(alert.event in BAD, alert.severity, alert.at)
+                    sent.note(alert.event in BAD, alert.severity, -math.inf if is_stable else alert.at)
             healthy_status = replace(status, health=Health.OK, available=True, lines=())
             problem_event = alert_event(kind, healthy_status, status)
             last_alert_at = logged_alerts[-1].at if logged_alerts else since
