@@ -189,6 +189,13 @@ def test_a_message_mentions_that_an_address_is_set_available_by_hand() -> None:
     assert str(message.body).startswith("It is still available: set available manually\n")
 
 
+def test_a_recovery_explains_why_it_quotes_a_failure() -> None:
+    reason = Reason("failing_at", cause=text("refused"), failing=1, count=5)
+    recovery = StatusChange(Event.ADDR_RESUME, ("address", "a"), StatusRecord(OK, True, True, reason))
+    body = str(message_for(recovery, config()).body)
+    assert body.startswith("It is available, although not every location has found it up yet: refused (fails at 1 of 5")
+
+
 def test_a_message_about_a_pool_names_its_addresses_but_no_disabled_access_domain() -> None:
     configuration = config(addresses("a", "b"), pool("P", ["a", "b"]), domain(pools=["P"], enabled=False))
     message = message_for(

@@ -291,6 +291,8 @@ def _status_sentences(change: StatusChange) -> Iterator[Reason]:
         yield Reason("it_is", cause=status.reason)
     elif is_degraded(kind, status) and status.available and not spares_users(status.reason):
         yield from (Reason("degraded_answered"), status.reason)
+    elif status.available and status.status.fails_somewhere and change.event not in BAD:
+        yield Reason("mostly_available", cause=status.reason)
     elif status.available:
         yield Reason("still_available" if change.event in BAD else "is_available", cause=status.reason)
     else:

@@ -60,6 +60,10 @@ TEXTS = {
         "这是一条测试消息：{name} 的告警将发送到此渠道。",
     ),
     "is_available": Text("It is available: {cause}", "可用：{cause}"),
+    "mostly_available": Text(
+        "It is available, although not every location has found it up yet: {cause}",
+        "可用，但仍有探测点尚未发现其恢复：{cause}",
+    ),
     "still_available": Text("It is still available: {cause}", "仍然可用：{cause}"),
     "is_down": Text("It is not available: {cause}", "不可用：{cause}"),
     "endpoint_is": Text("Endpoint: {endpoint}", "地址：{endpoint}"),
