@@ -277,6 +277,15 @@ def test_the_address_of_a_replaced_node_is_corrected_and_not_recommended(listene
     assert "192.0.2.1" not in command + gaps["faulty_delegation"].remedy
 
 
+def test_a_faulty_delegation_names_the_nodes_that_do_not_listen_on_port_53() -> None:
+    silent = Reason("nameserver_silent", address="192.0.2.1", error="refused")
+    nodes = replace(NS1, dns=(DnsListener("192.0.2.1", 5300),)), NS2
+    (gap,) = examined(
+        planted(facts(nodes=nodes, delegations={ZONE: Observation(silent, [Fault(FAULTY, silent)])}))
+    ).gaps
+    assert "start ns1 with --dns auto:53" in gap.remedy
+
+
 @pytest.mark.parametrize(("id", "plants", "remedy"), CLOSED_ELSEWHERE, ids=[id for id, *_ in CLOSED_ELSEWHERE])
 def test_a_gap_is_found_alone_and_has_its_remedy(id: str, plants: tuple[Plant, ...], remedy: str) -> None:
     (gap,) = examined(planted(*plants)).gaps

@@ -24,6 +24,7 @@ MAX_RECORDS_IN_COMMAND = 12
 """`trunkline set` replaces all records of a zone, so a remedy prints that command only for a zone as small as this."""
 
 WILDCARDS = ("0.0.0.0", "::")
+DNS_PORT = 53
 
 
 class _Machine(NamedTuple):
@@ -234,6 +235,10 @@ def _is_broken(observation: Observation) -> bool:
     return any(fault.code == BROKEN for fault in observation.faults)
 
 
+def _listens_on_other_ports(node: Member) -> bool:
+    return bool(node.dns) and all(listener.port != DNS_PORT for listener in node.dns)
+
+
 def _delegation_finding(zone: Zone, observation: Observation, installation: Installation) -> Finding:
     """The remedy is at the parent, so it has the records for the parent, and its command only tests them."""
     records = []
@@ -246,4 +251,6 @@ def _delegation_finding(zone: Zone, observation: Observation, installation: Inst
     remedy = Reason("close_delegation", records=tuple(records))
     if isinstance(_compare_with_nodes(zone, installation), Finding):  # the parent must not copy wrong records
         remedy = Reason("close_delegation_after_zone")
+    if names := tuple(node.name for node in installation.nodes if _listens_on_other_ports(node)):
+        remedy = Reason("close_delegation_port", remedy=remedy, nodes=names)
     return Finding(zone.name, summary, remedy, [f"trunkline zone check {shell_arguments(zone.name)}"])

@@ -18,6 +18,10 @@ TEXTS = {
         "first correct the zone's own records (ns_records_differ), then give the parent zone the same, and check again",
         "请先更正区域自己的记录（ns_records_differ），再在父域配置相同的记录，然后重新检查",
     ),
+    "close_delegation_port": Text(
+        "resolvers query only port 53, so start {nodes:, } with --dns auto:53, unless that port is forwarded; {remedy}",
+        "递归解析器只查询 53 端口，如果该端口没有转发，请用 --dns auto:53 启动 {nodes:、}；{remedy}",
+    ),
     "gap_one_name_server": Text("this node is the only name server", "本节点是唯一的 NS 服务器"),
     "because_of_one_name_server": Text(
         "if it fails, no name resolves, although your servers work",

@@ -33,10 +33,10 @@ TEXTS = {
         "请加上 --location {name} 重启本节点[，并运行 `trunkline rename location here {renamed}`]",
     ),
     "listen_without_service": Text(
-        "this machine has no node that runs as trunkline.service | start `trunkline serve` with --https 0.0.0.0:8443 "
-        "and --location NAME instead",
+        "this machine has no node that runs as trunkline.service | start `trunkline serve` with --dns auto:53, "
+        "--https 0.0.0.0:8443 and --location NAME instead",
         "本机没有以 trunkline.service 运行的节点 | "
-        "请改为给 `trunkline serve` 加上 --https 0.0.0.0:8443 和 --location NAME",
+        "请改为给 `trunkline serve` 加上 --dns auto:53、--https 0.0.0.0:8443 和 --location NAME",
     ),
     "node_has_name": Text(
         "this node has another name already | leave out --location", "本节点已有其他名称 | 请去掉 --location"
