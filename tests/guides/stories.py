@@ -179,12 +179,6 @@ def alerts(reader: Reader) -> None:
 
 
 @story
-def failures(reader: Reader) -> None:
-    reader.paste("trunkline serve")
-    reader.run("trunkline status")
-
-
-@story
 def console(reader: Reader) -> None:
     reader.paste("trunkline serve")
     wait_for_console(reader)

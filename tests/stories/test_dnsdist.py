@@ -102,7 +102,7 @@ def running_dnsdist(folder: Path, node: Program, changes: dict[str, str], state:
     """`changes` replace texts of the guide's configuration. The block begins when dnsdist has checked the node."""
     ports = {53: free_port(), 853: free_port(), 443: free_port()}
     addresses = {f"192.0.2.153:{shown}": f"127.0.0.1:{port}" for shown, port in ports.items()}
-    (text,) = PAGES["dnsdist"].files("lua")
+    (text,) = PAGES["floods-and-proxies"].files("lua")
     for old, new in {**addresses, "127.0.0.1:5301": proxy_address(node), **changes}.items():
         assert old in text
         text = text.replace(old, new)
