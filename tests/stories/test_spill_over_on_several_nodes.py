@@ -9,20 +9,26 @@ import threading
 import time
 from collections.abc import Iterator, Mapping
 from contextlib import ExitStack, contextmanager, suppress
+from functools import cache
 from pathlib import Path
 
-import dns.exception
+import dns.edns
+import dns.message
 import httpx
 
 from tests.support import given
 from tests.support.ports import free_port
-from tests.support.processes import GTM, Node, running_node
+from tests.support.processes import GTM, Node, addresses_of, running_node
 from tests.support.waiting import TIMEOUT, eventually
 from trunkline.results.traffic import Loads
 
 NAMES = ("ns1", "ns2", "ns3")
 FIRST = "192.0.2.1"
 CLIENTS = [f"11.0.{number}.1" for number in range(50)]
+QUERIES = [
+    dns.message.make_query(GTM, "A", use_edns=0, options=[dns.edns.ECSOption(client, 32)], id=number).to_wire()
+    for number, client in enumerate(CLIENTS)
+]
 DOCUMENTS = [
     given.zone(),
     given.address("first", FIRST, capacity=120),
@@ -65,6 +71,22 @@ class Link:
             sink.shutdown(socket.SHUT_RDWR)
 
 
+def ask_for_all_clients(node: Node) -> list[set[str]]:
+    """Sends all queries at once. One after the other, a busy machine would send too few to exceed the capacity."""
+    with socket.socket(type=socket.SOCK_DGRAM) as sender:
+        sender.settimeout(1)
+        sender.connect((node.host, node.dns))
+        for query in QUERIES:
+            sender.send(query)
+        responses = sorted(sender.recv(4096) for _ in QUERIES)  # they begin with their IDs
+    return [addresses_in(response) for response in responses]
+
+
+@cache
+def addresses_in(response: bytes) -> set[str]:
+    return addresses_of(dns.message.from_wire(response))
+
+
 class Traffic:
     """Queries each node for each client, `rounds_per_second` times a second, and keeps the latest answers."""
 
@@ -94,8 +116,8 @@ class Traffic:
         while not self._stop.wait(due - time.monotonic()):
             answers = {}
             for name, node in dict(self._nodes).items():
-                with suppress(dns.exception.Timeout, OSError):
-                    answers[name] = [node.ask(client, within=1) for client in CLIENTS]
+                with suppress(OSError):
+                    answers[name] = ask_for_all_clients(node)
             self._answers = answers
             self.rounds += 1
             due += 1 / self.rounds_per_second
