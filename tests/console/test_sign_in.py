@@ -206,9 +206,11 @@ def test_a_revoked_user_signs_in_again_and_saves_what_was_typed(page: Page, comp
     expect(page.get_by_role("link", name="Log in again")).to_be_hidden()
     page.get_by_role("button", name="Preview").click()
     page.get_by_role("dialog").get_by_role("button", name="Apply").click()
-    eventually(lambda: company.admin.history(limit=1)[0].by.startswith("alice#"))
-    stored = company.admin.get("settings", "global").body["sign_in"]
+    stored = eventually(
+        lambda: company.admin.get("settings", "global").body["sign_in"], lambda fields: fields["groups"] != [*RULES]
+    )
     assert stored["groups"] == [*RULES, {"group": "cn=noc,dc=example", "role": "operator"}]
+    assert company.admin.history(limit=1)[0].by.startswith("alice#")
     assert stored["client_secret"] == CLIENT_SECRET
 
 
