@@ -4,7 +4,7 @@ import { createServer } from "node:https";
 import { text } from "node:stream/consumers";
 
 const settings = JSON.parse(process.argv[2]);
-const { default: Provider } = await import(settings.library);
+const { default: Provider } = await import(settings.providerModule);
 
 // Each start has a new key.
 const { privateKey } = generateKeyPairSync("rsa", { modulusLength: 2048 });

@@ -61,7 +61,7 @@ class IdentityProvider:
         certificate = self._authority.issue_cert("localhost")
         redirect_uris = [f"{url}/sign-in/return" for url in self._console_urls]
         settings = {
-            "library": str(LIBRARY),
+            "providerModule": str(LIBRARY),
             "issuer": self.issuer,
             "port": self._port,
             "tls": {
