@@ -24,6 +24,7 @@ from trunkline.documents.host import Host
 from trunkline.documents.monitors.monitor import Location
 from trunkline.documents.settings import Brake, Settings
 from trunkline.health.lookup import Lookup
+from trunkline.health.resolution import HostResult, Resolution, Resolutions
 from trunkline.node import host_lookups
 from trunkline.node.loops.host_problems import HostProblems
 from trunkline.store.document_codec import edit_of
@@ -226,6 +227,29 @@ async def test_a_dead_host_stays_down_when_it_resolves_to_other_ip_addresses(tmp
         assert harness.query(APEX) == {ORIGIN}
         harness.prober.set_result("198.51.100.9", UP)
         await answers_become(harness, {"198.51.100.9"})
+
+
+async def test_a_lookup_that_arrives_with_the_verdict_does_not_hide_when_the_failure_began(tmp_path, monkeypatch):
+    harness = NodeHarness(tmp_path)
+    harness.resolver.set(CDN, NEAR_NODE)
+    harness.prober.set_result(NEAR_NODE, UP)
+    await harness.put(*with_failover(monitors=["web"]))
+    incidents = harness.node.incidents
+    record = incidents.advance
+    newer = Resolutions({Host(CDN, "A"): Resolution((("default", HostResult(("198.51.100.9",), 20)),))})
+
+    def record_after_a_lookup(*arguments):
+        with monkeypatch.context() as patch:
+            patch.setattr(harness.node.hosts, "resolutions", newer)
+            return record(*arguments)
+
+    async with harness.running():
+        await harness.first_checks()
+        monkeypatch.setattr(incidents, "advance", record_after_a_lookup)
+        failed = time.time()
+        harness.prober.set_result(NEAR_NODE, DOWN)
+        ((failure,),) = await wait_until(lambda: list(incidents.tracker.incidents()))
+    assert failure.began.low <= failed <= failure.began.high
 
 
 async def test_ipv6_fails_over_alone_and_is_resolved_as_soon_as_a_pool_needs_it(tmp_path):

@@ -64,6 +64,6 @@ def _address_start(node: Node, name: str) -> float | None:
     if address.mode == "manual" and address.manual_status != "available":
         return None
     now = time.time()
-    tasks = tasks_of(address, config, node.hosts.resolutions)
+    tasks = tasks_of(address, config, node.checks.resolutions)
     reports = (report for task in tasks for report, _ in node.health.reports_on(task, now))
     return max((report.since for report in reports if report.state is TaskState.ALERT), default=None)

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import asyncio
 import time
-from collections.abc import Callable, Collection, Iterable, Mapping
+from collections.abc import Callable, Collection, Iterable, Iterator, Mapping
 from dataclasses import replace
 from functools import partial
 from math import inf
@@ -15,7 +15,7 @@ from trunkline.checks.prober import Prober
 from trunkline.checks.scheduler import MAX_CONCURRENT_CHECKS, CheckScheduler, Tallies
 from trunkline.documents.config import Config, count_changes
 from trunkline.documents.failover_time import lasts
-from trunkline.health.address_status import checked_endpoints
+from trunkline.health.address_status import checked_endpoints, tasks_of
 from trunkline.health.assignment import Assignment, addresses_with_changed_checks, assignments_of, expected_of
 from trunkline.health.health_state import ExpectedTask, HealthState
 from trunkline.health.lookup import HostNews
@@ -183,6 +183,16 @@ class HealthChecks:
         changed = self.changed
         self.changed = set()
         return changed
+
+    def counted_reports(self, address: str, config: Config) -> Iterator[Report]:
+        """The reports on an address that count now. May be called from another thread.
+
+        For a flattened address they are about the IP addresses that are being checked. Those of a newer lookup have
+        no reports until they are assigned.
+        """
+        now = time.time()
+        for task in tasks_of(config.addresses[address], config, self.resolutions):
+            yield from (report for report, is_counted in self.health.reports_on(task, now) if is_counted)
 
     def state_of(self, names: Collection[str]) -> tuple[Tallies, tuple[Report, ...]]:
         """For the addresses with these names: the tallies of this node's checks, and the reports of other locations."""

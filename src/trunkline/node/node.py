@@ -46,7 +46,7 @@ from trunkline.node.disk.restart_state import RestartState
 from trunkline.node.disk.revocations_file import REVOCATIONS, RevocationsFile
 from trunkline.node.disk.state_file import HealthChange
 from trunkline.node.engine_update import EngineUpdate
-from trunkline.node.events.alert_situation import counted_reports, live_situation
+from trunkline.node.events.alert_situation import live_situation
 from trunkline.node.events.incidents import IncidentRecord
 from trunkline.node.events.log import EventLog
 from trunkline.node.health_checks import HealthChecks
@@ -254,9 +254,9 @@ class Node:
         self._delivery = Delivery(self._note_delivered, send=send_alert, attempted=self.alert_watch.note)
         """Sends alerts, and repeats failed attempts."""
         name = platform.node() if place == "here" else place
-        situation = live_situation(self.publisher, self.health, self.hosts, self.queries, self.overload)
+        situation = live_situation(self.publisher, self.checks, self.queries, self.overload)
         last_ran = last_written(saved, saved.with_name(SERIES))
-        self.incidents = IncidentRecord(partial(counted_reports, self.health, self.hosts), last_ran)
+        self.incidents = IncidentRecord(self.checks.counted_reports, last_ran)
         """Who had no service because of failures, and for how long."""
         self._event_log = EventLog(
             self._delivery,

@@ -2,20 +2,15 @@
 
 from __future__ import annotations
 
-import time
-from collections.abc import Collection, Iterator, Mapping, Set
+from collections.abc import Collection, Mapping, Set
 
 from trunkline.alerts.compose import Situation
-from trunkline.documents.config import Config
-from trunkline.health.address_status import tasks_of
 from trunkline.health.by_line import lines_of_location
-from trunkline.health.health_state import HealthState
-from trunkline.health.observation import Report
 from trunkline.impact.analyses import incidents_of, outages_of
 from trunkline.impact.incidents import find_effects
 from trunkline.impact.moved_load import MovedLoad, moved_load
 from trunkline.impact.server_problems import critical_addresses
-from trunkline.node.host_lookups import HostLookups
+from trunkline.node.health_checks import HealthChecks
 from trunkline.node.loops.overload import OverloadWatch
 from trunkline.node.publisher import Publisher
 from trunkline.node.traffic.query_sum import QuerySum
@@ -23,16 +18,7 @@ from trunkline.reasons.reason import Reason
 from trunkline.results.checks import TaskState
 
 
-def counted_reports(health: HealthState, hosts: HostLookups, address: str, config: Config) -> Iterator[Report]:
-    """The reports on an address that count now."""
-    now = time.time()
-    for task in tasks_of(config.addresses[address], config, hosts.resolutions):
-        yield from (report for report, is_current in health.reports_on(task, now) if is_current)
-
-
-def live_situation(
-    publisher: Publisher, health: HealthState, hosts: HostLookups, queries: QuerySum, overload: OverloadWatch
-) -> Situation:
+def live_situation(publisher: Publisher, checks: HealthChecks, queries: QuerySum, overload: OverloadWatch) -> Situation:
     """A Situation whose functions read the current state of these parts of the node on every call."""
 
     def effects(addresses: Collection[str]) -> Mapping[str, Reason]:
@@ -54,7 +40,7 @@ def live_situation(
         config = publisher.compiled.config
         if name not in config.addresses:
             return False
-        successes = (report for report in counted_reports(health, hosts, name, config) if report.state is TaskState.OK)
+        successes = (report for report in checks.counted_reports(name, config) if report.state is TaskState.OK)
         return any(line in lines_of_location(report.place, config) for report in successes)
 
     return Situation(
