@@ -97,7 +97,7 @@ def compare_aliases(scale: Scale, powerdns_programs: Sequence[str], folder: Path
 
 
 def _wait_until_idle(resolver_pid: int) -> None:
-    """Waits until the resolver has had nothing to do for a second: trunkline has then looked up all hosts."""
+    """Waits until the resolver has had nothing to do for a second, so that its CPU time is that of the load."""
     previous = None
     while (cpu_seconds := worked(resolver_pid)) != previous:
         previous = cpu_seconds

@@ -5,16 +5,18 @@ from __future__ import annotations
 import re
 import sqlite3
 import subprocess
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from contextlib import closing
+from functools import partial
 from pathlib import Path
 
 from cdn import CDN_ZONE
 
 from compare.networks import CARRIERS, LINES
-from compare.servers.server import Server
+from compare.queries import ask_all
+from compare.servers.server import START_TIMEOUT, Server
 from compare.servers.trunkline import Sections, Trunkline, shared_documents
-from compare.workload import TTL, ZONE, Workload, domain_of, label_of
+from compare.workload import TTL, ZONE, Question, Workload, domain_of, label_of, subnet_question
 
 POWERDNS_SCHEMA = Path("/usr/share/pdns-backend-sqlite3/schema/schema.sqlite3.sql")
 
@@ -55,6 +57,18 @@ class TrunklineAlias(Trunkline):
         for name in range(self.workload.names):
             zone["records"].append({"name": label_of(name), "type": "ALIAS", "ttl": TTL, "data": f"{host_of(name)}."})
         yield sections
+
+    def settle(self) -> None:
+        """Also waits until each host is looked up for each line. A lookup that gets no response is repeated later."""
+        super().settle()
+        clients = [self.workload.from_line(line, 0).client for line in range(len(LINES))]
+        for name in range(self.workload.names):
+            questions = [subnet_question(name, client) for client in clients]
+            self._wait(partial(self._has_different_answers, questions), START_TIMEOUT)
+
+    def _has_different_answers(self, questions: Sequence[Question]) -> bool:
+        answers = {reply.only for reply in ask_all(self.port, questions) if reply}
+        return len(answers) == len(questions)
 
 
 class PowerDnsAlias(Server):
