@@ -39,6 +39,7 @@ from trunkline.documents.pool import Address, Override, Pool
 from trunkline.documents.settings import Settings
 from trunkline.documents.token import Token
 from trunkline.errors import Conflict, NotReady, Problem, StoreUnreadable, TrunklineError
+from trunkline.impact.counted import Counted
 from trunkline.impact.harm import with_lost_settings
 from trunkline.impact.present import Present
 from trunkline.node.node import Node
@@ -87,9 +88,6 @@ async def _submit(node: Node, change: Change, principal: Principal, entry: Entry
     if change.revision_only:
         return await submission.store()
     earlier = _present_if_published(node)
-    # Read the counters before the write, because the engine forgets the counters of names that it no longer steers.
-    # An urgent change skips this: overrides do not remove counters, and must not wait.
-    counted = await asyncio.to_thread(node.queries.read) if earlier and not change.is_urgent else None
     result = await submission.store()
     if node.ready and not result.published:
         result = replace(result, published=await node.revisions.wait_for(result.revision, within=PUBLISH_TIMEOUT))
@@ -104,8 +102,7 @@ async def _submit(node: Node, change: Change, principal: Principal, entry: Entry
         internal = warn_of_internal_ips(node.stored, node.hosts.internal_ips, result.documents)
         result = replace(result, warnings=(*result.warnings, *unresolved, *internal))
     if earlier and prepared and result.documents:
-        if counted is None:
-            counted = await asyncio.to_thread(node.queries.read)
+        counted = submission.counted or await asyncio.to_thread(node.queries.read)
         earlier = replace(earlier, counted=counted)
         result = replace(result, harm=await asyncio.to_thread(harm_done, earlier, node.published, prepared, result))
     if prepared and result.documents:
@@ -142,6 +139,8 @@ class _Submission:
         self._principal = principal
         self.prepared: PreparedChange | None = None
         """The change of the latest attempt, once it is valid and authorised."""
+        self.counted: Counted | None = None
+        """The queries before the write, if they had to be read then."""
         self.is_stored = True
         """False if the change has taken effect without the store, and so has no revision of its own yet."""
         self._has_caught_up = False
@@ -225,6 +224,7 @@ class _Submission:
         if _is_large(result.documents):
             result = await _with_warnings(result, self._node, prepared.after)
         edits = await off_loop(partial(_edits, self._change, prepared), _size_of(prepared))
+        await self._read_counters_at_risk(prepared)
         revision = await self._write(edits, prepared.after)
         self._entry.name_objects(prepared.changed_keys)
         self._entry.revision = revision if prepared.changed_keys else None
@@ -232,6 +232,13 @@ class _Submission:
         # If nothing changed, the result keeps the revision that the change was compared with. A later revision might
         # contain writes of other nodes, for which "no changes" is not true.
         return replace(result, revision=revision) if prepared.changed_keys else result
+
+    async def _read_counters_at_risk(self, prepared: PreparedChange) -> None:
+        """Reads the counters if an access domain changes, because the engine forgets those of a name that it no longer
+        steers. Other changes do not wait for the reading, whose time grows with the number of names."""
+        changes_access_domain = any(kind == AccessDomain.kind for kind, _ in prepared.changed_keys)
+        if changes_access_domain and self._node.ready and not self._change.revision_only:
+            self.counted = await asyncio.to_thread(self._node.queries.read)
 
     async def _prepare(self, present: Config) -> PreparedChange:
         def derive_validate_authorise() -> PreparedChange:
