@@ -18,7 +18,7 @@ from collections.abc import Iterator, Mapping
 from csv import DictReader
 from dataclasses import dataclass
 from enum import IntEnum
-from functools import cache
+from functools import cache, lru_cache
 from importlib.resources import files
 from types import MappingProxyType
 
@@ -119,6 +119,7 @@ def ancestors(code: str) -> tuple[str, ...]:
     return (parent, *ancestors(parent)) if parent else ()
 
 
+@lru_cache(10_000)
 def chain(*narrowest: str) -> tuple[str, ...]:
     """The given lines and their ancestors in order of precedence, with `default` at the end."""
     with_ancestors: list[str] = []

@@ -89,11 +89,16 @@ def _counter_finder(counters: Lines) -> Callable[[Sequence[str]], str]:
     """Returns a function that is given the lines of a client, and finds the counter for that client's queries. Among
     the counters whose lines the client is on, the counter with the most specific lines wins."""
     lines_of = {counter: frozenset(lines_in(counter)) for counter in counters}
-    used = frozenset(line for lines in lines_of.values() for line in lines)
+    counters_by_line: dict[str, list[str]] = {}
+    for counter, lines in lines_of.items():
+        for line in lines:
+            counters_by_line.setdefault(line, []).append(counter)
+    used = frozenset(counters_by_line)
 
     @cache
     def best_counter(client_lines: tuple[str, ...]) -> str:
-        matching = (counter for counter, lines in lines_of.items() if lines.issubset(client_lines))
+        candidates = (counter for line in client_lines for counter in counters_by_line[line])
+        matching = (counter for counter in candidates if lines_of[counter].issubset(client_lines))
         return max(matching, key=lambda counter: [line in lines_of[counter] for line in client_lines], default=DEFAULT)
 
     return lambda client_lines: best_counter(view_of(client_lines, used))

@@ -106,7 +106,8 @@ def unserved_users(state: EngineState, failing: Statuses) -> list[Exposure]:
 
 
 def _fails(status: Status) -> bool:
-    return status.health is Health.EXCEPTIONAL or bool(status.down_lines or status.down_ips or status.types)
+    is_down_for_line = status.lines and status.down_lines  # few have lines, and this runs for every address
+    return status.health is Health.EXCEPTIONAL or bool(is_down_for_line or status.down_ips or status.types)
 
 
 def _is_in_use(address: str, config: Config) -> bool:
@@ -208,8 +209,8 @@ def _lines_that_get(
     clients = state.compiler.views(configured | differing | set(filter(_is_whole_network, chain(*differing)))).distinct
     is_whole_by_client: dict[View, bool] = {}
     for client in clients:
-        if choice := choices.get(view_of(client, deciding)):
-            addresses = [address for address in _addresses(choice) if address.name == name]
+        choice = choices.get(view_of(client, deciding))
+        if choice and (addresses := [address for address in _addresses(choice) if address.name == name]):
             failed = _failed_records(addresses, status, domain.type, client)
             if failed - _failed_records(addresses, known, domain.type, client):
                 is_whole_by_client[client] = failed.issuperset(choice.endpoints)
