@@ -1,12 +1,14 @@
 """Writes at other nodes while a script writes 50 times a second at one: with a primary and replicas, and over etcd.
 
-`make measure BENCH=writers OPTIONS="[SECONDS [MODE]]"`. One node is far from the primary, or from etcd's leader.
-The benchmark fails if a write is refused, or if the 99th percentile of the writes at a node exceeds the limit.
+One node is far from the primary, or from etcd's leader. The benchmark fails if a write is refused, or if the 99th
+percentile of the writes at a node exceeds the limit.
 """
 
 from __future__ import annotations
 
+import argparse
 import asyncio
+import math
 import shutil
 import statistics
 import subprocess
@@ -89,20 +91,27 @@ class Nodes:
         self._stack.close()
 
 
-def main(seconds: float = 20.0, *modes: str) -> None:
+def main() -> None:
     """Prints a line for each node; exits with 1 if one exceeds the limit."""
+    parser = argparse.ArgumentParser(description=__doc__)
+    parser.add_argument("--seconds", type=float, default=20.0, help="duration of a measurement")
+    parser.add_argument("--mode", choices=MODES, action="append", help="measure only this mode")
+    parser.add_argument("--no-limit", action="store_true", help="fail only if a write is refused")
+    options = parser.parse_args()
     raise_priority()
-    good = True
-    for mode in modes or MODES:
+    percentiles: list[float] = []
+    for mode in options.mode or MODES:
         folder = Path(tempfile.mkdtemp(prefix="trunkline-writers-"))
         nodes = Nodes(folder)
         try:
             with MODES[mode](nodes, folder):
-                good &= _measure(mode, nodes, seconds)
+                percentiles += _measure(mode, nodes, options.seconds)
         finally:
             nodes.stop()
             shutil.rmtree(folder, ignore_errors=True)
-    sys.exit(0 if good else 1)
+    slowest = max(percentiles)
+    if math.isinf(slowest) or (slowest > MAX_WRITE_SECONDS and not options.no_limit):
+        sys.exit(1)
 
 
 @contextmanager
@@ -148,7 +157,8 @@ def _far_from(target: str) -> Iterator[str]:
         thread.join()
 
 
-def _measure(mode: str, nodes: Nodes, seconds: float) -> bool:
+def _measure(mode: str, nodes: Nodes, seconds: float) -> list[float]:
+    """The 99th percentile of the writes at each node, in seconds."""
     until = time.monotonic() + seconds
     script_writers = [f"script {number}" for number in range(WRITERS)]
     names = script_writers + [name for name in nodes.urls if name != "ns1"]
@@ -174,8 +184,7 @@ def _measure(mode: str, nodes: Nodes, seconds: float) -> bool:
     script = [duration for name in script_writers for duration in durations.pop(name)]
     print(f"{mode}: {len(script) / seconds:.0f} writes a second at ns1", flush=True)
     record(f"{mode}, ns1", writes_per_second=len(script) / seconds)
-    reports = [_report(mode, name, measured) for name, measured in {"ns1": script, **durations}.items()]
-    return all(reports)
+    return [_report(mode, name, measured) for name, measured in {"ns1": script, **durations}.items()]
 
 
 def _address(name: str, number: int) -> Address:
@@ -193,15 +202,15 @@ def _seconds(client: Client, address: Address) -> float:
     return time.monotonic() - began
 
 
-def _report(mode: str, name: str, seconds: Sequence[float]) -> bool:
+def _report(mode: str, name: str, seconds: Sequence[float]) -> float:
     ordered = sorted(seconds)
     percentile_99 = ordered[min(len(ordered) - 1, int(len(ordered) * 0.99))]
     verdict = "" if percentile_99 <= MAX_WRITE_SECONDS else f"; MORE than {MAX_WRITE_SECONDS * 1000:.0f} ms"
     median = statistics.median(ordered) * 1000
     figures = f"median {median:.0f} ms, 99 % {percentile_99 * 1000:.0f} ms"
-    record(f"{mode}, {name}", percentile_99=percentile_99)
+    record(f"{mode}, {name}", percentile_99=percentile_99, limit=MAX_WRITE_SECONDS)
     print(f"  {name}: {len(ordered)} writes, {figures}{verdict}", flush=True)
-    return percentile_99 <= MAX_WRITE_SECONDS
+    return percentile_99
 
 
 def _is_ready(url: str) -> bool:
@@ -212,4 +221,4 @@ def _is_ready(url: str) -> bool:
 
 
 if __name__ == "__main__":
-    main(*map(float, sys.argv[1:2]), *sys.argv[2:])
+    main()

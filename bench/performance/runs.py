@@ -54,7 +54,7 @@ PARTS = {
     "alias": Part("alias"),
     "references": Part("references"),
     "zone": Part("zone"),
-    "writers": Part("writers"),
+    "writers": Part("writers", "--no-limit"),
     "logs": Part("logs"),
     "provinces": Part("provinces"),
 }
