@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
+from functools import partial
 
 import dns.edns
 import dns.message
@@ -154,9 +155,20 @@ def test_the_loss_of_one_line_has_only_the_traffic_of_that_line(node: NodeProces
         return bool(total and partial) and partial == pytest.approx(total / 4, rel=0.05)
 
     drain = override("one", "drain")
-    _, partial = eventually(harms, has_a_quarter)
-    assert partial
-    assert partial.groups[0].because.startswith("lines.example.com will have no working server for default; it gets ")
+    _, of_line = eventually(harms, has_a_quarter)
+    assert of_line
+    assert of_line.groups[0].because.startswith("lines.example.com will have no working server for default; it gets ")
+
+
+def test_the_result_of_a_write_has_the_queries_from_before_it(node: NodeProcess, gtm: Client) -> None:
+    busy = domain("busy.example.com", ["One"])
+    gtm.apply([example(), *SERVERS, busy])
+    response(node, busy.key)
+    for change in (address("one", enabled=False), busy.model_copy(update={"enabled": False})):
+        eventually(partial(gtm.plan, [change]), lambda plan: plan.harm.groups[0].rate)
+        result = gtm.put(change)
+        assert result.harm.groups[0].rate
+        gtm.undo(result.revision)
 
 
 @pytest.mark.parametrize(
