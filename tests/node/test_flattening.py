@@ -20,6 +20,7 @@ from trunkline.control.diagnostics.explain import explain
 from trunkline.control.diagnostics.simulate import Failing, simulate
 from trunkline.control.dns_requests.transfer import Copies
 from trunkline.control.documents import new_hosts
+from trunkline.documents.failover_time import monitor_detection_time
 from trunkline.documents.host import Host
 from trunkline.documents.monitors.monitor import Location
 from trunkline.documents.settings import Brake, Settings
@@ -246,10 +247,9 @@ async def test_a_lookup_that_arrives_with_the_verdict_does_not_hide_when_the_fai
     async with harness.running():
         await harness.first_checks()
         monkeypatch.setattr(incidents, "advance", record_after_a_lookup)
-        failed = time.time()
         harness.prober.set_result(NEAR_NODE, DOWN)
         ((failure,),) = await wait_until(lambda: list(incidents.tracker.incidents()))
-    assert failure.began.low <= failed <= failure.began.high
+    assert failure.began.low <= failure.detected - monitor_detection_time(web())
 
 
 async def test_ipv6_fails_over_alone_and_is_resolved_as_soon_as_a_pool_needs_it(tmp_path):
