@@ -26,6 +26,8 @@ from trunkline.scenarios.within import TIMINGS
 PARTS = ("primary", "replica", "agents")
 PROMISES = {f"{seconds}s": seconds for seconds in TIMINGS}
 SETUPS_AT_ONCE = 2
+MAX_REPEATS = 3
+"""Of a run that is not judged. One moment in which the machine was too slow would otherwise waste all figures."""
 
 
 def read_options():
@@ -135,7 +137,7 @@ def main():
     runs = [Run(row, PROMISES[within], seed, judges_incidents) for within, row, seed in choices]
     runs = list(dict.fromkeys(runs))
     results = results_of(runs, subject, options.networks)
-    if options.save:  # one moment in which the machine was too slow would waste all figures
+    for _ in range(MAX_REPEATS if options.save else 0):
         unjudged_runs = [run for run, outcome in results.items() if outcome.is_too_slow]
         results |= results_of(unjudged_runs, subject, options.networks // 2)
     print_table(results)
