@@ -36,6 +36,18 @@ def lines_of(name, site):
     return {line.line: line.seconds for line in found.lines}
 
 
+def test_an_old_report_that_takes_a_line_down_again_does_not_count_the_time_between(monkeypatch) -> None:
+    site = SimulatedSite()
+    site.stop_servers("mobile")
+    site.run(600)
+    old_reports = site._reports_on("mobile", site.config)
+    site.broken.remove(("mobile", "mobile"))
+    site.run(15)
+    monkeypatch.setattr(site.record, "_reports_on", lambda address, config: old_reports)
+    outage(site, everywhere("mobile"))
+    assert lines_of(NAME, site)["mobile"].high < 100
+
+
 @pytest.mark.parametrize("restarts", [False, True])
 def test_a_path_that_was_broken_before_does_not_keep_an_incident_open(restarts) -> None:
     site = SimulatedSite()

@@ -102,6 +102,8 @@ class IncidentTracker:
         self._changed: dict[FailureId, Failure] = {}
         self._names: dict[frozenset[str], frozenset[str]] = {}
         """Equal sets of names are stored once."""
+        self._up_since: dict[str, dict[str, float]] = {}
+        """For addresses that still fail in part: when they were last found up again for a line."""
         self._state: EngineState | None = None
         self._count = 0
         self._stop = Bounds(0.0, 0.0)
@@ -144,6 +146,7 @@ class IncidentTracker:
             self._add_failovers(caught_users(before, worse), step)
         self._begin_interruptions(self._end_interruptions(step), step)
         self._note_returns(step)
+        self._note_lines_up_again(failing, step)
         self._end_failures(state, failing, at)
         if self._count > MAX_FAILURES:
             self.forget(before=0.0)
@@ -203,8 +206,21 @@ class IncidentTracker:
         unserved = _names_by(self.unserved, lambda audience: audience.line)
         for audience, names, (cause,), ttl in caught:
             if moved := names.difference(unserved.get(ANY, ()), unserved.get(audience.line, ())):
-                interruption = Interruption(audience, self._shared(moved), ttl, step.began[cause])
+                _, address = cause
+                began = _after(step.began[cause], self._up_since.get(address, {}).get(audience.line, 0.0))
+                interruption = Interruption(audience, self._shared(moved), ttl, began)
                 self._add(self._last[cause], interruption.end(step.at, step.at))
+
+    def _note_lines_up_again(self, failing: Statuses, step: _Step) -> None:
+        """While a CDN recovers, an old report on another of its IP addresses can take a line down once more. The users
+        on that line were elsewhere until it came up, however long ago the report's failure began."""
+        self._up_since = {name: lines for name, lines in self._up_since.items() if name in failing}
+        for name, status in failing.items():
+            before = step.known.get(name)
+            if before and before is not status:
+                for line, ip in further_parts(status, before):
+                    if not ip:
+                        self._up_since.setdefault(name, {})[line] = step.at
 
     def _end_interruptions(self, step: _Step) -> Mapping[Audience, set[str]]:
         """Ends the interruptions of names that serve their users again. Returns the names of those that continue."""
