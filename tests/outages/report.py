@@ -1,6 +1,7 @@
 """Prints the outcomes, and saves their figures for the page Performance."""
 
 from collections import Counter, defaultdict
+from dataclasses import replace
 from statistics import median
 
 from compare.servers.debian import version_of
@@ -29,7 +30,7 @@ def print_table(results):
 
 
 def save_figures(server, results):
-    """Replaces the saved figures of this name server, also with those of broken promises."""
+    """Replaces this name server's saved figures of these rows, also with those of broken promises."""
     if any(outcome.is_too_slow for outcome in results.values()):
         print("The figures are not saved, because some runs were not judged.")
         return
@@ -45,10 +46,20 @@ def save_figures(server, results):
     seeds = " ".join(dict.fromkeys(str(run.seed) for run in results))
     program = "" if server == "trunkline" else f" PROGRAM={server}"
     saved = runs.load_runs(runs.OUTAGES_FILE)
-    saved[server] = runs.run_of(f'make outages SEEDS="{seeds}"{program}', figures)
-    saved[server].versions.update({name: version_of(package).partition("-")[0] for name, package in PACKAGES.items()})
+    run = runs.run_of(f'make outages SEEDS="{seeds}"{program}', figures)
+    run.versions.update({name: version_of(package).partition("-")[0] for name, package in PACKAGES.items()})
+    saved[server] = _with_other_rows(run, saved.get(server))
     runs.save_runs(saved, runs.OUTAGES_FILE)
     print("The figures are saved: `make performance ONLY=none` writes them into the manual.")
+
+
+def _with_other_rows(run, earlier):
+    """Keeps the rows that were not repeated, if they were measured in the same way. Their commit is named too."""
+    is_comparable = earlier and (earlier.command, earlier.machine) == (run.command, run.machine)
+    if not is_comparable or earlier.figures.keys() <= run.figures.keys():
+        return run
+    commits = dict.fromkeys([*earlier.versions["commit"].split(", "), run.versions["commit"]])
+    return replace(run, figures=earlier.figures | run.figures, versions=run.versions | {"commit": ", ".join(commits)})
 
 
 def _by_row(results):
