@@ -36,6 +36,9 @@ def main() -> None:
         sys.exit(f'the page needs more figures; continue with: make performance ONLY="{" ".join(missing)}"')
     for path, text in pages(runs).items():
         path.write_text(text, encoding="utf-8")
+    writes = runs["writers"].figures.values() if "writers" in names else ()
+    if any(float(node["percentile_99"]) > float(node["limit"]) for node in writes):
+        sys.exit("the pages are written, but the part writers has missed its limit")
 
 
 if __name__ == "__main__":
