@@ -9,7 +9,10 @@ INSTALLED := $(VENV)/.installed
 PYTHON ?= $(shell for python in python3 python3.14 python3.13 python3.12 python3.11; do \
 	$$python -c 'import sys, venv, ensurepip; sys.exit(sys.version_info < (3, 11))' 2>/dev/null && echo $$python && break; done)
 ENGINE_SOURCES := engine/Cargo.toml engine/Cargo.lock engine/xdp/Cargo.toml $(shell find engine/src engine/xdp/src -name '*.rs')
-CARGO := cargo --config net.retry=5
+# Without a Rust that is new enough, one is fetched into this folder.
+RUST := .cache/rust
+FETCH_RUST := $(BIN)/python scripts/fetch_rust.py $(RUST)
+export PATH := $(CURDIR)/$(RUST)/bin:$(PATH)
 IN_ENGINE := cd engine && cargo
 # Tests and benchmarks start Python hundreds of times: without cached bytecode each would compile all modules again.
 unexport PYTHONDONTWRITEBYTECODE
@@ -75,6 +78,7 @@ test-python: install
 	$(BIN)/pytest --numprocesses $(or $(WORKERS),auto) --dist loadfile --no-loadscope-reorder -m "$(MARKERS)"
 
 test-engine: install
+	@$(FETCH_RUST)
 	$(IN_ENGINE) test --locked --quiet --lib
 
 test-load: install
@@ -226,10 +230,10 @@ $(SITE_TOOLS): packaging/site-tools.txt
 # Installs the versions that users get, so that the tests run with them.
 $(INSTALLED): pyproject.toml packaging/requirements.txt $(ENGINE_SOURCES)
 	@test -n "$(PYTHON)" || { echo "trunkline needs Python 3.11 or newer with venv: install it, or name it as in make PYTHON=/path/to/python3" >&2; exit 1; }
-	@command -v cargo >/dev/null || { echo "trunkline's engine is built with Rust: install a toolchain, 1.85 or newer, from https://rustup.rs and run this again" >&2; exit 1; }
 	@echo "Building trunkline and its engine into $(VENV): the first time this takes a few minutes."
 	@test -x $(BIN)/python || $(PYTHON) -m venv $(VENV)
 	@$(BIN)/python -m pip install --quiet --upgrade pip
+	@$(FETCH_RUST)
 	@grep == packaging/requirements.txt | tr -d '\\' >$(VENV)/versions.txt
 	@$(BIN)/python scripts/show_progress.py $(BIN)/python -m pip install --verbose --constraint $(VENV)/versions.txt --editable '.[dev]'
 	@touch $@

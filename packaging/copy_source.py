@@ -13,7 +13,6 @@ import sys
 from pathlib import Path
 
 ROOT = Path(__file__).parent.parent
-PLACEHOLDER = "URL-OF-THIS-REPOSITORY"
 IMAGE = re.compile(r"!\[([^\]]*)\]\((?!https?:)([^)]+)\)\n*")
 LINK = re.compile(r"(?<!!)\[([^\]]*)\]\((?!https?:|#)([^)]+)\)")
 
@@ -23,7 +22,7 @@ def readme(text: str, url: str) -> str:
     if not url:
         return LINK.sub(r"\1", IMAGE.sub("", text))
     text = IMAGE.sub(rf"![\1]({url}/raw/HEAD/\2)\n\n", text)
-    return LINK.sub(rf"[\1]({url}/blob/HEAD/\2)", text).replace(PLACEHOLDER, url)
+    return LINK.sub(rf"[\1]({url}/blob/HEAD/\2)", text)
 
 
 def project_urls(url: str) -> str:

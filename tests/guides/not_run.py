@@ -29,12 +29,6 @@ NOT_RUN = (
         instead="the test starts both, and types the code",
     ),
     NotRun(
-        ("git clone URL-OF-THIS-REPOSITORY trunkline",),
-        needs="the host of the repository",
-        checked_by="tests/guides/test_pasted_commands.py",
-        instead="the following commands run in a folder of that name with the files of this checkout",
-    ),
-    NotRun(
         ("make carriers",),
         needs="a terminal and its keys",
         checked_by="tests/stories/test_carriers_example.py",

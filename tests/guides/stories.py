@@ -103,7 +103,6 @@ def wait_for_console(reader: Reader, url: str = "http://127.0.0.1:8301/") -> Non
 @story
 def readme(reader: Reader) -> None:
     in_checkout(reader)
-    reader.environment["PWD"] = str(reader.folder.parent)
     reader.write("gtm.yaml", reader.page.files()[0])
 
 
