@@ -2,7 +2,7 @@
 
     former authority ──endorses──► authority ──signs──► the certificate of each node, for NODE_NAME
 
-Members verify NODE_NAME instead of the host in a URL, so a new address or NAT needs no new certificate. A replaced
+Members verify the authority instead of the host in a URL, so a new address or NAT needs no new certificate. A replaced
 authority endorses its successor, so a member that knows only the former one can still connect and learn the new one.
 
 `cryptography` is imported late: it is large, and a member that only verifies does not need it.
@@ -25,6 +25,10 @@ if TYPE_CHECKING:
 
 NODE_NAME = "node.trunkline.invalid"
 """The name in the certificates of all nodes. No public authority may issue a certificate for it (RFC 6761)."""
+
+HANDSHAKE_NAMES = (None, NODE_NAME)
+"""The server names (SNI) that a member tries in turn. It begins without one, because filters reset or drop connections
+for names that they do not know. Only a node that also has a certificate from a file needs the name."""
 
 AUTHORITY_NAME = "trunkline authority"
 """The common name of every authority begins with these words."""
@@ -95,26 +99,43 @@ def key_hash(certificate_pem: str) -> str:
 
 
 class _MemberContext(ssl.SSLContext):
-    """Sends and verifies NODE_NAME, whichever host the caller names."""
+    """Sends `name` in the handshake, whichever host the caller names."""
+
+    name: str | None
 
     def wrap_socket(self, *args: Any, **options: Any) -> ssl.SSLSocket:
-        options["server_hostname"] = NODE_NAME
+        options["server_hostname"] = self.name
         return super().wrap_socket(*args, **options)
 
     def wrap_bio(self, *args: Any, **options: Any) -> ssl.SSLObject:
-        options["server_hostname"] = NODE_NAME
+        options["server_hostname"] = self.name
         return super().wrap_bio(*args, **options)
 
 
-def member_context(certificate_pem: str) -> ssl.SSLContext:
+def member_context(certificate_pem: str, name: str | None = NODE_NAME) -> ssl.SSLContext:
     """The TLS settings of a client that accepts only the nodes of this authority, at any address.
 
-    Use it like any context, as in `httpx.HTTPTransport(verify=context)`. Raises ssl.SSLError if the text has no
-    certificate.
+    Without a name, none is sent or verified. That accepts the same servers, because an authority signs only for nodes.
+    Raises ssl.SSLError if the text has no certificate.
     """
-    context = _MemberContext(ssl.PROTOCOL_TLS_CLIENT)
+    context = _context_sending(name)
     context.verify_flags |= ssl.VERIFY_X509_STRICT
     context.load_verify_locations(cadata=certificate_pem)
+    return context
+
+
+def unverified_context(name: str | None) -> ssl.SSLContext:
+    """The TLS settings of a client that accepts any server, to fetch the authority whose hash it knows."""
+    context = _context_sending(name)
+    context.check_hostname = False
+    context.verify_mode = ssl.CERT_NONE
+    return context
+
+
+def _context_sending(name: str | None) -> ssl.SSLContext:
+    context = _MemberContext(ssl.PROTOCOL_TLS_CLIENT)
+    context.name = name
+    context.check_hostname = name is not None
     return context
 
 

@@ -15,6 +15,7 @@ from typing import Any
 import pytest
 import trustme
 
+from tests.support.middleboxes import name_filter
 from trunkline.client import Client
 from trunkline.documents.node_documents import Authority
 from trunkline.errors import Unreachable
@@ -150,6 +151,32 @@ def test_a_starting_node_is_not_taken_for_one_of_another_installation(
         pytest.raises(Unreachable, match="just starting"),
     ):
         report(client)
+
+
+def test_behind_a_filter_of_names_a_member_connects_and_still_verifies(member: TrustedAuthority) -> None:
+    contexts = [signed_by(OURS)]
+    with (
+        serving(lambda: contexts[-1]) as server,
+        name_filter(int(server.url.rpartition(":")[2])) as box,
+        Client(f"https://127.0.0.1:{box.port}", "secret", authority=member) as client,
+    ):
+        report(client)
+        assert len(box.seen) == 1
+        contexts.append(signed_by(OTHERS))
+        with pytest.raises(Unreachable, match="not from this installation's authority"):
+            report(client)
+    assert server.tokens == ["Bearer secret"]
+
+
+def test_a_node_with_a_file_for_another_host_is_reached_by_the_fixed_name(
+    member: TrustedAuthority, tmp_path: Path
+) -> None:
+    path = tmp_path / "cert.pem"
+    COMPANY.issue_cert("ns1.example.com").private_key_and_cert_chain_pem.write_to_path(path)
+    context = Certificate(TlsFiles(path, path), for_members=SignedCertificate(lambda: OURS).current).context.newest
+    with serving(lambda: context) as server, Client(server.url, "secret", authority=member) as client:
+        report(client)
+    assert server.tokens == ["Bearer secret"]
 
 
 def test_the_variable_can_name_the_authority_for_a_node_behind_nat(trusted_file: Path) -> None:

@@ -20,6 +20,7 @@ import pytest
 from tests.support.forked import ForkedProcess, run
 from tests.support.given import monitor
 from tests.support.joining import inviting_node, own_port, run_join
+from tests.support.middleboxes import http_proxy, name_filter
 from tests.support.ports import free_port
 from tests.support.processes import Node, environment, running_node
 from tests.support.waiting import TIMEOUT, eventually
@@ -28,6 +29,7 @@ from trunkline.client import Client
 from trunkline.documents.invitation_text import SECRET_BYTES, read_invitation
 from trunkline.documents.role import MemberRole
 from trunkline.errors import Unauthorized
+from trunkline.joining.nodes import port_of
 
 pytestmark = pytest.mark.slow
 
@@ -133,6 +135,23 @@ def test_only_a_stopped_node_without_a_configuration_is_replaced(ns1: Node, gtm:
     assert not {"store.sqlite", "lines"} & {path.name for path in tmp_path.iterdir()}
 
 
+def test_a_machine_joins_behind_a_filter_of_tls_names(gtm: Client, tmp_path: Path) -> None:
+    invitation = read_invitation(gtm.invite("agent", "hangzhou").invitation)
+    with name_filter(port_of(invitation.urls[0])) as box:
+        result = run_join(replace(invitation, urls=(f"https://127.0.0.1:{box.port}",)).encode(), tmp_path)
+    assert result.returncode == 0, result.stderr
+
+
+def test_a_join_uses_the_proxy_and_names_a_stopped_one(gtm: Client, tmp_path: Path) -> None:
+    invitation = read_invitation(gtm.invite("agent", "nanjing").invitation)
+    word = replace(invitation, urls=("https://192.0.2.1:8443",)).encode()
+    stopped = f"http://127.0.0.1:{free_port()}"
+    error = run_join(word, tmp_path, https_proxy=stopped).stderr
+    assert (f"through the proxy {stopped}" in error, "open TCP port" in error) == (True, False)
+    with http_proxy(port_of(invitation.urls[0])) as proxy:
+        assert run_join(word, tmp_path, https_proxy=proxy.url).returncode == 0
+
+
 def die_at_step(step: int) -> None:
     """Runs the command, and kills its process before it puts a file in place for the `step`th time."""
     steps = count(1)
@@ -186,3 +205,21 @@ def test_the_service_is_started_and_its_user_owns_the_files(gtm: Client, tmp_pat
         "enable trunkline-agent.service",
         "restart --no-block trunkline-agent.service",
     ]
+
+
+@pytest.mark.skipif(os.geteuid() != 0, reason="only root can start services")
+def test_a_join_follows_the_options_of_the_service(gtm: Client, tmp_path: Path) -> None:
+    options = tmp_path / "options"
+    state = tmp_path / "state"
+    properties = f"LoadState=loaded\nStateDirectory={state}\nEnvironmentFiles={options} (ignore_errors=yes)"
+    (tmp_path / "systemctl").write_text(f"#!/bin/sh\necho '{properties}'\n")
+    (tmp_path / "systemctl").chmod(0o755)
+    join = partial(run_join, PATH=str(tmp_path), https_proxy=f"http://127.0.0.1:{free_port()}")
+
+    options.write_text('OPTIONS="--dns auto:53 --https=0.0.0.0:8443"\n')
+    assert "sets --https too" in join(gtm.invite("node", "ns9").invitation, state, *own_port()).stderr
+
+    invitation = read_invitation(gtm.invite("agent", "suzhou").invitation)
+    with http_proxy(port_of(invitation.urls[0])) as proxy:
+        options.write_text(f'#HTTPS_PROXY=http://127.0.0.1:9\nHTTPS_PROXY="{proxy.url}"\n')
+        assert join(replace(invitation, urls=("https://192.0.2.1:8443",)).encode(), state).returncode == 0

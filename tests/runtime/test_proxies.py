@@ -4,14 +4,19 @@ from __future__ import annotations
 
 import asyncio
 import os
+from http.server import BaseHTTPRequestHandler, HTTPServer
+from pathlib import Path
+from threading import Thread
 
 import pytest
 
+from tests.support.middleboxes import http_proxy
 from tests.support.ports import free_port
+from trunkline.cli.downloads import download
 from trunkline.client import Client
 from trunkline.control.sign_in.provider import connect
 from trunkline.documents.sign_in import SignIn
-from trunkline.errors import NotReady, Unreachable
+from trunkline.errors import LayerRefused, NotReady, Unreachable
 from trunkline.runtime.destinations import DEFAULT
 from trunkline.runtime.proxies import proxy_for
 
@@ -94,3 +99,34 @@ def test_a_client_can_use_socks(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setenv("ALL_PROXY", f"socks5://127.0.0.1:{free_port()}")
     with Client("http://192.0.2.53:8300") as client, pytest.raises(Unreachable, match="Connection refused"):
         client.status()
+
+
+def test_errors_name_a_stopped_proxy_without_its_password(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> None:
+    address = f"127.0.0.1:{free_port()}"
+    monkeypatch.setenv("HTTPS_PROXY", f"http://user:secret@{address}")
+    with Client("https://192.0.2.53:8443") as client, pytest.raises(Unreachable) as of_node:
+        client.status()
+    with pytest.raises(LayerRefused) as of_download:
+        download("https://192.0.2.53/lines.csv", tmp_path, lambda *_: None)
+    for error in (of_node.value, of_download.value):
+        assert f"through the proxy http://{address}" in str(error)
+    assert "trunkline serve" not in str(of_node.value)
+
+
+def test_a_download_chooses_the_proxy_again_after_a_redirect(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> None:
+    class Files(BaseHTTPRequestHandler):
+        def do_GET(self) -> None:
+            self.send_response(200 if self.path == "/moved" else 302)
+            self.send_header("Location", f"http://127.0.0.1:{server.server_port}/moved")
+            self.end_headers()
+            self.wfile.write(b"content")
+
+    with HTTPServer(("127.0.0.1", 0), Files) as server, http_proxy(server.server_port) as proxy:
+        Thread(target=server.serve_forever, args=(0.01,), daemon=True).start()
+        monkeypatch.setenv("HTTP_PROXY", proxy.url)
+        monkeypatch.setenv("NO_PROXY", "localhost,fd00::/8")
+        try:
+            path = download("http://192.0.2.53/lines.csv", tmp_path, lambda *_: None)
+        finally:
+            server.shutdown()
+    assert (path.read_text(), len(proxy.seen)) == ("content", 1)

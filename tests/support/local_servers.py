@@ -2,6 +2,7 @@
 
 import asyncio
 import json
+import ssl
 from collections.abc import AsyncIterator
 from contextlib import asynccontextmanager, suppress
 from email import message_from_bytes
@@ -49,8 +50,8 @@ class Webhook:
         writer.close()
 
     @asynccontextmanager
-    async def serving(self) -> AsyncIterator["Webhook"]:
-        server = await asyncio.start_server(self.accept, "127.0.0.1", 0)
+    async def serving(self, tls: ssl.SSLContext | None = None) -> AsyncIterator["Webhook"]:
+        server = await asyncio.start_server(self.accept, "127.0.0.1", 0, ssl=tls)
         self.port = server.sockets[0].getsockname()[1]
         try:
             yield self
@@ -83,8 +84,8 @@ class MailServer:
         return self.response
 
     @asynccontextmanager
-    async def serving(self) -> AsyncIterator["MailServer"]:
-        server = await asyncio.get_running_loop().create_server(lambda: SMTP(self), "127.0.0.1", 0)
+    async def serving(self, tls: ssl.SSLContext | None = None) -> AsyncIterator["MailServer"]:
+        server = await asyncio.get_running_loop().create_server(lambda: SMTP(self), "127.0.0.1", 0, ssl=tls)
         self.port = server.sockets[0].getsockname()[1]
         try:
             yield self

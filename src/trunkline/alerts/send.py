@@ -9,6 +9,7 @@ from __future__ import annotations
 import hmac
 import json
 import logging
+import re
 import smtplib
 import socket
 import ssl
@@ -29,11 +30,13 @@ from apprise import Apprise, AppriseAsset, NotifyBase, NotifyFormat, NotifyType
 from apprise.logger import logger
 from apprise.manager_plugins import NotificationManager
 
+from trunkline.alerts.connections import Adapter, ProxyFailed, default_context
 from trunkline.alerts.credentials import misread_credentials
 from trunkline.alerts.limits import TextLimit, limit_of
 from trunkline.alerts.markup import as_plain_text
 from trunkline.alerts.refusals import reason_of, refusal_of
 from trunkline.alerts.text import ComposeMessage, FinalError, PartialError
+from trunkline.documents.alert_services import TLS_PORT
 from trunkline.health.events import Message
 from trunkline.runtime.destinations import Destinations
 
@@ -66,15 +69,19 @@ def error_of(url: str, write: ComposeMessage, message_type: str) -> str | None:
         return str(credentials_problem)
     service = type(plugin).__name__.removeprefix("Notify")
     message = _plain_message(service, write, limit_of(plugin))
+    if service == "DingTalk":
+        _leave_signature_unencoded(plugin)
     channel = Apprise(plugin, asset=_ASSET)
     captured: list[Any] = []
-    _CAPTURED.set(captured)
+    sending = _CAPTURED.set(captured)
     _EXTRA_FIELDS.set(_extra_fields(service, plugin, message))
     try:
         is_sent = channel.notify(message.body, message.title, NotifyType(message_type), body_format=NotifyFormat.TEXT)
     except Exception as error:
         is_sent = None
         captured.append(error)
+    finally:
+        _CAPTURED.reset(sending)
     responses = [item for item in captured if isinstance(item, requests.Response)]
     if is_sent:
         return refusal_of(service, responses, url)
@@ -89,6 +96,12 @@ def _plain_message(service: str, write: ComposeMessage, limit: TextLimit) -> Mes
     make_plain = partial(as_plain_text, service)
     message = write(replace(limit, size=lambda text: limit.size(make_plain(text))))
     return replace(message, title=make_plain(message.title), body=make_plain(message.body))
+
+
+def _leave_signature_unencoded(plugin: Any) -> None:
+    """Apprise encodes DingTalk's signature for a URL, and Requests would encode it a second time."""
+    get_signature = plugin.get_signature
+    plugin.get_signature = lambda: tuple(map(unquote, get_signature()))
 
 
 def _extra_fields(service: str, plugin: NotifyBase, message: Message) -> Mapping[str, object]:
@@ -117,9 +130,18 @@ def _refused_recipients(plugin: NotifyBase, captured: list[Any]) -> PartialError
 def plugin_of(url: str) -> NotifyBase | None:
     """Apprise's plugin for a URL; None if it does not accept the URL, or if the plugin cannot work on this machine."""
     try:
-        return Apprise.instantiate(url, asset=_ASSET)
+        plugin = Apprise.instantiate(url, asset=_ASSET)
+        if plugin is not None and _lacks_tls_mode(url, plugin):
+            return Apprise.instantiate(f"{url}{'&' if '?' in url else '?'}mode=ssl", asset=_ASSET)
     except Exception:
         return None
+    return plugin
+
+
+def _lacks_tls_mode(url: str, plugin: NotifyBase) -> bool:
+    """Whether Apprise would wait for a plain greeting at the port that begins with TLS (RFC 8314 section 3.3)."""
+    is_mail = url.lower().startswith(("mailto://", "mailtos://"))
+    return is_mail and plugin.port == TLS_PORT and not re.search(r"[?&;]mode=[^&;]", url, re.IGNORECASE)
 
 
 def known_schemes() -> list[str]:
@@ -157,12 +179,23 @@ def _send_and_capture(
     if (fields := _EXTRA_FIELDS.get()) and isinstance(request.body, str | bytes):
         body = {**fields, **json.loads(request.body)}
         request.prepare_body(json.dumps(body, ensure_ascii=False).encode(errors="replace"), None)
+    if _CAPTURED.get() is not None:
+        session.mount("http://", Adapter())
+        session.mount("https://", Adapter())
     response = _session_send(session, request, **options)
     _capture(response)
     return response
 
 
-# Importing this module installs both ways of capturing: a handler for Apprise's log, and a wrapper in `requests`.
+def _context_while_sending(*arguments: Any, **options: Any) -> ssl.SSLContext:
+    if _CAPTURED.get() is None or arguments:
+        return _create_default_context(*arguments, **options)
+    return default_context(**options)
+
+
+# Importing this module installs a handler for Apprise's log, and wrappers in `requests` and `ssl`.
+_create_default_context = ssl.create_default_context
+ssl.create_default_context = _context_while_sending
 logger.handlers = [_LogCapture(logging.DEBUG)]
 logger.propagate = False
 logger.setLevel(logging.DEBUG)
@@ -177,6 +210,9 @@ def _cause(captured: list[Any]) -> str | None:
             return f"the service returned HTTP {item.status_code}"
         if not isinstance(item, BaseException):
             continue
+        is_denied = any(isinstance(error, DestinationDenied) for error in _causes(item))
+        if isinstance(item, ProxyFailed) and not is_denied:
+            return str(item)
         for error in _causes(item):
             if isinstance(error, smtplib.SMTPResponseException):
                 return f"the mail server returned {error.smtp_code}"

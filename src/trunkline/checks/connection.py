@@ -18,6 +18,7 @@ from trunkline.documents.monitors.requests import TlsOptions
 from trunkline.errors import CannotProbe
 from trunkline.reasons.reason import Reason
 from trunkline.runtime.memory_file import in_memory
+from trunkline.runtime.trust import trusting_context
 
 MAX_BUFFERED_BYTES = 65_536
 """Maximum number of received bytes that are buffered. Reading from the server is paused above this."""
@@ -40,10 +41,6 @@ are verified."""
 _LEGACY_SERVER_CONNECT = 0x4
 """SSL_OP_LEGACY_SERVER_CONNECT, which permits servers without secure renegotiation (RFC 5746). The module `ssl` has a
 constant for it only since Python 3.12."""
-
-_VERIFY_FLAGS = ssl.VERIFY_X509_TRUSTED_FIRST | ssl.VERIFY_X509_PARTIAL_CHAIN
-"""The flags that curl uses: a trusted intermediate certificate is enough. VERIFY_X509_STRICT, a default since Python
-3.13, is not used: it refuses private authorities that were created with `openssl req -x509`."""
 
 
 class Connection(asyncio.Protocol):
@@ -182,29 +179,25 @@ def tls_context(
     Without `ca_certificate`, it trusts the certificate authorities of this machine, or those in SSL_CERT_FILE. Raises
     CannotProbe if OpenSSL refuses a certificate or the key.
     """
-    context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
-    if alpn:
-        context.set_alpn_protocols([alpn])
-    if verify:
-        context.verify_flags = _VERIFY_FLAGS
-        context.minimum_version = ssl.TLSVersion.TLSv1_2  # Debian's Python sets no minimum
-        context.set_ciphers(SECURE_CIPHERS)
-    else:
-        context.check_hostname = False
-        context.verify_mode = ssl.CERT_NONE
-        context.minimum_version = ssl.TLSVersion.MINIMUM_SUPPORTED
-        context.options |= _LEGACY_SERVER_CONNECT
-        context.set_ciphers(PERMISSIVE_CIPHERS)
     try:
-        if ca_certificate:  # Python refuses non-ASCII characters, even in the comments between certificates
-            context.load_verify_locations(cadata=ca_certificate.encode("ascii", "replace").decode())
-        elif verify:
-            context.load_default_certs()
+        context = trusting_context(ca_certificate) if verify else _unverified_context()
+        context.set_ciphers(SECURE_CIPHERS if verify else PERMISSIVE_CIPHERS)
+        if alpn:
+            context.set_alpn_protocols([alpn])
         if client_certificate:
             _load_client_certificate(context, f"{client_certificate}\n{client_key}\n")
     except ssl.SSLError as error:
         cause = (error.reason or str(error)).replace("_", " ").lower()
         raise CannotProbe(Reason("certificates_unusable", error=cause)) from None
+    return context
+
+
+def _unverified_context() -> ssl.SSLContext:
+    context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
+    context.check_hostname = False
+    context.verify_mode = ssl.CERT_NONE
+    context.minimum_version = ssl.TLSVersion.MINIMUM_SUPPORTED
+    context.options |= _LEGACY_SERVER_CONNECT
     return context
 
 

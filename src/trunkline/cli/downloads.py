@@ -4,25 +4,48 @@ from __future__ import annotations
 
 import gzip
 import zlib
+from contextlib import ExitStack
 from pathlib import Path
 from tempfile import mkdtemp
 
 import httpx
 
 from trunkline.client.line_table import CHUNK_BYTES, Progress, check_size
-from trunkline.errors import LayerRefused
-from trunkline.reasons.reason import Reason
+from trunkline.errors import LayerRefused, Unreachable
+from trunkline.reasons.reason import Reason, reason_of
+from trunkline.runtime.proxies import name_of, proxy_for
+from trunkline.runtime.trust import trusting_context
 
 DOWNLOAD_TIMEOUT = 60.0
 """Seconds without any data after which a download fails."""
 
 
+class _Transport(httpx.BaseTransport):
+    """Chooses the proxy for each request, because a redirect can lead to another host."""
+
+    def __init__(self) -> None:
+        self.proxy_name: str | None = None
+        """The proxy of the last request."""
+        self._transports = ExitStack()
+
+    def handle_request(self, request: httpx.Request) -> httpx.Response:
+        proxy = proxy_for(str(request.url))
+        self.proxy_name = name_of(proxy) if proxy else None
+        transport = self._transports.enter_context(httpx.HTTPTransport(verify=trusting_context(), proxy=proxy))
+        return transport.handle_request(request)
+
+    def close(self) -> None:
+        self._transports.close()
+
+
 def download(url: str, folder: Path, progress: Progress) -> Path:
     """The downloaded file, in a new folder within `folder`; raises LayerRefused."""
+    transport = _Transport()
     try:
         path = Path(mkdtemp(dir=folder)) / (Path(httpx.URL(url).path).name or "download")
         with (
-            httpx.stream("GET", url, follow_redirects=True, timeout=DOWNLOAD_TIMEOUT) as response,
+            httpx.Client(transport=transport, follow_redirects=True, timeout=DOWNLOAD_TIMEOUT) as client,
+            client.stream("GET", url) as response,
             path.open("wb") as file,
         ):
             if not response.is_success:
@@ -35,7 +58,9 @@ def download(url: str, folder: Path, progress: Progress) -> Path:
                 check_size(url, file.tell())
                 progress("downloading", response.num_bytes_downloaded, size)
     except (httpx.HTTPError, httpx.InvalidURL, OSError) as error:
-        raise LayerRefused(url, Reason("download_failed", error=str(error))) from None
+        raise LayerRefused(url, Reason("download_failed", error=str(error), proxy=transport.proxy_name)) from None
+    except Unreachable as error:
+        raise LayerRefused(url, reason_of(error)) from None
     return path
 
 

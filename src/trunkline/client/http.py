@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import ssl
 import time
-from collections.abc import Callable, Iterable, Iterator, Mapping
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from contextlib import suppress
 from email.utils import parsedate_to_datetime
 from functools import partial
@@ -30,7 +30,7 @@ from trunkline.errors import (
 )
 from trunkline.reasons.reason import Reason, read_reason
 from trunkline.runtime.destinations import UNIX, shown_url
-from trunkline.runtime.proxies import proxy_for
+from trunkline.runtime.proxies import name_of, proxy_for
 from trunkline.runtime.trusted_authority import TrustedAuthority
 
 T = TypeVar("T")
@@ -73,6 +73,7 @@ class HttpConnection:
         direct: bool = False,
         keeps_json: bool = True,
         authority: TrustedAuthority | None = None,
+        contexts: Sequence[ssl.SSLContext] = (),
     ) -> None:
         """Prepares the connection.
 
@@ -82,6 +83,7 @@ class HttpConnection:
         direct      ignore HTTP proxies; they are always ignored for a node on this machine
         keeps_json  make results usable as JSON too; without it they have only attributes, which is faster
         authority   the installation's authority, for nodes and agents; others name its file in TRUNKLINE_CA_CERT
+        contexts    TLS settings to try in turn, in place of all usual ways to verify the node
         """
         self._keeps_json = keeps_json
         if keeps_json:
@@ -90,17 +92,19 @@ class HttpConnection:
         self._base = url.rstrip("/")
         self.url = shown_url(self._base)
         # For plain HTTP no certificates are loaded, which would take longer than a request.
-        self._trust = None if url.lower().startswith(("http://", UNIX)) else NodeTrust(self.url, authority)
+        self._trust = None if url.lower().startswith(("http://", UNIX)) else NodeTrust(self.url, authority, contexts)
         tls = self._trust.context if self._trust else ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
         if url.startswith(UNIX):
             self._base = "http://localhost"
             transport = transport or httpx.HTTPTransport(uds=url.removeprefix(UNIX), verify=tls)
+        proxy = None if direct or transport else proxy_for(url)
+        self._proxy_name = name_of(proxy) if proxy else None
         self._http = httpx.Client(
             timeout=httpx.Timeout(timeout, connect=min(timeout, 5.0)),
             transport=transport,
             headers=_authorization(token),
             trust_env=False,
-            proxy=None if direct or transport else proxy_for(url),
+            proxy=proxy,
             verify=tls,
         )
 
@@ -192,7 +196,7 @@ class HttpConnection:
         except httpx.TimeoutException as timeout:
             raise self._error_after(timeout) from None
         except (httpx.RequestError, httpx.InvalidURL) as error:
-            raise Unreachable(Reason("node_unreachable", url=self.url, error=str(error))) from None
+            raise self._unreachable("node_unreachable", error=str(error)) from None
         self._note_clock(response)
         if response.is_success or response.status_code == NOT_MODIFIED:
             return response
@@ -200,7 +204,12 @@ class HttpConnection:
 
     def _error_after(self, timeout: httpx.TimeoutException) -> Unreachable:
         """The error for a request that took too long."""
-        return Unreachable(Reason("node_silent", url=self.url))
+        return self._unreachable("node_silent")
+
+    def _unreachable(self, code: str, **parameters: str) -> Unreachable:
+        """The error for a request without a response. It names the proxy, which may be the cause."""
+        remedy = Reason("check_proxy") if self._proxy_name else None
+        return Unreachable(Reason(code, url=self.url, proxy=self._proxy_name, remedy=remedy, **parameters))
 
     def ask(self, method: str, path: str, **options: Any) -> httpx.Response:
         """An alias of `request`."""

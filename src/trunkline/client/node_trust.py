@@ -1,7 +1,7 @@
 """How a client verifies a node. There are two ways, and a node is accepted if one of them succeeds:
 
-by the installation's authority   for the fixed name of all nodes
-by the host in the URL            under the public authorities, or those of TRUNKLINE_CA_CERT
+by the installation's authority   without a name in the handshake, or with the fixed name of all nodes
+by the host in the URL            under the authorities of this machine, or those of TRUNKLINE_CA_CERT
 
 The second way reaches proxies, and nodes of earlier releases. Nothing is sent before a handshake has succeeded.
 """
@@ -10,12 +10,12 @@ from __future__ import annotations
 
 import ssl
 import threading
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Iterator, Sequence
 from typing import Any
 
 import httpx
 
-from trunkline.authority import AUTHORITY_NAME, member_context
+from trunkline.authority import AUTHORITY_NAME, HANDSHAKE_NAMES, member_context
 from trunkline.client.tls import AUTHORITIES, load_client_certificate, named_authorities, tls_context
 from trunkline.errors import Unreachable
 from trunkline.reasons.reason import Reason
@@ -42,19 +42,20 @@ class _ChosenContext(ssl.SSLContext):
 class NodeTrust:
     """Verifies the node at one URL. Give `context` to httpx, and make each request with `send`."""
 
-    def __init__(self, url: str, authority: TrustedAuthority | None) -> None:
-        """Raises Unreachable if a file that the environment names cannot be used."""
+    def __init__(self, url: str, authority: TrustedAuthority | None, contexts: Sequence[ssl.SSLContext] = ()) -> None:
+        """`contexts` replace both ways. Raises Unreachable if a file that the environment names cannot be used."""
         self.context = _ChosenContext(ssl.PROTOCOL_TLS_CLIENT)
         self.context.choice = threading.local()
         self._url = url
         self._authority = authority
-        self._by_host = tls_context()
-        self._named_certificates = "".join(_own_authorities(self._by_host)) if named_authorities() else ""
-        self._by_authority: tuple[str, ssl.SSLContext] | None = None
-        self._prefers_host = False
+        self._usual_contexts = contexts or [tls_context()]
+        has_named_authorities = named_authorities() and not contexts
+        self._named_certificates = "".join(_own_authorities(self._usual_contexts[0])) if has_named_authorities else ""
+        self._by_authority: tuple[str, Sequence[ssl.SSLContext]] = "", ()
+        self._last_working: ssl.SSLContext | None = None
 
     def send(self, request: Callable[[], httpx.Response]) -> httpx.Response:
-        """Makes the request. If its handshake fails, makes it again the other way, and remembers the way that works.
+        """Makes the request. If its handshake fails, makes it again the next way, and remembers the way that works.
 
         Raises Unreachable if the certificate is refused, or else the error of httpx.
         """
@@ -68,31 +69,31 @@ class NodeTrust:
                     raise
                 failures.append(error)
             else:
-                self._prefers_host = context is self._by_host
+                self._last_working = context
                 return response
         raise self._refusal(failures) or failures[0]
 
     def _contexts(self) -> list[ssl.SSLContext]:
-        by_authority = self._authority_context()
-        if by_authority is None:
-            return [self._by_host]
-        return [self._by_host, by_authority] if self._prefers_host else [by_authority, self._by_host]
+        contexts = (*self._authority_contexts(), *self._usual_contexts)
+        return sorted(contexts, key=lambda context: context is not self._last_working)
 
-    def _authority_context(self) -> ssl.SSLContext | None:
-        """The context for the authority that is known now; None if there is none."""
+    def _authority_contexts(self) -> Sequence[ssl.SSLContext]:
+        """The contexts for the authority that is known now, if there is one."""
         certificates = self._member_certificate() or self._named_certificates
         if not certificates:
-            return None
-        if self._by_authority and self._by_authority[0] == certificates:
-            return self._by_authority[1]
+            return ()
+        known_certificates, contexts = self._by_authority
+        if known_certificates == certificates:
+            return contexts
         try:
-            context = member_context(certificates)
+            contexts = [member_context(certificates, name) for name in HANDSHAKE_NAMES]
         except ssl.SSLError:
             assert self._authority, "OpenSSL has read the named certificates already"
             raise Unreachable(Reason("authority_damaged", path=str(self._authority.path))) from None
-        load_client_certificate(context)
-        self._by_authority = certificates, context
-        return context
+        for context in contexts:
+            load_client_certificate(context)
+        self._by_authority = certificates, contexts
+        return contexts
 
     def _member_certificate(self) -> str:
         return self._authority.certificate if self._authority else ""

@@ -8,15 +8,14 @@ from __future__ import annotations
 import os
 import ssl
 
-import httpx
-
 from trunkline.errors import Unreachable
 from trunkline.reasons.reason import Reason
+from trunkline.runtime.trust import trusting_context
 
 AUTHORITIES = "TRUNKLINE_CA_CERT"
 """The environment variable that names a PEM file with the only certificate authorities to trust.
 
-Without it, the public authorities are trusted, or the ones in SSL_CERT_FILE.
+Without it, the authorities of this machine are trusted, or the ones in SSL_CERT_FILE.
 """
 
 CLIENT_CERTIFICATE = "TRUNKLINE_CLIENT_CERT"
@@ -25,11 +24,10 @@ CLIENT_CERTIFICATE = "TRUNKLINE_CLIENT_CERT"
 
 def tls_context() -> ssl.SSLContext:
     """The TLS settings from the environment; raises Unreachable if one of the files cannot be used."""
-    authorities = named_authorities()
+    variable = AUTHORITIES if named_authorities() else "SSL_CERT_FILE"
     try:
-        context = _context_trusting(authorities) if authorities else httpx.create_ssl_context(trust_env=True)
+        context = trusting_context(file=os.environ.get(variable))
     except OSError as error:
-        variable = AUTHORITIES if authorities else "SSL_CERT_FILE"
         raise Unreachable(Reason("authorities_unreadable", error=str(error), variable=variable)) from None
     load_client_certificate(context)
     return context
@@ -50,10 +48,3 @@ def load_client_certificate(context: ssl.SSLContext) -> None:
                 "client_certificate_unusable", path=certificate, error=str(error), variable=CLIENT_CERTIFICATE
             )
             raise Unreachable(reason) from None
-
-
-def _context_trusting(authorities: str) -> ssl.SSLContext:
-    context = ssl.create_default_context(cafile=authorities)
-    # Turn off strict checking. Python 3.13 turns it on, and then refuses authorities made with `openssl req -x509`.
-    context.verify_flags &= ~ssl.VERIFY_X509_STRICT
-    return context

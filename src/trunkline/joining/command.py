@@ -79,6 +79,8 @@ def join_command(
         if given and invitation.role is MemberRole.AGENT:
             raise Unauthorized(Reason("invitation_of_agent"))
         service = _service_for(invitation.role, state, given)
+        if service:
+            _use_proxy_of(service)
         path = service.state if service else (state or DEFAULT_STATE).absolute()
         owner = options.read_identity(service.user, None) if service and service.user not in ("", "root") else None
         folder = MemberFolder(path, owner)
@@ -128,10 +130,21 @@ def _service_for(role: MemberRole, state: Path | None, given: Mapping[str, Any])
         return None
     if os.geteuid() != 0:
         raise PrivilegeError(f"only root can start {service.unit}: run the command with sudo, or give another --state")
-    for name in SET_BY_SERVICE:
-        if name in given:
-            raise typer.BadParameter(f"{service.unit} sets --{name} itself: put it in /etc/trunkline/options instead")
+    variables = service.variables()
+    words = [word.partition("=")[0] for word in variables.get("OPTIONS", "").split()]
+    for name in given:
+        if name in SET_BY_SERVICE:
+            raise typer.BadParameter(f"{service.unit} sets --{name} itself: put it in {service.options_file} instead")
+        if f"--{name}" in words or variables.get(f"TRUNKLINE_{name.upper()}"):
+            raise typer.BadParameter(f"{service.options_file} sets --{name} too, and would win: remove it")
     return service
+
+
+def _use_proxy_of(service: Service) -> None:
+    """Replaces the proxy variables of this process with the service's, so that the join connects as the member will."""
+    for name in [name for name in os.environ if name.lower().endswith("_proxy")]:
+        del os.environ[name]
+    os.environ.update({name: value for name, value in service.variables().items() if name.lower().endswith("_proxy")})
 
 
 def _print(joined: Joined, folder: MemberFolder, service: Service | None, *, as_json: bool) -> None:

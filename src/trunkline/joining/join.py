@@ -37,12 +37,13 @@ class Joined:
 def join(invitation: InvitationText, folder: MemberFolder, service: Service | None, given: Mapping[str, Any]) -> Joined:
     """Joins, and starts the service if there is one. `given` has the start options that the user gave for a node."""
     is_node = invitation.role is MemberRole.NODE
+    options_file = service.options_file if service else None
     with folder.locked():
         former_name = folder.node_name(invitation.key_hash) if is_node else ""
         if not former_name:
             _require_unused(folder, service)
         invitation_hash = hash_of(invitation.secret)
-        node, welcome = first_node(invitation, folder.token_for(invitation_hash))
+        node, welcome = first_node(invitation, folder.token_for(invitation_hash), options_file)
         is_same_node = former_name == welcome.name  # its store is a copy of this installation's, and stays
         if former_name and not is_same_node:
             _require_unused(folder, service)
@@ -126,7 +127,7 @@ def _own_address(member: SavedMember) -> str:
 def _wait_until_started(service: Service, own_node: InvitingNode) -> None:
     """Waits until the new node accepts its token, which shows that it has copied the configuration."""
     deadline = time.monotonic() + START_TIMEOUT
-    with own_node.client(own_node.token) as client:
+    with own_node.client(own_node.token, direct=True) as client:
         while time.monotonic() < deadline:
             with suppress(TrunklineError):
                 client.me()

@@ -6,20 +6,20 @@ import hashlib
 import socket
 import ssl
 import threading
-from collections.abc import Iterator, Sequence
+from collections.abc import Callable, Iterator, Sequence
 from contextlib import contextmanager, suppress
 from dataclasses import dataclass
+from functools import partial
 from urllib.parse import urlsplit
 
-import httpx
-
-from trunkline.authority import NODE_NAME, key_hash, member_context
+from trunkline.authority import HANDSHAKE_NAMES, key_hash, member_context, unverified_context
 from trunkline.client import Client
 from trunkline.client.tls import load_client_certificate
 from trunkline.documents.invitation_text import InvitationText
 from trunkline.errors import NotTrunkline, StoreUnreadable, TrunklineError, Unreachable
 from trunkline.reasons.reason import Reason, reason_of
 from trunkline.results.joining import Welcome
+from trunkline.runtime.proxies import DEFAULT_PORTS, proxy_for
 from trunkline.serve.listening import bind_http
 
 CONTACT_TIMEOUT = 10.0
@@ -29,6 +29,7 @@ REQUEST_TIMEOUT = 60.0
 """Seconds for any later request. A node may wait for its store, or for a node that is to be replaced."""
 
 HTTPS_PORT = 443
+SOCKS_PORT = 1080
 
 
 def port_of(url: str) -> int:
@@ -61,14 +62,18 @@ class InvitingNode:
         with self.client() as client:
             client.request("POST", "/join", json=self._application())
 
-    def client(self, token: str | None = None) -> Client:
-        """A client that accepts only nodes of the authority."""
-        return _client(self.url, member_context(self.authority), REQUEST_TIMEOUT, token)
+    def client(self, token: str | None = None, *, direct: bool = False) -> Client:
+        """A client that accepts only nodes of the authority. With `direct`, it uses no proxy."""
+        return _client(self.url, partial(member_context, self.authority), REQUEST_TIMEOUT, token, direct=direct)
 
     def own_address(self) -> str:
-        """The address of this machine from which it connects to the node. Raises Unreachable."""
+        """The address of this machine from which it connects to the node, or to its proxy. Raises Unreachable."""
+        proxy = proxy_for(self.url)
+        address = urlsplit(self.url).hostname, port_of(self.url)
+        if proxy:
+            address = proxy.url.host, proxy.url.port or DEFAULT_PORTS.get(proxy.url.scheme, SOCKS_PORT)
         try:
-            with socket.create_connection((urlsplit(self.url).hostname, port_of(self.url)), CONTACT_TIMEOUT) as test:
+            with socket.create_connection(address, CONTACT_TIMEOUT) as test:
                 return str(test.getsockname()[0])
         except OSError as error:
             raise Unreachable(Reason("node_unreachable", url=self.url, error=str(error))) from None
@@ -77,9 +82,9 @@ class InvitingNode:
         return {"secret": self.invitation.secret, "role": self.invitation.role, "token_hash": hash_of(self.token)}
 
 
-def first_node(invitation: InvitationText, token: str) -> tuple[InvitingNode, Welcome]:
+def first_node(invitation: InvitationText, token: str, options_file: str | None) -> tuple[InvitingNode, Welcome]:
     """The first node of the invitation that accepts it. Raises Unauthorized if a node refuses the invitation, and
-    Unreachable with the failure of each URL if none can be used."""
+    Unreachable with the failure of each URL if none can be used. `options_file` is where a proxy would be set."""
     failures = []
     for url in invitation.urls:
         try:
@@ -88,20 +93,20 @@ def first_node(invitation: InvitationText, token: str) -> tuple[InvitingNode, We
         except (Unreachable, NotTrunkline, StoreUnreadable) as error:
             failures.append(error)
     causes = tuple(map(reason_of, failures))
+    if any("check_proxy" in cause.codes or cause.code == "proxy_unusable" for cause in causes):
+        raise Unreachable(Reason("no_node_reached_by_proxy", causes=causes, file=options_file))
     if all(isinstance(error, Unreachable) for error in failures):
-        raise Unreachable(Reason("no_node_reached", causes=causes, port=str(port_of(invitation.urls[0]))))
+        port = str(port_of(invitation.urls[0]))
+        raise Unreachable(Reason("no_node_reached", causes=causes, port=port, file=options_file))
     raise Unreachable(Reason("no_node_usable", causes=causes))
 
 
 def _authority_at(url: str, expected_hash: str) -> str:
     """The certificate of the authority, from a server that is not verified yet. Raises NotTrunkline unless the hash of
     its key is the expected one."""
-    context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
-    context.check_hostname = False
-    context.verify_mode = ssl.CERT_NONE
-    with _client(url, context, CONTACT_TIMEOUT) as client:
+    with _client(url, unverified_context, CONTACT_TIMEOUT) as client:
         try:
-            response = client.json("GET", "/v1/authority", extensions={"sni_hostname": NODE_NAME})
+            response = client.json("GET", "/v1/authority")
         except (Unreachable, StoreUnreadable):
             raise
         except TrunklineError:  # an older release, or another program
@@ -112,9 +117,19 @@ def _authority_at(url: str, expected_hash: str) -> str:
     raise NotTrunkline(Reason("other_authority", url=url))
 
 
-def _client(url: str, context: ssl.SSLContext, timeout: float, token: str | None = None) -> Client:
-    load_client_certificate(context)
-    return Client(url, token, timeout=timeout, transport=httpx.HTTPTransport(verify=context), keeps_json=False)
+def _client(
+    url: str,
+    context_for: Callable[[str | None], ssl.SSLContext],
+    timeout: float,
+    token: str | None = None,
+    *,
+    direct: bool = False,
+) -> Client:
+    """A client that connects as a member does. `context_for` makes the TLS settings for a name in the handshake."""
+    contexts = [context_for(name) for name in HANDSHAKE_NAMES]
+    for context in contexts:
+        load_client_certificate(context)
+    return Client(url, token, timeout=timeout, contexts=contexts, direct=direct, keeps_json=False)
 
 
 @contextmanager

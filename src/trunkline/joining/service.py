@@ -2,7 +2,10 @@
 
 from __future__ import annotations
 
+import re
+import shlex
 import subprocess
+from contextlib import suppress
 from dataclasses import dataclass
 from pathlib import Path
 
@@ -11,6 +14,14 @@ from trunkline.errors import NotReady
 from trunkline.reasons.reason import Reason
 
 UNITS = {MemberRole.NODE: "trunkline.service", MemberRole.AGENT: "trunkline-agent.service"}
+
+OPTIONS_FILES = {
+    UNITS[MemberRole.NODE]: "/etc/trunkline/options",
+    UNITS[MemberRole.AGENT]: "/etc/trunkline/agent-options",
+}
+
+_ASSIGNMENT = re.compile(r"""^[ \t]*(\w+)[ \t]*=[ \t]*("[^"]*"|'[^']*'|.*)""", re.MULTILINE)
+"""A variable and its value in an EnvironmentFile."""
 
 STATE_ROOT = Path("/var/lib")
 """Where systemd creates the StateDirectory of a service."""
@@ -23,6 +34,25 @@ class Service:
     unit: str
     user: str
     state: Path
+
+    @property
+    def options_file(self) -> str:
+        """The file in which operators set its variables."""
+        return OPTIONS_FILES[self.unit]
+
+    def variables(self) -> dict[str, str]:
+        """The environment that its unit gives it. As in systemd, the files win over the unit's own lines."""
+        result = _systemctl("show", "--property=Environment,EnvironmentFiles", self.unit)
+        variables = {}
+        for words in re.findall(r"^Environment=(.*)", result.stdout, re.MULTILINE):
+            for assignment in shlex.split(words):
+                name, _, value = assignment.partition("=")
+                variables[name] = value
+        for path in re.findall(r"^EnvironmentFiles=(.*) \(ignore_errors=", result.stdout, re.MULTILINE):
+            with suppress(FileNotFoundError):
+                text = Path(path).read_text(errors="replace").replace("\\\n", "")
+                variables |= {name: value.strip().strip("\"'") for name, value in _ASSIGNMENT.findall(text)}
+        return variables
 
     def stop(self) -> None:
         """Returns when it has stopped."""

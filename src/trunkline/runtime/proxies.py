@@ -15,6 +15,7 @@ import httpx
 from trunkline.errors import Unreachable
 from trunkline.reasons.reason import Reason
 from trunkline.runtime.destinations import is_local
+from trunkline.runtime.trust import trusting_context
 
 DEFAULT_PORTS = {"http": 80, "https": 443}
 
@@ -33,9 +34,16 @@ def proxy_for(url: str) -> httpx.Proxy | None:
     address = proxies[scheme]
     with suppress(ValueError, httpx.InvalidURL):  # their messages could contain the proxy's password
         proxy = httpx.Proxy(address if "://" in address else f"http://{address}")
+        if proxy.url.scheme == "https":
+            proxy.ssl_context = trusting_context()
         if proxy.url.host:
             return proxy
     raise Unreachable(Reason("proxy_unusable", variable=f"{scheme.upper()}_PROXY", host=target.host))
+
+
+def name_of(proxy: httpx.Proxy) -> str:
+    """The proxy as messages name it, without user and password."""
+    return f"{proxy.url.scheme}://{proxy.url.netloc.decode()}"
 
 
 def _matches(exception: str, target: httpx.URL) -> bool:

@@ -23,6 +23,7 @@ from trunkline.errors import NotReady, Unauthorized, Unreachable
 from trunkline.reasons.reason import Reason, reason_of
 from trunkline.runtime.destinations import Destinations, shown_url
 from trunkline.runtime.proxies import proxy_for
+from trunkline.runtime.trust import trusting_context
 
 TIMEOUT = 5.0
 """Seconds that one request to the provider may take."""
@@ -212,10 +213,4 @@ async def connect(settings: SignIn, destinations: Destinations) -> AsyncIterator
     yield Provider(settings, context, destinations)
 
 
-@lru_cache(1)
-def _tls_context(ca_certificate: str | None) -> ssl.SSLContext:
-    # Comments between the certificates may contain characters that OpenSSL refuses.
-    certificates = ca_certificate.encode("ascii", "ignore").decode() if ca_certificate else None
-    context = ssl.create_default_context(cadata=certificates)
-    context.verify_flags &= ~ssl.VERIFY_X509_STRICT  # it refuses authorities made with `openssl req -x509`
-    return context
+_tls_context = lru_cache(1)(trusting_context)

@@ -93,8 +93,8 @@ TEXTS = {
         "最近 {count:,} 次写入都不是用户的变更：请查看 `trunkline log history`",
     ),
     "download_failed": Text(
-        "the download failed: {error} | download it elsewhere, and use --from-file",
-        "下载失败：{error} | 请在其他机器上下载，再使用 --from-file",
+        "the download[ through the proxy {proxy}] failed: {error} | download it elsewhere, and use --from-file",
+        "[经代理服务器 {proxy} ]下载失败：{error} | 请在其他机器上下载，再使用 --from-file",
     ),
     "login_not_saved": Text(
         "the login cannot be saved in {path}: {error}; set XDG_STATE_HOME to a folder that you can write",

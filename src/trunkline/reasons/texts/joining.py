@@ -109,9 +109,15 @@ TEXTS = {
     ),
     "no_node_reached": Text(
         "no node can be reached: {causes:; } | open TCP port {port} on the node for this machine; if the address is "
-        "wrong, restart the node with --advertise, and invite again",
+        "wrong, restart the node with --advertise, and invite again"
+        "[; if this machine needs a proxy, add the line HTTPS_PROXY=URL to {file}]",
         "无法连接任何节点：{causes:；} | 请在节点上向本机开放 TCP 端口 {port}；"
-        "如果地址有误，请加上 --advertise 重启节点并重新邀请",
+        "如果地址有误，请加上 --advertise 重启节点并重新邀请"
+        "[；如果本机需要代理服务器，请在 {file} 中添加一行 HTTPS_PROXY=URL]",
+    ),
+    "no_node_reached_by_proxy": Text(
+        "no node can be reached: {causes:; } | correct the proxy or its variables[ in {file}], and repeat the command",
+        "无法连接任何节点：{causes:；} | 请修正代理服务器或[ {file} 中]相应的环境变量，然后重新运行命令",
     ),
     "no_node_usable": Text(
         "no node can accept the invitation: {causes:; } | check the nodes with `trunkline status`, and invite again",

@@ -238,10 +238,16 @@ TEXTS = {
         "etcd 有告警：{alarms:、} | 请用 `etcdctl alarm list` 查看，并替换该成员",
     ),
     # Connection errors of clients
-    "node_silent": Text("no answer from {url} in time", "{url} 未及时响应"),
+    "node_silent": Text(
+        "no answer from {url}[ through the proxy {proxy}] in time", "{url} 未及时响应[（经代理服务器 {proxy}）]"
+    ),
     "node_unreachable": Text(
-        "no node answers at {url}: {error} | is `trunkline serve` running?",
-        "{url} 没有节点响应：{error} | `trunkline serve` 是否在运行？",
+        "no node answers at {url}[ through the proxy {proxy}]: {error} | is `trunkline serve` running?",
+        "{url} 没有节点响应[（经代理服务器 {proxy}）]：{error} | `trunkline serve` 是否在运行？",
+    ),
+    "check_proxy": Text(
+        "check that the proxy runs, permits that port and reaches the node; or add the node's host to NO_PROXY",
+        "请确认代理服务器正在运行、允许该端口且能访问节点；或把节点的主机加入 NO_PROXY",
     ),
     "proxy_unusable": Text(
         "the variable {variable} is not the URL of a proxy | "

@@ -1,0 +1,43 @@
+"""Chooses the certificate authorities that outgoing connections trust. Members verify nodes in `authority.py`."""
+
+from __future__ import annotations
+
+import os
+import ssl
+from pathlib import Path
+
+VERIFY_FLAGS = ssl.VERIFY_X509_TRUSTED_FIRST | ssl.VERIFY_X509_PARTIAL_CHAIN
+"""The flags that curl uses: a trusted intermediate certificate is enough. VERIFY_X509_STRICT, a default since Python
+3.13, is not used: it refuses private authorities that were created with `openssl req -x509`."""
+
+
+def trusting_context(certificates: str | None = None, *, file: str | None = None) -> ssl.SSLContext:
+    """A client's context that trusts only the given authorities, as PEM or in a file, or else those of this machine.
+
+    Raises OSError if the given ones cannot be read.
+    """
+    context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
+    context.verify_flags = VERIFY_FLAGS
+    context.minimum_version = ssl.TLSVersion.TLSv1_2  # Debian's Python sets no minimum
+    if certificates:  # Python refuses non-ASCII characters, even in the comments between certificates
+        context.load_verify_locations(cadata=certificates.encode("ascii", "replace").decode())
+    elif file:
+        context.load_verify_locations(file)
+    elif _has_authorities():
+        context.load_default_certs()
+    else:
+        import certifi  # the public authorities, which come with httpx
+
+        context.load_verify_locations(certifi.where())
+    return context
+
+
+def _has_authorities() -> bool:
+    """Whether this machine has a list of authorities, or the environment names one."""
+    paths = ssl.get_default_verify_paths()
+    if paths.cafile or paths.openssl_cafile_env in os.environ or paths.openssl_capath_env in os.environ:
+        return True
+    try:
+        return bool(paths.capath) and any(Path(paths.capath).iterdir())
+    except OSError:
+        return False
