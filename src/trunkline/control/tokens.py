@@ -39,7 +39,7 @@ async def authenticate(node: Node, secret: str | None) -> Principal:
     """The holder of the token with this secret; raises Unauthorized.
 
     Raises StoreUnreadable before the configuration is read, because the tokens are not known then. If the store fails
-    later, known tokens stay valid.
+    later, known tokens stay valid. The token of the node's state folder is valid even if the store lacks it.
     """
     if not secret:
         raise Unauthorized(Reason("token_missing"))
@@ -56,6 +56,8 @@ async def authenticate(node: Node, secret: str | None) -> Principal:
             code = "sign_in_expired" if token.user else "token_expired"
             raise Unauthorized(Reason(code, name=principal.name, at=token.expires))
         return principal
+    if hmac.compare_digest(node.folder_token.hash, secret_hash):
+        return Principal(LOCAL, Role.ADMIN, token_name=LOCAL)
     raise Unauthorized(Reason("token_unknown"))
 
 

@@ -49,6 +49,7 @@ from trunkline.node.engine_update import EngineUpdate
 from trunkline.node.events.alert_situation import live_situation
 from trunkline.node.events.incidents import IncidentRecord
 from trunkline.node.events.log import EventLog
+from trunkline.node.folder_token import FolderToken
 from trunkline.node.health_checks import HealthChecks
 from trunkline.node.host_lookups import HostLookups
 from trunkline.node.loops.active_members import ActiveMembers
@@ -131,6 +132,7 @@ class Node:
         is_restored: bool = False,
         send_alert: Send = send,
         resolve: Resolve = resolve_nothing,
+        folder_token: FolderToken | None = None,
     ) -> None:
         self.place = place
         """The name of this node, which is also the name of its location."""
@@ -140,6 +142,8 @@ class Node:
         """The other nodes; see `join`."""
         self.state_folder = saved.parent
         """The folder with the files of this node."""
+        self.folder_token = folder_token or FolderToken()
+        """The token in that folder."""
         self.problems = Problems(self._problem_changed, self.send_status)
         """The parts of this node that do not work now."""
         self.problem_lister = ProblemLister()

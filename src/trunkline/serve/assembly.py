@@ -32,6 +32,7 @@ from trunkline.engine import Engine
 from trunkline.line_tables.tables import LineTables
 from trunkline.node.disk.backup import take_lines_of_backup
 from trunkline.node.disk.state_file import is_backup
+from trunkline.node.folder_token import FolderToken
 from trunkline.node.loops.authority import AuthorityUpkeep
 from trunkline.node.network import Network
 from trunkline.node.node import Node
@@ -145,8 +146,9 @@ def _create_node(settings: Settings, engine: Engine, network: Network, *, takes_
     if is_alone and not (settings.state / STORE).exists() and not (settings.state / "lines").exists():
         tables.begin_with_provinces()
     prober = NetworkProber(settings.references, settings.destinations)
+    folder_token = FolderToken()
     node = Node(
-        partial(open_store, settings),
+        partial(open_store, settings, folder_token),
         engine,
         tables,
         prober,
@@ -160,6 +162,7 @@ def _create_node(settings: Settings, engine: Engine, network: Network, *, takes_
         is_restored=is_alone and has_backup,
         send_alert=sender(settings.destinations),
         resolve=HostResolver(settings.resolvers).resolve,
+        folder_token=folder_token,
     )
     needs_authority = bool(settings.https) and not settings.tls
     node.loops.add(AuthorityUpkeep(node.documents, settings.authority, is_needed=needs_authority))

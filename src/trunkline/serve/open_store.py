@@ -7,10 +7,11 @@ from functools import partial
 from pathlib import Path
 
 from trunkline.control.internal_documents import create_internal_documents
-from trunkline.control.tokens import LOCAL, local_name, local_secret
+from trunkline.control.tokens import LOCAL, hash_of, local_name, local_secret
 from trunkline.documents.node_documents import Authority, ClusterNode
 from trunkline.errors import StoreNotWritable, StoreUnreadable, TrunklineError, Unauthorized
 from trunkline.node.disk.documents_file import DOCUMENTS
+from trunkline.node.folder_token import FolderToken
 from trunkline.reasons.reason import Reason
 from trunkline.replication.remote_node import RemoteNode
 from trunkline.replication.replicated_store import ReplicatedStore
@@ -25,8 +26,8 @@ STORE = "store.sqlite"
 TOKEN = "token"
 
 
-async def open_store(settings: Settings) -> Store:
-    """The store of the state folder, with the documents that every node needs."""
+async def open_store(settings: Settings, folder_token: FolderToken | None = None) -> Store:
+    """The store of the state folder, with the documents that every node needs. Fills in `folder_token`."""
     path = settings.state / STORE
     is_new = _is_new(path)
     may_create = bool(settings.store or settings.follow) or is_new
@@ -37,7 +38,10 @@ async def open_store(settings: Settings) -> Store:
         if is_new and is_shared:
             await _trust_stored_authority(store, settings)  # the store has its first copy now
             await _refuse_taken_name(store, settings)
-        await _create_internal_documents(store, settings, is_shared=is_shared)
+        secret = await asyncio.to_thread(local_secret, settings.state / TOKEN)
+        if folder_token:
+            folder_token.hash = hash_of(secret)
+        await _create_internal_documents(store, settings, secret, is_shared=is_shared)
     except BaseException:
         await store.close()  # an open store would lock out the next attempt
         raise
@@ -105,16 +109,15 @@ async def _refuse_taken_name(store: Store, settings: Settings) -> None:
         return  # no other node runs there
 
 
-async def _create_internal_documents(store: Store, settings: Settings, *, is_shared: bool) -> None:
+async def _create_internal_documents(store: Store, settings: Settings, secret: str, *, is_shared: bool) -> None:
     """Stores the token of the state folder and the cookie secret.
 
     If a shared store does not accept writes, that is only logged, so that a replica can start without its primary.
     """
-    secret = await asyncio.to_thread(local_secret, settings.state / TOKEN)
     token_name = local_name(settings.place) if is_shared else LOCAL
     try:
         await create_internal_documents(store, secret, token_name)
     except StoreNotWritable as error:
         if not is_shared:
             raise
-        log.warning(f"the token of the state folder may not open the API yet: {error}")
+        log.warning(f"other nodes may not accept the token of the state folder yet: {error}")
