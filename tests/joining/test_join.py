@@ -117,6 +117,15 @@ def test_a_closed_port_is_named_and_the_invitation_stays_valid(gtm: Client, tmp_
     assert "joined-behind-a-firewall" not in [token.name for token in gtm.tokens()]
 
 
+@pytest.mark.parametrize("role", ["node", "agent"])
+def test_an_invitation_is_refused_on_the_node_that_has_made_it(ns1: Node, gtm: Client, role: str) -> None:
+    name = f"other-{role}"
+    result = run_join(gtm.invite(role, name).invitation, ns1.state)
+    assert f"run the command on {name} instead" in result.stderr
+    assert not list(ns1.state.glob("before-join-*"))
+    assert f"joined-{name}" not in [token.name for token in gtm.tokens()]
+
+
 def test_only_a_stopped_node_without_a_configuration_is_replaced(ns1: Node, gtm: Client, tmp_path: Path) -> None:
     word = gtm.invite("node", "ns2").invitation
     (tmp_path / "lines").mkdir()

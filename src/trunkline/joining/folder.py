@@ -83,10 +83,18 @@ class MemberFolder:
         member = self.member()
         if member is None or member.role is not MemberRole.NODE:
             return ""
+        return member.name if self._trusts(authority_hash) else ""
+
+    def has_store_of(self, authority_hash: str) -> bool:
+        """Whether a node of the installation of this authority has run with this folder."""
+        with self._as_owner():
+            has_store = (self.path / STORE).exists()
+        return has_store and self._trusts(authority_hash)
+
+    def _trusts(self, authority_hash: str) -> bool:
         with self._as_owner(), suppress(FileNotFoundError, ValueError):
-            if key_hash((self.path / AUTHORITY_FILE).read_text("ascii")) == authority_hash:
-                return member.name
-        return ""
+            return key_hash((self.path / AUTHORITY_FILE).read_text("ascii")) == authority_hash
+        return False
 
     def require_no_configuration(self) -> None:
         """Raises Conflict if the store has a configuration, or may have one."""

@@ -40,11 +40,14 @@ def join(invitation: InvitationText, folder: MemberFolder, service: Service | No
     options_file = service.options_file if service else None
     with folder.locked():
         former_name = folder.node_name(invitation.key_hash) if is_node else ""
-        if not former_name:
+        is_own_installation = folder.has_store_of(invitation.key_hash)
+        if not (former_name or is_own_installation):
             _require_unused(folder, service)
         invitation_hash = hash_of(invitation.secret)
         node, welcome = first_node(invitation, folder.token_for(invitation_hash), options_file)
         is_same_node = former_name == welcome.name  # its store is a copy of this installation's, and stays
+        if is_own_installation and not is_same_node:
+            raise Conflict(Reason("join_on_other_node", folder=str(folder.path), name=welcome.name))
         if former_name and not is_same_node:
             _require_unused(folder, service)
         member = SavedMember(invitation.role, welcome.name, invitation_hash)

@@ -39,7 +39,14 @@ TEXTS = {
         "请改为给 `trunkline serve` 加上 --dns auto:53、--https 0.0.0.0:8443 和 --location NAME",
     ),
     "node_has_name": Text(
-        "this node has another name already | leave out --location", "本节点已有其他名称 | 请去掉 --location"
+        "this node has another name already[: {name}] | leave out --location",
+        "本节点已有其他名称[：{name}] | 请去掉 --location",
+    ),
+    "listen_overridden": Text(
+        "the value of {options: and } is saved, but the node does not use it, because {unit} gives it another | remove "
+        "that one from /etc/trunkline/options or from the unit, and run `systemctl restart {unit}`",
+        "{options:、} 的值已保存，但节点未使用，因为 {unit} 指定了其他值 | "
+        "请从 /etc/trunkline/options 或服务单元中删除后者，然后运行 `systemctl restart {unit}`",
     ),
     "service_not_listening": Text(
         "{unit} has not started within {seconds} s, so its options stay as they were | see `journalctl -u {unit}`",
@@ -154,6 +161,12 @@ TEXTS = {
         "that configuration up, stop its node and move the folder away",
         "{folder} 中已有节点的配置，加入操作不会覆盖 | "
         "请用 --state 指定其他目录；如需放弃该配置，请停止其节点并移走该目录",
+    ),
+    "join_on_other_node": Text(
+        "this machine already is a node of the installation, with the state folder {folder} | run the command on "
+        "{name} instead; to make this machine {name}, first stop its node and move that folder away",
+        "本机已是本部署的节点，状态目录为 {folder} | 请改在 {name} 上运行该命令；"
+        "如需把本机改为 {name}，请先停止本机的节点并移走该目录",
     ),
     "folder_has_running_node": Text(
         "a node runs with the state folder {folder} | stop it, and repeat the command",
