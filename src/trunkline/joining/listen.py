@@ -1,13 +1,15 @@
-"""The command `trunkline listen`, which gives the node of the service what it needs to invite: HTTPS, and a name."""
+"""The command `trunkline listen`, which gives the node of the service HTTPS, a name, or another URL."""
 
 from __future__ import annotations
 
 import os
 import platform
+import socket
 import time
-from collections.abc import Callable, Mapping, Sequence
+from collections.abc import Mapping, Sequence
 from contextlib import suppress
-from dataclasses import replace
+from dataclasses import dataclass, replace
+from ipaddress import ip_address
 from pathlib import Path
 from typing import Annotated, Any
 
@@ -21,15 +23,25 @@ from trunkline.errors import Conflict, NotFound, NotReady, PrivilegeError, Trunk
 from trunkline.joining.command import node_options
 from trunkline.joining.folder import MemberFolder
 from trunkline.joining.join import POLL_INTERVAL, START_TIMEOUT
+from trunkline.joining.nodes import CONTACT_TIMEOUT
 from trunkline.joining.service import Service, find_service
 from trunkline.reasons.reason import Reason
 from trunkline.results.nodes import Member
 from trunkline.runtime.member_file import SavedMember
 from trunkline.serve import options
 from trunkline.serve.listening import bind_http
+from trunkline.serve.url_file import address_to_connect
 
 DEFAULT_HTTPS = "*:8443"
 UNNAMED = options.read_place(None, alone=True)
+
+
+@dataclass(frozen=True, slots=True)
+class RunningNode:
+    """The status of the service's node, and of the other nodes that it lists."""
+
+    status: Member
+    others: Sequence[Member]
 
 
 def listen_command(
@@ -46,16 +58,26 @@ def listen_command(
     ] = None,
     advertise: Annotated[
         str | None,
-        typer.Option(metavar="URL", help="The URL at which members reach it, behind NAT; default: its own address."),
+        typer.Option(
+            metavar="URL",
+            help="The URL at which members reach it, behind NAT or after a change of address; default: the saved one. "
+            "An empty text stands for its own address.",
+        ),
     ] = None,
 ) -> None:
-    """Let the node of the installed service listen with HTTPS, so that it can invite nodes and agents.
+    """Let the node of the installed service listen with HTTPS for other nodes and agents, or give it a new URL.
 
     The options are saved in the state folder. The service is started, or reloaded without a lost query.
 
     For example: trunkline listen --location ns1
     """
+    if "" in (place, https):
+        raise typer.BadParameter(
+            f"{'--https' if https == '' else '--location'} is empty: give a value, or leave it out"
+        )
     given = node_options({"https": https, "advertise": advertise})
+    if advertise == "":
+        given["advertise"] = ""
     with exit_codes():
         service = find_service(MemberRole.NODE)
         if service is None:
@@ -65,49 +87,103 @@ def listen_command(
         folder = MemberFolder(service.state, options.read_identity(service.user or None, None))
         with folder.locked():
             node = listen(service, folder, place, given)
-    print(escape(f"{node.name} listens at {node.url}; open that TCP port for the other machines, and invite them:"))
-    print("  trunkline invite node NAME\n  trunkline invite agent NAME")
+    opening = f"{node.status.name} listens at {node.status.url}; open that TCP port for the other machines"
+    if not node.others:
+        print(escape(f"{opening}, and invite them:"))
+        print("  trunkline invite node NAME\n  trunkline invite agent NAME")
+        return
+    print(escape(opening))
+    if given:
+        print("they learn the URL by themselves; `trunkline doctor` says whether DNS records must change")
 
 
-def listen(service: Service, folder: MemberFolder, place: str | None, given: Mapping[str, Any]) -> Member:
-    """Saves the options, and returns the node once it runs with them. If it does not, the former ones stay."""
+def listen(service: Service, folder: MemberFolder, place: str | None, given: Mapping[str, Any]) -> RunningNode:
+    """Saves the options, and returns the node once it runs with them. If it does not start, the former ones stay.
+
+    Raises Conflict if a given option has no effect.
+    """
     former = folder.member() or SavedMember(MemberRole.NODE, name="", invitation="")
     if former.role is MemberRole.AGENT:
         raise Conflict(Reason("folder_of_agent", folder=str(folder.path), name=former.name))
-    if not folder.has_running_node:
-        service.start()
-    nodes = _wait_for_nodes(service, lambda _: True)
-    name = _choose_name(place, former.name, nodes)
-    member = replace(former, name=name, options={"https": DEFAULT_HTTPS, **former.options, **given})
+    before = _node_before(service, folder, former)
+    member = replace(former, name=choose_name(place, former.name, before), options=merge_options(former.options, given))
     address = options.read_listen(member.options["https"])
-    if not any(node.url.endswith(f":{address[1]}") for node in nodes) and "https" not in former.options:
+    if before is None or ("https" not in former.options and not before.status.url.endswith(f":{address[1]}")):
         _require_free(address)
 
     folder.save_options(member)
-    processes = {"", *(node.process for node in nodes)}  # empty for a node that has not been heard yet
     try:
-        if former.options.get("https", member.options["https"]) == member.options["https"]:
+        if before and former.options.get("https", member.options["https"]) == member.options["https"]:
             service.reload()
         else:  # a reload would keep the open port
             service.start()
-        node, *_ = _wait_for_nodes(service, lambda node: node.process not in processes)
+        node = _wait_for_node(service, other_than=before.status.process if before else "")
     except NotReady:
         folder.save_options(former)
         raise
-    if len(nodes) == 1 and node.name != UNNAMED:
+    if not node.others and node.status.name != UNNAMED:
         with _client(service.state) as client, suppress(NotFound):
-            client.rename("place", UNNAMED, node.name)
+            client.rename("place", UNNAMED, node.status.name)
+    if overridden := _overridden(node.status, place, given):
+        raise Conflict(Reason("listen_overridden", options=overridden, unit=service.unit))
     return node
 
 
-def _choose_name(place: str | None, saved_name: str, nodes: Sequence[Member]) -> str:
-    """The name to save; empty if the node has one from its start options. Raises Conflict for a second name."""
-    names = [node.name for node in nodes]
-    if names == [UNNAMED]:
+def _node_before(service: Service, folder: MemberFolder, saved: SavedMember) -> RunningNode | None:
+    """The node before the change, which is started to learn its name. None for a stopped node with a saved address,
+    because the machine may no longer have that address."""
+    if not folder.has_running_node:
+        if "https" in saved.options:
+            return None
+        service.start()
+    return _wait_for_node(service)
+
+
+def choose_name(place: str | None, saved_name: str, node: RunningNode | None) -> str:
+    """The name to save; empty if the node has one from its start options. Raises Conflict for a second name.
+
+    Only a node that no other node has contacted can get a name. A restored one may list other nodes all the same.
+    """
+    name = node.status.name if node else saved_name
+    if node and name == UNNAMED and not any(other.heard for other in node.others) and (place or not node.others):
         return options.read_place(place or platform.node().partition(".")[0], alone=False)
-    if place and place not in names:
-        raise Conflict(Reason("node_has_name"))
+    if place and name and place != name:
+        raise Conflict(Reason("node_has_name", name=name))
     return saved_name
+
+
+def merge_options(saved: Mapping[str, Any], given: Mapping[str, Any]) -> dict[str, Any]:
+    """The options to save. A saved URL with the port of --https follows a change of that port."""
+    merged = {"https": DEFAULT_HTTPS, **saved, **given}
+    former_port = saved.get("https", "").rpartition(":")[2]
+    url_without_port, _, url_port = merged.get("advertise", "").rpartition(":")
+    if "advertise" not in given and url_port and url_port == former_port:
+        merged["advertise"] = f"{url_without_port}:{merged['https'].rpartition(':')[2]}"
+    return merged
+
+
+def _overridden(status: Member, place: str | None, given: Mapping[str, Any]) -> tuple[str, ...]:
+    """The given options that the node does not run with, because those of its service win."""
+    differs = {
+        "--location": place and status.name != place,
+        "--https": "https" in given and not _listens_at(options.read_listen(given["https"])),
+        "--advertise": given.get("advertise") and status.url != given["advertise"],
+    }
+    return tuple(option for option, is_different in differs.items() if is_different)
+
+
+def _listens_at(address: tuple[str, int]) -> bool:
+    """Whether the port is open at this address. Unless that is a wildcard, the port must be closed at loopback."""
+    host, port = address
+    target = address_to_connect(host)
+    is_open_too_widely = not ip_address(target).is_loopback and _accepts_connections("127.0.0.1", port)
+    return _accepts_connections(target, port) and not is_open_too_widely
+
+
+def _accepts_connections(host: str, port: int) -> bool:
+    with suppress(OSError), socket.create_connection((host, port), CONTACT_TIMEOUT):
+        return True
+    return False
 
 
 def _require_free(address: tuple[str, int]) -> None:
@@ -116,13 +192,15 @@ def _require_free(address: tuple[str, int]) -> None:
         pass
 
 
-def _wait_for_nodes(service: Service, is_wanted: Callable[[Member], bool]) -> list[Member]:
-    """The wanted nodes among those that the service's node lists, as soon as there is one. Raises NotReady."""
+def _wait_for_node(service: Service, other_than: str = "") -> RunningNode:
+    """The service's node, as soon as it responds from another process than `other_than`. Raises NotReady."""
     deadline = time.monotonic() + START_TIMEOUT
     while time.monotonic() < deadline:
         with suppress(TrunklineError, typer.BadParameter), _client(service.state) as client:
-            if nodes := [node for node in client.nodes() if is_wanted(node)]:
-                return nodes
+            # A node's last contact with itself is the time of its response.
+            *others, status = sorted(client.nodes(), key=lambda node: node.heard or 0.0)
+            if status.process != other_than:
+                return RunningNode(status, others)
         time.sleep(POLL_INTERVAL)
     raise NotReady(Reason("service_not_listening", unit=service.unit, seconds=START_TIMEOUT))
 

@@ -24,10 +24,10 @@ def local_url(http: tuple[Any, ...] | str) -> str:
     if isinstance(http, str):
         return f"unix:{http}"
     host, port = http[:2]
-    return f"http://{join_host_port(_reachable(host), port)}"
+    return f"http://{join_host_port(address_to_connect(host), port)}"
 
 
-def _reachable(host: str) -> str:
+def address_to_connect(host: str) -> str:
     """The address to connect to for a node that listens on `host`. A wildcard address becomes a loopback address.
 
     Many containers have no ::1. In these, 127.0.0.1 works, because a socket for all IPv6 addresses accepts IPv4 too.
