@@ -47,7 +47,7 @@ cp "$here/main.py" "$environment/bin/trunkline"
 chmod -R u=rwX,go=rX "$build/root"
 find "$packages" -type f -exec chmod a-x {} +
 
-for unit in trunkline.service trunkline-agent.service; do
+for unit in trunkline.service trunkline-agent.service trunkline-backup.service; do
     sed 's|/opt/trunkline/bin/|/usr/bin/|' "packaging/$unit" > "$build/$unit"
 done
 { cat NOTICE; printf '\nThe licences of the Python packages are in %s.\n' "/${packages#"$build"/root/}/*.dist-info"; } > "$build/copyright"

@@ -22,6 +22,8 @@ contents:
   - {src: packaging/native/options, dst: /etc/trunkline/options, type: config|noreplace, file_info: {mode: 0644}}
   - {src: "${BUILD}/trunkline.service", dst: /usr/lib/systemd/system/trunkline.service, file_info: {mode: 0644}, expand: true}
   - {src: "${BUILD}/trunkline-agent.service", dst: /usr/lib/systemd/system/trunkline-agent.service, file_info: {mode: 0644}, expand: true}
+  - {src: "${BUILD}/trunkline-backup.service", dst: /usr/lib/systemd/system/trunkline-backup.service, file_info: {mode: 0644}, expand: true}
+  - {src: packaging/trunkline-backup.timer, dst: /usr/lib/systemd/system/trunkline-backup.timer, file_info: {mode: 0644}}
   - {src: packaging/trunkline-xdp.conf, dst: /usr/share/trunkline/trunkline-xdp.conf, file_info: {mode: 0644}}
   - {src: "${BUILD}/trunkline.1.gz", dst: /usr/share/man/man1/trunkline.1.gz, file_info: {mode: 0644}, expand: true}
   - {src: "${BUILD}/bash", dst: /usr/share/bash-completion/completions/trunkline, file_info: {mode: 0644}, expand: true}

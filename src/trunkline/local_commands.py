@@ -7,13 +7,14 @@ import os
 from collections import Counter
 from collections.abc import Iterator
 from contextlib import contextmanager
+from datetime import date
 from functools import partial
 from pathlib import Path
 from typing import Annotated, Any
 
 import typer
 
-from trunkline.cli.errors import exit_code_of, exit_codes, print_error
+from trunkline.cli.errors import escape, exit_code_of, exit_codes, print_error
 from trunkline.cli.node_address import (
     find_node,
     given_token,
@@ -41,6 +42,7 @@ from trunkline.serve.options import (
     TrustedProxies,
     read_destinations,
     read_listen,
+    read_place,
     read_references,
     read_resolvers,
     read_store,
@@ -274,21 +276,27 @@ def check(paths: Paths, origin: Origin = None, as_json: AsJson = False) -> None:
 
 
 def backup(
-    file: Annotated[Path, typer.Argument(metavar="FILE", help="A new file; only its owner can read it.")],
+    file: Annotated[
+        Path, typer.Argument(metavar="FILE", help="A new file, which only its owner can read; with --keep, a folder.")
+    ],
     state: State = Path(".trunkline"),
     force: Annotated[bool, typer.Option("--force", help="Replace an existing file.")] = False,
+    keep: Annotated[
+        int | None,
+        typer.Option(min=1, help="Write the file of this day into the folder, and keep only this many such files."),
+    ] = None,
 ) -> None:
     """Save the configuration, its history, tokens, logs and the line table in a file, also while the node runs.
 
-    `trunkline restore` restores it.
+    `trunkline restore` restores it. With a package, `systemctl enable --now trunkline-backup.timer` makes one each day.
 
     For example: trunkline backup /var/backups/trunkline.sqlite --state /var/lib/trunkline
     """
-    from trunkline.node.disk.backup import save_backup
+    from trunkline.node.disk.backup import save_backup, save_daily_backup
 
     with exit_codes():
-        saved = save_backup(state, file, replace=force)
-    print(f"revision {saved.revision} is saved in {file}")
+        saved = save_daily_backup(state, file, date.today(), keep) if keep else save_backup(state, file, replace=force)
+    print(f"revision {saved.revision} is saved in {saved.path}")
     if saved.warning:
         print_error(f"warning: {saved.warning}")
 
@@ -300,27 +308,32 @@ def restore(
         Path | None,
         typer.Option(metavar="FOLDER", help="Take the line table from this copy of a state folder's `lines`."),
     ] = None,
+    location: Annotated[
+        str | None,
+        typer.Option(
+            help="The node that a new machine becomes; default: the one whose address it has, or else the one that "
+            "made the backup."
+        ),
+    ] = None,
 ) -> None:
     """Restore a backup in the state folder of a stopped node, or in a new folder.
 
-    The files that it replaces are kept in the folder. Tokens and the options of a joined node stay in place.
+    A new machine gets the name and the HTTPS port of one of the backup's nodes, and the remaining steps are printed. A
+    node's own folder keeps its tokens and options. The files that are replaced are kept in the folder.
 
     For example: trunkline restore /var/backups/trunkline.sqlite --state /var/lib/trunkline
     """
-    from trunkline.node.disk.restore import restore as restore_folder
+    from trunkline.joining.restore import describe, restore_node
     from trunkline.store.sqlite.errors import translate_errors
 
+    name = None if location is None else read_place(location, alone=False)
     os.umask(0o077)
     with exit_codes(), translate_errors(state):
         if running_node_url(state):  # a node with a damaged store runs without the store's lock
             raise StoreInUse(Reason("restore_while_running", folder=str(state)))
-        restored = restore_folder(file, state, lines)
-    print(f"revision {restored.revision} is restored in {state}")
-    if restored.layers:
-        print(f"layers added to the built-in line table: {', '.join(restored.layers)}")
-    if restored.former:
-        print(f"the replaced files are kept in {restored.former}")
-    print("next: start the node, and revoke again any tokens that were revoked after the backup")
+        restored = restore_node(file, state, lines, name)
+    for line in describe(restored, state):
+        print(escape(line))
     if restored.warning:
         print_error(f"warning: {restored.warning}")
 

@@ -7,6 +7,7 @@ import os
 import sqlite3
 from collections.abc import Callable
 from contextlib import closing
+from datetime import date
 from itertools import count
 from pathlib import Path
 
@@ -15,7 +16,7 @@ import pytest
 from tests.support import given
 from trunkline.errors import LineTableUnreadable, StoreInUse, StoreUnreadable
 from trunkline.line_tables.folder import Folder, InUse
-from trunkline.node.disk.backup import LAST_BACKUP, save_backup, take_lines_of_backup
+from trunkline.node.disk.backup import LAST_BACKUP, save_backup, save_daily_backup, take_lines_of_backup
 from trunkline.node.disk.restore import finish_restore, restore
 from trunkline.node.disk.state_file import is_backup
 from trunkline.store.contract import TABLE, LogEntry
@@ -164,6 +165,19 @@ def test_only_a_complete_backup_is_noted_in_the_folder(state: Path, tmp_path: Pa
     os.utime(state / LAST_BACKUP, (1, 1))
     assert save_backup(state, tmp_path / "second").warning is None
     assert (state / LAST_BACKUP).stat().st_mtime > 1
+
+
+def test_daily_backups_are_bounded_and_only_a_good_one_displaces_another(state: Path, tmp_path: Path) -> None:
+    folder = tmp_path / "daily"
+    save_daily_backup(state, folder, date(2030, 1, 1), keep=2)
+    (folder / "trunkline-before-upgrade.sqlite").touch()
+    for day in (2, 3, 3):
+        save_daily_backup(state, folder, date(2030, 1, day), keep=2)
+    with pytest.raises(StoreUnreadable):
+        save_daily_backup(tmp_path / "no node", folder, date(2030, 1, 4), keep=1)
+    names = sorted(path.stem.removeprefix("trunkline-") for path in folder.iterdir())
+    assert names == ["2030-01-02", "2030-01-03", "before-upgrade"]
+    assert save_daily_backup(state, folder, date(1970, 1, 1), keep=1).path.exists()  # the clock is wrong
 
 
 @pytest.mark.needs_root

@@ -9,6 +9,7 @@ import shutil
 import subprocess
 import sys
 from pathlib import Path
+from string import Template
 
 import pytest
 import typer
@@ -18,6 +19,7 @@ from trunkline.serve.options import AUTO, read_dns
 
 UNIT = Path(__file__).parents[2] / "packaging" / "trunkline.service"
 AGENT_UNIT = UNIT.with_name("trunkline-agent.service")
+BACKUP_UNIT = UNIT.with_name("trunkline-backup.service")
 
 
 def service(unit: Path = UNIT) -> dict[str, str]:
@@ -37,6 +39,15 @@ def test_its_command_line_is_valid() -> None:
     found = serve.make_context("serve", arguments).params
     assert read_dns(found["dns"]) == ((AUTO, 53),)
     assert found["state"] == Path("${STATE_DIRECTORY}")
+
+
+def test_the_command_line_of_the_daily_backup_is_valid() -> None:
+    backup = typer.main.get_command(command_line()).commands["backup"]  # type: ignore[attr-defined]
+    unit = service(BACKUP_UNIT)
+    variables = dict(assignment.split("=") for assignment in unit["Environment"].split())
+    _, _, *arguments = shlex.split(Template(unit["ExecStart"]).safe_substitute(variables))
+    parameters = backup.make_context("backup", arguments).params
+    assert (f"-{parameters['file']}", parameters["keep"]) == (unit["ReadWritePaths"], 14)
 
 
 def test_systemd_is_notified_and_reloads_with_sighup() -> None:

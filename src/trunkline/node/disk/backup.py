@@ -2,10 +2,12 @@
 
 from __future__ import annotations
 
+import hashlib
 import os
 import shutil
 from contextlib import suppress
 from dataclasses import dataclass
+from datetime import date
 from pathlib import Path
 
 from trunkline.errors import LineTableUnreadable, StoreUnreadable
@@ -14,9 +16,11 @@ from trunkline.line_tables.generation import pack_table, read_table, unpack_tabl
 from trunkline.reasons.reason import Reason, reason_of
 from trunkline.runtime.disk import give_to_owner_of, sync_tree
 from trunkline.runtime.logs import log
+from trunkline.runtime.member_file import read_member
 from trunkline.store.contract import Revision
 from trunkline.store.sqlite.backup import back_up, draft_of
-from trunkline.store.sqlite.backup_extras import PackedLineTable, read_extras
+from trunkline.store.sqlite.backup_extras import Origin, PackedLineTable, read_extras
+from trunkline.store.sqlite.errors import translate_errors
 
 STORE = "store.sqlite"
 LINES = "lines"
@@ -24,11 +28,14 @@ LINES = "lines"
 LAST_BACKUP = "last-backup"
 """An empty file in the state folder. Its modification time is that of the last complete backup."""
 
+DAILY_FILES = "trunkline-[0-9][0-9][0-9][0-9]-[0-9][0-9]-[0-9][0-9].sqlite"
+
 
 @dataclass(frozen=True, slots=True)
 class SavedBackup:
-    """The revision in a backup, and a warning if the backup lacks the line table."""
+    """The file of a backup, its revision, and a warning if it lacks the line table."""
 
+    path: Path
     revision: Revision
     warning: Reason | None = None
 
@@ -43,11 +50,38 @@ def save_backup(state: Path, target: Path, *, replace: bool = False) -> SavedBac
         line_table = pack_lines(state / LINES)
     except LineTableUnreadable as error:
         revision = back_up(store, target, replace=replace)
-        return SavedBackup(revision, Reason("backup_lacks_lines", cause=reason_of(error)))
-    revision = back_up(store, target, replace=replace, line_table=line_table)
+        return SavedBackup(target, revision, Reason("backup_lacks_lines", cause=reason_of(error)))
+    revision = back_up(store, target, replace=replace, extras=(line_table, origin_of(state)))
     with suppress(OSError):  # a user who can only read the folder can still make backups
         _touch(state / LAST_BACKUP)
-    return SavedBackup(revision)
+    return SavedBackup(target, revision)
+
+
+def save_daily_backup(state: Path, folder: Path, day: date, keep: int) -> SavedBackup:
+    """Writes the backup of a day into a folder, and leaves `keep` such files in it. Raises StoreUnreadable.
+
+    A day has one file, so that repeated runs cannot displace earlier days. Nothing is deleted if the backup fails.
+    """
+    with translate_errors(folder):
+        folder.mkdir(mode=0o700, parents=True, exist_ok=True)
+    saved = save_backup(state, folder / f"trunkline-{day}.sqlite", replace=True)
+    others = sorted((path for path in folder.glob(DAILY_FILES) if path != saved.path), reverse=True)
+    with translate_errors(folder):
+        for path in others[keep - 1 :]:
+            path.unlink()
+    return saved
+
+
+def origin_of(state: Path) -> Origin:
+    """What a state folder says about its node, as far as its files can be read."""
+    token_hash = ""
+    with suppress(OSError):
+        token_hash = hashlib.sha256((state / "token").read_bytes().strip()).hexdigest()
+    with suppress(StoreUnreadable):
+        if member := read_member(state):
+            options = {name: value for name, value in member.options.items() if name in ("https", "advertise")}
+            return Origin(member.name, options, token_hash)
+    return Origin(token_hash=token_hash)
 
 
 def _touch(path: Path) -> None:

@@ -11,9 +11,9 @@ from __future__ import annotations
 import asyncio
 import shutil
 import time
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from contextlib import contextmanager
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from itertools import count
 from pathlib import Path
 
@@ -27,9 +27,10 @@ from trunkline.node.disk.saved_state import RELEASED
 from trunkline.node.disk.state_file import STATE
 from trunkline.reasons.reason import Reason, reason_of
 from trunkline.runtime.disk import give_to_owner_of, sync_folder, sync_tree
-from trunkline.store.contract import TABLE, LogEntry, Revision
+from trunkline.runtime.member_file import MEMBER_FILE, SavedMember, save_member
+from trunkline.store.contract import TABLE, Contents, LogEntry, Revision
 from trunkline.store.sqlite.backup import back_up
-from trunkline.store.sqlite.backup_extras import read_extras, remove_extras
+from trunkline.store.sqlite.backup_extras import Origin, read_extras, read_origin, remove_extras
 from trunkline.store.sqlite.errors import translate_errors
 from trunkline.store.sqlite.file import lock_store
 from trunkline.store.sqlite.store import SqliteStore
@@ -45,23 +46,34 @@ REPLACED = (
     STORE,
     *(f"{STORE}{suffix}" for suffix in ("-wal", "-shm", "-journal", ".format-1", ".format-2")),
 )
-"""The store and what a node derives from it. All other files stay, such as tokens and the options of a member."""
+"""The store and what a node derives from it. All other files stay unless the restore brings them, such as tokens."""
+
+ChooseMember = Callable[[Contents, Origin], SavedMember | None]
+"""Chooses the name and options of the restored node from the backup. With None, the folder keeps its own."""
 
 
 @dataclass(frozen=True, slots=True)
 class Restored:
-    """The revision and the added layers of the line table after a restore.
+    """What a restore has put into the folder.
 
-    `former` is the folder with the replaced files, if there were any. `warning` says what the backup lacked.
+    `member`   the name and the options that the node has got, if any
+    `warning`  what the backup lacked
+    `layers`   the added layers of the line table
+    `former`   the folder with the replaced files, if there were any
     """
 
     revision: Revision
-    layers: tuple[str, ...]
-    former: Path | None
-    warning: Reason | None
+    contents: Contents
+    origin: Origin
+    member: SavedMember | None
+    warning: Reason | None = None
+    layers: tuple[str, ...] = ()
+    former: Path | None = None
 
 
-def restore(backup: Path, state: Path, lines: Path | None = None) -> Restored:
+def restore(
+    backup: Path, state: Path, lines: Path | None = None, choose_member: ChooseMember | None = None
+) -> Restored:
     """Replaces the store and the line table. `lines` is a folder of line tables to use instead of the backup's.
 
     Raises StoreInUse if a node has the store, and StoreUnreadable or LineTableUnreadable for unusable files.
@@ -78,7 +90,7 @@ def restore(backup: Path, state: Path, lines: Path | None = None) -> Restored:
     with _locked(state):
         former = _finish(state)
         try:
-            revision, warning = _write_draft(backup, lines, state)
+            restored = _write_draft(backup, lines, state, choose_member)
             give_to_owner_of(state, work)
             sync_tree(work)
         except BaseException:
@@ -88,7 +100,7 @@ def restore(backup: Path, state: Path, lines: Path | None = None) -> Restored:
         sync_folder(work)
         sync_folder(state)
         former = _finish(state) or former
-        return Restored(revision, _layers(state / LINES), former, warning)
+        return replace(restored, layers=_layers(state / LINES), former=former)
 
 
 def finish_restore(state: Path) -> None:
@@ -104,24 +116,29 @@ def _locked(state: Path) -> Iterator[None]:
         yield
 
 
-def _write_draft(backup: Path, lines: Path | None, state: Path) -> tuple[Revision, Reason | None]:
-    """Writes and checks the new files. Returns their revision, and a warning if they lack a line table."""
+def _write_draft(backup: Path, lines: Path | None, state: Path, choose_member: ChooseMember | None) -> Restored:
+    """Writes and checks the new files."""
     draft = state / RESTORING / "draft"
     shutil.rmtree(draft, ignore_errors=True)
     draft.mkdir(mode=0o700, parents=True)
     store = draft / STORE
     with _blaming(backup):
         revision = back_up(backup, store)
-        last_change = asyncio.run(_read_store(store))
+        contents, last_change = asyncio.run(_read_store(store))
         table = read_extras(store)
+        origin = read_origin(store)
         remove_extras(store)
+    member = choose_member(contents, origin) if choose_member else None
+    if member:
+        save_member(draft, member)
+    restored = Restored(revision, contents, origin, member)
     if lines:
         table = pack_lines(lines)
     if table is None:
-        return revision, _missing_lines(state, last_change)
+        return replace(restored, warning=_missing_lines(state, last_change))
     with _blaming(backup):
         unpack_lines(table, draft / LINES)
-    return revision, None
+    return restored
 
 
 @contextmanager
@@ -141,12 +158,11 @@ def _blaming(backup: Path) -> Iterator[None]:
         raise StoreUnreadable(Reason("backup_unusable", path=str(backup), error=damage)) from error
 
 
-async def _read_store(path: Path) -> LogEntry | None:
-    """Reads all documents, without converting the file. Returns the last logged change of the line table."""
+async def _read_store(path: Path) -> tuple[Contents, LogEntry | None]:
+    """All documents, and the last logged change of the line table. The file is not converted."""
     store = SqliteStore.open(path, create=False, read_only=True)
     try:
-        await store.read()
-        return next(iter(await store.read_log(TABLE, limit=1)), None)
+        return await store.read(), next(iter(await store.read_log(TABLE, limit=1)), None)
     finally:
         await store.close()
 
@@ -181,9 +197,10 @@ def _finish(state: Path) -> Path | None:
         old.mkdir(mode=0o700, exist_ok=True)
         give_to_owner_of(state, old)
         _move(REPLACED, state, old)
-        if (new / LINES).exists():
-            _move((LINES,), state, old)
-        _move((LINES,), new, state)
+        for name in (LINES, MEMBER_FILE):
+            if (new / name).exists():
+                _move((name,), state, old)
+                _move((name,), new, state)
         _move((STORE,), new, state)
     former = None
     if old.exists() and any(old.iterdir()):

@@ -164,8 +164,10 @@ TEXTS = {
         "磁盘一旦损坏，配置、历史、令牌和 DNSSEC 密钥都会丢失",
     ),
     "close_no_backup": Text(
-        "run this daily on the machine of this node ({location}), and keep the file on another machine",
-        "请每天在本节点（{location}）所在的机器上运行以下命令，并把文件保存到其他机器",
+        "run this daily on the machine of this node ({location}), and keep the file on another machine; with a "
+        "package, `systemctl enable --now trunkline-backup.timer` makes a daily backup",
+        "请每天在本节点（{location}）所在的机器上运行以下命令，并把文件保存到其他机器；"
+        "使用软件包时，`systemctl enable --now trunkline-backup.timer` 可开启每日备份",
     ),
     "gap_old_line_table": Text(
         "the layer {name} of the line table is {days:,} days old", "线路表的 {name} 层已有 {days:,} 天未更新"

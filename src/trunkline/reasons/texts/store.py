@@ -50,6 +50,15 @@ TEXTS = {
         "a node runs with the state folder {folder} | stop it first, such as with `systemctl stop trunkline`",
         "有节点正在使用状态目录 {folder} | 请先停止该节点，例如执行 `systemctl stop trunkline`",
     ),
+    "restore_keeps_name": Text(
+        "{folder} belongs to a node, which keeps its name; nothing was replaced | leave out --location, or give "
+        "another --state",
+        "{folder} 属于某个节点，该节点的名称保持不变；未替换任何文件 | 请去掉 --location，或用 --state 指定其他目录",
+    ),
+    "node_not_in_backup": Text(
+        "the backup has no node {name}; nothing was replaced | give --location one of {nodes:, }",
+        "备份中没有节点 {name}；未替换任何文件 | 请用 --location 指定以下节点之一：{nodes:、}",
+    ),
     "not_a_lines_folder": Text(
         "{path} has no line tables | name a copy of the folder `lines` from a state folder",
         "{path} 中没有线路表 | 请指定状态目录中 `lines` 目录的副本",
@@ -184,6 +193,12 @@ TEXTS = {
     "start_or_promote": Text(
         "start it again, or make this node the primary with `trunkline nodes promote`",
         "请重新启动主节点，或用 `trunkline nodes promote` 将本节点提升为主节点",
+    ),
+    "open_or_advertise": Text(
+        "it runs, so open its port for this node; if it has a new address, run `trunkline listen --advertise URL` on "
+        "its machine",
+        "该节点正在运行，请向本节点开放其端口；"
+        "如果其地址已变更，请在其所在机器上运行 `trunkline listen --advertise URL`",
     ),
     "source_not_copied": Text("{name} cannot be copied: {error}", "无法复制 {name}：{error}"),
     "source_not_followed": Text("{name} cannot be followed: {error}", "无法跟随 {name}：{error}"),

@@ -10,13 +10,15 @@ from pathlib import Path
 from trunkline.errors import Conflict, StoreUnreadable
 from trunkline.reasons.reason import Reason
 from trunkline.store.contract import Revision
-from trunkline.store.sqlite.backup_extras import PackedLineTable, add_extras
+from trunkline.store.sqlite.backup_extras import Origin, PackedLineTable, add_extras
 from trunkline.store.sqlite.damage import check_pages, connect_read_only
 from trunkline.store.sqlite.errors import translate_errors
 from trunkline.store.sqlite.history import last_revision
 
 
-def back_up(store: Path, target: Path, *, replace: bool = False, line_table: PackedLineTable | None = None) -> Revision:
+def back_up(
+    store: Path, target: Path, *, replace: bool = False, extras: tuple[PackedLineTable, Origin] | None = None
+) -> Revision:
     """Copies the store, including its last write, to the file `target`. Returns the revision of the copy.
 
     The new file is readable only by its owner. A failure never leaves an incomplete `target`. Raises StoreUnreadable,
@@ -31,7 +33,7 @@ def back_up(store: Path, target: Path, *, replace: bool = False, line_table: Pac
         draft.unlink(missing_ok=True)
         draft.touch(mode=0o600, exist_ok=False)
     try:
-        revision = _copy(store, draft, line_table)
+        revision = _copy(store, draft, extras)
         with translate_errors(target), draft.open("rb") as file:
             os.fsync(file.fileno())
             draft.rename(target)
@@ -46,14 +48,14 @@ def draft_of(path: Path) -> Path:
     return path.with_name(path.name + ".new")
 
 
-def _copy(store: Path, draft: Path, line_table: PackedLineTable | None) -> Revision:
+def _copy(store: Path, draft: Path, extras: tuple[PackedLineTable, Origin] | None) -> Revision:
     with translate_errors(store), closing(sqlite3.connect(draft, isolation_level=None)) as copy:
         with closing(connect_read_only(store)) as original:
             original.backup(copy)
         copy.execute("PRAGMA journal_mode = DELETE")  # the copy must be a single file, without a WAL file
         if damage := check_pages(copy):
             raise StoreUnreadable(Reason("store_damaged", path=str(store), error=damage))
-        if line_table:
+        if extras:
             with translate_errors(draft):
-                add_extras(copy, line_table)
+                add_extras(copy, *extras)
         return last_revision(copy)

@@ -1,4 +1,4 @@
-"""What a backup has beside the tables of the store: the line table, and a checksum.
+"""What a backup has beside the tables of the store: the line table, a checksum, and the node that made it.
 
 They are in one more table, which nodes ignore. So a backup is still a store that earlier releases can open.
 """
@@ -6,9 +6,11 @@ They are in one more table, which nodes ignore. So a backup is still a store tha
 from __future__ import annotations
 
 import hashlib
+import json
 import sqlite3
+from collections.abc import Mapping
 from contextlib import closing
-from dataclasses import dataclass
+from dataclasses import asdict, dataclass, field
 from pathlib import Path
 
 from trunkline.errors import StoreUnreadable
@@ -17,7 +19,7 @@ from trunkline.store.sqlite.damage import connect_read_only
 from trunkline.store.sqlite.errors import transaction, translate_errors
 from trunkline.store.sqlite.history import last_revision
 
-_CREATE = "CREATE TABLE backup_extras (version TEXT, checksum TEXT, line_table BLOB, chosen_at REAL)"
+_CREATE = "CREATE TABLE backup_extras (version TEXT, checksum TEXT, line_table BLOB, chosen_at REAL, origin TEXT)"
 _DROP = "DROP TABLE IF EXISTS backup_extras"
 
 
@@ -29,13 +31,22 @@ class PackedLineTable:
     chosen_at: float
 
 
-def add_extras(connection: sqlite3.Connection, table: PackedLineTable) -> None:
-    """Adds the line table and the checksum to the copy of a store."""
+@dataclass(frozen=True, slots=True)
+class Origin:
+    """The node that a backup was made on: its saved name and HTTPS options, and the hash of its folder's token."""
+
+    name: str = ""
+    options: Mapping[str, str] = field(default_factory=dict)
+    token_hash: str = ""
+
+
+def add_extras(connection: sqlite3.Connection, table: PackedLineTable, origin: Origin) -> None:
+    """Adds the line table, the checksum and the origin to the copy of a store."""
     with transaction(connection):
         connection.execute(_DROP)
         connection.execute(_CREATE)
         row = _version(connection), _checksum(connection, table), table.archive, table.chosen_at
-        connection.execute("INSERT INTO backup_extras VALUES (?, ?, ?, ?)", row)
+        connection.execute("INSERT INTO backup_extras VALUES (?, ?, ?, ?, ?)", (*row, json.dumps(asdict(origin))))
 
 
 def read_extras(path: Path) -> PackedLineTable | None:
@@ -54,6 +65,16 @@ def read_extras(path: Path) -> PackedLineTable | None:
         if not isinstance(archive, bytes) or checksum != _checksum(connection, table):
             raise StoreUnreadable(Reason("backup_checksum_differs"))
         return table
+
+
+def read_origin(path: Path) -> Origin:
+    """The origin of a backup; an empty one if an earlier release has written the file. Raises StoreUnreadable."""
+    with translate_errors(path), closing(connect_read_only(path)) as connection:
+        try:
+            (text,) = connection.execute("SELECT origin FROM backup_extras").fetchone()
+            return Origin(**json.loads(text))
+        except (sqlite3.OperationalError, ValueError, TypeError):
+            return Origin()
 
 
 def remove_extras(path: Path) -> None:
