@@ -264,3 +264,37 @@ async def test_equal_node_with_other_documents_is_named_as_such(tmp_path: Path) 
             await wait_until(lambda: any("start both with the same --store" in entry["event"] for entry in logs))
             running.cancel()
             await asyncio.wait({running})
+
+
+@pytest.mark.parametrize(
+    ("url", "new_url", "expected"),
+    [
+        ("https://192.0.2.1:8443", "https://192.0.2.2:8443", True),
+        ("http://10.0.0.1:8300", "http://10.0.0.2:8300", True),
+        ("https://192.0.2.1:8443", "http://192.0.2.2:8300", False),
+        ("https://192.0.2.1:8443", "https://127.0.0.1:8443", False),
+        ("https://192.0.2.1:8443", "", False),
+    ],
+)
+def test_no_node_moves_to_loopback_or_away_from_tls(url: str, new_url: str, expected: bool) -> None:
+    assert same_name.may_replace(url, new_url) == expected
+
+
+@pytest.mark.anyio
+async def test_replica_that_responds_but_does_not_connect_is_not_called_unreachable(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    async with Cluster(tmp_path).running() as (first, second, third):
+        await membership.join(first.members, [ClusterNode(name="ns2", url=SECOND, joined=2.0)])
+        first.members.role = NodeRole.PRIMARY
+        second.is_silent = third.is_silent = True
+        monkeypatch.setattr("trunkline.replication.members.SILENT_AFTER", 0.0)
+        monkeypatch.setattr("trunkline.replication.members.MAX_FETCH_INTERVAL", 3600.0)
+        first.members.note_connection(SECOND, works=True)
+        watching = asyncio.create_task(ClusterWatch(first.node, first.members).run())
+        await wait_until(lambda: len(first.node.problems.present) > 1)
+        messages = {problem.type.code: problem.message for problem in first.node.problems.present}
+        assert messages["own_url_fails"].startswith("node ns2 runs, but does not connect to this node")
+        assert messages["node_unreachable"].startswith("node ns3 cannot be reached")
+        watching.cancel()
+        await asyncio.wait({watching})

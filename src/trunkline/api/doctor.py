@@ -72,4 +72,5 @@ async def reopen(request: Writing, gap: GapId) -> AcceptanceChanged:
 async def _installation(request: Request, node: Node, *, search: bool, query: bool) -> Installation:
     members = members_of(request)
     await members.upkeep.refresh()
-    return await read_installation(node, members.present(), request.app.state.delegations, search=search, query=query)
+    nodes = members.at_present_addresses()
+    return await read_installation(node, nodes, request.app.state.delegations, search=search, query=query)

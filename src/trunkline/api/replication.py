@@ -14,6 +14,7 @@ from trunkline.api.access import ThisNode
 from trunkline.api.activity import MAX_WAIT, until_shutdown
 from trunkline.api.audit import audit_secrets
 from trunkline.api.bodies import read_bytes, respond
+from trunkline.api.errors import client_address
 from trunkline.api.nodes import members_of
 from trunkline.api.router import V1Router
 from trunkline.checks.agent_protocol import Reports
@@ -47,6 +48,7 @@ from trunkline.replication.history import (
     used_tokens,
     write_for_other,
 )
+from trunkline.replication.members import StatusOrigin
 from trunkline.replication.membership import join_with_replica
 from trunkline.replication.promote import roles_of
 from trunkline.replication.remote_node import DIFFS_HEADER, MEMBER, PROMOTION, REPORTS, SINCE_HEADER, TAKE_OVER_HEADER
@@ -184,6 +186,7 @@ async def note_replica(request: Request, node: ThisNode) -> tuple[Member, ...]:
     if replica.name == node.place:
         members.note_running(replica)
         raise Conflict(Reason("replica_same_name", name=node.place))
+    members.origins[replica.name] = StatusOrigin(client_address(request), time.monotonic())
     is_listed = replica.name in node.stored.nodes
     is_joining = replica.role is NodeRole.REPLICA and members.role is not NodeRole.REPLICA
     # If a replica is ahead but not listed, this node has lost documents. Until an operator has decided what to do, this

@@ -28,6 +28,7 @@ from trunkline.results.problem_types import (
     DIFFERS,
     LAGS,
     NO_URL,
+    OWN_URL_FAILS,
     ROLLOUT,
     RUNS_TWICE,
     SECOND_PRIMARY,
@@ -36,6 +37,7 @@ from trunkline.results.problem_types import (
     URL_FAILS,
     ProblemType,
 )
+from trunkline.runtime.destinations import shown_url
 from trunkline.runtime.logs import log
 
 CHECK_INTERVAL = 1.0
@@ -68,6 +70,7 @@ REPORT_LAG_AFTER = 10.0
 
 PROBLEM_TYPES = (
     UNREACHABLE,
+    OWN_URL_FAILS,
     DIFFERS,
     LAGS,
     RUNS_TWICE,
@@ -111,6 +114,7 @@ class ClusterWatch:
         self._differing: dict[str, _Difference] = {}
         """The nodes that give different answers from the same revision, by name."""
         self._problems_of_others: object = None
+        self._unreachable_names: set[str] = set()
 
     async def run(self) -> None:
         """Runs until cancelled."""
@@ -163,13 +167,14 @@ class ClusterWatch:
             self._report_others(own_status, others)
         else:
             self._report_rollout(())
-            for problem_type in (UNREACHABLE, DIFFERS, LAGS):
+            for problem_type in (UNREACHABLE, OWN_URL_FAILS, DIFFERS, LAGS):
                 self._node.problems.clear(problem_type)
             await self._repair_if_different(own_status, alerting_node)
 
     def _report_others(self, own_status: Member, others: Collection[Member]) -> None:
         """Reports the nodes that are unreachable, answer differently, or are behind."""
-        unreachable = [member for member in others if not member.reachable]
+        stranded_names = self._report_stranded(own_status, others)
+        unreachable = [member for member in others if not member.reachable and member.name not in stranded_names]
         is_primary_unreachable = any(member.role is NodeRole.PRIMARY for member in unreachable)
         behind_now = nodes_behind(own_status, others)
         differing_names = sorted(name for name, seen in self._differing.items() if seen.seconds >= ALERT_AFTER)
@@ -184,6 +189,21 @@ class ClusterWatch:
             self._report(UNREACHABLE, [member.name for member in unreachable], unreachable_code)
         self._report(DIFFERS, differing_names, "nodes_differ")
         self._report(LAGS, lagging_names, "nodes_lag")
+
+    def _report_stranded(self, own_status: Member, others: Collection[Member]) -> Collection[str]:
+        """Reports the replicas that respond to this primary, but send it no status. Returns their names."""
+        names = []
+        for member in others:
+            is_silent = own_status.role is NodeRole.PRIMARY and not member.reachable
+            is_stranded = is_silent and self._members.responds(member.name)
+            is_returning = member.name in self._unreachable_names  # it responds a moment before its first status
+            delay = HEARTBEAT if is_returning else 0.0
+            if self._lasts(OWN_URL_FAILS, member.name, delay, exists=is_stranded):
+                names.append(member.name)
+        self._unreachable_names = {member.name for member in others if not member.reachable} - set(names)
+        reason = Reason(OWN_URL_FAILS.code, nodes=tuple(names), url=shown_url(own_status.url) or None)
+        self._node.problems.note(OWN_URL_FAILS, reason if names else None)
+        return names
 
     async def _find_differences(self, own_status: Member, others: Collection[Member]) -> None:
         """Updates `_differing`. While two nodes cannot be compared, the last result stands."""
@@ -279,13 +299,14 @@ class ClusterWatch:
         failing_names = []
         for member in members:
             is_tried = member.reachable and can_connect(self._members.url, member.url)
-            fails = is_tried and member.url in self._members.failing_urls
+            fails = is_tried and member.url in self._members.failing_urls and member.name not in self._members.moved
             if self._lasts(URL_FAILS, member.name, REPORT_URL_AFTER, exists=fails):
                 failing_names.append(member.name)
         self._report(URL_FAILS, failing_names, URL_FAILS.code)
 
         agents = config.location_documents.keys() - config.nodes.keys()
-        with_one_node = agents_with_one_node(members, agents)
+        has_moved_node = any(member.reachable and member.moved for member in members)  # then no agent is at fault
+        with_one_node = [] if has_moved_node else agents_with_one_node(members, agents)
         now = time.time()
         self._one_node_since = {agent: self._one_node_since.get(agent, now) for agent in with_one_node}
         dependent_agents = []

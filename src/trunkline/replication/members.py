@@ -9,6 +9,7 @@ import time
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import replace
+from typing import NamedTuple
 
 from trunkline import __version__
 from trunkline.documents.config import Config
@@ -48,6 +49,13 @@ MAX_CLOCK_DIFFERENCE = 10.0
 """Seconds by which the clocks of two nodes may differ. This allows for messages that are delayed by some seconds."""
 
 
+class StatusOrigin(NamedTuple):
+    """The IP address from which a node has sent its status, and the monotonic time at which it did."""
+
+    address: str
+    at: float
+
+
 class Members:
     """The status of the other nodes, and the reports that wait for each of them."""
 
@@ -74,6 +82,7 @@ class Members:
         self.upkeep = UpkeepReader(node.state_folder)
         self.notified: dict[str, float] = {}
         self.drains: Mapping[str, AppliedDrain] = {}
+        self.moved: Mapping[str, str] = {}
         self._answers_digest = AnswersDigest()
         self._digest = ""
         self._digested_snapshot: Snapshot | None = None
@@ -99,6 +108,10 @@ class Members:
         """The URLs of other nodes to which this node's last connection failed."""
         self.refusing_urls: set[str] = set()
         """The URLs of other nodes that did not accept this node's token at the last connection."""
+        self._last_response: dict[str, float] = {}
+        """When each URL last responded to a request of this node."""
+        self.origins: dict[str, StatusOrigin] = {}
+        """Where the last status came from that each node has sent to this node itself."""
         self._agent_contacts: dict[str, float] = {}
         """When each location last sent a request to this node, in seconds since the epoch."""
         self._queues: dict[str, ReportQueue] = {}
@@ -158,12 +171,19 @@ class Members:
         """Forgets a node that was removed."""
         self._statuses.pop(name, None)
         self._last_contact.pop(name, None)
+        self.origins.pop(name, None)
         if queue := self._queues.pop(name, None):
             self.node.checks.listeners.remove(queue.put)
 
     def present(self) -> tuple[Member, ...]:
         """All nodes including this node, ordered by name."""
         return tuple(sorted((*self.others(), self.this()), key=lambda member: member.name))
+
+    def at_present_addresses(self) -> tuple[Member, ...]:
+        """Like `present`, but a node that another has found at a new address has the URL with that address."""
+        members = self.present()
+        new_urls = {name: url for member in members if member.reachable for name, url in member.moved.items()}
+        return tuple(replace(member, url=new_urls.get(member.name, member.url)) for member in members)
 
     def others(self) -> list[Member]:
         """All nodes except this node."""
@@ -208,6 +228,7 @@ class Members:
             drains=self.drains,
             dns=tuple(DnsListener(host, port) for host, port in node.network.dns),
             problems=self._problems.describe(node.problem_sources),
+            moved=self.moved,
         )
 
     def _rollout_state(self) -> tuple[RolloutState, str]:
@@ -278,8 +299,15 @@ class Members:
         self.refusing_urls.discard(url)
         if works:
             self.failing_urls.discard(url)
+            self._last_response[url] = time.monotonic()
         else:
+            self._last_response.pop(url, None)
             self.failing_urls.add(url)
+
+    def responds(self, name: str) -> bool:
+        """Whether the node with this name responds to the requests of this node."""
+        last_response = self._last_response.get(self.urls.get(name, ""))
+        return last_response is not None and time.monotonic() - last_response < MAX_FETCH_INTERVAL
 
     def is_refused_by(self, name: str) -> bool:
         """Whether the node with this name runs, but does not accept this node's token."""

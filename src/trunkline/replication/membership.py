@@ -32,8 +32,10 @@ async def join(members: Members, entries: Iterable[ClusterNode]) -> None:
         changed_entries = [entry for entry in entries if node.stored.nodes.get(entry.name) != entry]
         announcements = [members.schemas.announcement(entry.name) for entry in changed_entries]
         edits = [edit_of(document) for document in (*changed_entries, *announcements) if document]
+        are_listed = all(entry.name in node.stored.nodes for entry in changed_entries)
         if edits:
-            await node.write(edits, str(Reason("change_node_joined")), node.place)
+            reason = Reason("change_node_moved") if are_listed else Reason("change_node_joined")
+            await node.write(edits, str(reason), node.place)
 
 
 async def join_with_replica(members: Members, replica: Member) -> None:

@@ -17,6 +17,7 @@ from trunkline.node.node import Node
 from trunkline.reasons.reason import Reason, reason_of
 from trunkline.replication.exchange import HEARTBEAT, Exchange, Exchanges
 from trunkline.replication.members import Members
+from trunkline.replication.moved_nodes import MovedNodes
 from trunkline.replication.promote import roles_of
 from trunkline.replication.remote_node import RemoteNode
 from trunkline.replication.roles import NodeRoles
@@ -84,6 +85,7 @@ class ReplicaSet:
                 self._stand_by_for_replicas,
                 self._exchange_promotions,
                 self._announce_primary,
+                self._watch_addresses,
                 self._report_unreplicated,
                 self._restore_token,
             ):
@@ -167,8 +169,12 @@ class ReplicaSet:
 
         A second primary may be the clone of a virtual machine, or a node that was restored elsewhere. Replicas do not
         need this loop, because they already send their status in their exchanges.
+
+        The status also shows the replicas where a primary has moved. The connections from its former address hang, so a
+        slow request is given up and repeated.
         """
         while True:
+            next_round = asyncio.get_running_loop().time() + HEARTBEAT
             if (await self._roles()).is_primary:
                 status = self._members.this()
                 self._members.note_running(status)
@@ -176,20 +182,32 @@ class ReplicaSet:
                 namesake_urls = sorted(url for url in outcomes if url)
                 problem = Reason(NAME_TAKEN.code, name=status.name, url=namesake_urls[0]) if namesake_urls else None
                 self._node.problems.note(NAME_TAKEN, problem)
-            await asyncio.sleep(HEARTBEAT)
+            await asyncio.sleep(next_round - asyncio.get_running_loop().time())
 
     async def _announce(self, status: Member, url: str) -> str:
         """Sends the status to a URL. Returns that URL if the node there has the same name as this node, and otherwise
         an empty string."""
         try:
             other = await self._connection(url)
-            sender, *relayed = await other.note(status)
+            async with asyncio.timeout(HEARTBEAT):
+                sender, *relayed = await other.note(status)
         except Conflict:
             return url
-        except TrunklineError:
+        except (TrunklineError, TimeoutError):
             return ""  # `_exchange_promotion` logs the error
         self._members.note_running(sender, relayed)
         return ""
+
+    async def _watch_addresses(self) -> None:
+        """Lets this node and the others find each other after one of them has got a new address."""
+        moved_nodes = MovedNodes(self._members, self._connection)
+        while True:
+            with suppress(StoreUnreadable):  # the next round tries again
+                roles = await self._roles()
+                await moved_nodes.follow_primary(roles)
+                await moved_nodes.report()
+                await moved_nodes.list_own_url(roles)
+            await asyncio.sleep(PROMOTION_INTERVAL)
 
     async def _exchange_promotion(self, roles: NodeRoles, url: str) -> None:
         other = await self._connection(url)
@@ -241,16 +259,25 @@ class ReplicaSet:
             await asyncio.sleep(UPKEEP_INTERVAL)
 
     async def _restore_token(self) -> None:
-        """Stores the token of this node again if it was revoked. That happens if the node is removed while it is
-        unreachable. Without the token, no command on this machine would work until the node's next start."""
+        """Stores the token of this node, which the other nodes must accept, if the store lacks it.
+
+        It is revoked if the node is removed while it is unreachable. A restored store has the token of the lost machine
+        instead. That one is replaced only once, or else two nodes of one name would replace each other's token forever.
+        """
         name = local_name(self._node.place)
+        was_stored = False
         while True:
             config = self._node.stored
             has_promotion = bool(self._members.primary)
             needs_own_token = has_promotion or self._members.role is NodeRole.REPLICA
             is_listed = self._node.place in config.nodes
+            token = config.tokens.get(name)
+            own_hash = self._node.folder_token.hash
+            was_stored = was_stored or (token is not None and token.hash == own_hash)
+            is_missing = needs_own_token and is_listed and token is None
+            is_outdated = bool(token and own_hash) and not was_stored
             with suppress(StoreUnreadable):  # the next round tries again
-                if needs_own_token and is_listed and name not in config.tokens:
+                if is_missing or is_outdated:
                     secret = await asyncio.to_thread(self._secret)
                     async with self._node.writing:
                         await create_internal_documents(self._node.store, secret, name)

@@ -96,6 +96,10 @@ class ReplicatedStore:
         self._tasks: set[asyncio.Task[None]] = set()
         self._follow_failure: Reason | None = None
         """Why the source cannot be followed now."""
+        self.source_lost_at: float | None = None
+        """The monotonic time since which the source cannot be followed; None while it can."""
+        self.is_source_running = False
+        """Whether a source that cannot be reached is known to run."""
         self._open_requests = 0
         """How many calls of `_call_source` are waiting for a response."""
         self._is_source_unreachable = False
@@ -234,7 +238,9 @@ class ReplicatedStore:
     def _not_writable(self, error: Reason) -> errors.StoreNotWritable:
         if error.code == DISK_NOT_WRITABLE_CODE:
             return errors.StoreNotWritable(error)
-        remedy = Reason("start_or_promote") if self._is_source_unreachable and self.roles else None
+        remedy = None
+        if self._is_source_unreachable and self.roles:
+            remedy = Reason("open_or_advertise") if self.is_source_running else Reason("start_or_promote")
         return errors.StoreNotWritable(
             Reason("source_not_writable", name=self._source_name, error=error, remedy=remedy)
         )
@@ -249,6 +255,7 @@ class ReplicatedStore:
         """Uses another source from now on. Without a source, this node makes the writes."""
         self.source = source
         self._follow_failure = None
+        self.source_lost_at = None
         self._last_error_until = 0.0
 
     async def start(self) -> None:
@@ -337,8 +344,10 @@ class ReplicatedStore:
         name = self._source_name
         if failure and not self._follow_failure:
             log.warning(f"{name} cannot be followed: {failure}; answering from the configuration copied last")
+            self.source_lost_at = time.monotonic()
         if self._follow_failure and not failure:
             log.info(f"following {name} again")
+            self.source_lost_at = None
         self._follow_failure = failure
 
     async def _complete_history(self) -> None:

@@ -14,6 +14,7 @@ from trunkline.reasons.reason import Reason
 from trunkline.replication.history import older_source
 from trunkline.replication.remote_node import ROLE_TIMEOUT, RemoteNode
 from trunkline.replication.replicated_store import ReplicatedStore
+from trunkline.replication.same_name import may_replace
 from trunkline.replication.unreplicated import give_up_own_writes
 from trunkline.results.nodes import NodeRole
 from trunkline.runtime.audit import audited
@@ -72,7 +73,7 @@ class NodeRoles:
         client for the node at a URL."""
         self.store = store
         self.node = node
-        self._follow = follow
+        self.follow = follow
         self.node_at = connect
         self.promotion: Promotion | None = None
         self.position = Position(NodeRole.PRIMARY)
@@ -96,9 +97,10 @@ class NodeRoles:
 
     async def start(self) -> None:
         """Reads this node's role from the store, and begins to follow the primary if that is another node."""
-        self._set_role(_promotion_in(await self.store.read(Promotion.kind)))
-        node_entries = await self.store.read(ClusterNode.kind)
-        urls = {entry.key: str(entry.body.get("url", "")) for entry in node_entries.documents}
+        contents = await self.store.read(Promotion.kind, ClusterNode.kind)
+        self._set_role(_promotion_in(contents), _later_url_of_primary(contents))
+        entries = [stored for stored in contents.documents if stored.kind == ClusterNode.kind]
+        urls = {entry.key: str(entry.body.get("url", "")) for entry in entries}
         if self.is_primary and len(urls) > 1:
             self.store.writable.clear()
             self._confirming = asyncio.create_task(self._confirm(urls))
@@ -135,10 +137,12 @@ class NodeRoles:
         await self._end_confirming()
         self.store.writable.set()
 
-    def _set_role(self, promotion: Promotion | None) -> None:
-        """Changes to the role that follows from a promotion."""
+    def _set_role(self, promotion: Promotion | None, new_url: str = "") -> None:
+        """Changes to the role that follows from a promotion. `new_url` is where the primary has moved since."""
         self.promotion = promotion
-        self.position = position_of(self.node, self._follow, promotion)
+        self.position = position_of(self.node, self.follow, promotion)
+        if new_url and not self.is_primary:
+            self.position = Position(NodeRole.REPLICA, new_url)
         self.store.refusal = None
         self.newer = 0
         if self.position.url:
@@ -188,7 +192,7 @@ class NodeRoles:
         if promotion.node == self.node or not promotion.replaces(self.promotion):
             return  # a promotion of this node only counts once this node has copied it, with all writes before it
         log.warning(f"{promotion.node} was made the primary")
-        if not position_of(self.node, self._follow, promotion).url:  # the new primary cannot be followed
+        if not position_of(self.node, self.follow, promotion).url:  # the new primary cannot be followed
             await self.promote(promotion)  # stores the promotion here, so that a restart does not forget it
             return
         async with self.store.not_following():
@@ -252,6 +256,12 @@ class NodeRoles:
 
     # Following the primary
 
+    async def follow_at(self, url: str, instead_of: Position) -> None:
+        """Follows the same primary at its new URL, unless this node's position has changed meanwhile."""
+        async with self.store.not_following():
+            if self.position == instead_of:
+                self._set_role(self.promotion, url)
+
     async def copy_next(self) -> None:
         """Copies the next writes of the primary. If the last writes contained a promotion, first changes the role."""
         await self._take_promotion()
@@ -276,9 +286,11 @@ class NodeRoles:
         """Applies the promotion in the copied documents, if it is new."""
         promotion = _promotion_in(await self.store.read(Promotion.kind))
         if promotion and promotion.replaces(self.promotion):
+            new_url = _later_url_of_primary(await self.store.read(Promotion.kind, ClusterNode.kind))
             if promotion.node == self.node and self.position.url:
                 promotion = await self._confirmed_by_former(promotion)
-            self._set_role(promotion)
+                new_url = ""
+            self._set_role(promotion, new_url)
             self._successor = promotion
 
     async def _confirmed_by_former(self, promotion: Promotion) -> Promotion:
@@ -336,4 +348,18 @@ class NodeRoles:
 
 def _promotion_in(contents: Contents) -> Promotion | None:
     """The promotion in these documents, if there is one."""
-    return Promotion.model_validate(contents.documents[0].body) if contents.documents else None
+    bodies = (stored.body for stored in contents.documents if stored.kind == Promotion.kind)
+    return next(map(Promotion.model_validate, bodies), None)
+
+
+def _later_url_of_primary(contents: Contents) -> str:
+    """The URL that the promoted node has stored after its promotion; empty if it has not moved."""
+    promotion = _promotion_in(contents)
+    if promotion is None:
+        return ""
+    documents = {(stored.kind, stored.key): stored for stored in contents.documents}
+    entry = documents.get((ClusterNode.kind, promotion.node))
+    if entry is None or entry.revision < documents[Promotion.kind, promotion.name].revision:
+        return ""
+    url = str(entry.body.get("url", ""))
+    return url if may_replace(promotion.url, url) else ""

@@ -84,6 +84,17 @@ def can_connect(from_url: str, to_url: str) -> bool:
     return is_local(from_url) or not is_local(to_url)
 
 
+def has_tls(url: str) -> bool:
+    """Whether connections to a URL are encrypted and verified."""
+    return url.lower().startswith("https://")
+
+
+def may_replace(url: str, new_url: str) -> bool:
+    """Whether a node may have moved from one URL to another. No machine moves to loopback, and TLS is not given up."""
+    loses_tls = has_tls(url) and not has_tls(new_url)
+    return new_url not in ("", url) and not is_local(new_url) and not loses_tls
+
+
 async def refuses_connections(url: str) -> bool:
     """Whether the machine at this URL refuses connections, which shows that no node listens on the port. False after
     a timeout, because the node may still be running."""

@@ -99,6 +99,7 @@ class Member:
     `drains`         the drains that it has applied, by the name of the address
     `dns`            where it answers DNS queries
     `problems`       its own worst problems; None if it cannot be reached, or runs an earlier release
+    `moved`          the other nodes that it has found at a new address, each with the URL that it should advertise
     """
 
     name: str
@@ -131,6 +132,7 @@ class Member:
     dns: tuple[DnsListener, ...] = ()
     upkeep: Upkeep | None = None
     problems: tuple[MemberProblem, ...] | None = None
+    moved: Mapping[str, str] = field(default_factory=dict)
 
     @property
     def own_problems(self) -> tuple[MemberProblem, ...]:

@@ -148,6 +148,12 @@ NO_URL = ProblemType("node_without_url", kinds.NOTICE, shared=True)
 URL_FAILS = ProblemType("node_url_fails", kinds.NOTICE)
 """Other nodes run, but this node cannot connect to their URLs."""
 
+MOVED = ProblemType("node_moved", kinds.NOTICE)
+"""Other nodes respond at a new address, but still advertise their former URL."""
+
+OWN_URL_FAILS = ProblemType("own_url_fails", kinds.NODE)
+"""Replicas respond to this primary, but do not connect to it."""
+
 AGENTS_WITH_ONE_NODE = ProblemType("agents_with_one_node", kinds.NOTICE, shared=True)
 """Agents report to only one of several nodes."""
 

@@ -29,6 +29,7 @@ TEXTS = {
     "change_cookie_secret": Text("secret of cookies", "Cookie 密钥"),
     "change_restored": Text("restored from a backup", "从备份恢复"),
     "change_node_joined": Text("a node joined", "有节点加入"),
+    "change_node_moved": Text("a node has a new URL", "有节点更换了 URL"),
     "change_node_upgraded": Text("a node was upgraded", "有节点已升级"),
     "change_node_downgraded": Text("a node was downgraded", "有节点已降级"),
     "change_node_removed": Text("the node is gone", "节点已移除"),

@@ -43,6 +43,8 @@ TEXTS = {
     "fault_node_unreachable": Text("node[ {nodes:, }] cannot be reached", "无法连接节点[ {nodes:、}]"),
     "fault_node_without_url": Text("node[ {nodes:, }] has no URL", "节点[ {nodes:、} ]没有 URL"),
     "fault_node_url_fails": Text("the URL of node[ {nodes:, }] does not work", "节点[ {nodes:、} ]的 URL 不可用"),
+    "fault_node_moved": Text("a node has a new address", "节点的地址已变更"),
+    "fault_own_url_fails": Text("other nodes do not connect to the primary", "其他节点没有连接到主节点"),
     "fault_agents_with_one_node": Text("agents report to only one node", "探测点只向一个节点上报"),
     "fault_node_differs": Text("node[ {nodes:, }] gives different answers", "节点[ {nodes:、} ]的应答不一致"),
     "fault_node_lags": Text("node[ {nodes:, }] has an older configuration", "节点[ {nodes:、} ]的配置落后"),

@@ -167,6 +167,21 @@ TEXTS = {
         "the firewall",
         "节点 {nodes:、} 正在运行，但本节点无法连接其 URL：请检查其 --advertise、证书和防火墙",
     ),
+    "node_moved": Text(
+        "node {name} has a new address, but advertises its former URL | run `trunkline listen --advertise {url}` on "
+        "its machine, so that agents reach it again; without a service, restart it with that option",
+        "节点 {name} 的地址已变更，但仍在通告原来的 URL | "
+        "请在其所在机器上运行 `trunkline listen --advertise {url}`，使探测程序能重新访问该节点；"
+        "没有服务时，请加上该选项重启节点",
+    ),
+    "own_url_fails": Text(
+        "node {nodes:, } runs, but does not connect to this node[ at {url}], and so gets no changes | if this "
+        "machine has a new address, run `trunkline listen --advertise URL` on it; otherwise check its firewall, and "
+        "run `trunkline status` on the other node",
+        "节点 {nodes:、} 正在运行，但没有连接到本节点[的 {url}]，因此收不到变更 | "
+        "如果本机的地址已变更，请在本机运行 `trunkline listen --advertise URL`；"
+        "否则请检查本机的防火墙，并在对方节点上运行 `trunkline status`",
+    ),
     "agents_with_one_node": Text(
         "the agent at {places:, } reports to only one node, and falls silent if that node fails: see the agent's log "
         "for the nodes that it cannot use, or upgrade it",
