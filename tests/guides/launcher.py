@@ -5,6 +5,7 @@ Loading the modules takes most of a command's time, so they are loaded once. `fo
 
 from __future__ import annotations
 
+import ctypes
 import gc
 import json
 import os
@@ -76,7 +77,7 @@ def _report_end(pid: int, connection: socket.socket) -> None:
 def _become(connection: socket.socket) -> NoReturn:
     """Runs the command in the new process, with the streams, folder and environment of the other end.
 
-    The variable SECONDS_AGO sets its clock back."""
+    The variable SECONDS_AGO sets its clock back, and NETWORK_NAMESPACE puts it on one of `hosts.py`."""
     code = 1
     try:
         _, streams, _, _ = socket.recv_fds(connection, 1, 3)
@@ -91,6 +92,9 @@ def _become(connection: socket.socket) -> NoReturn:
         os.environ.update(environment)
         if seconds := int(environment.get("SECONDS_AGO", 0)):
             time.time = lambda now=time.time: now() - seconds
+        if namespace := environment.get("NETWORK_NAMESPACE"):
+            with Path("/run/netns", namespace).open() as file:
+                assert ctypes.CDLL(None).setns(file.fileno(), 0) == 0
         sys.argv = arguments
         sys.executable = str(Path(arguments[0]).with_name("python"))
         main()

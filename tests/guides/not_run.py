@@ -23,6 +23,18 @@ NOT_RUN = (
         instead="the story of Going live starts the node with the same options, and joins with the printed invitations",
     ),
     NotRun(
+        ("trunkline listen --advertise https://203.0.113.1:8443",),
+        needs="a service, and a machine whose address changes",
+        checked_by="tests/guides/test_bad_days.py",
+        instead="the test runs it on such a host, with a script in place of systemd",
+    ),
+    NotRun(
+        ("systemctl enable --now trunkline-backup.timer",),
+        needs="a running systemd",
+        checked_by="tests/project/test_systemd_unit.py",
+        instead="`trunkline backup` accepts the options of the timer's service",
+    ),
+    NotRun(
         ("trunkline login --url https://gtm.example.com:8443", "trunkline logout --url https://gtm.example.com:8443"),
         needs="an identity provider and a browser",
         checked_by="tests/console/test_sign_in.py",

@@ -5,7 +5,7 @@ from __future__ import annotations
 import os
 import re
 import time
-from collections.abc import Callable
+from collections.abc import Callable, Collection
 from pathlib import Path
 
 from tests.guides.machine import Machine, Process
@@ -28,6 +28,7 @@ SERVERS = {
     r"etcd ": "serving insecure client requests",
     r"python -m http.server ": "Serving HTTP",
     r"python \S+/carrier_queries.py": "sending",
+    r"ip netns exec web python ": "listening",
 }
 """Commands that keep running, and what they print when they have started, both as patterns."""
 
@@ -77,6 +78,10 @@ class Reader:
         )
         while not self._left[0].text.startswith(beginning):
             self._execute(self._left.pop(0))
+
+    def skip(self, commands: Collection[Command]) -> None:
+        """Leaves out commands that the story has pasted in its own way."""
+        self._left = [command for command in self._left if command not in commands]
 
     def paste_rest(self) -> None:
         while self._left:

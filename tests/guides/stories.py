@@ -13,7 +13,9 @@ from pathlib import Path
 import pytest
 import trustme
 
+from tests.guides.hosts import installed_hosts
 from tests.guides.line_files import write_line_files
+from tests.guides.lost_nodes import lose_all_nodes_and_restore, recipe
 from tests.guides.pages import ROOT
 from tests.guides.reader import STATE, Reader
 from tests.support.processes import CLIENTS, example
@@ -264,6 +266,7 @@ def going_live(reader: Reader) -> None:
     reader.write("example.com.zone", ZONE_FILE.replace("192.0.2.53", "198.51.100.53") + "".join(records))
     reader.run(f"trunkline serve {ELSEWHERE} --http 127.0.0.1:8310 --dns 198.51.100.53:53")
     reader.run(f"trunkline apply {ELSEWHERE} example.com.zone")
+    reader.run("trunkline backup /var/backups/trunkline --keep 14")  # as the timer does
     reader.paste("trunkline drill").interrupt()
     reader.wait_for("trunkline show locations | grep -c reporting", "5")
 
@@ -450,9 +453,12 @@ def incidents(reader: Reader) -> None:
 
 @story
 def backup_and_upgrades(reader: Reader) -> None:
-    example_node(reader)
-    reader.paste("trunkline backup")
-    reader.stop_servers()
+    """The backup is made on the replica."""
+    with installed_hosts(reader) as hosts:
+        hosts.on("ns2").paste("trunkline backup")
+        restored = lose_all_nodes_and_restore(hosts, "/var/backups/trunkline.sqlite", "198.51.100.1")
+        assert "the backup is from ns2, one of the nodes ns1 (primary), ns2\n" in restored
+        reader.skip(recipe())
 
 
 def join_node(reader: Reader, invitation: str, state: str, address: str, http_port: int) -> None:

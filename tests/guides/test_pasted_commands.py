@@ -5,24 +5,17 @@ the same blocks."""
 from __future__ import annotations
 
 import re
-from collections.abc import Iterator
 from pathlib import Path
 
 import pytest
 
-from tests.guides.machine import Machine, running_machine
+from tests.guides.machine import Machine
 from tests.guides.not_run import LISTED, NOT_RUN, bare
 from tests.guides.pages import FILES, PAGES, PYTHON, ROOT, SHELL, Command, Page
 from tests.guides.reader import Reader
 from tests.guides.stories import STORIES, example_node
 
 WITH_COMMANDS = [name for name, page in PAGES.items() if page.commands]
-
-
-@pytest.fixture(scope="module")
-def machine(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Machine]:
-    with running_machine(tmp_path_factory.mktemp("programs")) as machine:
-        yield machine
 
 
 @pytest.mark.needs_root
