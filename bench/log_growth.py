@@ -28,7 +28,7 @@ from trunkline.documents.settings import Settings
 from trunkline.engine import Engine
 from trunkline.health.address_status import Verdicts
 from trunkline.health.observation import Task
-from trunkline.health.tally import Verdict
+from trunkline.health.verdict import Verdict
 from trunkline.lines.embedded import embedded
 from trunkline.node.events.log import EventLog
 from trunkline.node.publisher import Publisher

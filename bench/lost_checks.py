@@ -18,9 +18,9 @@ from trunkline.documents.failover_time import lasts
 from trunkline.documents.monitors.monitor import Monitor
 from trunkline.documents.settings import DEFAULT_SETTINGS
 from trunkline.health.health_state import ExpectedTask, HealthState
-from trunkline.health.line_verdicts import LineRules
 from trunkline.health.observation import Observation, Report, Task
 from trunkline.health.tally import Tally
+from trunkline.health.verdict import LineRules
 from trunkline.reasons.reason import text
 from trunkline.results.checks import TaskState
 from trunkline.scenarios.within import TIMINGS

@@ -18,7 +18,7 @@ from trunkline.documents.pool import Address, Pool
 from trunkline.documents.zones.zone import Zone
 from trunkline.health.address_status import tasks_of
 from trunkline.health.availability import Availability
-from trunkline.health.tally import Verdict
+from trunkline.health.verdict import Verdict
 from trunkline.lines.catalogue import DEFAULT, chain
 from trunkline.lines.ranges import ClientClasses, ranges_of
 from trunkline.lines.table import LineTable

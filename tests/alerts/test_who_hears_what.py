@@ -23,7 +23,7 @@ from trunkline.documents.silence import Silence
 from trunkline.health.address_status import tasks_of
 from trunkline.health.availability import Availability
 from trunkline.health.events import AlertReasons, Message
-from trunkline.health.tally import UNKNOWN
+from trunkline.health.verdict import UNKNOWN
 from trunkline.impact.dead_ends import find_dead_ends
 from trunkline.impact.incidents import find_incidents
 from trunkline.impact.outages import find_outages

@@ -29,7 +29,7 @@ from trunkline.health.address_status import address_status, tasks_of
 from trunkline.health.availability import Availability, DomainStatuses, domain_status, pool_status
 from trunkline.health.observation import Task
 from trunkline.health.status import Health
-from trunkline.health.tally import Verdict
+from trunkline.health.verdict import Verdict
 from trunkline.reasons.reason import text
 from trunkline.results.checks import TaskState
 

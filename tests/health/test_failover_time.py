@@ -12,7 +12,8 @@ from trunkline.documents.config import Config
 from trunkline.documents.failover_time import address_failover, detection_time, domain_failover
 from trunkline.documents.kinds import SECTIONS
 from trunkline.health.observation import Observation, Report, Task
-from trunkline.health.tally import Rules, Tally, judge
+from trunkline.health.tally import Rules, Tally
+from trunkline.health.verdict import judge
 from trunkline.reasons.reason import text
 from trunkline.results.checks import TaskState
 

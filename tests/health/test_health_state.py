@@ -6,7 +6,7 @@ from dataclasses import replace
 
 from trunkline.health.health_state import ExpectedTask, HealthState
 from trunkline.health.observation import Report, Task
-from trunkline.health.tally import Verdict
+from trunkline.health.verdict import Verdict
 from trunkline.reasons.reason import Reason, text
 from trunkline.results.checks import TaskState
 

@@ -12,8 +12,8 @@ from trunkline.documents.monitors.monitor import Location
 from trunkline.documents.node_documents import ClusterNode
 from trunkline.documents.settings import Settings
 from trunkline.health.assignment import expected_of
+from trunkline.health.counting import Deadlines
 from trunkline.health.health_state import HealthState
-from trunkline.health.lost_locations import Deadlines
 from trunkline.health.observation import Report, Task
 from trunkline.lines.catalogue import chain
 from trunkline.reasons.reason import Reason, text

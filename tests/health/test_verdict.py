@@ -7,7 +7,7 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from trunkline.health.observation import Report, Task
-from trunkline.health.tally import UNKNOWN, Verdict, judge
+from trunkline.health.verdict import UNKNOWN, Verdict, judge
 from trunkline.reasons.reason import text
 from trunkline.results.checks import TaskState
 

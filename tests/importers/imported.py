@@ -16,7 +16,7 @@ from trunkline.health.address_status import address_status
 from trunkline.health.availability import Availability, pool_status
 from trunkline.health.observation import Task
 from trunkline.health.resolution import HostResult, Resolution, Resolutions
-from trunkline.health.tally import Verdict
+from trunkline.health.verdict import Verdict
 from trunkline.importers.command import default_check, read_export
 from trunkline.importers.export import ExportFile
 from trunkline.importers.result import Result, result_of

@@ -15,7 +15,8 @@ from trunkline.documents.monitors.monitor import Monitor
 from trunkline.errors import CannotProbe
 from trunkline.health.assignment import Assignment
 from trunkline.health.observation import Observation, Report, Task
-from trunkline.health.tally import Tally, judge
+from trunkline.health.tally import Tally
+from trunkline.health.verdict import judge
 from trunkline.results.checks import TaskState
 
 pytestmark = pytest.mark.anyio

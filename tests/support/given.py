@@ -26,7 +26,7 @@ from trunkline.health.availability import Availability
 from trunkline.health.demand import Demand
 from trunkline.health.health_state import HealthState
 from trunkline.health.observation import Task
-from trunkline.health.tally import Verdict
+from trunkline.health.verdict import Verdict
 from trunkline.impact.present import Present
 from trunkline.lines.catalogue import ALIASES, catalogue
 from trunkline.lines.embedded import embedded_layers

@@ -22,9 +22,10 @@ from trunkline.documents.pool import Address, Pool
 from trunkline.health.address_status import Verdicts, checked_endpoints, tasks_of
 from trunkline.health.observation import Report, Task
 from trunkline.health.status import Health, Status
-from trunkline.health.tally import CANNOT_CHECK, UNKNOWN
+from trunkline.health.tally import CANNOT_CHECK
 from trunkline.health.unexpected_status import find_unexpected, warning_of
 from trunkline.health.utilisation import figure_of
+from trunkline.health.verdict import UNKNOWN
 from trunkline.impact.analyses import dead_ends_of, domain_statuses_of, once_per_state
 from trunkline.node.node import Node
 from trunkline.reasons.reason import Reason

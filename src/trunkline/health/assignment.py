@@ -11,11 +11,11 @@ from trunkline.documents.monitors.monitor import Monitor
 from trunkline.documents.pool import Address
 from trunkline.health.address_status import checked_endpoints, endpoint_of
 from trunkline.health.by_line import ByLine, locations_by_line
+from trunkline.health.counting import Deadlines
 from trunkline.health.health_state import ExpectedTask
-from trunkline.health.line_verdicts import LineRules
-from trunkline.health.lost_locations import Deadlines
 from trunkline.health.observation import Task
 from trunkline.health.resolution import NOTHING_RESOLVED, Resolutions
+from trunkline.health.verdict import LineRules
 
 
 @dataclass(frozen=True, slots=True)

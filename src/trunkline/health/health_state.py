@@ -11,13 +11,13 @@ from dataclasses import dataclass, field, replace
 from math import inf
 from typing import NamedTuple
 
-from trunkline.health.line_verdicts import LineRules
-from trunkline.health.lost_locations import Deadlines, next_review, without_lost_votes
+from trunkline.health.counting import Deadlines, next_review, without_lost_votes
 from trunkline.health.observation import Report, Task, predecessors
 from trunkline.health.recent import Recent
 from trunkline.health.report_order import sequence_gap
 from trunkline.health.succession import Known, Succession, Trouble
-from trunkline.health.tally import RECOVERING, UNKNOWN, Verdict, counts, judge
+from trunkline.health.tally import RECOVERING, counts
+from trunkline.health.verdict import UNKNOWN, LineRules, Verdict, judge
 from trunkline.reasons.reason import Reason
 from trunkline.results.checks import TaskState
 

@@ -6,11 +6,10 @@ verdict combines the reports of all locations.
 
 from __future__ import annotations
 
-from collections.abc import Container, Sequence
+from collections.abc import Container
 from dataclasses import dataclass
 from math import ceil, inf
 
-from trunkline.health.by_line import ByLine, for_client
 from trunkline.health.observation import Observation, Report
 from trunkline.reasons.reason import Reason
 from trunkline.results.checks import TaskState
@@ -22,9 +21,6 @@ CANNOT_CHECK = ("cannot_check", "cannot_check_error")
 
 RECOVERING = ("recovering", "recovering_until")
 """The reason codes of a task that is still down, although its last check has passed."""
-
-HALF_IN_PER_CENT = 50
-"""The only failure rate at which a tie is possible: exactly half of the locations find a task down."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -98,80 +94,8 @@ def _recovery_delay(successes: int, good_for: float, rules: Rules) -> Reason | N
     return None
 
 
-@dataclass(frozen=True, slots=True)
-class Verdict:
-    """Whether a task is up or down, and why. The verdict is `stale` if all reports on the task have expired.
-
-    `lines` has the verdict of the locations on each line. It is empty if all lines agree with `state`.
-    """
-
-    state: TaskState
-    reason: Reason = NOT_CHECKED
-    stale: bool = False
-    lines: ByLine[Verdict] = ()
-
-    def on(self, lines: Sequence[str]) -> Verdict:
-        """The verdict for a client on these lines, the most specific first."""
-        return for_client(self.lines, lines, self) if self.lines else self
-
-    @property
-    def detail(self) -> str:
-        """The reason as a sentence."""
-        return str(self.reason)
-
-
-UNKNOWN = Verdict(TaskState.NO_DATA)
-
-
-def judge(
-    reports: Sequence[Report],
-    failure_rate: int,
-    now: float,
-    locations: Container[str],
-    tied: TaskState = TaskState.ALERT,
-) -> Verdict:
-    """The verdict on one task, which the `locations` run.
-
-    The task is down if at least one location, and at least `failure_rate` per cent of the locations, find it down.
-    `tied` is the verdict if the rate is 50 and exactly half of the locations find it down.
-
-    A report counts only if it has not expired and its location can check. If no report counts, the verdict is stale.
-    A stale verdict follows from the last reports of the `locations`. If these have no results, it follows from the
-    reports of locations that ran the task before.
-    """
-    with_result = [report for report in reports if report.state is not TaskState.NO_DATA]
-    from_locations = [report for report in with_result if report.place in locations]
-    fresh = [report for report in from_locations if counts(report, now, locations)]
-    counted = fresh or from_locations or with_result
-    stale = not fresh
-    if not counted:
-        unable = [report for report in reports if report.unable]
-        return Verdict(TaskState.NO_DATA, unable[0].reason) if unable else UNKNOWN
-    failed = [report for report in counted if report.state is TaskState.ALERT]
-    alert = is_down(len(failed), len(counted), failure_rate, tied)
-    return Verdict(TaskState.ALERT if alert else TaskState.OK, reason_of_verdict(counted, failed), stale)
-
-
-def is_down(failed: int, counted: int, failure_rate: int, tied: TaskState) -> bool:
-    """Whether enough of the locations that count find a task down; see `judge`."""
-    if failure_rate == HALF_IN_PER_CENT and failed * 2 == counted:
-        return tied is TaskState.ALERT
-    return failed > 0 and failed * 100 >= failure_rate * counted
-
-
 def counts(report: Report, now: float, locations: Container[str]) -> bool:
     """Whether a report counts: it has a result, has not expired, and is from one of the `locations` that is still able
     to check."""
     has_result = report.state is not TaskState.NO_DATA and not report.unable
     return has_result and report.place in locations and report.expires > now
-
-
-def reason_of_verdict(counted: Sequence[Report], failed: Sequence[Report]) -> Reason:
-    """The reason for a verdict, taken from the location whose name sorts first. A failure is preferred to a success.
-
-    If there are several locations and some see a failure, the reason also says how many see a failure.
-    """
-    first = min(failed or counted, key=lambda report: report.place)
-    if len(counted) == 1 or not failed:
-        return first.reason
-    return Reason("failing_at", cause=first.reason, failing=len(failed), count=len(counted))

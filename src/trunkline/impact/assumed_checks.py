@@ -14,7 +14,7 @@ from trunkline.health.by_line import lines_of_location
 from trunkline.health.health_state import ExpectedTask, ReportsByTask
 from trunkline.health.observation import Report, Task
 from trunkline.health.resolution import Resolutions
-from trunkline.health.tally import UNKNOWN, Verdict
+from trunkline.health.verdict import UNKNOWN, Verdict
 from trunkline.lines.catalogue import DEFAULT
 from trunkline.reasons.reason import Reason
 from trunkline.results.checks import TaskState

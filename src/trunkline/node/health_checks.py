@@ -17,9 +17,9 @@ from trunkline.documents.config import Config, count_changes
 from trunkline.documents.failover_time import lasts
 from trunkline.health.address_status import checked_endpoints, tasks_of
 from trunkline.health.assignment import Assignment, addresses_with_changed_checks, assignments_of, expected_of
+from trunkline.health.counting import Deadlines
 from trunkline.health.health_state import ExpectedTask, HealthState
 from trunkline.health.lookup import HostNews
-from trunkline.health.lost_locations import Deadlines
 from trunkline.health.observation import Report, Task
 from trunkline.health.resolution import NOTHING_RESOLVED, Resolutions
 from trunkline.results.checks import TaskState

@@ -12,7 +12,7 @@ from typing import NamedTuple
 from trunkline.documents.config import Config, Key
 from trunkline.documents.failover_time import JITTER, monitor_detection_time
 from trunkline.documents.monitors.monitor import Monitor
-from trunkline.health.lost_locations import DELIVERY_TIME
+from trunkline.health.counting import DELIVERY_TIME
 from trunkline.health.observation import Report
 from trunkline.impact.history.exposure import Audience, Part
 from trunkline.reasons.reason import Reason

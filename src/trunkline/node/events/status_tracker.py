@@ -15,7 +15,8 @@ from trunkline.documents.pool import Address, Pool
 from trunkline.health.availability import Availability
 from trunkline.health.events import StatusChange, StatusRecord, Subject, SubjectKey, alert_event, in_maintenance
 from trunkline.health.status import Status
-from trunkline.health.tally import CANNOT_CHECK, UNKNOWN
+from trunkline.health.tally import CANNOT_CHECK
+from trunkline.health.verdict import UNKNOWN
 from trunkline.node.engine_update import EngineUpdate
 from trunkline.results.answers import AnswerChange
 from trunkline.runtime.logs import log
