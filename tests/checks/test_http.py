@@ -6,6 +6,7 @@ import socket
 import ssl
 import struct
 import sys
+import time
 from collections.abc import AsyncIterator
 from contextlib import suppress
 from typing import Any
@@ -51,12 +52,11 @@ async def test_status_at_or_above_the_threshold_fails(status: str, threshold: in
 @pytest.mark.parametrize("host", ["127.0.0.1", "::1"])
 @pytest.mark.parametrize("secure", [False, True])
 async def test_ipv4_and_ipv6_http_and_https_are_checked(host: str, secure: bool, tls: ssl.SSLContext) -> None:
-    clock = asyncio.get_running_loop().time
-    began = clock()
+    began = time.monotonic()  # the event loop's clock has only milliseconds
     seen = await check(responding("200 OK"), host, tls if secure else None)
     assert seen.ok
     assert seen.latency is not None
-    assert 0 < seen.latency <= clock() - began
+    assert 0 < seen.latency <= time.monotonic() - began
 
 
 REQUEST = {
