@@ -22,7 +22,7 @@ IN_LOAD := cd bench/load && cargo
 SITE_VENV := .cache/site-tools
 SITE_TOOLS := $(SITE_VENV)/.installed
 
-.PHONY: help install run carriers cluster demo test-carriers outages dist release test-packages test-git-install test-upgrade test-rolling-upgrade image test-image test test-all build-tests test-python test-engine test-load check lint lint-engine lint-load lint-python types bench performance browser tools screenshots measure faults cluster-faults secondaries coverage fuzz fuzz-api docs site requirements audit clean
+.PHONY: help install run carriers cluster demo test-carriers outages simulation dist release test-packages test-git-install test-upgrade test-rolling-upgrade image test-image test test-all build-tests test-python test-engine test-load check lint lint-engine lint-load lint-python types bench performance browser tools screenshots measure faults cluster-faults secondaries coverage fuzz fuzz-api docs site requirements audit clean
 
 help:
 	@sed -nE 's/^##@ (.*)/\n\1/p; s/^([a-z-]+):[^#]*## /  \1\t/p' Makefile | expand -t 24 | tail -n +2
@@ -85,7 +85,7 @@ test-load: install
 	$(IN_LOAD) test --locked --quiet
 
 tools: browser ## install the programs that some tests need: Chromium, dig, BIND, Knot DNS, NSD, PowerDNS, dnsdist, readers of dnstap, logrotate, Unbound, systemd-analyze, libfaketime, Prometheus, nginx, Redis, Exim, mmdebstrap, rpm, Zsh, Fish, Helm, an identity provider
-	PYTHONPATH=bench python3 -c "from compare.servers.debian import install; install(['bind9-dnsutils', 'bind9-utils', 'bind9', 'knot', 'nsd', 'pdns-server', 'pdns-recursor', 'unbound', 'pdns-backend-sqlite3', 'dnsdist', 'golang-github-dnstap-golang-dnstap-cli', 'fstrm-bin', 'logrotate', 'sqlite3', 'systemd', 'libfaketime', 'iproute2', 'etcd-server', 'prometheus', 'nginx', 'redis-server', 'exim4-daemon-light', 'mmdebstrap', 'rpm', 'zsh', 'fish'])"
+	PYTHONPATH=bench python3 -c "from compare.servers.debian import install; install(['bind9-dnsutils', 'bind9-utils', 'bind9', 'knot', 'nsd', 'pdns-server', 'pdns-recursor', 'unbound', 'pdns-backend-sqlite3', 'dnsdist', 'golang-github-dnstap-golang-dnstap-cli', 'fstrm-bin', 'logrotate', 'sqlite3', 'systemd', 'libfaketime', 'iproute2', 'nftables', 'etcd-server', 'prometheus', 'nginx', 'redis-server', 'exim4-daemon-light', 'mmdebstrap', 'rpm', 'zsh', 'fish'])"
 	@packaging/helm/install.sh
 	@tests/support/install_identity_provider.sh
 
@@ -129,6 +129,9 @@ OUTAGES_OPTIONS = $(if $(WITHIN),--within $(WITHIN)) $(if $(SEEDS),--seeds $(SEE
 SHORT_OUTAGES := --within 10s --rows 502 site-primary path-primary --networks 3 --excuse-slow-machine --only-service
 outages: install ## measure users' seconds without service in each kind of failure, behind real resolvers; WITHIN=10s, SEEDS="1 2 3", ROWS=, PROGRAM=gdnsd; SHORT=1: three rows
 	@PYTHONPATH=examples/carriers:bench $(BIN)/python -m tests.outages $(if $(SHORT),$(SHORT_OUTAGES)) $(OUTAGES_OPTIONS)
+
+simulation: install ## play 2,000 random stories of failures on a virtual clock, and judge who gets which server; STORIES=, FIRST=; SEED=: one story, with its logs
+	@$(BIN)/python -m tests.simulation $(if $(STORIES),--stories $(STORIES)) $(if $(FIRST),--first $(FIRST)) $(if $(filter-out 0,$(SEED)),--seed $(SEED))
 
 SHORT ?=
 faults: install ## test a node with failures of the disk, store, clock, network and others (needs root); SHORT=1: for two minutes

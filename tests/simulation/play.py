@@ -1,0 +1,248 @@
+"""Plays a story with the product's nodes and agents, and records what users and operators get."""
+
+import random
+import socket
+from collections import defaultdict
+from contextlib import ExitStack, contextmanager
+from dataclasses import dataclass, field
+from pathlib import Path
+from tempfile import TemporaryDirectory
+from typing import NamedTuple
+from unittest.mock import patch
+
+import dns.message
+import structlog
+
+from tests.simulation.configuration import NAME, Addresses, documents_of, line_table
+from tests.simulation.members import HealthNode, for_ever, run_agent, run_node
+from tests.simulation.network import Network
+from tests.simulation.processes import FIRST_DAY, Process, Timeline
+from tests.simulation.story import CLONE
+from tests.support.in_process_node import FragileStore
+from trunkline.control.incidents import list_incidents
+from trunkline.engine import Engine
+from trunkline.store.document_codec import edit_of
+from trunkline.store.watch import Notifier
+
+QUERY = dns.message.make_query(NAME, "A").to_wire()
+A_RECORD_SIZE = 16
+
+MEMORY_FOLDER = "/dev/shm" if Path("/dev/shm").is_dir() else None
+
+
+class Answers(NamedTuple):
+    """What a node says from the time `since` on: the servers in the answer, and those that it shows as down. Both are
+    by the name of the users' machine."""
+
+    since: float
+    servers: dict[str, frozenset[str]]
+    down: dict[str, frozenset[str]]
+
+
+class Alert(NamedTuple):
+    at: float
+    node: str
+    subject: str
+    title: str
+
+
+class Period(NamedTuple):
+    """A time without service, as an incident states it: its earliest and latest beginning, and its latest end."""
+
+    line: str
+    earliest: float
+    latest: float
+    ended: float | None
+
+
+class Display(NamedTuple):
+    """What an operator sees at a node: the codes of its problems, and the periods of its incidents."""
+
+    problems: frozenset[str]
+    periods: list[Period]
+
+
+@dataclass
+class Record:
+    """`answers` is by node. `displays` is by node and the time at which a state of the world ended."""
+
+    answers: dict[str, list[Answers]] = field(default_factory=lambda: defaultdict(list))
+    alerts: list[Alert] = field(default_factory=list)
+    displays: dict[tuple[str, float], Display] = field(default_factory=dict)
+    errors: list[str] = field(default_factory=list)
+
+
+def play(story, log=None):
+    """`log` is called with each line that a member logs."""
+    with TemporaryDirectory(prefix="simulation-", dir=MEMORY_FOLDER) as folder:
+        return _Stage(story, Path(folder), log).play()
+
+
+class _Stage:
+    def __init__(self, story, folder, log):
+        self._story = story
+        self._installation = story.installation
+        self._folder = folder
+        self._log = log
+        self._timeline = Timeline()
+        self._addresses = Addresses(story.installation)
+        self._network = Network(story, self._timeline, self._addresses)
+        self._record = Record()
+        self._is_recording = True
+        self._stores = {node.name: FragileStore() for node in self._installation.nodes}
+        self._started = []
+        self._last_ran = {}
+        self._lines = {
+            users.name: line_table().find(self._addresses.of[users.name]).lines for users in self._installation.users
+        }
+
+    def play(self):
+        timeline = self._timeline
+        with timeline.as_the_clock(), self._replacements():
+            edits = [edit_of(document) for document in documents_of(self._installation, self._addresses)]
+            for store in self._stores.values():
+                timeline.world.create_task(store.write(edits, by="the operator", why="", at=0.0))
+            timeline.run(0.0)
+            try:
+                for world in self._story.worlds:
+                    self._change_to(world)
+                    timeline.run(world.ends)
+                    self._note_displays()
+                self._record.errors += timeline.errors
+            finally:
+                self._is_recording = False
+                timeline.end(self._started)
+        return self._record
+
+    def _change_to(self, world):
+        self._network.world = world
+        locations = {location.name: location for location in self._installation.locations}
+        clones = {CLONE + agent.name: agent for agent in self._installation.agents}
+        for machine, location in (locations | clones).items():
+            process = self._network.processes.get(machine)
+            should_exist = not world.is_dead(machine) and (machine in locations or machine in world.clones)
+            if process and not should_exist:
+                self._stop(machine, is_killed=machine in world.off or process.is_halted)
+            elif should_exist:
+                process = process or self._start(machine, location)
+                process.clock_error = world.clock_errors.get(machine, 0.0)
+                if machine in world.frozen:
+                    process.is_halted = True
+                else:
+                    process.resume()
+
+    def _start(self, machine, location):
+        process = Process(self._timeline)
+        process.machine = machine
+        self._network.processes[machine] = process
+        self._started.append(process)
+        if location in self._installation.agents:
+            process.start(run_agent(location, self._installation.nodes, self._network, self._addresses))
+            return process
+        store = self._stores[machine]
+        store._notifier = Notifier()  # the former one belongs to the event loop of the former process
+        folder = self._folder / machine
+        folder.mkdir(exist_ok=True)
+        process.start(run_node(location, store, Engine(), folder, self._network, self._addresses))
+        return process
+
+    def _stop(self, machine, *, is_killed):
+        process = self._network.processes.pop(machine)
+        self._last_ran[machine] = FIRST_DAY + self._timeline.now + process.clock_error
+        if is_killed:
+            process.is_halted = True
+        else:
+            self._network.close_connections(machine)
+            process.main.cancel()
+
+    def _note_answers(self, node):
+        if not self._is_recording:
+            return
+        statuses = node.publisher.current.addresses
+        servers = {users: self._ask(node.engine, users) for users in self._lines}
+        down = {
+            users: frozenset(name for name in self._installation.servers if not statuses[name].on(lines).available)
+            for users, lines in self._lines.items()
+        }
+        history = self._record.answers[node.place]
+        if not history or (servers, down) != history[-1][1:]:
+            history.append(Answers(self._timeline.now, servers, down))
+
+    def _ask(self, engine, users):
+        """The servers in the engine's answer. Reading it with dnspython would take a tenth of a story's time."""
+        response = engine.answer(QUERY, self._addresses.of[users], tcp=True)
+        count = int.from_bytes(response[6:8])
+        ends = (len(QUERY) + A_RECORD_SIZE * (number + 1) for number in range(count))
+        return frozenset(self._addresses.machines[socket.inet_ntoa(response[end - 4 : end])] for end in ends)
+
+    def _note_displays(self):
+        for name in self._stores:
+            if self._network.world.runs(name):
+                process = self._network.processes[name]
+                self._timeline.enter(process)
+                problems = frozenset(problem.code for problem in process.node.problems.present)
+                periods = list(_periods(process.node, FIRST_DAY + process.clock_error))
+                self._record.displays[name, self._timeline.now] = Display(problems, periods)
+
+    def _note_alert(self, alert):
+        if self._is_recording:
+            self._record.alerts.append(
+                Alert(self._timeline.now, self._timeline.current.machine, alert.key, alert.title)
+            )
+
+    def _note_log(self, logger, level, entry):
+        if self._is_recording:
+            line = f"{self._timeline.now:7.2f} {getattr(self._timeline.current, 'machine', '')}: {entry['event']}"
+            if level == "exception" or "exc_info" in entry:
+                self._record.errors.append(f"{line}: {structlog.processors.format_exc_info(logger, level, entry)}")
+            if self._log:
+                self._log(line)
+        raise structlog.DropEvent
+
+    @contextmanager
+    def _replacements(self):
+        """Replaces the network, threads, chance and the way of alerts to their channels."""
+        network = self._network
+        clock = self._timeline.world.time
+        chance = random.Random(self._story.seed)
+        restarting = {name for world in self._story.worlds for name in world.off | world.stopped}  # others need no disk
+        engine_updated = HealthNode._engine_updated
+
+        def note_update(node, update):
+            engine_updated(node, update)
+            self._note_answers(node)
+
+        replacements = {
+            "trunkline.checks.transports.connect": network.connect,
+            "trunkline.checks.reach.connect": network.connect,
+            "trunkline.checks.reach.echo": network.echo,
+            "trunkline.checks.reach.monotonic": clock,
+            "trunkline.checks.prober.monotonic": clock,
+            "trunkline.checks.prober.require_route": lambda address: None,
+            "trunkline.agents.agent.in_daemon_thread": lambda call, *arguments, **options: call(*arguments, **options),
+            "trunkline.alerts.delivery.Delivery.take": lambda delivery, alert, groups: self._note_alert(alert),
+            "trunkline.node.node.write_query_log": for_ever,
+            "trunkline.node.node.last_written": lambda *paths: self._last_ran.get(self._timeline.current.machine),
+            "trunkline.node.store_session.CHECK_INTERVAL": 3600.0,
+            "trunkline.node.publish_loop.ignore_present_objects": lambda: None,
+            "tests.simulation.members.HealthNode._engine_updated": note_update,
+            "tests.simulation.members.HealthNode._owns_state_folder": lambda node: node.place in restarting,
+            "secrets.randbelow": chance.randrange,
+            "os.fsync": lambda descriptor: None,
+        }
+        with ExitStack() as stack:
+            for target, replacement in replacements.items():
+                stack.enter_context(patch(target, replacement))
+            stack.callback(random.setstate, random.getstate())
+            random.seed(self._story.seed)
+            stack.callback(structlog.configure, **structlog.get_config())
+            structlog.configure(processors=[self._note_log])
+            yield
+
+
+def _periods(node, first_day):
+    for incident in list_incidents(node.incidents, name=NAME, since=None, until=None, limit=100):
+        for timeline in incident.timelines:
+            for period in timeline.periods:
+                ended = period.ended.high - first_day if period.ended else None
+                yield Period(timeline.line, period.began.low - first_day, period.began.high - first_day, ended)
