@@ -209,7 +209,7 @@ def _lines_that_get(
     clients = state.compiler.views(configured | differing | set(filter(_is_whole_network, chain(*differing)))).distinct
     is_whole_by_client: dict[View, bool] = {}
     for client in clients:
-        choice = choices.get(view_of(client, deciding))
+        choice = _choice_for(view_of(client, deciding), choices)
         if choice and (addresses := [address for address in _addresses(choice) if address.name == name]):
             failed = _failed_records(addresses, status, domain.type, client)
             if failed - _failed_records(addresses, known, domain.type, client):
@@ -220,6 +220,11 @@ def _lines_that_get(
     for line in widest_lines(_line_of(client, configured) for client in is_whole_by_client):
         on_line = [client for client in clients if line == _line_of(client, configured) or DEFAULT != line in client]
         yield line, not all(is_whole_by_client.get(client) for client in on_line)
+
+
+def _choice_for(view: View, choices: Mapping[View, Choice]) -> Choice | None:
+    """If all clients of a carrier are in a region that has answers of its own, no choice is for the carrier alone."""
+    return choices.get(view) or next((choice for lines, choice in choices.items() if set(view) < set(lines)), None)
 
 
 def _addresses(choice: Choice) -> Iterator[ChosenAddress]:
