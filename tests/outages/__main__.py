@@ -54,8 +54,8 @@ def read_options():
 
 def obstacle():
     """Why this machine cannot run the network; None if it can."""
-    if not IP or not all(shutil.which(program, path=PROGRAM_PATH) for program in ("unbound", "nginx")):
-        return "it needs ip, Unbound and nginx, which `make tools` installs"
+    if not IP or not all(shutil.which(program, path=PROGRAM_PATH) for program in ("unbound", "nginx", "nft")):
+        return "it needs ip, nft, Unbound and nginx, which `make tools` installs"
     if subprocess.run(["unshare", "--map-root-user", "--net", "--mount", "true"], capture_output=True).returncode:
         return "namespaces cannot be created: run it with sudo, or in a container with --privileged"
     return None
@@ -135,7 +135,7 @@ def main():
     judges_incidents = options.program == THIS_PROGRAM and not options.only_service
     choices = product(options.within, rows, options.seeds)
     runs = [Run(row, PROMISES[within], seed, judges_incidents) for within, row, seed in choices]
-    runs = list(dict.fromkeys(runs))
+    runs = [run for run in dict.fromkeys(runs) if run.within >= ROWS[run.row].shortest_promise]
     results = results_of(runs, subject, options.networks)
     for _ in range(MAX_REPEATS if options.save else 0):
         unjudged_runs = [run for run, outcome in results.items() if outcome.is_too_slow]

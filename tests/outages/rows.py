@@ -1,9 +1,11 @@
 """The failures, and which servers users must get after them.
 
 Mobile's server shares its site with the primary ns1, Telecom's with the replica ns2, and Unicom's with Unicom's agent.
+The nodes' addresses are on those carriers.
 """
 
 import signal
+import time
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass, field
 
@@ -12,6 +14,8 @@ from network import SERVERS
 from tests.outages.cdn import LIFETIME
 from tests.outages.installation import Layout
 from tests.outages.world import wait_until
+
+UPLINK_FLAPS = 6
 
 NODE_NOT_REACHED = 15
 """The exit code of `drain --wait` when caches have expired, but a node has not confirmed the drain."""
@@ -35,13 +39,15 @@ class Step:
 
 @dataclass(frozen=True)
 class Row:
-    """`before` happens before the users begin, and `undo` after the world is repaired."""
+    """`before` happens before the users begin, and `undo` after the world is repaired. The row is left out for
+    a promise of fewer than `shortest_promise` seconds."""
 
     description: str
     steps: tuple[Step, ...]
     layout: Layout = field(default_factory=Layout)
     before: Callable | None = None
     undo: Callable | None = None
+    shortest_promise: int = 0
 
 
 def stop(*machines):
@@ -56,8 +62,15 @@ def power_off(*machines):
     return lambda world, _: world.power_off(*machines)
 
 
-def cut_from_mobile(*machines):
-    return lambda world, _: world.cut(["users-mobile", "agent-mobile"], machines)
+def cut_from(carrier, *machines):
+    return lambda world, _: world.cut([f"users-{carrier}", f"agent-{carrier}"], machines)
+
+
+def with_loss(description, step):
+    """At 10 s the timeout of a check is as short as the wait for a lost SYN, so loss alone moves users."""
+    return Row(
+        f"{description}, with 5 % loss", (step,), before=lambda world, _: world.lose_packets(5), shortest_promise=30
+    )
 
 
 def hang(*machines):
@@ -91,6 +104,15 @@ def lose_check(world, _):
 
 def lose_uplink(node):
     return Step(lambda world, _: world.disconnect(node)), Step(repair)
+
+
+def flap_uplink(world, _):
+    """Each return falls into a check that began while the uplink was gone."""
+    for _ in range(UPLINK_FLAPS):
+        world.disconnect("ns1")
+        time.sleep(5.5)
+        world.repair()
+        time.sleep(5)
 
 
 def restart(machine):
@@ -139,13 +161,17 @@ ROWS = {
         (Step(power_off("server-telecom", "ns2"), TELECOM_MOVES),),
         Layout(has_agents=False),
     ),
-    "path": Row("a carrier loses a server", (Step(cut_from_mobile("server-mobile"), MOBILE_MOVES),)),
+    "path": Row("a carrier loses a server", (Step(cut_from("unicom", "server-unicom"), {"unicom": "mobile"}),)),
+    "path-node": Row(
+        "the same, while a node beside it still reaches it",
+        (Step(cut_from("telecom", "server-telecom"), TELECOM_MOVES),),
+    ),
     "path-primary": Row(
-        "a carrier loses a server and the primary", (Step(cut_from_mobile("server-mobile", "ns1"), MOBILE_MOVES),)
+        "a carrier loses a server and the primary", (Step(cut_from("mobile", "server-mobile", "ns1"), MOBILE_MOVES),)
     ),
     "path-replica": Row(
         "it loses a server; its agent reaches only the replica",
-        (Step(cut_from_mobile("server-mobile"), MOBILE_MOVES),),
+        (Step(cut_from("mobile", "server-mobile"), MOBILE_MOVES),),
         before=cut_agent_from_primary,
     ),
     "two": Row(
@@ -187,6 +213,10 @@ ROWS = {
     "restart-replica": Row("the replica restarts", (restart("ns2"),)),
     "uplink-primary": Row("the primary loses its uplink, and gets it back", lose_uplink("ns1")),
     "uplink-replica": Row("the replica loses its uplink, and gets it back", lose_uplink("ns2")),
+    "uplink-flaps": Row("the primary's uplink comes and goes", (Step(flap_uplink),)),
+    "off-loss": with_loss("a server is powered off", Step(power_off("server-mobile"), MOBILE_MOVES)),
+    "site-loss": with_loss("site lost: server and replica", Step(power_off("server-telecom", "ns2"), TELECOM_MOVES)),
+    "path-loss": with_loss("a carrier loses a server", Step(cut_from("telecom", "server-telecom"), TELECOM_MOVES)),
 }
 
 PEER_ROWS = ("refuses", "off", "path")

@@ -23,6 +23,9 @@ LOOKUP_ATTEMPTS = 2
 """As in the C library. While a name server is silent, Unbound leaves a few queries without a response."""
 
 FETCH_TIMEOUT = 2
+FETCH_TIMEOUT_WITH_LOSS = 8
+"""TCP needs this long to get through to a working server while packets are lost."""
+
 FIRST_PORT = 5301
 
 QUERY = dns.message.make_query(NAME, "A").to_wire()
@@ -44,10 +47,11 @@ class Request:
 
 
 class User:
-    def __init__(self, carrier, port, first_request):
+    def __init__(self, carrier, port, first_request, fetch_timeout=FETCH_TIMEOUT):
         self.carrier = carrier
         self.requests = []
         self._port = port
+        self._fetch_timeout = fetch_timeout
         self._first_request = first_request
 
     def between(self, start, end=float("inf")):
@@ -81,7 +85,7 @@ class User:
         request.servers = tuple(dict.fromkeys(map(server_at, addresses)))
         for address in addresses:
             with suppress(OSError):
-                async with asyncio.timeout(FETCH_TIMEOUT):
+                async with asyncio.timeout(self._fetch_timeout):
                     request.is_served = await _fetch(address)
                 return
         request.is_served = False
@@ -131,10 +135,11 @@ def start_users(world, stack, ttl, chance):
         host = world.hosts[f"users-{carrier}"]
         host.run(lambda: wait_until(lambda: all(map(_is_listening, ports)), "the resolvers"))
     stack.callback(stopped.set)
+    fetch_timeout = FETCH_TIMEOUT_WITH_LOSS if world.has_loss else FETCH_TIMEOUT
     everyone = []
     for carrier in USERS:
         first = time.monotonic() + PERIOD + chance.uniform(0, spacing)
-        users = [User(carrier, port, first + index * spacing) for index, port in enumerate(ports)]
+        users = [User(carrier, port, first + index * spacing, fetch_timeout) for index, port in enumerate(ports)]
         browsing = _browse_all(users, stopped)
         world.hosts[f"users-{carrier}"].run(
             lambda work=browsing: Thread(target=asyncio.run, args=(work,), daemon=True).start()

@@ -1,6 +1,7 @@
 """Everything around the name servers: machines, paths, web servers, the parent zone, resolvers and a webhook.
 
-Each carrier has a machine with users and their resolvers, and one for an agent. A site has a server and a node.
+Each carrier has a machine with users and their resolvers, and one for an agent. A site has a server and a node,
+which are on that carrier.
 """
 
 import json
@@ -26,7 +27,8 @@ ZONE = "gtm.example.com"
 STEERED_NAME = f"www.{ZONE}"
 """The users' name stays in the parent zone, with a CNAME record that leads here."""
 
-NODES = {"ns1": "192.0.2.53", "ns2": "192.0.2.54", "ns3": "192.0.2.55"}
+NODE_CARRIERS = {"ns1": "mobile", "ns2": "telecom", "ns3": "unicom"}
+NODES = {node: USERS[carrier].rpartition(".")[0] + ".53" for node, carrier in NODE_CARRIERS.items()}
 AGENTS = {carrier: address.rpartition(".")[0] + ".10" for carrier, address in USERS.items()}
 SILENT_NETWORK = "198.18.0.0/15"
 """The backbone drops all packets to it."""
@@ -89,6 +91,10 @@ def wait_until(condition, what):
         time.sleep(0.5)
 
 
+def _nft(script):
+    subprocess.run([shutil.which("nft", path=PROGRAM_PATH), "--file", "-"], input=script, text=True, check=True)
+
+
 class Program:
     """A program on a machine, which can be started again with the same command."""
 
@@ -137,6 +143,7 @@ class World:
         self.folder = folder
         self.nodes = list(NODES)[:node_count]
         self.programs = {}
+        self.has_loss = False
         self._stack = stack
         self._cuts = []
         leave_network()
@@ -190,6 +197,17 @@ class World:
         for machine in machines:
             self.programs[machine].stop()
 
+    def lose_packets(self, per_cent):
+        """The backbone drops this share of the packets from each carrier to the others."""
+        addresses = {carrier: [USERS[carrier], AGENTS[carrier], SERVERS[carrier]] for carrier in USERS}
+        for node, carrier in NODE_CARRIERS.items():
+            addresses[carrier].append(NODES[node])
+        inside = (", ".join(of_carrier) for of_carrier in addresses.values())
+        drop = f"numgen random mod 100 < {per_cent} drop"
+        rules = "".join(f"ip saddr {{ {own} }} ip daddr != {{ {own} }} {drop}\n" for own in inside)
+        _nft(f"table ip loss {{\nchain between_carriers {{\ntype filter hook forward priority 0\n{rules}}}\n}}\n")
+        self.has_loss = True
+
     def lose_one_check(self, carrier):
         """The next check of that carrier's agent gets no response from that carrier's server."""
         folder = self.folder / f"server-{carrier}"
@@ -212,6 +230,9 @@ class World:
             (self.folder / f"server-{carrier}" / "broken").unlink(missing_ok=True)
         ip(*(f"rule delete {selector} blackhole" for selector in self._cuts))
         self._cuts.clear()
+        if self.has_loss:
+            _nft("delete table ip loss\n")
+            self.has_loss = False
         for program in self.programs.values():
             program.start()
 
