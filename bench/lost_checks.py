@@ -14,13 +14,11 @@ from dataclasses import replace
 
 from trunkline.checks.check_queue import Tick
 from trunkline.checks.scheduler import rules_of
-from trunkline.documents.failover_time import lasts
 from trunkline.documents.monitors.monitor import Monitor
-from trunkline.documents.settings import DEFAULT_SETTINGS
-from trunkline.health.health_state import ExpectedTask, HealthState
+from trunkline.health.counting import Deadlines
 from trunkline.health.observation import Observation, Report, Task
 from trunkline.health.tally import Tally
-from trunkline.health.verdict import LineRules
+from trunkline.health.verdict import Voting
 from trunkline.reasons.reason import text
 from trunkline.results.checks import TaskState
 from trunkline.scenarios.within import TIMINGS
@@ -56,10 +54,8 @@ def main() -> None:
 
 
 def _simulate_day(monitor: Monitor, loss: float, chance: random.Random) -> Counter[str]:
-    together = ExpectedTask(monitor.failure_rate, frozenset(CARRIERS))
-    lines = tuple((carrier, frozenset([carrier])) for carrier in CARRIERS)
-    line_rules = LineRules(lines, monitor.failure_rate, lasts(monitor), DEFAULT_SETTINGS.stale_seconds)
-    by_line = replace(together, by_line=line_rules)
+    together = Voting(frozenset(CARRIERS), Deadlines.of(monitor), monitor.failure_rate)
+    by_line = replace(together, lines=tuple((carrier, frozenset([carrier])) for carrier in CARRIERS))
     failovers: Counter[str] = Counter()
     for _ in range(SERVERS):
         checks = [(carrier, tally) for carrier in CARRIERS for tally in _changes(monitor, loss, chance)]
@@ -100,10 +96,8 @@ def _changes(monitor: Monitor, loss: float, chance: random.Random) -> Iterator[T
         due = tick.due
 
 
-def _count_failovers(checks: Checks, expected: ExpectedTask) -> int:
+def _count_failovers(checks: Checks, voting: Voting) -> int:
     """How often the server goes down for any clients. All locations stay in contact, so all reports are current."""
-    health = HealthState()
-    health.expect({TASK: expected}, 0.0)
     tallies = {}
     failovers = 0
     was_down = False
@@ -112,10 +106,9 @@ def _count_failovers(checks: Checks, expected: ExpectedTask) -> int:
         now = changed.checked
         reports = [
             Report(TASK, place, tally.state, tally.reason, tally.since, expires=now + DAY, checked=now)
-            for place, tally in sorted(tallies.items(), key=lambda item: item[1].state is TaskState.ALERT)
+            for place, tally in tallies.items()
         ]
-        health.add_reports(reports, now)
-        verdict = health.verdicts[TASK]
+        verdict = voting.verdict(reports, now)
         is_down = any(verdict.on([carrier]).state is TaskState.ALERT for carrier in CARRIERS)
         failovers += is_down and not was_down
         was_down = is_down

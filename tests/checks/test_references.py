@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import asyncio
+from contextlib import nullcontext
 from time import monotonic
 
 import pytest
@@ -57,44 +58,44 @@ async def test_check_does_not_wait_for_the_next_reference_check_beyond_its_timeo
     monkeypatch.setattr(reach, "_test", query)
     location = Reach([], lambda: ["https://ns2.example"])
     async with asyncio.timeout(60):
-        assert await location.note_silence(LEFT, 60, monotonic(), 0.01)
-        assert await location.note_silence(RIGHT, 60, monotonic(), 0.01)
+        await location.note_silence(LEFT, 60, monotonic(), 0.01)
+        await location.note_silence(RIGHT, 60, monotonic(), 0.01)
 
 
-@pytest.mark.anyio
-async def test_reference_that_may_not_be_probed_excuses_no_failure(monkeypatch: pytest.MonkeyPatch) -> None:
-    async def refuse(reference: Reference) -> bool:
-        raise CannotProbe("this process may not ping")
-
-    monkeypatch.setattr(reach, "_test", refuse)
-    assert await Reach([ROUTER]).note_silence(LEFT, 60, monotonic(), 5)
+PING = Reference("192.0.2.2")
+NODE = ["https://ns2.example"]
 
 
 @pytest.mark.anyio
 @pytest.mark.parametrize(
-    ("other_server", "urls", "node_responds", "proxy", "result"),
+    ("references", "urls", "responding", "proxy", "error"),
     [
-        (True, ["https://ns2.example"], False, "", "reaches"),
-        (False, ["https://ns2.example"], True, "", "reaches"),
-        (False, ["https://ns2.example"], False, "", "no other server or node responds either"),
-        (False, ["https://ns2.example"], False, "http://127.0.0.1:3128", "isolated"),
-        (False, [], False, "", "isolated"),
+        ([], NODE, ["ns2.example"], "", ""),
+        ([], NODE, [RIGHT.server], "", ""),
+        ([], NODE, [], "", "no other server or node responds either"),
+        ([], NODE, [], "http://127.0.0.1:3128", ""),
+        ([], [], [], "", ""),
+        ([ROUTER], NODE, [ROUTER.address], "", ""),
+        ([ROUTER], NODE, ["ns2.example", RIGHT.server], "", "the reference address 192.0.2.1 does not respond either"),
+        ([PING], [], [], "", ""),
+        ([PING], NODE, [], "", "no other server or node responds either"),
+        ([PING, ROUTER], NODE, ["ns2.example"], "", "the reference addresses"),
     ],
 )
-async def test_without_references_other_servers_and_then_other_nodes_are_the_evidence(
-    monkeypatch, other_server, urls, node_responds, proxy, result
+async def test_a_failure_counts_only_if_something_responds_after_the_check_began(
+    monkeypatch, references, urls, responding, proxy, error
 ):
     async def query(reference):
-        assert reference == Reference("ns2.example", 443)
-        return node_responds
+        if reference == PING:
+            raise CannotProbe("this process may not ping")
+        return reference.address in responding
 
     monkeypatch.setattr(reach, "_test", query)
+    monkeypatch.setattr(reach, "NODES_HEAD_START", 0.0)
     monkeypatch.setattr(reach, "getproxies", lambda: {"https": proxy} if proxy else {})
-    location = Reach([], lambda: urls)
-    location.note_response(LEFT, 60)
-    location.note_response(RIGHT, 60 if other_server else 0)
-    try:
-        found = "reaches" if await location.note_silence(LEFT, 60, monotonic(), 5) else "isolated"
-    except CannotProbe as error:
-        found = str(error)
-    assert found == result
+    location = Reach(references, lambda: urls)
+    location.note_response(LEFT, 300)
+    location.note_response(RIGHT, 300)
+    with pytest.raises(CannotProbe, match=error) if error else nullcontext():
+        await location.note_silence(LEFT, 60, monotonic(), 5)
+    assert location.has_references == (ROUTER in references)

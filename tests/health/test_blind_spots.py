@@ -2,7 +2,7 @@
 
 import pytest
 
-from tests.support.given import config
+from tests.support.given import config, voting
 from trunkline.health.blind_spots import MIN_UNREACHED, find_blind_spots
 from trunkline.health.health_state import ExpectedTask
 from trunkline.health.observation import Report, Task
@@ -20,5 +20,5 @@ def test_a_location_is_cut_off_only_if_its_checks_fail(state: TaskState, cut_off
         task: {location: Report(task, location, states[location], text(""), since=0, expires=9) for location in states}
         for task in tasks
     }
-    expected = dict.fromkeys(tasks, ExpectedTask(50, frozenset(states)))
+    expected = dict.fromkeys(tasks, ExpectedTask(voting(*states)))
     assert list(find_blind_spots(expected, reports, config(), now=1).cut_off) == cut_off

@@ -6,6 +6,7 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
+from tests.support.given import voting
 from trunkline.checks.check_queue import Tick
 from trunkline.control.documents.differences import document_changes
 from trunkline.documents.config import Config
@@ -13,7 +14,6 @@ from trunkline.documents.failover_time import address_failover, detection_time, 
 from trunkline.documents.kinds import SECTIONS
 from trunkline.health.observation import Observation, Report, Task
 from trunkline.health.tally import Rules, Tally
-from trunkline.health.verdict import judge
 from trunkline.reasons.reason import text
 from trunkline.results.checks import TaskState
 
@@ -56,7 +56,7 @@ def test_a_failure_is_detected_in_time_from_any_number_of_locations(
         Report(Task("server", "web", 80), place, TaskState.ALERT if at <= limit else TaskState.OK, text(""), at, 1e9)
         for place, at in zip(places, times, strict=True)
     ]
-    assert judge(reports, failure_rate, limit, places).state is TaskState.ALERT
+    assert voting(*places, failure_rate=failure_rate).verdict(reports, limit).state is TaskState.ALERT
 
 
 def test_the_longest_detection_takes_the_number_of_seconds_that_is_shown() -> None:

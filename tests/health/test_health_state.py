@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from dataclasses import replace
 
+from tests.support import given
 from trunkline.health.health_state import ExpectedTask, HealthState
 from trunkline.health.observation import Report, Task
 from trunkline.health.verdict import Verdict
@@ -14,7 +15,7 @@ LEFT = Task("left", "web", 80)
 RIGHT = Task("right", "web", 80)
 
 
-HERE = ExpectedTask(50, frozenset({"here"}))
+HERE = ExpectedTask(given.voting("here"))
 
 
 def report(
@@ -30,7 +31,7 @@ def report(
 
 
 def run_at(*locations: str, rate: int = 50, here: bool = True) -> ExpectedTask:
-    return ExpectedTask(rate, frozenset(locations), here)
+    return ExpectedTask(given.voting(*locations, failure_rate=rate), here)
 
 
 def expecting(*tasks: Task) -> HealthState:
@@ -100,12 +101,17 @@ def test_a_location_that_cannot_check_changes_the_status_once_and_is_not_awaited
     assert health_state.pending == set()
 
 
-def test_tasks_keep_their_verdicts_while_first_results_are_expected() -> None:
+def test_reports_of_an_earlier_process_give_verdicts_while_first_results_are_expected() -> None:
     health_state = expecting(LEFT, RIGHT)
-    health_state.add_reports([report(LEFT, TaskState.ALERT), report(RIGHT, TaskState.OK)], 2.0)
-    health_state.expect_first_results()
+    health_state.restore([report(LEFT, TaskState.ALERT, checked=1.0), report(RIGHT, TaskState.OK, checked=1.0)], 5000.0)
     assert health_state.pending == {LEFT, RIGHT}
     assert health_state.verdicts[LEFT].state is TaskState.ALERT
+
+
+def test_saved_reports_from_the_future_do_not_count_for_longer() -> None:
+    health_state = expecting(LEFT)
+    health_state.restore([report(LEFT, TaskState.OK, checked=1.0)], -500.0)
+    assert health_state.reporting_locations(-492.0) == set()
 
 
 def test_a_report_of_a_location_that_does_not_run_the_task_is_ignored() -> None:
@@ -117,8 +123,6 @@ def test_a_report_of_a_location_that_does_not_run_the_task_is_ignored() -> None:
 def test_a_task_that_only_other_locations_run_is_not_awaited() -> None:
     health_state = HealthState()
     health_state.expect({LEFT: run_at("beijing", here=False), RIGHT: run_at("here", "beijing")}, 1.0)
-    assert health_state.pending == {RIGHT}
-    health_state.expect_first_results()
     assert health_state.pending == {RIGHT}
 
 
@@ -183,7 +187,7 @@ def test_a_location_is_reporting_until_its_reports_expire_even_if_it_cannot_chec
 
 def test_verdicts_follow_the_endpoint_and_the_check_when_names_change() -> None:
     def asks(what: object) -> ExpectedTask:
-        return ExpectedTask(50, frozenset({"here"}), request=what)
+        return ExpectedTask(given.voting("here"), request=what)
 
     health_state = HealthState()
     renamed = Task("dc1-beijing", "page", 80)

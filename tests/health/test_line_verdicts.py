@@ -40,13 +40,17 @@ class Reports:
         self.health.expect(expected_of(self.config, "here"), self.now)
 
     def send(self, after=0.0, *, others=UP, unable=False, **states):
-        """Returns the addresses whose status has to be determined again."""
+        """Returns the addresses whose status has to be determined again. The `others` keep reporting meanwhile."""
+        changed = set()
+        while others and after > 2:
+            changed |= self.send(2, others=others)
+            after -= 2
         self.now += after
         report = Report(TASK, "", UP, text("seen"), 0.0, self.now + VALID, checked=self.now)
         local_report = replace(report, unable=True, checked=0.0) if unable else report
         reports = [replace(local_report, place=place, state=state) for place, state in states.items()]
         reports += [replace(report, place=place, state=others) for place in OTHERS if others]
-        return self.health.add_reports(reports, self.now)
+        return changed | self.health.add_reports(reports, self.now)
 
     def status(self, line="mobile"):
         return Availability.of(self.config, self.health.verdicts).addresses["a"].on(chain(line))
@@ -114,19 +118,19 @@ def test_a_location_that_has_long_been_silent_has_no_vote():
 
 
 def test_a_location_that_cannot_check_is_like_a_silent_one():
-    reports = Reports()
+    reports = Reports(stale_seconds=60)
     reports.send(m1=DOWN)
-    reports.send(3599, m1=DOWN, unable=True)
+    reports.send(59, m1=DOWN, unable=True)
     assert not reports.status().available
     reports.send(1, m1=DOWN, unable=True)
     assert reports.status().available
 
 
 def test_the_time_also_runs_out_if_the_last_check_of_a_location_that_cannot_check_is_unknown():
-    """So it is after a restart of a node that is itself the location."""
-    reports = Reports()
-    reports.health.add_reports([Report(TASK, "m1", DOWN, text("seen"), 0.0, expires=reports.now)], reports.now)
-    reports.send(3599, m1=DOWN, unable=True)
+    """Agents of the first release do not state it."""
+    reports = Reports(stale_seconds=60)
+    reports.health.add_reports([Report(TASK, "m1", DOWN, text("seen"), 0.0, reports.now + VALID)], reports.now)
+    reports.send(59, m1=DOWN, unable=True)
     assert not reports.status().available
     reports.send(1, m1=DOWN, unable=True)
     assert reports.status().available

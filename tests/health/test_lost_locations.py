@@ -1,11 +1,9 @@
 """Locations that are lost with their site, or cut off for a while."""
 
 from dataclasses import replace
-from random import Random
 
 import pytest
 
-from tests.health.simulated_sites import MAX_DELIVERY, Outage, Sites
 from tests.support import given
 from trunkline.documents.failover_time import lasts, monitor_detection_time
 from trunkline.documents.monitors.monitor import Location
@@ -15,13 +13,10 @@ from trunkline.health.assignment import expected_of
 from trunkline.health.counting import Deadlines
 from trunkline.health.health_state import HealthState
 from trunkline.health.observation import Report, Task
-from trunkline.lines.catalogue import chain
 from trunkline.reasons.reason import Reason, text
 from trunkline.results.checks import TaskState
 
-CARRIERS = ["mobile", "telecom", "unicom"]
 SERVERS = ["a", "b", "c"]
-TIMES = [(1, 1, 2, 1), (5, 2, 3, 1), (10, 5, 3, 1), (60, 5, 2, None), (5, 1, 2, None), (10, 2, 1, None), (30, 1, 2, 1)]
 
 
 def installation(monitor, nodes, agents=(), **settings):
@@ -29,40 +24,6 @@ def installation(monitor, nodes, agents=(), **settings):
     members = [ClusterNode(name=name, url="", joined=0) for name in nodes]
     locations = [Location(name=name, lines=(name,)) for name in agents]
     return given.config(monitor, servers, members, locations, Settings(**settings))
-
-
-@pytest.mark.parametrize("seed", range(120))
-def test_lost_sites_are_noticed_in_time_and_take_no_working_server_from_the_other_nodes(seed):
-    random = Random(seed)
-    interval, timeout, count, retry = random.choice(TIMES)
-    rate = random.choice([20, 50, 100])
-    monitor = given.monitor(
-        interval=interval, timeout=timeout, evaluation_count=count, retry_interval=retry, failure_rate=rate
-    )
-    nodes = ["ns1", "ns2", "ns3"][: random.randint(2, 3)]
-    agents = random.sample(CARRIERS, random.randint(0, 3))
-    config = installation(monitor, nodes, agents, by_line=random.random() < 0.5, tie=random.choice([None, "down"]))
-    spared = {random.choice(nodes), random.choice(SERVERS)}
-    lost = frozenset(name for name in (*SERVERS, *nodes, *agents) if name not in spared and random.random() < 0.5)
-    bound = monitor_detection_time(monitor) + MAX_DELIVERY
-    begins = 1000 + interval * random.uniform(2, 3)
-    outage = Outage(lost, begins, begins + bound + random.uniform(0, 2 * lasts(monitor)), random.random() < 0.3)
-    sites = Sites(config, nodes, outage, seed)
-
-    def states(server):
-        verdicts = [sites.health[node].verdicts.get(Task(server, "web", 80)) for node in nodes if node not in lost]
-        return {verdict.on(chain(line)).state for verdict in verdicts if verdict for line in (*CARRIERS, "default")}
-
-    last_event = sites.now
-    dead_servers = lost.intersection(SERVERS)
-    down_before = set()
-    for now in sites.run(until=outage.ends + 2 * lasts(monitor)):
-        if begins + bound < now and last_event < outage.ends:
-            assert down_before == dead_servers, f"{now - begins:.2f} s after the failure"
-        assert not any(TaskState.ALERT in states(server) for server in SERVERS if server not in lost)
-        down_before = {server for server in dead_servers if states(server) == {TaskState.ALERT}}
-        last_event = now
-    assert all(states(server) == {TaskState.OK} for server in SERVERS)
 
 
 MONITOR = given.monitor(interval=5, timeout=2, evaluation_count=3, retry_interval=1)
@@ -86,22 +47,23 @@ def down(location, at, since=None, **fields):
     )
 
 
-@pytest.mark.parametrize(
-    ("failure", "down_at"),
-    [
-        pytest.param(down("ns1", 103), 108.5, id="when the next report is overdue"),
-        pytest.param(down("ns1", 103, is_isolated=True), 117, id="at the expiry, if this node reaches nothing"),
-        pytest.param(down("ns1", 103, since=50), 117, id="at the expiry, if the lost node has long disagreed"),
-    ],
-)
-def test_an_up_of_a_lost_node_stops_counting_without_a_new_report(failure, down_at):
+def test_an_up_of_a_lost_node_stops_counting_without_a_new_report():
     health = two_nodes()
-    health.add_reports([failure], 103)
+    health.add_reports([down("ns1", 103)], 103)
     assert (health.verdicts[TASK].state, health.verdicts[TASK].detail) == ("ok", "refused (fails at 1 of 2 locations)")
-    while not health.review(now := health.review_at):
-        assert now < down_at
-    assert (now, health.verdicts[TASK].state) == (down_at, TaskState.ALERT)
-    assert [is_counted for _, is_counted in health.reports_on(TASK, now)] == [True, False]
+    assert health.review_at == 108.5
+    assert health.review(108.5) == {"a"}
+    assert [is_counted for _, is_counted in health.reports_on(TASK, 108.5)] == [True, False]
+
+
+def test_an_up_of_a_lost_node_that_has_long_disagreed_counts_until_it_expires():
+    health = two_nodes()
+    assert health.add_reports([down("ns1", 103, since=50)], 103) == {"a"}
+    states = []
+    for now in (108, 113, 118):
+        health.add_reports([down("ns1", now, since=50)], now)
+        states.append(health.verdicts[TASK].state)
+    assert states == ["ok", "ok", "alert"]
 
 
 def test_a_review_follows_a_jump_of_the_clock():
@@ -133,9 +95,9 @@ def test_each_of_two_outages_in_a_row_needs_its_confirmation():
     assert health.add_reports([up("ns1", 160), down("ns2", 159, since=140)], 160) == set()
 
 
-def test_a_failure_from_the_time_without_contact_counts_at_once_if_nobody_knows_better():
-    health = two_nodes()
-    assert health.add_reports([down("ns2", 129, since=110)], 131) == {"a"}
+def test_a_location_whose_checks_are_late_is_not_taken_for_one_that_was_cut_off():
+    health = two_nodes(tie="down")
+    assert health.add_reports([down("ns2", 115, late=10.0)], 115) == {"a"}
 
 
 @pytest.mark.parametrize(

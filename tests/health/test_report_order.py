@@ -6,6 +6,7 @@ from dataclasses import replace
 
 import pytest
 
+from tests.support import given
 from trunkline.documents.host import Host
 from trunkline.health.health_state import ExpectedTask, HealthState
 from trunkline.health.lookup import Lookup
@@ -69,7 +70,7 @@ def test_only_a_later_lookup_is_new(lookup: Lookup, known: Lookup | None, expect
 
 def test_success_that_was_stuck_on_the_network_does_not_undo_a_later_failure() -> None:
     health = HealthState()
-    health.expect({TASK: ExpectedTask(50, frozenset({"there"}))}, 100.0)
+    health.expect({TASK: ExpectedTask(given.voting("there"))}, 100.0)
     health.add_reports([replace(delayed(NUMBERED, 5), state=TaskState.ALERT, sequence=8)], 105.0)
     health.add_reports([delayed(NUMBERED, 8)], 108.0)
     assert health.verdicts[TASK].state is TaskState.ALERT

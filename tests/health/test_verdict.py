@@ -2,12 +2,15 @@
 
 from __future__ import annotations
 
+from dataclasses import replace
+
 import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
+from tests.support.given import voting
 from trunkline.health.observation import Report, Task
-from trunkline.health.verdict import UNKNOWN, Verdict, judge
+from trunkline.health.verdict import UNKNOWN, Verdict
 from trunkline.reasons.reason import text
 from trunkline.results.checks import TaskState
 
@@ -16,9 +19,13 @@ STATES = {"o": TaskState.OK, "a": TaskState.ALERT, "-": TaskState.NO_DATA}
 NOW = 100.0
 
 
+def judge(reports, failure_rate, now, locations):
+    return voting(*locations, failure_rate=failure_rate).verdict(reports, now)
+
+
 def reports(fresh: str, expired: str = "") -> list[Report]:
     """One report for each letter: o ok, a alert, - no data."""
-    letters = [(letter, NOW + 1) for letter in fresh] + [(letter, NOW) for letter in expired]
+    letters = [(letter, NOW + 8) for letter in fresh] + [(letter, NOW - 1) for letter in expired]
     return [
         Report(Task("a", "web", 80), f"location {number}", STATES[letter], text(f"{letter}{number}"), 0.0, expires)
         for number, (letter, expires) in enumerate(letters)
@@ -116,9 +123,25 @@ def test_a_location_that_cannot_check_gives_its_reason_but_no_verdict() -> None:
     assert judge([report], 50, 1.0, {"here"}) == Verdict(TaskState.NO_DATA, reason)
 
 
-@pytest.mark.parametrize("last", [TaskState.OK, TaskState.ALERT, TaskState.NO_DATA])
-def test_a_tie_keeps_the_former_state_if_configured(last: TaskState) -> None:
-    verdict = judge(reports("ao"), 50, NOW, EVERYWHERE, last)
-    assert verdict.state is (TaskState.ALERT if last is TaskState.ALERT else TaskState.OK)
-    assert judge(reports("aao"), 50, NOW, EVERYWHERE, last).state is TaskState.ALERT
-    assert judge(reports("aoo"), 50, NOW, EVERYWHERE, last).state is TaskState.OK
+@pytest.mark.parametrize(
+    ("up_since", "down_since", "lost", "state"),
+    [
+        pytest.param(10, 20, "", "o", id="one has begun to fail"),
+        pytest.param(20, 10, "", "a", id="one has recovered"),
+        pytest.param(10, 20, "a", "a", id="a third that found it down was lost since"),
+        pytest.param(20, 10, "o", "o", id="a third that found it up was lost since"),
+        pytest.param(10, 99, "a", "o", id="the third was lost before"),
+    ],
+)
+def test_a_tie_that_is_kept_has_the_state_from_before_the_last_event(up_since, down_since, lost, state) -> None:
+    up, down, *third = reports("oa", lost)
+    found = [replace(up, since=up_since), replace(down, since=down_since), *third]
+    assert voting(*EVERYWHERE, tie="keep").verdict(found, NOW).state is STATES[state]
+    assert voting(*EVERYWHERE, tie="down").verdict(found, NOW).state is TaskState.ALERT
+
+
+def test_reports_that_have_stopped_counting_never_count_again() -> None:
+    (down,) = reports("a")
+    long_lost = [replace(report, expires=10.0) for report in reports("-oo")[1:]]
+    verdict = judge([down, *long_lost], 50, NOW + 3600, EVERYWHERE)
+    assert (verdict.state, verdict.stale) == (TaskState.ALERT, True)

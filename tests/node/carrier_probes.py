@@ -18,11 +18,11 @@ PLACES = {"m": "mobile", "t": "telecom", "u": "unicom"}
 
 
 def report(harness, address, places, state=TaskState.OK, latency=None, lasts=600, later=0):
+    """Without `latency` and `later`, the reports have no time of a check: no location counts as lost."""
     now = time.time() + later
     task = Task(address, "web", 80)
-    harness.node.checks.take(
-        Report(task, location, state, text("seen"), now, now + lasts, False, now, latency) for location in places
-    )
+    fields = {"checked": now if latency or later else 0.0, "latency": latency}
+    harness.node.checks.take(Report(task, place, state, text("seen"), now, now + lasts, **fields) for place in places)
 
 
 async def started(folder, *documents, by_line=True, dns=()):

@@ -65,6 +65,7 @@ class Watched:
 
 BY_LINE = Settings(by_line=True)
 SLOW = given.monitor(port=80, interval=60, places=[*PLACES])
+OUTVOTED = given.monitor(port=80, interval=1, timeout=1, failure_rate=100, places=[*PLACES])
 LEFT_LOST = {"m": "?+", "t": "?+"}
 
 CASES = {
@@ -86,7 +87,11 @@ CASES = {
     "a location reaches nothing": ((), 9, {"m": "--", "t": "++"}, ["locations_cut_off"]),
     "the others have not checked again yet": ((SLOW,), 70, {"m": "--", "t": "++"}, []),
     "now they have": ((SLOW,), 80, {"m": "--", "t": "++"}, ["locations_cut_off"]),
-    "it reaches something": ((), 100, {"m": "-+", "t": "++"}, []),
+    "it has long been outvoted about one server": ((OUTVOTED,), 62, {"m": "-+", "t": "++"}, ["locations_disagree"]),
+    "not yet for a minute": ((OUTVOTED,), 59, {"m": "-+", "t": "++"}, []),
+    "the server is drained": ((OUTVOTED, given.override("left", "drain")), 100, {"m": "-+", "t": "++"}, []),
+    "it has moved the users of its line": ((OUTVOTED, BY_LINE), 100, {"m": "-+", "t": "++"}, []),
+    "it has moved all users": ((), 100, {"m": "-+", "t": "++"}, []),
 }
 
 
@@ -144,7 +149,7 @@ async def test_a_fault_that_is_reported_already_is_not_reported_twice(has_local_
 
 async def test_a_restarted_node_that_is_confirming_a_failure_is_not_late():
     watched = Watched(given.monitor(port=80, interval=60, places=["here"]))
-    unconfirmed = replace(REPORT, place="here", checked=1.0)
+    unconfirmed = replace(REPORT, place="here", state=TaskState.NO_DATA, checked=1.0)
     watched.health.add_reports([replace(unconfirmed, task=task) for task in watched.health.expected], 1.0)
     assert await watched.run(120) == {}
 

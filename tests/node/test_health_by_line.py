@@ -320,8 +320,8 @@ async def test_a_location_that_was_silent_before_a_restart_is_silent_after_it(
     harness = await started(tmp_path, given.monitor("web", port=80, interval=60, places=[*PLACES]))
     async with harness.running():
         await harness.first_checks()
-        report(harness, "left", "m", on_mobile, lasts=185, later=-silent_for)
         report(harness, "left", "tu", elsewhere)
+        report(harness, "left", "m", on_mobile, lasts=185, later=-silent_for)
         await harness.put(given.address("other", "192.0.2.9"))  # so that the reports are saved
     harness = harness.restarted()
     async with harness.running():

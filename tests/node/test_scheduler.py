@@ -8,6 +8,7 @@ from typing import Any
 
 import pytest
 
+from tests.support import given
 from tests.support.in_process_node import DOWN, UP, ScriptedProber, web
 from trunkline.checks import scheduler
 from trunkline.checks.scheduler import MAX_STARTED, CheckScheduler
@@ -16,8 +17,8 @@ from trunkline.errors import CannotProbe
 from trunkline.health.assignment import Assignment
 from trunkline.health.observation import Observation, Report, Task
 from trunkline.health.tally import Tally
-from trunkline.health.verdict import judge
 from trunkline.results.checks import TaskState
+from trunkline.runtime.clock_steps import ClockSteps
 
 pytestmark = pytest.mark.anyio
 
@@ -81,7 +82,7 @@ async def test_state_of_an_earlier_process_is_no_new_report_while_a_check_contra
     listener.rounds.load({(WEB, HERE): Tally(TaskState.OK)})
     listener.rounds.assign({WEB: Assignment(quick(evaluation_count=2), HERE)})
     first, second = await listener.next_reports(2)
-    assert (first.state, first.expires) == (TaskState.OK, 0.0)
+    assert first.state is TaskState.NO_DATA
     assert (second.state, second.expires > time.time()) == (TaskState.ALERT, True)
 
 
@@ -103,10 +104,11 @@ async def test_state_from_before_a_long_pause_is_no_new_report_while_a_check_con
     await listener.wait_for_state(TaskState.OK)
     clock = time.time
     monkeypatch.setattr(time, "time", lambda: clock() + 3600)
+    monkeypatch.setattr(ClockSteps, "take", lambda steps: 0.0)  # the time has really passed
     listener.prober.set_result(HERE, DOWN)
     alert = await listener.wait_for_state(TaskState.ALERT)
     first, second = listener.past[-2:]
-    assert (first.state, first.expires) == (TaskState.OK, 0.0)
+    assert first.state is TaskState.NO_DATA
     assert second is alert
     assert alert.expires > time.time()
 
@@ -117,7 +119,7 @@ async def test_last_report_stays_when_a_location_can_no_longer_check(listener: L
     await listener.wait_for_state(TaskState.ALERT)
     listener.prober.set_result(HERE, CannotProbe("no free file descriptor"))
     unable = (await listener.next_reports(3))[-1]
-    verdict = judge([unable], 100, unable.since, {"here"})
+    verdict = given.voting("here").verdict([unable], unable.since)
     assert (unable.unable, verdict.state, verdict.stale) == (True, TaskState.ALERT, True)
     assert "cannot check: no free file descriptor" in verdict.detail
 

@@ -121,10 +121,9 @@ async def test_server_recovers_however_rarely_a_busy_node_checks_it(monkeypatch:
                 recovered.add(report.task)
 
 
-async def test_checks_that_cannot_run_change_no_count() -> None:
-    """Two failures in a row count as two, even if local resources were missing between them."""
+async def test_the_count_begins_again_after_checks_that_cannot_run() -> None:
     reported: asyncio.Queue[Report] = asyncio.Queue()
-    results = iter([UP, DOWN, CannotProbe("no port"), CannotProbe("no port"), DOWN, CannotProbe("no port"), UP])
+    results = iter([UP, DOWN, CannotProbe("no port"), CannotProbe("no port"), DOWN, DOWN, UP])
 
     class Scripted:
         async def check(self, monitor: Monitor, endpoint: str, port: int | None, ip: str = "") -> Observation:
@@ -139,8 +138,9 @@ async def test_checks_that_cannot_run_change_no_count() -> None:
         reports = [await reported.get() for _ in range(7)]
     ok = (TaskState.OK, False)
     down = (TaskState.ALERT, False)
+    undecided = (TaskState.NO_DATA, False)
     unable = [(TaskState.OK, True)] * 2
-    assert [(report.state, report.unable) for report in reports] == [ok, ok, *unable, down, (TaskState.ALERT, True), ok]
+    assert [(report.state, report.unable) for report in reports] == [ok, ok, *unable, undecided, down, ok]
     assert reports[2].detail == "cannot check: no port"
 
 

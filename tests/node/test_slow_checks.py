@@ -9,6 +9,7 @@ from typing import Any
 
 import pytest
 
+from tests.support import given
 from tests.support.in_process_node import DOWN, UP, web
 from trunkline.checks import scheduler
 from trunkline.checks.agent_protocol import CheckReport, decode_assignments, encode_assignments
@@ -154,7 +155,7 @@ async def test_only_a_server_that_counts_as_up_is_checked_again_after_the_retry_
             report = await reports.get()
             states += [report.state] if report.task == TASK else []
             ticks_while_down += TaskState.ALERT in states
-    assert states == [TaskState.OK, TaskState.OK, TaskState.ALERT]
+    assert states == [TaskState.NO_DATA, TaskState.NO_DATA, TaskState.ALERT]
 
 
 def test_older_agents_get_a_monitor_without_its_retry_interval() -> None:
@@ -171,7 +172,7 @@ class Watched:
         self.own_lateness = 0.0
         self._seconds = 0
         self._health = HealthState()
-        self._health.expect({TASK: ExpectedTask(50, frozenset({"here", "beijing"}))}, 0.0)
+        self._health.expect({TASK: ExpectedTask(given.voting("here", "beijing"))}, 0.0)
         config = Config.of([monitor])
         self.watch = PaceWatch(self._health, lambda: config, "here", lambda: self.own_lateness)
 

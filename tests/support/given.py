@@ -23,10 +23,11 @@ from trunkline.documents.warn import warn
 from trunkline.documents.zones.zone import Zone
 from trunkline.health.address_status import tasks_of
 from trunkline.health.availability import Availability
+from trunkline.health.counting import Deadlines
 from trunkline.health.demand import Demand
 from trunkline.health.health_state import HealthState
 from trunkline.health.observation import Task
-from trunkline.health.verdict import Verdict
+from trunkline.health.verdict import Verdict, Voting
 from trunkline.impact.present import Present
 from trunkline.lines.catalogue import ALIASES, catalogue
 from trunkline.lines.embedded import embedded_layers
@@ -123,6 +124,11 @@ def warnings(*documents: Document | Iterable[Document]) -> list[str]:
     configuration = config(*documents)
     assert check(configuration, KNOWN_LINES) == []
     return [str(problem) for problem in warn(configuration)]
+
+
+def voting(*locations: str, **fields: Any) -> Voting:
+    """Reports are valid for 8 s, and overdue after 5.2 s."""
+    return Voting(frozenset(locations), Deadlines.of(monitor(interval=2, timeout=2)), **fields)
 
 
 def verdicts(config: Config, down: Iterable[str] = ()) -> Mapping[Task, Verdict]:

@@ -134,8 +134,8 @@ class CheckReport(AssignedCheck):
         state = TaskState(self.state)
         reason = read_reason(self.reason, self.detail)
         since = now - self.ago
-        expires = now + min(self.lasts, max_lifetime)
         checked = 0.0 if self.checked is None else max(0.0, now - self.checked)
+        expires = now + min(self.lasts, max_lifetime) if self.lasts else min(now, checked + max_lifetime)
         return Report(
             self.task,
             location,

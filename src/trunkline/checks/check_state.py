@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from dataclasses import dataclass, field, replace
+from dataclasses import dataclass, field
 
 from trunkline.documents.failover_time import lasts
 from trunkline.documents.monitors.monitor import Monitor
@@ -22,7 +22,7 @@ class CheckState:
     tally: Tally | None = None
     """None before the first check."""
     is_remembered: bool = False
-    """Whether the tally is from an earlier process, or from before this process was suspended."""
+    """Whether the state is from before a time without checks, and no check has confirmed it since."""
     is_inherited: bool = False
     """Whether the tally is that of a predecessor, and this IP address has not passed a check or gone down since."""
     has_returned: bool = False
@@ -51,7 +51,13 @@ class CheckState:
     def is_undecided(self) -> bool:
         """Whether checks have not shown yet if the task's own server is up or down."""
         has_no_state = self.tally is None or self.tally.state is TaskState.NO_DATA
-        return (has_no_state or self.is_inherited) and not self.is_unable
+        return (has_no_state or self.is_inherited or self._has_old_up) and not self.is_unable
+
+    @property
+    def _has_old_up(self) -> bool:
+        """Whether the state is from before a time without checks, and all checks since have failed. Reported as new,
+        it would bring back a server that has died meanwhile."""
+        return self.is_remembered and self.is_unconfirmed
 
     @property
     def has_news(self) -> bool:
@@ -116,28 +122,24 @@ class CheckState:
 
     def note_unable(self, reason: Reason) -> None:
         """Records that a check was not possible. The state of the last check stays."""
-        self.tally = replace(self.tally or Tally(), reason=reason)
+        self.tally = (self.tally or Tally()).interrupted(reason)
         self._observation = None
         self.is_unable = True
-        if not self.is_unconfirmed:
-            self.is_remembered = False
+        self.is_remembered = True
 
     def report(self, location: str, monitor: Monitor, now: float, late: float) -> Report:
         """The report on the present state. For `late`, see Report."""
         tally = self.tally or Tally()
         observation = self._observation
-        # An old state, which no check has confirmed yet, must not outvote what other locations see now.
-        is_old = self.is_remembered and not self.is_unable
         return Report(
             self.task,
             location,
-            tally.state,
+            TaskState.NO_DATA if self._has_old_up else tally.state,
             tally.reason,
             since=tally.since,
-            expires=0.0 if is_old else now + lasts(monitor),
+            expires=now + lasts(monitor),
             unable=self.is_unable,
             checked=tally.checked if observation else 0.0,
-            is_isolated=observation is not None and observation.is_isolated,
             has_references=observation is not None and observation.has_references,
             latency=observation.latency if observation else None,
             load=self.load,

@@ -56,7 +56,7 @@ class NetworkProber:
     """
 
     def __init__(self, references: Iterable[tuple[str, int | None]] = (), destinations: Destinations = DEFAULT) -> None:
-        self.reach = Reach([Reference(address, port) for address, port in references])
+        self.reach = Reach([Reference(address, port) for address, port in references], destinations=destinations)
         self._destinations = destinations
 
     async def check(self, monitor: Monitor, endpoint: str, port: int | None, ip: str = "") -> Observation:
@@ -74,14 +74,11 @@ class NetworkProber:
                 raise
             outcome = _Outcome(Observation(False, Reason("route_lost")), is_unreachable=True)
         observation = outcome.observation
-        is_isolated = False
         if outcome.is_unreachable:
-            is_isolated = not await self.reach.note_silence(checked, lasts(monitor), began, monitor.timeout)
+            await self.reach.note_silence(checked, lasts(monitor), began, monitor.timeout)
         elif observation.latency is not None or not observation.ok:  # a UDP check can pass without a response
             self.reach.note_response(checked, lasts(monitor))
-        if not (is_isolated or self.reach.has_references):
-            return observation
-        return replace(observation, is_isolated=is_isolated, has_references=self.reach.has_references)
+        return replace(observation, has_references=True) if self.reach.has_references else observation
 
 
 class _Outcome(NamedTuple):

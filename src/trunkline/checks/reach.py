@@ -1,7 +1,7 @@
 """Finds out whether this machine or the server is the cause when a server does not respond.
 
-The failure counts if this location reaches something: a reference address if it has any, or else another server or
-another node.
+The failure counts only if something else has responded since the check began: a reference address if this location has
+any that it can test, or else another server or another node.
 """
 
 from __future__ import annotations
@@ -12,7 +12,7 @@ import socket
 from collections import OrderedDict
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from ipaddress import ip_address
-from itertools import islice
+from itertools import chain, islice
 from math import inf
 from time import monotonic
 from typing import NamedTuple
@@ -28,6 +28,7 @@ from trunkline.documents.endpoint import endpoint_type
 from trunkline.documents.ip_text import join_host_port
 from trunkline.errors import CannotProbe
 from trunkline.reasons.reason import Reason
+from trunkline.runtime.destinations import DEFAULT, Destinations
 from trunkline.runtime.logs import log
 
 REFERENCE_TEST_GAP = 1.0
@@ -39,6 +40,12 @@ REFERENCE_TIMEOUT = 1.0
 
 REFERENCE_PACKETS = 2
 """The number of packets in a ping of a reference. One reply is enough."""
+
+SERVERS_AS_REFERENCES = 2
+"""How many of the servers that have responded last are tested, if the nodes that stand in for references are silent."""
+
+NODES_HEAD_START = 0.25
+"""Seconds for which the nodes may respond before those servers are tested, so that servers seldom notice the tests."""
 
 MAX_ROUTE_TESTS = 8
 """How many other servers are tested for a route when that to one server has disappeared."""
@@ -68,6 +75,9 @@ class Reference(NamedTuple):
 
     address: str
     port: int | None = None
+    delay: float = 0.0
+    """Seconds by which its test begins after those of the others."""
+    destinations: Destinations = DEFAULT
 
     def __str__(self) -> str:
         return self.address if self.port is None else join_host_port(self.address, self.port)
@@ -108,34 +118,65 @@ class _RecentChecks:
 class Reach:
     """What this location reaches. `node_urls` returns the URLs of the nodes that stand in for missing `references`."""
 
-    def __init__(self, references: Sequence[Reference], node_urls: Callable[[], Iterable[str]] = tuple) -> None:
+    def __init__(
+        self,
+        references: Sequence[Reference],
+        node_urls: Callable[[], Iterable[str]] = tuple,
+        destinations: Destinations = DEFAULT,
+    ) -> None:
         self.has_references = bool(references)
+        """Whether there are references, and one of them could be tested at the last attempt."""
         self.node_urls = node_urls
         self._references = tuple(references)
-        self._tests = ReferenceTests()
+        self._destinations = destinations
+        self._reference_tests = ReferenceTests()
+        self._stand_in_tests = ReferenceTests()
         self._responding = {kind: _RecentChecks() for kind in ("IPv4", "IPv6", "domain")}
         self._routed = _RecentChecks()
+        self._last_response = -inf
+        self._back_since = -inf
+        """When this location was first known to be connected again; infinity while it is cut off."""
 
     def note_response(self, checked: Checked, valid_for: float) -> None:
         """Records that a server has responded, even if only with a refusal."""
         self._responding[endpoint_type(checked.server)].add(checked, valid_for)
         self._routed.add(checked, valid_for)
+        self._last_response = monotonic()
+        if not self.has_references:  # with references, a server may be in the same room
+            self._back_since = min(self._back_since, self._last_response)
 
-    async def note_silence(self, checked: Checked, valid_for: float, began: float, max_wait: float) -> bool:
-        """Records that a check, which `began` at this monotonic time, got no response. Returns whether something else
-        responds. Raises CannotProbe if there is evidence that this location is cut off."""
+    async def note_silence(self, checked: Checked, valid_for: float, began: float, max_wait: float) -> None:
+        """Records that a check, which `began` at this monotonic time, got no response.
+
+        Raises CannotProbe if the check says nothing, because this location was cut off during any part of it.
+        """
         self._responding[endpoint_type(checked.server)].discard(checked)
         self._routed.add(checked, valid_for)
+        is_connected = await self._is_connected(began, max_wait)
+        self._back_since = min(self._back_since, monotonic()) if is_connected else inf
+        if began < self._back_since:
+            reason = _all_silent(self._references) if self.has_references else Reason("nothing_responds")
+            raise CannotProbe(reason, LocalCause.NETWORK)
+
+    async def _is_connected(self, since: float, max_wait: float) -> bool:
+        """Whether something responds after `since`. A location that has nothing to test counts as connected."""
         if self._references:
-            if not await self._tests.any_responds(self._references, began, max_wait):
-                raise CannotProbe(_all_silent(self._references), LocalCause.NETWORK)
+            responds = await self._reference_tests.any_responds(self._references, since, max_wait)
+            self.has_references = responds is not None
+            if responds is not None:
+                return responds
+        if self._has_response_since(since) or not (nodes := _as_references(self.node_urls())):
             return True
-        if any(map(any, self._responding.values())):
-            return True
-        nodes = _as_references(self.node_urls())
-        if nodes and not await self._tests.any_responds(nodes, began, max_wait):
-            raise CannotProbe(Reason("nothing_responds"), LocalCause.NETWORK)
-        return bool(nodes)
+        responds = await self._stand_in_tests.any_responds([*nodes, *self._servers_as_references()], since, max_wait)
+        return responds is not False or self._has_response_since(since)
+
+    def _has_response_since(self, since: float) -> bool:
+        return self._last_response > since
+
+    def _servers_as_references(self) -> list[Reference]:
+        """The nodes may be lost with the silent server, and the next check of another server may be a minute away."""
+        responding = islice(chain(*self._responding.values()), SERVERS_AS_REFERENCES)
+        return [Reference(server, port or None, NODES_HEAD_START, self._destinations) for server, port, _ in responding]
 
     def has_lost_route(self, checked: Checked) -> bool:
         """Whether the route to a server has disappeared, while another machine with the same IP version responds and
@@ -173,14 +214,14 @@ class ReferenceTests:
     """Tests references, at most once a second, or once in the shortest timeout, however many servers are silent."""
 
     def __init__(self) -> None:
-        self._newest_test: asyncio.Task[bool] | None = None
+        self._newest_test: asyncio.Task[bool | None] | None = None
         self._last_test = -inf
         self._last_success = -inf
         self._unusable: set[Reference] = set()
 
-    async def any_responds(self, references: Sequence[Reference], since: float, max_wait: float) -> bool:
+    async def any_responds(self, references: Sequence[Reference], since: float, max_wait: float) -> bool | None:
         """Whether a reference responds to a test that begins after `since`, a monotonic time, and at most `max_wait`
-        seconds later. An earlier test says nothing about the time of the failure."""
+        seconds later. An earlier test says nothing about the time of the failure. None if none can be tested."""
         if self._last_success > since:
             return True
         if self._last_test <= since:
@@ -191,28 +232,28 @@ class ReferenceTests:
             self._newest_test = asyncio.create_task(self._test_all(references, self._last_test))
         return await asyncio.shield(self._newest_test)  # other checks wait for the same test
 
-    async def _test_all(self, references: Sequence[Reference], began: float) -> bool:
+    async def _test_all(self, references: Sequence[Reference], began: float) -> bool | None:
         tests = [asyncio.create_task(self._responds(reference)) for reference in references]
         try:
             for test in asyncio.as_completed(tests):
                 if await test:
                     self._last_success = max(began, self._last_success)
                     return True
-            return False
+            return None if all(test.result() is None for test in tests) else False
         finally:
             for task in tests:
                 task.cancel()
 
-    async def _responds(self, reference: Reference) -> bool:
-        """Whether a reference responds. Also True if this process cannot run the test, because that is no evidence that
-        the network is down."""
+    async def _responds(self, reference: Reference) -> bool | None:
+        """Whether a reference responds; None if this process cannot run the test."""
+        await asyncio.sleep(reference.delay)
         try:
             return await _test(reference)
         except CannotProbe as error:
             if reference not in self._unusable:
                 log.warning(f"the reference address {reference} is of no use: {error}")
             self._unusable.add(reference)
-            return True
+            return None
 
 
 def _all_silent(references: Sequence[Reference]) -> Reason:
@@ -222,7 +263,7 @@ def _all_silent(references: Sequence[Reference]) -> Reason:
 
 
 async def _test(reference: Reference) -> bool:
-    target = Target(reference.address, reference.port or 0)
+    target = Target(reference.address, reference.port or 0, destinations=reference.destinations)
     try:
         if reference.port is None:
             reply = await echo(REFERENCE_PACKETS, target, REFERENCE_TIMEOUT)

@@ -26,6 +26,7 @@ from trunkline.health.succession import Known, Succession
 from trunkline.health.tally import Rules, Tally
 from trunkline.lines.catalogue import DEFAULT
 from trunkline.reasons.reason import Reason, reason_of
+from trunkline.runtime.clock_steps import ClockSteps
 from trunkline.runtime.logs import log
 
 MAX_CONCURRENT_CHECKS = 512
@@ -109,6 +110,7 @@ class CheckScheduler:
         self._last_checks: set[asyncio.Task[None]] = set()
         """The running checks of IP addresses that have left their hosts."""
         self._unable: dict[Task, str] = {}
+        self._clock_steps = ClockSteps()
 
     @property
     def tallies(self) -> Tallies:
@@ -144,14 +146,13 @@ class CheckScheduler:
             state.tally = tally
 
     def last_reports(self) -> list[Report]:
-        """Reports with the loaded state of the assigned tasks. They are already expired: each expires at the time of
-        its task's last check."""
-        now = time.time()
+        """Reports with the loaded state of the assigned tasks, as they were at their last checks."""
         reports = []
-        for task, endpoint in self.endpoints.items():
-            if tally := self.tally_of(task, endpoint):
-                expires = min(tally.checked, now)
-                reports.append(Report(task, self._location, tally.state, tally.reason, tally.since, expires))
+        for task, check in self._assigned.items():
+            if tally := check.state.tally:
+                expires = tally.checked + lasts(check.assignment.monitor)
+                fields = task, self._location, tally.state, tally.reason, tally.since, expires
+                reports.append(Report(*fields, checked=tally.checked))
         return reports
 
     @asynccontextmanager
@@ -352,7 +353,7 @@ class CheckScheduler:
     async def _check(self, check: _Check, rules: Rules) -> list[_Check]:
         """Runs a check and counts its result. Returns the new IP addresses for which the result has counted too."""
         state = check.state
-        state.begin_check(check.assignment.monitor, time.time())
+        state.begin_check(check.assignment.monitor, self._now())
         try:
             result = await self._probe(check)
         finally:
@@ -360,7 +361,7 @@ class CheckScheduler:
         if isinstance(result, Reason):
             state.note_unable(result)
             return []
-        now = time.time()
+        now = self._now()
         state.count_own(result, rules, now)
         heirs = []
         for heir_state in heir_states:
@@ -391,7 +392,14 @@ class CheckScheduler:
             return
         lateness = self.lateness
         late = lateness if lateness > OVERLOAD_DELAY else 0.0
-        await self._report(check.state.report(self._location, check.assignment.monitor, time.time(), late))
+        await self._report(check.state.report(self._location, check.assignment.monitor, self._now(), late))
+
+    def _now(self) -> float:
+        """The time in seconds since the epoch. If the clock has jumped, the times in all tallies are shifted first."""
+        if step := self._clock_steps.take():
+            for state in self._states.values():
+                state.tally = state.tally and state.tally.shifted(step)
+        return time.time()
 
 
 def _pace_after(check: _Check, seconds: float) -> Pace:

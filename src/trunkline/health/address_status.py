@@ -1,4 +1,4 @@
-"""The health tasks of an address, and the status that follows from the verdicts on these tasks."""
+"""Step 4 of the rule: the tasks of an address, and the status for each client that follows from their verdicts."""
 
 from __future__ import annotations
 

@@ -6,16 +6,15 @@ from collections.abc import Collection, Iterable
 from dataclasses import dataclass, field
 
 from trunkline.documents.config import Config, differences, with_other_hosts
-from trunkline.documents.failover_time import lasts
 from trunkline.documents.monitors.monitor import Monitor
 from trunkline.documents.pool import Address
 from trunkline.health.address_status import checked_endpoints, endpoint_of
-from trunkline.health.by_line import ByLine, locations_by_line
+from trunkline.health.by_line import ByLine, locations_by_line, stand_ins
 from trunkline.health.counting import Deadlines
 from trunkline.health.health_state import ExpectedTask
 from trunkline.health.observation import Task
 from trunkline.health.resolution import NOTHING_RESOLVED, Resolutions
-from trunkline.health.verdict import LineRules
+from trunkline.health.verdict import Tie, Voting
 
 
 @dataclass(frozen=True, slots=True)
@@ -70,50 +69,28 @@ def expected_of(
     If the task's monitor lists locations, only these locations run the task. Otherwise all locations run it, including
     `local_location`. With `names`, only the tasks of the addresses with these names are returned.
     """
-    everywhere = config.locations | {local_location}
-    lines = _lines(config, everywhere)
-    by_monitor = {
-        name: ExpectedTask(
-            failure_rate=monitor.failure_rate,
-            places=frozenset(monitor.places) or everywhere,
-            runs_here=runs_at(monitor, local_location),
-            request=monitor.check_key,
-            keeps_tie=config.keeps_tie,
-            by_line=line_rules(monitor, lines, config) if lines else None,
-            deadlines=Deadlines.of(monitor) if len(monitor.places or everywhere) > 1 else None,
-            references_break_tie=config.settings.tie is None,
-        )
-        for name, monitor in config.monitors.items()
-    }
+    lines = _lines(config, config.locations | {local_location})
+    votings = {name: voting_of(monitor, config, local_location, lines) for name, monitor in config.monitors.items()}
+    check_keys = {name: monitor.check_key for name, monitor in config.monitors.items()}
     expected = {}
     for address in _addresses(config, names):
         lines_by_ip = _lines_by_ip(address, config, resolutions)
         for task, endpoint in checked_endpoints(address, config, resolutions).items():
-            of_monitor = by_monitor[task.monitor]
-            request = endpoint, task.ip, task.port, of_monitor.request
-            expected[task] = ExpectedTask(
-                of_monitor.failure_rate,
-                of_monitor.places,
-                of_monitor.runs_here,
-                request,
-                of_monitor.keeps_tie,
-                of_monitor.by_line,
-                of_monitor.deadlines,
-                of_monitor.references_break_tie,
-                lines_by_ip.get(task.ip, ()),
-            )
+            voting = votings[task.monitor]
+            request = endpoint, task.ip, task.port, check_keys[task.monitor]
+            runs_here = local_location in voting.places
+            expected[task] = ExpectedTask(voting, runs_here, request, lines_by_ip.get(task.ip, ()))
     return expected
 
 
-def line_rules(monitor: Monitor, lines: ByLine[frozenset[str]], config: Config) -> LineRules:
-    """How the locations on these lines judge the tasks of a monitor."""
-    running_by_line = []
-    for line, locations in lines:
-        if monitor.places:
-            locations = locations.intersection(monitor.places)
-        if locations:
-            running_by_line.append((line, locations))
-    return LineRules(tuple(running_by_line), monitor.failure_rate, lasts(monitor), config.settings.stale_seconds)
+def voting_of(monitor: Monitor, config: Config, local_location: str, lines: ByLine[frozenset[str]]) -> Voting:
+    """How the locations decide on the tasks of a monitor, if those on these `lines` decide for their clients."""
+    places = frozenset(monitor.places) or config.locations | {local_location}
+    running = tuple((line, locations & places) for line, locations in lines if locations & places)
+    settings = config.settings
+    tie: Tie = settings.tie or ("keep_without_references" if config.keeps_tie else "down")
+    nodes = stand_ins(config, local_location)
+    return Voting(places, Deadlines.of(monitor), monitor.failure_rate, tie, running, nodes, settings.stale_seconds)
 
 
 def addresses_with_changed_checks(before: Config, after: Config) -> Collection[str]:
@@ -151,6 +128,7 @@ def is_judged_otherwise(before: Config, after: Config) -> bool:
         or (before.keeps_tie, before.settings.tie) != (after.keeps_tie, after.settings.tie)
         or before.settings.stale_seconds != after.settings.stale_seconds
         or old_lines != new_lines
+        or (after.settings.by_line and stand_ins(before) != stand_ins(after))
     )
 
 

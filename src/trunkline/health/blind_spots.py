@@ -5,13 +5,14 @@ An address without a result counts as up, so nothing else would show that client
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, field
 
 from trunkline.documents.config import Config
 from trunkline.health.by_line import category_of
 from trunkline.health.health_state import ExpectedTask
 from trunkline.health.observation import Report, Task
+from trunkline.health.verdict import Voting
 from trunkline.lines.catalogue import DEFAULT, Category, ancestors
 from trunkline.results.checks import TaskState
 
@@ -45,6 +46,8 @@ class BlindSpots:
     """Pairs of a location and a monitor: the location should run the monitor, but has no current report for it."""
     cut_off: dict[str, set[Task]] = field(default_factory=dict)
     """For each location that reaches no address: the tasks that fail at this location but succeed at others."""
+    disputed: list[tuple[Task, str]] = field(default_factory=list)
+    """Pairs of a task and a location that finds it down, while another finds it up. Only addresses in use count."""
 
 
 def find_blind_spots(
@@ -55,7 +58,8 @@ def find_blind_spots(
     reported_monitors: set[tuple[str, str]] = set()
     reaching: set[str] = set()
     unreached: dict[str, set[Task]] = {}
-    for task, rules in expected.items():
+    for task, expectation in expected.items():
+        rules = expectation.voting
         by_location = reports.get(task, {})
         last_reports = [report for report in tuple(by_location.values()) if report.place in rules.places]
         spots.silent.update(report.place for report in last_reports)
@@ -76,6 +80,8 @@ def find_blind_spots(
     for location, tasks in unreached.items():
         if location not in reaching and len({task.address for task in tasks}) >= MIN_UNREACHED:
             spots.cut_off[location] = tasks
+        else:
+            spots.disputed += ((task, location) for task in tasks if _depends_on_checks(task.address, config))
     return spots
 
 
@@ -91,16 +97,13 @@ def _note_results(
             unreached.setdefault(location, set()).add(task)
 
 
-def _lines_without_checks(
-    rules: ExpectedTask, checking: Mapping[str, TaskState]
-) -> Iterator[tuple[str, frozenset[str]]]:
+def _lines_without_checks(rules: Voting, checking: Mapping[str, TaskState]) -> Iterator[tuple[str, frozenset[str]]]:
     """The lines on which no location runs the task, each with the locations that should run it. Provinces and regions
     are left out, because the verdict of a wider line applies to their clients."""
     if not checking:
         yield DEFAULT, rules.places
         return
-    lines: Sequence[tuple[str, frozenset[str]]] = rules.by_line.lines if rules.by_line else ()
-    for line, locations in lines:
+    for line, locations in rules.lines:
         if locations.isdisjoint(checking) and category_of(line) < Category.REGION and ancestors(line) == (DEFAULT,):
             yield line, locations
 

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Collection, Iterable, Mapping, Sequence
+from itertools import groupby
 from typing import TypeVar
 
 from trunkline.documents.config import Config
@@ -32,6 +33,25 @@ def locations_by_line(names: Iterable[str], config: Config) -> ByLine[frozenset[
         for line in lines_of_location(name, config):
             names_by_line.setdefault(line, set()).add(name)
     return tuple((line, frozenset(names_on_line)) for line, names_on_line in sorted(names_by_line.items()))
+
+
+def stand_ins(config: Config, *further_nodes: str) -> frozenset[str]:
+    """The nodes that are on their lines only by their addresses. A single node has no object that says it is a node."""
+    documents = config.location_documents
+    nodes = {*config.nodes, *further_nodes, *(config.found_lines.keys() - documents.keys())}
+    return frozenset(name for name in nodes if not (name in documents and documents[name].lines))
+
+
+def deciding_locations(
+    by_line: Mapping[str, frozenset[str]], nodes: frozenset[str], lines: Sequence[str], reporting: frozenset[str]
+) -> frozenset[str]:
+    """Those of the `reporting` locations that represent a client on these lines. `nodes` are the `stand_ins`."""
+    for _, of_category in groupby(lines, category_of):
+        on_lines = [by_line.get(line, frozenset()) & reporting for line in of_category]
+        for locations in (*(on_line - nodes for on_line in on_lines), *on_lines):
+            if locations:
+                return locations
+    return reporting
 
 
 def category_of(line: str) -> Category:

@@ -1,12 +1,12 @@
-"""What the reports of a location are worth while contact with it is lost, and just after it is back.
+"""Step 2 of the rule: which reports count.
 
-Sites fail whole, with their node or agent. The last "up" of a lost location must not outvote those that see the
-failure. A location that was cut off has seen failures that were its own, so it must repeat them before they count.
+Reports age by each other's times, not by the clock. So when all locations fall silent, those that counted last still
+do, and the last verdict stands. A report that had stopped counting before then never counts again.
 """
 
 from __future__ import annotations
 
-from collections.abc import Container, Sequence
+from collections.abc import Collection, Container, Mapping, Sequence
 from dataclasses import dataclass, replace
 from math import inf
 from typing import Self
@@ -14,7 +14,6 @@ from typing import Self
 from trunkline.documents.failover_time import JITTER, detection_time, lasts, monitor_detection_time
 from trunkline.documents.monitors.monitor import Monitor
 from trunkline.health.observation import Report
-from trunkline.health.tally import counts
 from trunkline.results.checks import TaskState
 
 DELIVERY_TIME = 1.0
@@ -42,45 +41,62 @@ class Deadlines:
         without_retries = detection_time(monitor.interval, monitor.timeout, monitor.evaluation_count)
         return cls(lasts(monitor), report_gap, monitor.timeout, max(without_retries, monitor_detection_time(monitor)))
 
-    def sent_at(self, report: Report) -> float:
-        """When the location last vouched for a report. After a restart of this node, that is the time of the start."""
-        return max(report.expires - self.validity, report.checked)
+    def checked_at(self, report: Report) -> float:
+        """The time of the last check that had a result. Agents of the first release do not state it."""
+        return report.checked or (0.0 if report.unable else report.expires - self.validity)
 
     def overdue_at(self, report: Report) -> float:
-        """When contact with the location counts as lost, unless it has reported again."""
-        if not report.checked:  # from an early release
-            return report.expires
-        return min(self.sent_at(report) + self.report_gap, report.expires)
+        """When the report on the next check is overdue."""
+        return report.checked + self.report_gap if report.checked else report.expires
 
-    def is_current(self, report: Report, now: float, locations: Container[str]) -> bool:
-        """Whether a report counts, and its location is in contact."""
-        return counts(report, now, locations) and now < self.overdue_at(report)
+    def lost_at(self, report: Report) -> float:
+        """When the location counts as lost. If the report has got another lifetime, so has its location."""
+        return max(self.overdue_at(report), self.valid_until(report) - self.validity + self.report_gap)
+
+    def valid_until(self, report: Report) -> float:
+        """When the result in a report expires. A location that cannot check does not renew its last result."""
+        return report.checked + self.validity if report.unable else report.expires
 
 
-def without_lost_votes(
-    reports: Sequence[Report], deadlines: Deadlines, now: float, locations: Container[str]
-) -> Sequence[Report]:
-    """The reports on one task, in which an "up" has expired if its location is lost and cannot have seen a failure that
-    another location finds. The location with the failure must reach something, or it may be the lost one itself."""
-    failures = [report for report in reports if report.state is TaskState.ALERT and not report.is_isolated]
+def counting_reports(
+    reports: Collection[Report], locations: Container[str], deadlines: Deadlines, now: float
+) -> list[Report]:
+    """The reports on one task that count at `now`: those that had not expired at the newest check of any location.
+
+    There is at least one, unless no location has had a result.
+    """
+    results = [report for report in reports if report.state is not TaskState.NO_DATA]
+    results = [report for report in results if report.place in locations] or results  # until new locations report
+    if len(results) < 2:
+        return results
+    newest_check = min(now, max(map(deadlines.checked_at, results)))
+    return [report for report in results if deadlines.valid_until(report) >= newest_check]
+
+
+def with_lost_ups_expired(reports: Mapping[str, Report], deadlines: Deadlines, now: float) -> Mapping[str, Report]:
+    """The reports on one task, in which the "up" of a lost location has expired early if it cannot have seen a failure
+    that another location finds now.
+
+    Sites fail whole, with their node or agent. Example: ns1 finds a server down, and ns2 was lost with it. The last
+    "up" of ns2 expires as soon as its next report is overdue, so that it does not outvote ns1.
+    """
+    failures = [report for report in reports.values() if report.state is TaskState.ALERT]
+    failures = [failure for failure in failures if now < deadlines.overdue_at(failure)]
     if not failures:
         return reports
-    failures = [report for report in failures if deadlines.is_current(report, now, locations)]
-
-    def is_outdated(report: Report) -> bool:
-        if report.state is not TaskState.OK or not deadlines.overdue_at(report) <= now < report.expires:
-            return False
-        sent_at = deadlines.sent_at(report)
-        newer_failures = (failure for failure in failures if sent_at < deadlines.sent_at(failure))
-        return any(sent_at < failure.since + deadlines.lag for failure in newer_failures)
-
-    return [replace(report, expires=now) if is_outdated(report) else report for report in reports]
+    unseen_before = max(min(deadlines.checked_at(failure), failure.since + deadlines.lag) for failure in failures)
+    expired = {}
+    for location, report in reports.items():
+        is_lost_up = report.state is TaskState.OK and deadlines.lost_at(report) <= now
+        if is_lost_up and 0 < report.checked < unseen_before:
+            without_result = replace(report, state=TaskState.NO_DATA)  # it is still heard to say that it cannot check
+            expired[location] = without_result if report.unable else replace(report, expires=report.checked)
+    return {**reports, **expired}
 
 
 def next_review(reports: Sequence[Report], deadlines: Deadlines, now: float) -> float:
-    """When the verdict on a task may turn to down without a new report, because an "up" stops counting."""
+    """When the verdict on a task may turn to down without a new report, because an "up" becomes overdue."""
     if not any(report.state is TaskState.ALERT for report in reports):
         return inf
-    up_reports = [report for report in reports if report.state is TaskState.OK]
-    times = [time for report in up_reports for time in (deadlines.overdue_at(report), report.expires)]
+    times = (deadlines.lost_at(report) for report in reports if report.state is TaskState.OK)
     return min((time for time in times if time > now), default=inf)

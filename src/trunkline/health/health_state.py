@@ -11,18 +11,14 @@ from dataclasses import dataclass, field, replace
 from math import inf
 from typing import NamedTuple
 
-from trunkline.health.counting import Deadlines, next_review, without_lost_votes
+from trunkline.health.arrivals import Arrivals
+from trunkline.health.counting import next_review, with_lost_ups_expired
 from trunkline.health.observation import Report, Task, predecessors
 from trunkline.health.recent import Recent
-from trunkline.health.report_order import sequence_gap
 from trunkline.health.succession import Known, Succession, Trouble
-from trunkline.health.tally import RECOVERING, counts
-from trunkline.health.verdict import UNKNOWN, LineRules, Verdict, judge
+from trunkline.health.verdict import UNKNOWN, Verdict, Voting
 from trunkline.reasons.reason import Reason
 from trunkline.results.checks import TaskState
-
-CHECK_TIME_TOLERANCE = 0.5
-"""Seconds. Reports contain the age of a check, not its time, so the time of the same check may differ this much."""
 
 MAX_EARLY_TASKS = 10_000
 """The maximum number of tasks whose reports are kept although this node does not expect them yet."""
@@ -35,61 +31,21 @@ ReportsByTask = Mapping[Task, Mapping[str, Report]]
 class ExpectedTask:
     """A task that should be run."""
 
-    failure_rate: int
-    """The percentage of locations that must find the address down."""
-    places: frozenset[str]
-    """The locations that run the task."""
+    voting: Voting
     runs_here: bool = True
-    """Whether this node's location is among `places`."""
+    """Whether this node's location is among those that run it."""
     request: object = None
     """What the check sends, and to which endpoint. Tasks with equal requests have the same results."""
-    keeps_tie: bool = False
-    """Whether a tie leaves the verdict unchanged. In a tie, `failure_rate` is 50 and exactly half of the locations see
-    a failure."""
-    by_line: LineRules | None = None
-    """How the locations on each line judge the task; None if all locations together decide for all clients."""
-    deadlines: Deadlines | None = None
-    """How quickly the locations report; None if there is only one, which can neither outvote nor be outvoted."""
-    references_break_tie: bool = False
-    """Whether a tie counts as down, despite `keeps_tie`, if a location with reference addresses sees the failure."""
     lines: tuple[str, ...] = field(default=(), compare=False)
     """For an IP address of a flattened host: the lines that get it."""
-
-    def valid_reports(self, reports: Sequence[Report], now: float) -> Sequence[Report]:
-        """The reports as they are judged; see `without_lost_votes`."""
-        return without_lost_votes(reports, self.deadlines, now, self.places) if self.deadlines else reports
-
-    def _keeps_tie(self, reports: Sequence[Report], now: float) -> bool:
-        if not (self.keeps_tie and self.references_break_tie):
-            return self.keeps_tie
-        failures = (report for report in reports if report.state is TaskState.ALERT)
-        return not any(report.has_references and counts(report, now, self.places) for report in failures)
-
-    def verdict(self, reports: Sequence[Report], before: Verdict, now: float) -> Verdict:
-        """The verdict that follows from these reports."""
-        reports = self.valid_reports(reports, now)
-        tied = before if self._keeps_tie(reports, now) else _DOWN
-        verdict = judge(reports, self.failure_rate, now, self.places, tied.state)
-        return self.by_line.with_lines(verdict, reports, tied, now) if self.by_line else verdict
-
-
-_DOWN = Verdict(TaskState.ALERT)
-
-
-@dataclass(slots=True)
-class _Return:
-    """A location is heard again after a loss of contact. `has_failure` says that it has reported a failure since."""
-
-    at: float
-    has_failure: bool = False
 
 
 class _Results(NamedTuple):
     """What a task passes on to a task that takes its place."""
 
+    task: Task
     reports: Mapping[str, Report]
     verdict: Verdict
-    returns: Mapping[str, _Return]
     is_pending: bool
 
     def trouble(self) -> Trouble:
@@ -105,7 +61,8 @@ class HealthState:
     """
 
     def __init__(self, location: str = "") -> None:
-        self._location = location
+        self.location = location
+        self.arrivals = Arrivals(location)
         self.verdicts: dict[Task, Verdict] = {}
         self.reports: dict[Task, Mapping[str, Report]] = {}
         """The reports on a task are replaced as a whole, so that `copy` need not copy them."""
@@ -116,8 +73,6 @@ class HealthState:
         self.review_at = inf
         """When `review` must be called next, in seconds since the epoch."""
         self._reviews: dict[Task, float] = {}
-        self._returns: dict[Task, dict[str, _Return]] = {}
-        """The locations that are back after a loss of contact, until they have begun and reported a new check."""
         self._succession = Succession(_Results.trouble)
         self._early: dict[Task, dict[str, Report]] = {}
         """Reports on unknown IP addresses of hosts: another node may get the result of a lookup a moment earlier."""
@@ -160,7 +115,7 @@ class HealthState:
             self.verdicts.pop(task, None)
             self.reports.pop(task, None)
             self._reviews.pop(task, None)
-            self._returns.pop(task, None)
+            self.arrivals.forget(task)
         changed = [task for task, rules in expected.items() if task in self.reports and former_tasks.get(task) != rules]
         rejudged = {task.address for task in changed if self._judge(task, now)}
         early = [report for task in self._early.keys() & expected.keys() for report in self._early.pop(task).values()]
@@ -170,19 +125,25 @@ class HealthState:
         return [Known(task, lines, self._results_of(task)) for task, lines in _lines_of_ips(tasks).items()]
 
     def _results_of(self, task: Task) -> _Results:
-        verdict = self.verdicts.get(task, UNKNOWN)
-        return _Results(self.reports.get(task, {}), verdict, self._returns.get(task, {}), task in self.pending)
+        return _Results(task, self.reports.get(task, {}), self.verdicts.get(task, UNKNOWN), task in self.pending)
 
     def _take_over(self, task: Task, results: _Results) -> None:
         if results.reports:
             self.verdicts[task] = results.verdict
             self.reports[task] = {location: replace(report, task=task) for location, report in results.reports.items()}
-        if results.returns:
-            self._returns[task] = {location: replace(back) for location, back in results.returns.items()}
+        self.arrivals.pass_on(results.task, task)
 
-    def expect_first_results(self) -> None:
-        """Marks all tasks of this location as pending. The verdict on a task counts until the task has a new result."""
-        self.pending = {task for task, rules in self._expected.items() if rules.runs_here}
+    def restore(self, reports: Sequence[Report], now: float) -> None:
+        """Continues with the reports of an earlier process. Their verdicts stand until there are new results."""
+        step = min(0.0, now - max((report.checked for report in reports), default=now))  # the clock may have gone back
+        for report in (report.shifted(step) for report in reports):
+            self._note_contact(report.place, report.checked, now)
+            if report.task in self._expected and report.place not in self.reports.get(report.task, {}):
+                self.reports[report.task] = {**self.reports.get(report.task, {}), report.place: report}
+                if report.latency is not None:
+                    self.recent.note(report)
+        for task in self.reports:
+            self._judge(task, now)
 
     def add_reports(self, reports: Iterable[Report], now: float) -> set[str]:
         """Adds reports at `now`, in seconds since the epoch. Returns the addresses whose status may have changed.
@@ -207,16 +168,11 @@ class HealthState:
         Otherwise the report of a silent location could count for days, and new reports would seem older than the
         stored reports.
         """
-
-        def shifted(report: Report) -> Report:
-            checked = report.checked + step if report.checked else 0.0
-            return replace(report, expires=report.expires + step, checked=checked)
-
         for task, by_location in self.reports.items():
-            self.reports[task] = {location: shifted(report) for location, report in by_location.items()}
+            self.reports[task] = {location: report.shifted(step) for location, report in by_location.items()}
         self._reviews = {task: due + step for task, due in self._reviews.items()}
         self.review_at += step
-        self._returns.clear()
+        self.arrivals.follow_clock(step)
 
     def copy(self) -> HealthState:
         """The tasks, reports and verdicts as they are now, for previews. The copy has no response times."""
@@ -257,15 +213,7 @@ class HealthState:
         expected = self._expected.get(task)
         if not (reports and expected):
             return UNKNOWN
-        return expected.verdict(tuple(reports.values()), self.verdicts.get(task, UNKNOWN), now)
-
-    def verdict_by_line(self, task: Task, rules: LineRules, now: float, assumed: ReportsByTask) -> Verdict:
-        """The verdict that the task would have if it were judged by line. If `assumed` has reports on the task, they
-        are used in place of the real reports. May be called from another thread."""
-        expected = self._expected.get(task)
-        reports = tuple((assumed.get(task) or self.reports.get(task, {})).values())
-        before = self.verdicts.get(task, UNKNOWN)
-        return replace(expected, by_line=rules).verdict(reports, before, now) if expected else UNKNOWN
+        return expected.voting.verdict(tuple(reports.values()), now)
 
     def times(self, task: Task, now: float) -> Mapping[str, float]:
         """The response time of the task in seconds, for each location whose report counts.
@@ -274,7 +222,7 @@ class HealthState:
         """
         times = {}
         for report, is_counted in self.reports_on(task, now):
-            is_inherited = task.ip and report.state is TaskState.OK and not self.recent.has(task, report.place)
+            is_inherited = report.state is TaskState.OK and not self.recent.has(task, report.place)
             if is_counted and not is_inherited:
                 times[report.place] = self.recent.time(task, report.place) if report.state is TaskState.OK else inf
         return times
@@ -285,102 +233,68 @@ class HealthState:
         reports = [report for _, report in sorted(self.reports.get(task, {}).items())]
         if not expected:
             return tuple((report, False) for report in reports)
-        is_counted = [counts(report, now, expected.places) for report in expected.valid_reports(reports, now)]
-        return tuple(zip(reports, is_counted, strict=True))
+        voting = expected.voting
+        counting = {report.place for report in voting.counting(reports, now)} & voting.places
+        return tuple(
+            (report, report.place in counting and voting.deadlines.valid_until(report) > now) for report in reports
+        )
 
     def reporting_locations(self, now: float) -> set[str]:
         """The locations with a current report on a task that they run. A report that they cannot check counts too."""
         reporting = set()
         for task, by_location in self.reports.items():
             for location, report in by_location.items():
-                if location in self._expected[task].places and report.expires > now:
+                if location in self._expected[task].voting.places and report.expires > now:
                     reporting.add(location)
         return reporting
 
     def _add(self, report: Report, now: float) -> bool:
         """Adds one report. Returns whether the status of the address may have changed."""
         task = report.task
-        self._note_contact(report, now)
-        if task.ip and task not in self._expected:
+        self._note_contact(report.place, now if report.expires > now else report.checked, now)
+        expected = self._expected.get(task)
+        if task.ip and expected is None:
             self._keep_early(report)
-        if task not in self._expected or report.place not in self._expected[task].places:
+        if expected is None or report.place not in expected.voting.places:
             return False
-        by_location = self.reports.get(task, {})
-        last_report = by_location.get(report.place)
-        if _is_outdated(report, last_report, now):
+        known = self.reports.get(task, {})
+        merged = self.arrivals.merged(report, known, expected.voting.deadlines, now)
+        if merged is None:
             return False
-        if last_report and self._must_be_repeated(report, last_report, now):
-            return False
-        if not _is_undecided(report):
+        self.reports[task] = merged
+        report = merged[report.place]
+        if report.unable or report.state is not TaskState.NO_DATA:
             self.pending.discard(task)
         if not report.unable:
             self.recent.note(report)
-        elif last_report and last_report.state is not TaskState.NO_DATA:
-            # The report repeats the state of the last check. If the time of that check is unknown, the estimate must
-            # not advance with each report.
-            report = replace(report, checked=last_report.checked or min(last_report.expires, now))
-        if last_report and _is_undecided(report) and last_report.state is not TaskState.NO_DATA:
-            return False
-        self.reports[task] = {**by_location, report.place: report}
-        newly_unable = report.unable and not (
-            last_report and last_report.unable and last_report.detail == report.detail
-        )
-        able_again = last_report is not None and last_report.unable and not report.unable
-        return self._judge(task, now) or newly_unable or able_again
+        return self._judge(task, now) or _inability(report) != _inability(known.get(report.place))
 
     def _keep_early(self, report: Report) -> None:
         self._early[report.task] = {**self._early.pop(report.task, {}), report.place: report}
         if len(self._early) > MAX_EARLY_TASKS:
             del self._early[next(iter(self._early))]
 
-    def _must_be_repeated(self, report: Report, last_report: Report, now: float) -> bool:
-        """Whether a report has a failure that its location found while contact with it was lost, and that a location in
-        contact does not see. Such a failure counts once a check that began after the return has confirmed it."""
-        task = report.task
-        expected = self._expected[task]
-        deadlines = expected.deadlines
-        if not deadlines or report.place == self._location or last_report.state is not TaskState.OK:
-            return False
-        back = self._returns.get(task, {}).get(report.place)
-        if now >= deadlines.overdue_at(last_report) and not (back and back.has_failure):
-            back = _Return(now)
-            self._returns.setdefault(task, {})[report.place] = back
-        if back is None:
-            return False
-        is_new_check = not report.checked or report.checked > back.at + deadlines.timeout
-        if is_new_check and report.reason.code not in RECOVERING:
-            del self._returns[task][report.place]
-            return False
-        back.has_failure = report.state is TaskState.ALERT
-        others = (other for other in self.reports[task].values() if other.place != report.place)
-        return back.has_failure and any(
-            other.state is TaskState.OK and deadlines.is_current(other, now, expected.places) for other in others
-        )
-
-    def _note_contact(self, report: Report, now: float) -> None:
+    def _note_contact(self, location: str, contact: float, now: float) -> None:
         """Updates `last_contact`. An expired report comes from the disk or from another node, so the contact was at the
         time of its check, not now."""
-        contact = now if report.expires > now else report.checked
         if contact:
-            known_contact = min(self.last_contact.get(report.place, contact), now)
-            self.last_contact[report.place] = max(contact, known_contact)
+            known_contact = min(self.last_contact.get(location, contact), now)
+            self.last_contact[location] = max(contact, known_contact)
 
     def _judge(self, task: Task, now: float) -> bool:
         """Updates the verdict on a task. Returns whether the change must be published."""
-        before = self.verdicts.get(task, UNKNOWN)
-        after = self.verdict_at(task, now)
-        self.verdicts[task] = after
-        self._plan_review(task, now)
-        return _outline(after) != _outline(before)
-
-    def _plan_review(self, task: Task, now: float) -> None:
-        deadlines = self._expected[task].deadlines
-        due = next_review(tuple(self.reports[task].values()), deadlines, now) if deadlines else inf
+        voting = self._expected[task].voting
+        self.reports[task] = with_lost_ups_expired(self.reports[task], voting.deadlines, now)
+        reports = tuple(self.reports[task].values())
+        due = next_review(reports, voting.deadlines, now)
         if due < inf:
             self._reviews[task] = due
             self.review_at = min(self.review_at, due)
         else:
             self._reviews.pop(task, None)
+        before = self.verdicts.get(task, UNKNOWN)
+        self.verdicts[task] = voting.verdict(reports, now)
+        return _outline(self.verdicts[task]) != _outline(before)
 
 
 def _lines_of_ips(tasks: Mapping[Task, ExpectedTask]) -> dict[Task, tuple[str, ...]]:
@@ -419,22 +333,6 @@ def _kind_of(reason: Reason) -> tuple[object, ...]:
     return reason.code, parameters.get("status"), parameters.get("failing"), *cause_kind
 
 
-def _is_undecided(report: Report) -> bool:
-    """Whether the location has seen failures, but too few to decide.
-
-    Until the location decides again, its earlier result counts, even if that result is about another endpoint or is
-    from before a restart.
-    """
-    return report.state is TaskState.NO_DATA and not report.unable
-
-
-def _is_outdated(report: Report, known: Report | None, now: float) -> bool:
-    """Whether `report` repeats the `known` report of the same location, or is about an earlier check.
-
-    Sequence numbers decide if they can. Otherwise the result is False if `known` has expired and `report` has not.
-    """
-    if known and (gap := sequence_gap(report, known)) is not None:
-        return gap <= 0
-    if known is None or known.expires <= now < report.expires:
-        return False
-    return 0 < report.checked < known.checked - CHECK_TIME_TOLERANCE
+def _inability(report: Report | None) -> str:
+    """Why a location cannot check; empty if it can."""
+    return report.detail if report and report.unable else ""

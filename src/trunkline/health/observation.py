@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Mapping
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 
 from trunkline.reasons.reason import Reason
 from trunkline.results.checks import TaskState
@@ -58,8 +58,6 @@ class Observation:
     latency: float | None = None
     load: str | None = None
     """The value of the monitor's `load_header`; empty if the response lacks it, None if it was not read."""
-    is_isolated: bool = False
-    """Whether neither the server nor anything else has responded, so that this location may be cut off."""
     has_references: bool = False
     """Whether reference addresses would have shown if the network of this location were the cause of a failure."""
 
@@ -88,8 +86,6 @@ class Report:
     """Whether the location cannot run the check now. `state` is then the result of its last check."""
     checked: float = 0.0
     """The time of the last check; 0 if there was none."""
-    is_isolated: bool = field(default=False, kw_only=True)
-    """See Observation. It is never true of a report that was received: its location has reached a node."""
     has_references: bool = field(default=False, kw_only=True)
     """See Observation."""
     latency: float | None = None
@@ -107,3 +103,8 @@ class Report:
     def detail(self) -> str:
         """The reason as a sentence."""
         return str(self.reason)
+
+    def shifted(self, step: float) -> Report:
+        """The report after the clock has jumped by `step` seconds."""
+        checked = self.checked + step if self.checked else 0.0
+        return replace(self, since=self.since + step, expires=self.expires + step, checked=checked)

@@ -1,16 +1,15 @@
-"""When a task (a monitor on an address) counts as down.
+"""Step 1 of the rule: a location measures. Each check passes, fails, or says nothing.
 
-Each location keeps a tally for the task, whose state changes after a number of successes or failures in a row. The
-verdict combines the reports of all locations.
+Each location keeps a tally for each task (a monitor on an address), whose state changes after a number of successes or
+failures in a row. `checks.reach` finds out whether a check says nothing because the location is cut off.
 """
 
 from __future__ import annotations
 
-from collections.abc import Container
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from math import ceil, inf
 
-from trunkline.health.observation import Observation, Report
+from trunkline.health.observation import Observation
 from trunkline.reasons.reason import Reason
 from trunkline.results.checks import TaskState
 
@@ -69,6 +68,15 @@ class Tally:
             state, failures=0, since=since, reason=reason, successes=successes, good_since=good_since, checked=at
         )
 
+    def interrupted(self, reason: Reason) -> Tally:
+        """The tally after a check that says nothing. The state stays, and the counts begin again."""
+        return replace(self, failures=0, successes=0, reason=reason)
+
+    def shifted(self, step: float) -> Tally:
+        """The tally after the clock has jumped by `step` seconds."""
+        checked = self.checked + step if self.checked else 0.0
+        return replace(self, since=self.since + step, good_since=self.good_since + step, checked=checked)
+
     def _after_failure(self, reason: Reason, rules: Rules, at: float) -> Tally:
         failures = self.failures + 1
         state = TaskState.ALERT if failures >= rules.evaluation_count else self.state
@@ -92,10 +100,3 @@ def _recovery_delay(successes: int, good_for: float, rules: Rules) -> Reason | N
     if good_for < rules.fail_back_delay:
         return Reason("recovering_until", seconds=ceil(rules.fail_back_delay - good_for))
     return None
-
-
-def counts(report: Report, now: float, locations: Container[str]) -> bool:
-    """Whether a report counts: it has a result, has not expired, and is from one of the `locations` that is still able
-    to check."""
-    has_result = report.state is not TaskState.NO_DATA and not report.unable
-    return has_result and report.place in locations and report.expires > now

@@ -1,29 +1,32 @@
-"""The verdict of the locations on each line, including lines whose locations have stopped reporting.
+"""Step 3 of the rule: the locations that represent a client decide whether a task is up or down for that client.
 
-A fault between carriers often cuts the path to the node too, so silence does not mean that a server has recovered. If
-the locations on a line found a server down and then stop reporting, the line keeps that verdict for some time. If they
-found it up, the line loses its verdict, and its clients get the verdict of their next line.
+A verdict follows from the reports and the time alone, so nodes that have the same reports give the same answers.
 """
 
 from __future__ import annotations
 
-from collections.abc import Container, Sequence
+from collections.abc import Collection, Sequence
 from dataclasses import dataclass, replace
+from typing import Literal
 
 from trunkline.health.by_line import ByLine, for_client
+from trunkline.health.counting import Deadlines, counting_reports
 from trunkline.health.observation import Report
-from trunkline.health.tally import NOT_CHECKED, counts
-from trunkline.lines.catalogue import chain
+from trunkline.health.tally import NOT_CHECKED
+from trunkline.lines.catalogue import ancestors
 from trunkline.reasons.reason import Reason
 from trunkline.results.checks import TaskState
 
 HALF_IN_PER_CENT = 50
 """The only failure rate at which a tie is possible: exactly half of the locations find a task down."""
 
+Tie = Literal["down", "keep", "keep_without_references"]
+"""What a tie means. With the last value it is down if a location that finds the task down has reference addresses."""
+
 
 @dataclass(frozen=True, slots=True)
 class Verdict:
-    """Whether a task is up or down, and why. The verdict is `stale` if all reports on the task have expired.
+    """Whether a task is up or down, and why. The verdict is `stale` if no location that made it still checks.
 
     `lines` has the verdict of the locations on each line. It is empty if all lines agree with `state`.
     """
@@ -46,113 +49,108 @@ class Verdict:
 UNKNOWN = Verdict(TaskState.NO_DATA)
 
 
-def judge(
-    reports: Sequence[Report],
-    failure_rate: int,
-    now: float,
-    locations: Container[str],
-    tied: TaskState = TaskState.ALERT,
-) -> Verdict:
-    """The verdict on one task, which the `locations` run.
-
-    The task is down if at least one location, and at least `failure_rate` per cent of the locations, find it down.
-    `tied` is the verdict if the rate is 50 and exactly half of the locations find it down.
-
-    A report counts only if it has not expired and its location can check. If no report counts, the verdict is stale.
-    A stale verdict follows from the last reports of the `locations`. If these have no results, it follows from the
-    reports of locations that ran the task before.
-    """
-    with_result = [report for report in reports if report.state is not TaskState.NO_DATA]
-    from_locations = [report for report in with_result if report.place in locations]
-    fresh = [report for report in from_locations if counts(report, now, locations)]
-    counted = fresh or from_locations or with_result
-    stale = not fresh
-    if not counted:
-        unable = [report for report in reports if report.unable]
-        return Verdict(TaskState.NO_DATA, unable[0].reason) if unable else UNKNOWN
-    failed = [report for report in counted if report.state is TaskState.ALERT]
-    alert = is_down(len(failed), len(counted), failure_rate, tied)
-    return Verdict(TaskState.ALERT if alert else TaskState.OK, reason_of_verdict(counted, failed), stale)
-
-
-def is_down(failed: int, counted: int, failure_rate: int, tied: TaskState) -> bool:
-    """Whether enough of the locations that count find a task down; see `judge`."""
-    if failure_rate == HALF_IN_PER_CENT and failed * 2 == counted:
-        return tied is TaskState.ALERT
-    return failed > 0 and failed * 100 >= failure_rate * counted
-
-
-def reason_of_verdict(counted: Sequence[Report], failed: Sequence[Report]) -> Reason:
-    """The reason for a verdict, taken from the location whose name sorts first. A failure is preferred to a success.
-
-    If there are several locations and some see a failure, the reason also says how many see a failure.
-    """
-    first = min(failed or counted, key=lambda report: report.place)
-    if len(counted) == 1 or not failed:
-        return first.reason
-    return Reason("failing_at", cause=first.reason, failing=len(failed), count=len(counted))
-
-
 @dataclass(frozen=True, slots=True)
-class LineRules:
-    """How the tasks of one monitor are judged by line.
+class Voting:
+    """How the locations decide on the tasks of one monitor."""
 
-    lines          the locations on each line that run the monitor
-    failure_rate   the percentage of a line's locations that must find the address down
-    validity       seconds for which a report counts
-    stale_seconds  seconds for which a silent line keeps its verdict, counted from its last check
-    """
+    places: frozenset[str]
+    """The locations that run the monitor."""
+    deadlines: Deadlines
+    failure_rate: int = HALF_IN_PER_CENT
+    """The percentage of the deciding locations that must find a task down."""
+    tie: Tie = "down"
+    lines: ByLine[frozenset[str]] = ()
+    """The `places` on each line; empty if all of them decide for all clients."""
+    stand_ins: frozenset[str] = frozenset()
+    """The locations that decide for a line only if no other does: nodes that are on it only by their address."""
+    stale_seconds: float = 0.0
+    """For how long a silent line keeps a task down, counted from its last check."""
 
-    lines: ByLine[frozenset[str]]
-    failure_rate: int
-    validity: float
-    stale_seconds: float
+    def counting(self, reports: Collection[Report], now: float) -> list[Report]:
+        """The reports on a task that count for the line `default`."""
+        return counting_reports(reports, self.places, self.deadlines, now)
 
-    def with_lines(self, overall: Verdict, reports: Sequence[Report], tied: Verdict, now: float) -> Verdict:
-        """Adds the verdicts of the lines to the `overall` verdict, unless they all have the overall state.
-
-        If exactly half of a line's locations find the task down, the line gets the state that it has in `tied`.
-        """
-        results = [report for report in reports if report.state is not TaskState.NO_DATA]
-        if len({report.state for report in results}) < 2:
+    def verdict(self, reports: Collection[Report], now: float) -> Verdict:
+        """The verdict that follows from the last report of each location."""
+        voters = self.counting(reports, now)
+        if not voters:
+            unable = [report for report in reports if report.unable]
+            return Verdict(TaskState.NO_DATA, unable[0].reason) if unable else UNKNOWN
+        overall = self._vote(voters, reports, now)
+        if not self.lines or all(report.state in (overall.state, TaskState.NO_DATA) for report in reports):
             return overall
-        verdicts: list[tuple[str, Verdict]] = []
-        for line, locations in self.lines:
-            on_line = [report for report in results if report.place in locations]
-            current_reports = [report for report in on_line if counts(report, now, locations)]
-            tie = tied.on(chain(line)).state
-            last_verdict = self._last_verdict(on_line, tie, now) if len(current_reports) < len(on_line) else None
-            if last_verdict and (last_verdict.state is TaskState.ALERT or overall.stale):
-                verdicts.append((line, last_verdict if current_reports else self._as_stale(last_verdict, on_line)))
-            elif current_reports:
-                verdicts.append((line, self._verdict(current_reports, tie)))
-        if all(verdict.state is overall.state for _, verdict in verdicts):
-            return overall
-        return replace(overall, lines=tuple(verdicts))
+        lines = self._verdicts_of_lines(reports, {voter.place for voter in voters}, now)
+        return overall if all(of_line.state is overall.state for _, of_line in lines) else replace(overall, lines=lines)
 
-    def _last_verdict(self, reports: Sequence[Report], tie: TaskState, now: float) -> Verdict | None:
-        """The verdict at the last check of the line; None if that is too long ago.
+    def _verdicts_of_lines(self, reports: Collection[Report], heard: set[str], now: float) -> ByLine[Verdict]:
+        """A node is on a carrier because its data centre is, often beside the servers, so it knows little of the paths
+        of users. An agent anywhere on the carrier outranks it, and so does one anywhere in its country."""
+        of_agents = {line: self._of_line(on_line - self.stand_ins, reports, heard, now) for line, on_line in self.lines}
+        verdicts = []
+        for line, on_line in self.lines:
+            verdict = of_agents[line]
+            if not (verdict or any(map(of_agents.get, ancestors(line)))):
+                verdict = self._of_line(on_line & self.stand_ins, reports, heard, now)
+            if verdict:
+                verdicts.append((line, verdict))
+        return tuple(verdicts)
 
-        When several locations fall silent together, their reports expire one after the other. The report that expires
-        last must not decide alone, so every report that was valid at the time of the last check counts.
+    def _of_line(
+        self, locations: frozenset[str], all_reports: Collection[Report], heard: set[str], now: float
+    ) -> Verdict | None:
+        """The verdict of these locations; None if the next line must decide. Reports of `heard` count for `default`.
+
+        A fault between carriers often cuts the path to the nodes too, so silence is no recovery: a silent line keeps
+        its "down" for some time. It does not keep an "up", or its users would stay with a server that dies.
         """
-        last_check = max(map(self._check_time, reports))
+        reports = [report for report in all_reports if report.place in locations]
+        voters = counting_reports(reports, locations, self.deadlines, now)
+        if not voters:
+            return None
+        verdict = self._vote(voters, reports, now)
+        if verdict.state is TaskState.OK:
+            return verdict if any(voter.place in heard for voter in voters) else None
+        failed = [voter for voter in voters if voter.state is TaskState.ALERT]
+        reason = Reason("at_locations", failing=len(failed), count=len(voters), cause=_first_reason(failed))
+        if not verdict.stale:
+            return Verdict(TaskState.ALERT, reason)
+        last_check = max(map(self.deadlines.checked_at, voters))
         if now - last_check >= self.stale_seconds:
             return None
-        valid_then = [report for report in reports if self._check_time(report) + self.validity > last_check]
-        return self._verdict(valid_then, tie)
+        return Verdict(TaskState.ALERT, Reason("stale_verdict", cause=reason, at=last_check), stale=True)
 
-    def _as_stale(self, verdict: Verdict, reports: Sequence[Report]) -> Verdict:
-        reason = Reason("stale_verdict", cause=verdict.reason, at=max(map(self._check_time, reports)))
-        return Verdict(verdict.state, reason, stale=True)
+    def _vote(self, voters: Sequence[Report], reports: Collection[Report], now: float) -> Verdict:
+        """Down if at least one of the voters, and at least `failure_rate` per cent of them, find the task down."""
+        failed = [voter for voter in voters if voter.state is TaskState.ALERT]
+        is_down = bool(failed) and len(failed) * 100 >= self.failure_rate * len(voters)
+        is_tie = self.failure_rate == HALF_IN_PER_CENT and len(failed) * 2 == len(voters)
+        if is_tie and self._keeps_tie(failed):
+            is_down = self._was_down_before_tie(voters, reports)
+        reason = _first_reason(failed or voters)
+        if failed and len(voters) > 1:
+            reason = Reason("failing_at", cause=reason, failing=len(failed), count=len(voters))
+        is_fresh = any(voter.expires > now and not voter.unable and voter.place in self.places for voter in voters)
+        return Verdict(TaskState.ALERT if is_down else TaskState.OK, reason, stale=not is_fresh)
 
-    def _check_time(self, report: Report) -> float:
-        return report.checked or report.expires - self.validity
+    def _keeps_tie(self, failed: Sequence[Report]) -> bool:
+        if self.tie == "keep_without_references":
+            return not any(report.has_references for report in failed)
+        return self.tie == "keep"
 
-    def _verdict(self, reports: Sequence[Report], tie: TaskState) -> Verdict:
-        failed = [report for report in reports if report.state is TaskState.ALERT]
-        if not is_down(len(failed), len(reports), self.failure_rate, tie):
-            return Verdict(TaskState.OK, reason_of_verdict(reports, failed))
-        first = min(failed, key=lambda report: report.place)
-        reason = Reason("at_locations", failing=len(failed), count=len(reports), cause=first.reason)
-        return Verdict(TaskState.ALERT, reason)
+    def _was_down_before_tie(self, voters: Sequence[Report], reports: Collection[Report]) -> bool:
+        """Undoes the last event that has led to the tie: a location has changed its mind, or has stopped counting.
+
+        A node's own last verdict would not do: nodes that were apart have different ones.
+        """
+        events = [(voter.since, voter.state is TaskState.OK) for voter in voters]
+        for report in reports:
+            if report.state is not TaskState.NO_DATA and report.place in self.places and report not in voters:
+                lost_at = self.deadlines.checked_at(report) + self.deadlines.report_gap
+                events.append((lost_at, report.state is TaskState.ALERT))
+        _, was_down = max(events)
+        return was_down
+
+
+def _first_reason(reports: Sequence[Report]) -> Reason:
+    """The reason of the location whose name sorts first, among those that can check if there are any."""
+    return min(reports, key=lambda report: (report.unable, report.place)).reason

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterable
-from dataclasses import dataclass, field, replace
+from dataclasses import dataclass, field
 from math import inf
 from typing import NamedTuple
 
@@ -14,7 +14,7 @@ from trunkline.health.by_line import lines_of_location
 from trunkline.health.health_state import ExpectedTask, ReportsByTask
 from trunkline.health.observation import Report, Task
 from trunkline.health.resolution import Resolutions
-from trunkline.health.verdict import UNKNOWN, Verdict
+from trunkline.health.verdict import Verdict
 from trunkline.lines.catalogue import DEFAULT
 from trunkline.reasons.reason import Reason
 from trunkline.results.checks import TaskState
@@ -57,23 +57,25 @@ class AssumedChecks:
         reports = {}
         for task, expectation in self._expectations(name).items():
             by_location = dict(self.reports.get(task, {}))
-            for location in expectation.places:
+            for location in expectation.voting.places:
                 location_lines = {DEFAULT, *lines_of_location(location, self.config)}
                 if cut_location_lines := cut_lines.keys() & location_lines:
-                    failure = Report(task, location, TaskState.ALERT, ASSUMED_FAILURE.reason, self.now, expires=inf)
-                    has_references = by_location.get(location, failure).has_references
-                    by_location[location] = replace(failure, has_references=has_references)
+                    by_location[location] = self._failure(task, location, by_location.get(location))
                     checked_lines |= cut_location_lines
-            previous = self.verdicts.get(task, UNKNOWN)
-            verdicts[task] = expectation.verdict(list(by_location.values()), previous, self.now)
+            verdicts[task] = expectation.voting.verdict(by_location.values(), self.now)
             reports[task] = by_location
         unchecked_lines = tuple(line for line in cut_lines if line not in checked_lines) if verdicts else ()
         return Cut(verdicts, reports, unchecked_lines)
 
     def is_judged_on(self, name: str, line: str) -> bool:
         """Whether locations on this line run all monitors of an address, and decide for the line's clients."""
-        rules = [expectation.by_line for expectation in self._expectations(name).values()]
-        return bool(rules) and all(by_line and line in dict(by_line.lines) for by_line in rules)
+        expectations = self._expectations(name).values()
+        return bool(expectations) and all(line in dict(expectation.voting.lines) for expectation in expectations)
+
+    def _failure(self, task: Task, location: str, real: Report | None) -> Report:
+        since = real.since if real and real.state is TaskState.ALERT else self.now
+        fields = task, location, TaskState.ALERT, ASSUMED_FAILURE.reason, since
+        return Report(*fields, expires=inf, checked=self.now, has_references=bool(real and real.has_references))
 
     def _expectations(self, name: str) -> dict[Task, ExpectedTask]:
         if name not in self._expected:

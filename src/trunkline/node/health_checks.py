@@ -5,7 +5,6 @@ from __future__ import annotations
 import asyncio
 import time
 from collections.abc import Callable, Collection, Iterable, Iterator, Mapping
-from dataclasses import replace
 from functools import partial
 from math import inf
 from typing import NamedTuple
@@ -14,19 +13,15 @@ from trunkline.checks.numbering import Numbering
 from trunkline.checks.prober import Prober
 from trunkline.checks.scheduler import MAX_CONCURRENT_CHECKS, CheckScheduler, Tallies
 from trunkline.documents.config import Config, count_changes
-from trunkline.documents.failover_time import lasts
 from trunkline.health.address_status import checked_endpoints, tasks_of
 from trunkline.health.assignment import Assignment, addresses_with_changed_checks, assignments_of, expected_of
-from trunkline.health.counting import Deadlines
 from trunkline.health.health_state import ExpectedTask, HealthState
 from trunkline.health.lookup import HostNews
 from trunkline.health.observation import Report, Task
 from trunkline.health.resolution import NOTHING_RESOLVED, Resolutions
 from trunkline.results.checks import TaskState
+from trunkline.runtime.clock_steps import ClockSteps
 from trunkline.runtime.threads import off_loop
-
-MIN_CLOCK_STEP = 0.5
-"""A jump of the clock counts only if it is larger than this many seconds."""
 
 REVIEW_GAP = 0.05
 """The shortest time in seconds between two reviews of verdicts. A lost location makes thousands of them due."""
@@ -92,7 +87,7 @@ class HealthChecks:
         self._numbering = Numbering()
         self._on_report = on_report
         self.location = location
-        self._clock_offset = time.time() - time.monotonic()
+        self._clock_steps = ClockSteps()
         self._loaded_reports: tuple[Report, ...] = ()
         self._assigned: _Basis | None = None
         self._review_timer: asyncio.TimerHandle | None = None
@@ -108,10 +103,9 @@ class HealthChecks:
     def begin(self, config: Config, resolutions: Resolutions = NOTHING_RESOLVED) -> None:
         """Starts the checks. The loaded verdicts count until each task has been checked."""
         self.assign(config, resolutions)
-        others = self._earlier_reports(config)
-        # A tie may keep the verdict, so the reports are judged in the order in which their states began.
-        self.take(sorted([*self._own_earlier_reports(others), *others], key=lambda report: report.since))
-        self.health.expect_first_results()
+        self.health.restore([*self.scheduler.last_reports(), *self._loaded_reports], self.now())
+        self._loaded_reports = ()
+        self._plan_review()
 
     @property
     def resolutions(self) -> Resolutions:
@@ -169,14 +163,10 @@ class HealthChecks:
 
     def now(self) -> float:
         """The time in seconds since the epoch. If the clock has jumped, the times in all reports are shifted first."""
-        now = time.time()
-        offset = now - time.monotonic()
-        step = offset - self._clock_offset
-        if abs(step) > MIN_CLOCK_STEP:
+        if step := self._clock_steps.take():
             self.health.follow_clock(step)
             self.on_clock_jump(step)
-            self._clock_offset = offset
-        return now
+        return time.time()
 
     def pop_changed_addresses(self) -> set[str]:
         """Returns and clears `changed`."""
@@ -234,37 +224,3 @@ class HealthChecks:
             return tally is None or tally.state is not TaskState.ALERT
 
         return {task: assignments[task] for task in sorted(assignments, key=is_up)}
-
-    def _own_earlier_reports(self, others: Collection[Report]) -> list[Report]:
-        """The loaded reports of this location. They have expired, unless one of the `others` disagrees: such a report
-        counts until the first check, or the restart would change the outcome of the vote."""
-        by_task = {report.task: report for report in self.scheduler.last_reports()}
-        for other in others:
-            report = by_task.get(other.task)
-            if report and report.state is not other.state and not report.checked:
-                expires = max(other.expires, report.expires)
-                by_task[other.task] = replace(report, checked=report.expires, expires=expires)
-        return list(by_task.values())
-
-    def _earlier_reports(self, config: Config) -> list[Report]:
-        """The loaded reports of other locations, with new expiry times.
-
-        Without these reports, the first location to report after a start would decide alone. So each report gets a new
-        lifetime. The exception is a location that was already silent: if its report was overdue while other locations
-        still checked the task, the report stays expired.
-        """
-        loaded = self._loaded_reports
-        self._loaded_reports = ()
-        check_times = [(task, tally.checked) for (task, _), tally in self.scheduler.tallies.items()]
-        check_times += [(report.task, report.checked) for report in loaded]
-        last_check: dict[Task, float] = {}
-        for task, checked in check_times:
-            last_check[task] = max(checked, last_check.get(task, 0.0))
-        now = time.time()
-        reports = []
-        for report in loaded:
-            if monitor := config.monitors.get(report.task.monitor):
-                was_silent = Deadlines.of(monitor).overdue_at(report) < last_check[report.task]
-                expires = min(report.expires, now) if was_silent else now + lasts(monitor)
-                reports.append(replace(report, expires=expires))
-        return reports

@@ -313,7 +313,12 @@ class Node:
             self.pace,
             HostProblems(self.hosts),
             BlindSpotWatch(
-                self.health, lambda: self.answering, self.place, check_problems.has_fault, self._locations_silent
+                self.health,
+                lambda: self.answering,
+                self.place,
+                check_problems.has_fault,
+                self._locations_silent,
+                self.location_lines.last_addresses,
             ),
             UnexpectedStatusWatch(self.health, lambda: self.answering, self._addresses_changed),
             self.stated_loads,

@@ -80,33 +80,25 @@ class ReportQueue:
         by_location: dict[str, list[CheckReport]] = defaultdict(list)
         for (location, task), report in self._reports.items():
             endpoint = endpoint_of(task, config)
-            expires = _expiry_at_others(report, config)
-            is_relevant = expires > now or _may_still_decide(report, config, now)
-            if endpoint and is_relevant and len(by_location[location]) < MAX_REPORTS:
-                sent = replace(report, expires=expires)
+            if endpoint and len(by_location[location]) < MAX_REPORTS:
+                sent = replace(report, expires=_expiry_at_others(report, config))
                 by_location[location].append(CheckReport.of(sent, endpoint, now, with_reason=True))
         self._reports.clear()
         return by_location
 
 
 def current_reports(checks: HealthChecks, hosts: HostLookups) -> list[News]:
-    """All reports and lookups that a node has, from all locations."""
+    """All reports and lookups that a node has, from all locations. Expired reports are among them: they decide for a
+    silent line, and show what a tie has to keep."""
     reports = [report for by_location in checks.health.reports.values() for report in by_location.values()]
     return [*reports, *hosts.news()]
-
-
-def _may_still_decide(report: Report, config: Config, now: float) -> bool:
-    """Whether an expired report may still affect the answers for the clients on its location's line. That is possible
-    with `by_line` or the policy `fastest`. A node that has just joined needs such a report too."""
-    do_lines_decide = config.settings.by_line or bool(config.rankings)
-    return do_lines_decide and now - report.checked < config.settings.stale_seconds
 
 
 def _expiry_at_others(report: Report, config: Config) -> float:
     """The time at which a report stops counting at other nodes.
 
-    At this node, the report may count for longer. After a restart, the saved reports get a new expiry time, so that
-    they last until the locations report again.
+    At this node, the report may count for longer. After a restart or a loss of its uplink, reports get a new expiry
+    time, so that they last until the locations report again.
     """
     monitor = config.monitors.get(report.task.monitor)
     if monitor is None or report.unable or not report.checked:

@@ -64,6 +64,12 @@ LOCATIONS_SILENT = ProblemType("locations_silent", kinds.UNCHECKED, shared=True,
 LOCATIONS_CUT_OFF = ProblemType("locations_cut_off", kinds.NOTICE, shared=True)
 """Locations reach no server."""
 
+LOCATIONS_DISAGREE = ProblemType("locations_disagree", kinds.NOTICE, shared=True)
+"""Locations keep finding servers down that stay in the answers for their own lines."""
+
+AGENT_RUNS_TWICE = ProblemType("agent_runs_twice", kinds.UNCHECKED, shared=True)
+"""Two processes report as one location."""
+
 MONITORS_SKIPPED = ProblemType("monitors_skipped", kinds.UNCHECKED, shared=True)
 """Agents are running, but send no results for some monitors."""
 

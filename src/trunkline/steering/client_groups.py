@@ -13,13 +13,17 @@ from __future__ import annotations
 from collections.abc import Container, Hashable, Sequence
 from dataclasses import dataclass
 from functools import cached_property
+from itertools import groupby
+from typing import TypeVar
 
 from trunkline.documents.access_domain import AccessDomain
 from trunkline.documents.config import Config
 from trunkline.documents.line_names import combine
-from trunkline.health.by_line import ByLine, locations_by_line, without_repeats
+from trunkline.health.by_line import ByLine, category_of, locations_by_line, without_repeats
 from trunkline.lines.catalogue import DEFAULT, ancestors, canonical
 from trunkline.policies import find_policy
+
+T = TypeVar("T")
 
 MAX_COUNTED_LINES = 3
 """The most lines that are combined in the code of one counter. A code has at most 255 bytes."""
@@ -109,10 +113,14 @@ class LineUse:
         return _without_earlier_elements([members_on[line] for line in (best, *wider) if line in members_on])
 
     def _deciding_locations(self, client_lines: Sequence[str]) -> Hashable:
-        """The sets of locations that decide for the client. Each set takes over if the earlier sets have no report."""
-        return _without_earlier_elements(
-            [self._locations_on[line] for line in client_lines if line in self._locations_on]
-        )
+        """The sets of locations that decide for the client. Each set takes over if the earlier sets have no report.
+
+        They are grouped by category, because an agent outranks a node only among the carrier's lines, or the regions.
+        """
+        lines = [line for line in client_lines if line in self._locations_on]
+        categories = {location: category_of(line) for line in reversed(lines) for location in self._locations_on[line]}
+        ranks = _without_earlier_elements([self._locations_on[line] for line in lines])
+        return tuple(tuple(group) for _, group in groupby(ranks, key=lambda locations: categories[min(locations)]))
 
 
 def location_lines(config: Config) -> LocationLines:
@@ -143,9 +151,9 @@ def _positions_by_line(members: MemberLines) -> dict[str, frozenset[int]]:
     return {line: frozenset(on_line) for line, on_line in positions.items()}
 
 
-def _without_earlier_elements(sets: Sequence[frozenset[Hashable]]) -> tuple[frozenset[Hashable], ...]:
+def _without_earlier_elements(sets: Sequence[frozenset[T]]) -> tuple[frozenset[T], ...]:
     """Removes from each set the elements that an earlier set already has. Sets that become empty are left out."""
-    seen: frozenset[Hashable] = frozenset()
+    seen: frozenset[T] = frozenset()
     remaining = []
     for elements in sets:
         if new := elements - seen:

@@ -18,7 +18,13 @@ from trunkline.documents.config import Config, Key
 from trunkline.documents.node_documents import LineOrder, Ranking, list_name
 from trunkline.documents.pool import Pool
 from trunkline.health.availability import Availability
-from trunkline.health.by_line import category_of, for_client, locations_by_line, without_repeats
+from trunkline.health.by_line import (
+    category_of,
+    deciding_locations,
+    locations_by_line,
+    stand_ins,
+    without_repeats,
+)
 from trunkline.lines.catalogue import DEFAULT, Category, chain
 from trunkline.policies import find_policy
 from trunkline.policies.policy import Member
@@ -97,6 +103,7 @@ class Ranker:
     def __post_init__(self) -> None:
         locations = {*self.config.locations, *self.config.found_lines}
         self._locations_on = dict(locations_by_line(locations, self.config))
+        self._stand_ins = stand_ins(self.config)
         self._on_line = cache(lambda line: self.availability.seen_from(chain(line)))
         self._time = cache(self._time_of)
         self._addresses = cache(self._addresses_of)
@@ -275,10 +282,7 @@ class Ranker:
         """The median of the times at the locations on the line. If these locations have no times, the locations on a
         wider line are used, and as a last resort all locations."""
         reporting = frozenset(times)
-        reporting_by_line = tuple(
-            (code, locations & reporting) for code, locations in self._locations_on.items() if locations & reporting
-        )
-        deciding = for_client(reporting_by_line, chain(line), reporting)
+        deciding = deciding_locations(self._locations_on, self._stand_ins, chain(line), reporting)
         return median(times[location] for location in deciding)
 
     def _is_awaited(self, member: Member, line: str) -> bool:

@@ -10,14 +10,24 @@ from trunkline.documents.failover_time import detection_time
 from trunkline.documents.monitors.monitor import Monitor
 from trunkline.documents.pool import Address
 from trunkline.health.blind_spots import BlindSpots, Unchecked, find_blind_spots
+from trunkline.health.by_line import lines_of_location
 from trunkline.health.health_state import HealthState
 from trunkline.health.observation import Task
+from trunkline.health.verdict import UNKNOWN
 from trunkline.lines.catalogue import DEFAULT
 from trunkline.node.loops.check_problems import CLEAR_DELAY
 from trunkline.node.loops.loop import WATCH_CPU_SHARE, Loop, Now, Outcome
 from trunkline.node.problems import Finding
 from trunkline.reasons.reason import Reason
-from trunkline.results.problem_types import CANNOT_CHECK, LOCATIONS_CUT_OFF, LOCATIONS_SILENT, MONITORS_SKIPPED
+from trunkline.results.checks import TaskState
+from trunkline.results.problem_types import (
+    AGENT_RUNS_TWICE,
+    CANNOT_CHECK,
+    LOCATIONS_CUT_OFF,
+    LOCATIONS_DISAGREE,
+    LOCATIONS_SILENT,
+    MONITORS_SKIPPED,
+)
 from trunkline.runtime.threads import off_loop
 
 UNABLE_DELAY = 0.9
@@ -27,6 +37,9 @@ so two steps in a row must see it."""
 SILENT_DELAY = 5.0
 """Seconds for which a location must be silent, or reach no server, before that is a problem. The delay is needed
 because the locations do not check at the same moment."""
+
+DISAGREEMENT_DELAY = 60.0
+"""Seconds for which a location must be alone with a failure before that is a problem. Lost packets end sooner."""
 
 FIRST_REPORT_TIMEOUT = 60.0
 """Seconds that a location has for its first report on a task. The checks of this node may also be late by this much."""
@@ -67,6 +80,7 @@ class BlindSpotWatch(Loop):
 
     `location` is the name of this node. `has_local_fault` says whether another problem explains why this node cannot
     check. Each step calls `on_silent` with the locations that send no reports, and when each was last heard.
+    `addresses_of` returns the IP addresses from which an agent has last reported.
     """
 
     name = "blind_spots"
@@ -80,8 +94,10 @@ class BlindSpotWatch(Loop):
         location: str,
         has_local_fault: Callable[[], bool],
         on_silent: Callable[[Mapping[str, float], float], None] = lambda last_contacts, now: None,
+        addresses_of: Callable[[str], Sequence[str]] = lambda location: (),
     ) -> None:
         super().__init__()
+        self._addresses_of = addresses_of
         self._on_silent = on_silent
         self._health = health
         self._config = config
@@ -116,6 +132,8 @@ class BlindSpotWatch(Loop):
             self._silent(spots, without_reports, config),
             self._skipped(spots, config, now.wall),
             self._cut_off(spots, config),
+            self._disagreement(spots, config),
+            self._running_twice(config, now.wall),
         )
         return Outcome(findings=[finding for finding in findings if finding])
 
@@ -126,17 +144,8 @@ class BlindSpotWatch(Loop):
         """
         if spots.unchecked and self._has_local_fault():
             return [spot for spot in spots.unchecked if spot.place != self._location]
-        return [spot for spot in spots.unchecked if spot.place != self._location or not self._awaits_result(spot)]
-
-    def _awaits_result(self, spot: Unchecked) -> bool:
-        """Whether the task still waits for a result.
-
-        A task waits before its first check. After a restart, it also waits while its checks fail but have not yet
-        failed often enough to overturn the saved state. Such a task is recognised by its report, which has expired
-        before the time of its check.
-        """
-        is_unconfirmed = spot.report is not None and spot.report.expires < spot.report.checked
-        return is_unconfirmed or spot.task in self._health.pending
+        pending = self._health.pending
+        return [spot for spot in spots.unchecked if spot.place != self._location or spot.task not in pending]
 
     def _delay_of(self, spot: Unchecked, now: float) -> float:
         """Seconds for which the spot must last until it is a problem."""
@@ -217,6 +226,34 @@ class BlindSpotWatch(Loop):
         if not cut_off:
             return None
         return Finding(LOCATIONS_CUT_OFF, Reason(LOCATIONS_CUT_OFF.code, places=tuple(sorted(cut_off))), cut_off)
+
+    def _disagreement(self, spots: BlindSpots, config: Config) -> Finding | None:
+        """The finding for failures that move nobody, because the locations that see them are outvoted or outranked."""
+        locations = set()
+        addresses = set()
+        for task, location in spots.disputed:
+            verdict = self._health.verdicts.get(task, UNKNOWN).on(lines_of_location(location, config))
+            delay = max(DISAGREEMENT_DELAY, _lag_of_other_locations([task], config))
+            condition = LOCATIONS_DISAGREE, task.address, location
+            if verdict.state is TaskState.OK and self._durations.has_lasted(condition, delay):
+                locations.add(location)
+                addresses.add(task.address)
+        addresses.difference_update(config.silences)
+        if not addresses:
+            return None
+        named = tuple(sorted(addresses)[:MAX_NAMED_ADDRESSES])
+        more = len(addresses) - len(named) or None
+        reason = Reason(LOCATIONS_DISAGREE.code, places=tuple(sorted(locations)), addresses=named, more=more)
+        return Finding(LOCATIONS_DISAGREE, reason, addresses, objects={Address.kind: addresses})
+
+    def _running_twice(self, config: Config, now: float) -> Finding | None:
+        """The finding for agents that two processes claim to be. Nodes notice their own clones by their status."""
+        agents = [name for name in self._health.arrivals.running_twice(now) if name in self._agents(config)]
+        if not agents:
+            return None
+        addresses = tuple(address for agent in agents for address in self._addresses_of(agent))
+        reason = Reason(AGENT_RUNS_TWICE.code, places=tuple(agents), addresses=addresses or None)
+        return Finding(AGENT_RUNS_TWICE, reason, agents)
 
 
 def _lag_of_other_locations(tasks: Collection[Task], config: Config) -> float:

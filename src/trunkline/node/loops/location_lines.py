@@ -47,11 +47,15 @@ class LocationLines(Loop):
         self._location = location
         self._listening = listening
         self._addresses: dict[str, str] = {}
+        self._last_addresses: dict[str, tuple[str, ...]] = {}
         self._moved_at: dict[str, float] = {}
         self._last_result: LinesByLocation = {}
 
     def note(self, location: str, address: str) -> None:
         """Called when a location has sent reports from an address."""
+        last_addresses = self.last_addresses(location)
+        if address and address not in last_addresses:
+            self._last_addresses[location] = (*last_addresses[-1:], address)
         previous = self._addresses.get(location)
         now = time.monotonic()
         may_move = now >= self._moved_at.get(location, -inf) + MIN_MOVE_INTERVAL
@@ -59,6 +63,10 @@ class LocationLines(Loop):
             self._moved_at[location] = now if previous else -inf  # the first address does not count as a move
             self._addresses[location] = address
             self.due.set()
+
+    def last_addresses(self, location: str) -> tuple[str, ...]:
+        """The last two different addresses from which a location has sent reports to this node."""
+        return self._last_addresses.get(location, ())
 
     async def step(self, now: Now) -> Outcome:
         """Looks up the lines of all locations, even of those that have not moved: the line table may have changed."""

@@ -9,7 +9,7 @@ from typing import NamedTuple
 
 from trunkline.documents.config import Config
 from trunkline.health.address_status import address_status, tasks_of
-from trunkline.health.assignment import line_rules
+from trunkline.health.assignment import voting_of
 from trunkline.health.by_line import ByLine, locations_by_line
 from trunkline.health.health_state import HealthState, ReportsByTask
 from trunkline.health.status import Status
@@ -102,8 +102,9 @@ class Rankings(Loop):
         verdicts = {}
         resolutions = self._publisher.current.resolutions
         for task in tasks_of(address, config, resolutions):
-            rules = line_rules(config.monitors[task.monitor], lines, config)
-            verdicts[task] = self._health.verdict_by_line(task, rules, time.time(), assumed)
+            voting = voting_of(config.monitors[task.monitor], config, self._health.location, lines)
+            reports = assumed.get(task) or self._health.reports.get(task, {})
+            verdicts[task] = voting.verdict(reports.values(), time.time())
         return address_status(address, config, verdicts, resolutions)
 
     def _response_times(self, config: Config, name: str) -> Mapping[str, float]:

@@ -17,6 +17,10 @@ TEXTS = {
     "fault_locations_cut_off": Text(
         "locations reach no server[: {places:, }]", "探测点无法访问任何服务器[：{places:、}]"
     ),
+    "fault_locations_disagree": Text(
+        "locations disagree[ about {addresses:, }]", "各探测点的检查结果不一致[：{addresses:、}]"
+    ),
+    "fault_agent_runs_twice": Text("an agent runs twice[: {places:, }]", "同一个探测点运行了两份[：{places:、}]"),
     "fault_monitors_skipped": Text("agents skip monitors[: {places:, }]", "探测点跳过了部分监控[：{places:、}]"),
     "fault_unexpected_status": Text("health checks pass with a 4xx status", "健康检查在 4xx 状态码下仍然通过"),
     "fault_checks_late": Text("health checks are late", "健康检查延迟"),

@@ -104,6 +104,19 @@ TEXTS = {
         "探测点 {places:、} 的探测程序正在运行，但没有上报监控 {monitors:、}[ 及另外 {more} 个监控] 的结果："
         "可能是版本过旧，不支持监控的设置。请查看其日志并升级",
     ),
+    "locations_disagree": Text(
+        "checks from {places:, } keep failing for {addresses:, }[ and {more} more], but other locations decide, so no "
+        "user is moved. Users on the same path may be without service: see `trunkline show address`, and repair the "
+        "path or drain the server",
+        "探测点 {places:、} 对 {addresses:、}[ 及另外 {more} 个地址] 的检查持续失败，但结论由其他探测点决定，因此"
+        "没有切换用户。同一路径上的用户可能无法访问：请用 `trunkline show address` 查看，并修复该路径或摘除该服务器",
+    ),
+    "agent_runs_twice": Text(
+        "two agents report as {places:, }[, from {addresses:, }], perhaps a virtual machine and its clone. Only what "
+        "both see changes answers: stop the wrong one, or invite it under a name of its own",
+        "有两个探测程序同时以 {places:、} 为名上报[，来源地址为 {addresses:、}]，可能是虚拟机及其克隆。"
+        "只有两者结果一致时解析结果才会改变：请停止多余的一份，或用单独的名称重新邀请它",
+    ),
     "locations_cut_off": Text(
         "the location {places:, } reaches no server, although others do: it may be cut off itself. With by_line, its "
         "line gets the servers that other locations reach",

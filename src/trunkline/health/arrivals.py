@@ -1,0 +1,137 @@
+"""What a node keeps of the reports that arrive: for each task, the last one of each location.
+
+Reports come late and on several paths, after a loss of contact, or from two processes that claim one location.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from dataclasses import replace
+from typing import NamedTuple
+
+from trunkline.health.counting import Deadlines
+from trunkline.health.observation import Report, Task
+from trunkline.health.report_order import is_other_process, is_outdated, sequence_gap
+from trunkline.health.tally import RECOVERING
+from trunkline.results.checks import TaskState
+
+MIN_OVERLAP = 15.0
+"""Seconds for which two processes must report side by side until a location runs twice. A replacement takes less."""
+
+
+class _Span(NamedTuple):
+    """Something has been the case `since` that time, and counts as over at `until` unless a report shows it again."""
+
+    since: float
+    until: float
+    seconds: float = 0.0
+    """For how long reports have shown it."""
+
+    def shifted(self, step: float) -> _Span:
+        return _Span(self.since + step, self.until + step, self.seconds)
+
+
+class Arrivals:
+    """Remembers the locations that are just back in contact, or that run twice. `location` is that of this node."""
+
+    def __init__(self, location: str) -> None:
+        self._location = location
+        self._returns: dict[Task, dict[str, _Span]] = {}
+        self._twins: dict[Task, dict[str, Report]] = {}
+        """For a location with two processes: the last report of the one that does not stand for the location."""
+        self._overlaps: dict[str, _Span] = {}
+
+    def running_twice(self, now: float) -> list[str]:
+        """The locations from which two processes keep reporting."""
+        return [
+            name for name, span in sorted(self._overlaps.items()) if span.seconds >= MIN_OVERLAP and now < span.until
+        ]
+
+    def merged(
+        self, report: Report, known: Mapping[str, Report], deadlines: Deadlines, now: float
+    ) -> Mapping[str, Report] | None:
+        """The `known` reports on a task after one more has arrived; None if that changes nothing."""
+        last = known.get(report.place)
+        if last and is_outdated(report, last, now):
+            return None
+        if last and last.state is not TaskState.NO_DATA:
+            if report.state is TaskState.NO_DATA and not report.unable:
+                return None  # it has seen failures, but too few to decide
+            if report.unable and not report.checked:
+                report = replace(report, state=last.state, since=last.since, checked=deadlines.checked_at(last))
+            report = self._of_two_processes(report, last, deadlines, now)
+            if report is last or self._must_be_repeated(report, last, deadlines, now):
+                return None
+        return {**_after_silence_of_all(known, report, deadlines, now), report.place: report}
+
+    def pass_on(self, task: Task, successor: Task) -> None:
+        """A task takes the place of another, with its reports."""
+        if task in self._returns:
+            self._returns[successor] = self._returns[task].copy()
+
+    def forget(self, task: Task) -> None:
+        self._returns.pop(task, None)
+        self._twins.pop(task, None)
+
+    def follow_clock(self, step: float) -> None:
+        """Shifts all times after the clock has jumped by `step` seconds."""
+        for by_location in (self._overlaps, *self._returns.values()):
+            by_location.update({location: span.shifted(step) for location, span in by_location.items()})
+        for twins in self._twins.values():
+            twins.update({location: twin.shifted(step) for location, twin in twins.items()})
+
+    def _of_two_processes(self, report: Report, last: Report, deadlines: Deadlines, now: float) -> Report:
+        """The report that stands for a location. If two of its processes disagree, the older state does, so that
+        answers stay put. After a restart, the former process counts only until its next report would be overdue."""
+        twin = self._twins.get(report.task, {}).get(report.place)
+        rival, previous = (last, twin) if is_other_process(report, last) else (twin, last)
+        if rival is None or now >= deadlines.overdue_at(rival):
+            self._twins.get(report.task, {}).pop(report.place, None)
+            return report
+        if previous and (gap := sequence_gap(report, previous)) is not None:
+            if gap <= 0:
+                return last
+            if previous.checked < rival.checked < report.checked:
+                overlap = self._overlaps.get(report.place)
+                since = overlap.since if overlap and now < overlap.until else now
+                self._overlaps[report.place] = _Span(since, now + deadlines.validity, now - since)
+        is_overruled = rival.state is not report.state and rival.since < report.since
+        self._twins.setdefault(report.task, {})[report.place] = report if is_overruled else rival
+        return rival if is_overruled else report
+
+    def _must_be_repeated(self, report: Report, last: Report, deadlines: Deadlines, now: float) -> bool:
+        """Whether a report has a failure that its location found while contact with it was lost.
+
+        A location that was cut off has seen failures that were its own. So such a failure counts only once a check that
+        began after the return has confirmed it.
+        """
+        back = self._returns.get(report.task, {}).pop(report.place, None)
+        if report.place == self._location or last.state is not TaskState.OK or not report.checked:
+            return False
+        is_in_time = now < (back.until if back else deadlines.overdue_at(last)) + report.late
+        if is_in_time and back is None:
+            return False
+        since = back.since if back and is_in_time else now
+        if report.checked > since + deadlines.timeout and report.reason.code not in RECOVERING:
+            return False
+        self._returns.setdefault(report.task, {})[report.place] = _Span(since, deadlines.overdue_at(report))
+        return report.state is TaskState.ALERT
+
+
+def _after_silence_of_all(
+    known: Mapping[str, Report], report: Report, deadlines: Deadlines, now: float
+) -> Mapping[str, Report]:
+    """The `known` reports, after a `report` that may end a time without any: this node was stopped or cut off.
+
+    The first location to report must not decide alone, so the reports that counted last get one more lifetime.
+    """
+    checked_at = deadlines.checked_at(report)
+    if any(deadlines.overdue_at(other) >= checked_at for other in known.values()):
+        return known
+    newest_check = max(map(deadlines.checked_at, known.values()), default=0.0)
+    renewed = dict(known)
+    for location, other in known.items():
+        was_renewed = other.expires >= deadlines.overdue_at(other) + deadlines.validity
+        if other.expires >= newest_check and not was_renewed:
+            renewed[location] = replace(other, expires=now + deadlines.validity)
+    return renewed

@@ -1,0 +1,197 @@
+"""Stories that show the rule. Each is judged like a random one, and `users_get` states what it is about."""
+
+from typing import NamedTuple
+
+from tests.simulation.installation import CARRIERS, Installation, beside, on
+from tests.simulation.story import (
+    Story,
+    carrier_loses,
+    clock_is_wrong,
+    freezes,
+    is_cloned,
+    loses_power,
+    loses_uplink,
+    packets_are_lost,
+    path_breaks,
+    site_loses_power,
+    stops,
+)
+
+MOBILE, TELECOM, UNICOM = SERVERS = "server-mobile", "server-telecom", "server-unicom"
+
+AGENTS = tuple(on(carrier, carrier) for carrier in CARRIERS)
+TWO_NODES = on("", "ns1"), on("", "ns2")
+NODES_BESIDE_SERVERS = beside("telecom", "ns1"), beside("unicom", "ns2")
+GOING_LIVE = Installation(NODES_BESIDE_SERVERS, AGENTS, by_line=True)
+
+
+class Expected(NamedTuple):
+    """Between these times, every running node gives the users of the carrier this server."""
+
+    carrier: str
+    server: str
+    begins: float
+    ends: float
+
+
+class Written(NamedTuple):
+    story: Story
+    users_get: tuple[Expected, ...]
+
+
+def story(installation, *faults, users_get, seconds=0):
+    """`users_get` has a carrier, a server and two times, or a list of these."""
+    expected = tuple(Expected(*row) for row in (users_get if isinstance(users_get, list) else [users_get]))
+    return Written(Story(installation, faults, seconds or max(row.ends for row in expected)), expected)
+
+
+def stay(until):
+    return [(carrier, server, 1, until) for carrier, server in zip(CARRIERS, SERVERS, strict=True)]
+
+
+STORIES = {
+    # A location measures
+    "a node with reference addresses loses its uplink": story(
+        Installation((on("", "ns1", references="working"),)),
+        loses_uplink("ns1").at(10, 30),
+        users_get=stay(50),
+    ),
+    "a node without them loses its uplink, long before its next check of another monitor": story(
+        Installation(TWO_NODES, has_mail_server=True),
+        loses_uplink("ns1").at(10, 30),
+        users_get=stay(50),
+    ),
+    "a node that may not ping its reference addresses loses its uplink": story(
+        Installation((on("", "ns1", references="not permitted"), on("", "ns2"))),
+        loses_uplink("ns1").at(10, 30),
+        users_get=stay(50),
+    ),
+    "an uplink comes and goes": story(
+        Installation(TWO_NODES, within=10, tie="down"),
+        loses_uplink("ns1").at(5, 5.5).repeated(6, pause=5.1),
+        users_get=stay(70),
+    ),
+    "an uplink returns during a check, and one failure is enough": story(
+        Installation((on("", "ns1", references="working"),), within=10, evaluation_count=1),
+        loses_uplink("ns1").at(5, 3.3).repeated(4, pause=3.1),
+        users_get=stay(32),
+    ),
+    "two checks are lost, one before and one after a loss of the uplink": story(
+        Installation((on("", "ns1", references="working"),), within=90, evaluation_count=2),
+        path_breaks("ns1", MOBILE).at(18, 36),
+        loses_uplink("ns1").at(31, 6),
+        users_get=stay(80),
+    ),
+    "a site is lost with the only other node": story(
+        Installation((on("", "ns1"), beside("telecom", "ns2")), within=90, carriers=("mobile", "telecom")),
+        site_loses_power(TELECOM).at(80, 80),
+        users_get=("telecom", MOBILE, 110, 160),
+    ),
+    "an agent starts again after a server has died": story(
+        GOING_LIVE,
+        stops("mobile").at(10, 40),
+        loses_power(MOBILE).at(15, 60),
+        users_get=("mobile", TELECOM, 35, 75),
+    ),
+    # Which reports count
+    "a site is lost with its agent": story(
+        Installation(TWO_NODES, (beside("mobile", "mobile"),), by_line=True),
+        site_loses_power(MOBILE).at(45, 45),
+        users_get=("mobile", TELECOM, 60, 90),
+    ),
+    "a site is lost with most locations, and the last node later loses its uplink and restarts": story(
+        Installation((on("", "ns1", references="working"), beside("mobile", "ns2")), (beside("mobile", "mobile"),)),
+        site_loses_power(MOBILE).at(45, 155),
+        loses_uplink("ns1").at(100, 30),
+        loses_power("ns1").at(150, 20),
+        users_get=("mobile", TELECOM, 60, 200),
+    ),
+    "a node that has long been alone in reaching a server pauses": story(
+        Installation(TWO_NODES),
+        path_breaks("ns1", MOBILE).at(10, 80),
+        freezes("ns2").at(60, 10),
+        users_get=stay(90),
+    ),
+    "a site with an agent loses its uplink and gets it back": story(
+        Installation(TWO_NODES, (beside("unicom", "unicom"),), by_line=True, carriers=("mobile", "unicom")),
+        path_breaks("unicom", MOBILE, "ns1", "ns2").at(10, 30.5),
+        users_get=("telecom", MOBILE, 1, 60),
+    ),
+    "the same, and a recovery takes three checks": story(
+        Installation(TWO_NODES, (beside("unicom", "unicom"),), by_line=True, recovery_count=3),
+        path_breaks("unicom", MOBILE, "ns1", "ns2").at(10, 30.5),
+        users_get=("telecom", TELECOM, 1, 70),
+    ),
+    "a node that is alone in failing to reach a server restarts": story(
+        Installation((on("", "ns1"),), AGENTS[:2]),
+        path_breaks("ns1", MOBILE).at(10, 100),
+        loses_power("ns1").at(40, 45),
+        users_get=stay(110),
+    ),
+    "the same, and the agents need a moment to reach it again": story(
+        Installation((on("", "ns1"),), AGENTS[:2]),
+        path_breaks("ns1", MOBILE).at(10, 100),
+        loses_power("ns1").at(40, 45),
+        path_breaks("ns1", "mobile", "telecom").at(80, 10),
+        users_get=stay(110),
+    ),
+    "an agent's machine is cloned, and the clone cannot reach a server": story(
+        GOING_LIVE,
+        is_cloned("mobile", MOBILE).at(10, 120),
+        users_get=stay(130),
+    ),
+    "an agent's clock is set back during a tie": story(
+        Installation(TWO_NODES, AGENTS[:2]),
+        clock_is_wrong("mobile", 28_800).at(0, 50),
+        path_breaks("ns1", MOBILE).at(10, 70),
+        path_breaks("ns2", MOBILE).at(10, 70),
+        users_get=stay(80),
+    ),
+    # Who decides
+    "a carrier loses a server that a node beside it still reaches": story(
+        GOING_LIVE,
+        carrier_loses("telecom", TELECOM).at(45, 45),
+        users_get=[("telecom", MOBILE, 60, 90), ("unicom", UNICOM, 1, 90)],
+    ),
+    "the same, with loss between carriers": story(
+        GOING_LIVE,
+        packets_are_lost(0.05).at(0, 90),
+        carrier_loses("telecom", TELECOM).at(45, 45),
+        users_get=[("telecom", MOBILE, 60, 90), ("unicom", UNICOM, 1, 90)],
+    ),
+    "the agent of a carrier stops, and the node on that carrier decides": story(
+        Installation((on("telecom", "ns1"), on("", "ns2")), AGENTS, by_line=True),
+        stops("telecom").at(5, 70),
+        carrier_loses("telecom", TELECOM).at(45, 30),
+        users_get=("telecom", MOBILE, 60, 75),
+    ),
+    "a carrier loses a server, and then the nodes": story(
+        GOING_LIVE,
+        carrier_loses("mobile", MOBILE).at(10, 80),
+        carrier_loses("mobile", "ns1", "ns2").at(30, 60),
+        users_get=("mobile", TELECOM, 25, 90),
+    ),
+    "one of two nodes loses a server": story(
+        Installation(TWO_NODES),
+        path_breaks("ns1", MOBILE).at(10, 120),
+        users_get=stay(130),
+    ),
+    "the same, but that node has reference addresses": story(
+        Installation((on("", "ns1", references="working"), on("", "ns2"))),
+        path_breaks("ns1", MOBILE).at(10, 30),
+        users_get=("mobile", TELECOM, 25, 40),
+    ),
+    "a node loses a server and the other node, and regains only that node": story(
+        Installation(TWO_NODES),
+        path_breaks("ns1", MOBILE).at(10, 100),
+        path_breaks("ns1", "ns2").at(10, 40),
+        users_get=("mobile", MOBILE, 60, 110),
+    ),
+    "two of three nodes lose a server, and then one of the two stops": story(
+        Installation((*TWO_NODES, on("", "ns3"))),
+        path_breaks("ns1", MOBILE).at(10, 70),
+        path_breaks("ns2", MOBILE).at(10, 70),
+        stops("ns2").at(40, 40),
+        users_get=("mobile", TELECOM, 25, 80),
+    ),
+}
