@@ -1,12 +1,13 @@
 """A host that replaces its IP addresses all the time, checked by a node and agents on a simulated clock."""
 
 import asyncio
-import selectors
+import time
 from contextlib import AsyncExitStack
 from types import SimpleNamespace
 
 import pytest
 
+from tests.simulation.processes import Timeline
 from tests.support import given
 from tests.support.in_process_node import DOWN, UP
 from trunkline.checks import scheduler
@@ -33,28 +34,23 @@ LAG = 0.25
 """Seconds by which the agents get new IP addresses after the node, and the replica after the agents."""
 
 
-class JumpingSelector(selectors.DefaultSelector):
-    """Advances a clock instead of waiting."""
-
-    now = 1000.0
-
-    def select(self, timeout=None):
-        self.now += timeout
-        return []
-
-
 @pytest.fixture
-def run(monkeypatch):
-    selector = JumpingSelector()
-    loop = asyncio.SelectorEventLoop(selector)
-    loop.time = lambda: selector.now
-    monkeypatch.setattr(scheduler, "time", SimpleNamespace(time=loop.time, monotonic=loop.time))
-    with asyncio.Runner(loop_factory=lambda: loop) as runner:
-        yield runner.run
+def run():
+    """Runs a coroutine on the simulation's clock."""
+
+    def run_to_its_end(coroutine):
+        timeline = Timeline()
+        with timeline.as_the_clock():
+            task = timeline.world.create_task(coroutine)
+            while not task.done():
+                timeline.run(timeline.now + 10)
+        task.result()
+
+    return run_to_its_end
 
 
 def now():
-    return asyncio.get_running_loop().time()
+    return time.time()
 
 
 def always_new(generation):
