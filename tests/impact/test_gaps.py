@@ -149,6 +149,7 @@ def name_servers(*addresses: str, **fields: Any) -> Plant:
 
 
 ALONE = facts(nodes=(replace(NS2, name="ns1", dns=NS1.dns),)), put(without=(("node", "ns2"),))
+NODES_ON_TWO_CARRIERS = put(FoundLines(name="ns1", lines=("telecom",)), FoundLines(name="ns2", lines=("unicom",)))
 NO_AGENTS = put(without=tuple(("place", carrier) for carrier in CARRIERS))
 ONE_POOL = patch("access_domain", DOMAIN, policy="sequence", pools=["all"])
 ALL_SERVERS = put(given.pool("all", [SERVER, "www Telecom 1"]))
@@ -191,6 +192,12 @@ CLOSED_ELSEWHERE: list[tuple[str, tuple[Plant, ...], str]] = [
     (f"check_passes_4xx:{MONITOR}", (PASSES_404,), "path=PATH"),
     (f"weak_point:{SERVER}", (put(given.pool("all", [SERVER])), ONE_POOL), f"simulate --address '{SERVER}'"),
     ("carrier_without_location:unicom", (put(without=(("place", "unicom"),)),), "invite agent unicom --line unicom"),
+    ("carrier_without_node:mobile", (NODES_ON_TWO_CARRIERS,), "trunkline invite node ns3"),
+    (
+        f"location_decides_alone:{MONITOR}",
+        (patch("monitor", MONITOR, interval=1, timeout=1, evaluation_count=2),),
+        "trunkline set monitor 'www check' evaluation_count=3",
+    ),
     ("few_locations", (NO_AGENTS, ALL_SERVERS, ONE_POOL), "trunkline invite agent agent2"),
     ("location_without_agent:unicom", (facts(reporting={"mobile", "telecom"}),), "trunkline invite agent unicom"),
     (
@@ -232,6 +239,12 @@ HARMLESS: dict[str, tuple[Plant, ...]] = {
     "a hidden primary": (name_servers("192.0.2.7", secondaries=["192.0.2.7"]),),
     "a wildcard with its address in the URL": (
         facts(nodes=(NS1, replace(NS2, dns=(DnsListener("0.0.0.0", 53),), url="https://192.0.2.2:8443"))),
+    ),
+    "one node on a carrier, and one on none": (put(FoundLines(name="ns1", lines=("telecom",))),),
+    "quick checks by two agents on each carrier": (
+        patch("monitor", MONITOR, interval=1, timeout=1, evaluation_count=2),
+        put(*(Location(name=f"{carrier}2", lines=(carrier,)) for carrier in CARRIERS)),
+        facts(reporting={*CARRIERS, *(f"{carrier}2" for carrier in CARRIERS)}),
     ),
     "an unused address": (put(given.address("spare")),),
     "a province's location": (put(Location(name="mobile", lines=("cn_mobile_beijing",))),),

@@ -3,19 +3,26 @@
 from __future__ import annotations
 
 import re
+from itertools import count
 
 from trunkline.documents.line_names import code_of_line
-from trunkline.documents.monitors.monitor import Location
+from trunkline.documents.monitors.monitor import Location, Monitor
 from trunkline.documents.settings import Settings
 from trunkline.health.assignment import runs_at
-from trunkline.health.by_line import category_of, lines_of_location
-from trunkline.impact.gaps.installation import Finding, Findings, Installation, Unknown, free_name, set_command
+from trunkline.health.by_line import category_of, deciding_locations, lines_of_location, locations_by_line, stand_ins
+from trunkline.impact.gaps.installation import DAY, Finding, Findings, Installation, Unknown, free_name, set_command
 from trunkline.lines.catalogue import DEFAULT, Category, ancestors, find_line
 from trunkline.reasons.reason import Reason
 from trunkline.reasons.shell import shell_arguments
 
 ENOUGH_LOCATIONS = 3
 """The fewest locations among which one with a fault of its own is outvoted."""
+
+LOST_SHARE = 0.01
+"""The share of the checks of a healthy server that are assumed to be lost."""
+
+MAX_NEEDLESS_FAILOVERS = 1
+"""How often a day that may take a server out for a carrier."""
 
 
 def agent_with_one_node(installation: Installation) -> Findings:
@@ -64,6 +71,50 @@ def carrier_without_location(installation: Installation) -> Findings:
         command = f"trunkline invite agent {name} --line {carrier}"
         summary = Reason("gap_carrier_without_location", line=carrier)
         yield Finding(carrier, summary, Reason("close_carrier_without_location"), [command])
+
+
+def location_decides_alone(installation: Installation) -> Findings:
+    """Monitors with which a few lost packets of one location move the users of its carrier."""
+    config = installation.config
+    if not config.settings.by_line:
+        return
+    on_lines = dict(locations_by_line(installation.locations, config))
+    nodes = stand_ins(config, installation.location)
+    for name in sorted({reference.monitor for address in installation.addresses for reference in address.monitors}):
+        monitor = config.monitors[name]
+        if _needless_failovers(monitor.interval, monitor.evaluation_count) <= MAX_NEEDLESS_FAILOVERS:
+            continue
+        running = frozenset(location for location in installation.locations if runs_at(monitor, location))
+        carriers = [
+            line for line in sorted(_carriers_in_use(installation)) if running & on_lines.get(line, frozenset())
+        ]
+        alone = tuple(line for line in carriers if len(deciding_locations(on_lines, nodes, [line], running)) == 1)
+        if alone:
+            counts = count(monitor.evaluation_count)
+            enough = next(n for n in counts if _needless_failovers(monitor.interval, n) <= MAX_NEEDLESS_FAILOVERS)
+            summary = Reason("gap_location_decides_alone", monitor=name, lines=alone)
+            command = set_command(Monitor.kind, name, evaluation_count=enough)
+            yield Finding(name, summary, Reason("close_location_decides_alone"), [command])
+
+
+def _needless_failovers(interval: float, evaluation_count: int) -> float:
+    """How often a day one location finds a healthy server down."""
+    return DAY / interval * LOST_SHARE**evaluation_count
+
+
+def carrier_without_node(installation: Installation) -> Findings:
+    """Carriers whose resolvers reach every node only across another carrier. A node on no carrier is taken to be in a
+    data centre that connects to all."""
+    config = installation.config
+    carriers_of_nodes = [set(map(_carrier_of, lines_of_location(node.name, config))) for node in installation.nodes]
+    taken = set(installation.locations)
+    if carriers_of_nodes and all(any(carriers) for carriers in carriers_of_nodes):
+        for carrier in sorted(_carriers_in_use(installation).difference(*carriers_of_nodes)):
+            name = free_name("ns", taken)
+            taken.add(name)
+            command = f"trunkline invite node {name}"
+            summary = Reason("gap_carrier_without_node", line=carrier)
+            yield Finding(carrier, summary, Reason("close_carrier_without_node"), [command])
 
 
 def by_line_off(installation: Installation) -> Findings:

@@ -30,6 +30,8 @@ RULES: Mapping[str, Callable[[Installation], Findings]] = {
     "location_without_agent": locations.location_without_agent,
     "location_without_line": locations.location_without_line,
     "by_line_off": locations.by_line_off,
+    "location_decides_alone": locations.location_decides_alone,
+    "carrier_without_node": locations.carrier_without_node,
     "agent_with_one_node": locations.agent_with_one_node,
     "token_expires": upkeep.token_expires,
     "certificate_expires": upkeep.certificate_expires,

@@ -89,6 +89,27 @@ TEXTS = {
         "its users keep a server that only they cannot reach", "服务器仅对该线路不可达时，其用户不会被切走"
     ),
     "close_carrier_without_location": Text("add an agent on that carrier", "请在该运营商的网络中添加探测程序"),
+    "gap_location_decides_alone": Text(
+        "one location decides alone for {lines:, }, and the monitor {monitor} needs only a few lost checks",
+        "线路 {lines:、} 只由一个探测点判定，而监控 {monitor} 只需丢失少数几次检查就会判定故障",
+    ),
+    "because_of_location_decides_alone": Text(
+        "if 1 % of its checks are lost, users leave each healthy server more than once a day",
+        "如果丢失 1% 的检查，每台正常的服务器每天都会被误切一次以上",
+    ),
+    "close_location_decides_alone": Text(
+        "give each of these carriers three agents, or require more failures in a row, which makes a failover slower",
+        "请为这些运营商各部署三个探测程序，或增加连续失败次数（故障切换会相应变慢）",
+    ),
+    "gap_carrier_without_node": Text(
+        "the line {line} has answers of its own, but all nodes are on other carriers",
+        "线路 {line} 有单独的应答，但所有节点都在其他运营商的网络中",
+    ),
+    "because_of_carrier_without_node": Text(
+        "when packets between carriers are lost, some of its resolvers give their users no address for a minute",
+        "运营商之间丢包时，该线路的部分递归解析器会在一分钟内无法为用户返回地址",
+    ),
+    "close_carrier_without_node": Text("add a node on that carrier", "请在该运营商的网络中添加节点"),
     "gap_few_locations": Text(
         "servers are checked from only {count:location|locations}", "只有 {count} 个探测点检查服务器"
     ),
