@@ -400,14 +400,17 @@ def testing_failures(reader: Reader) -> None:
 
 
 @story
+def health(reader: Reader) -> None:
+    """The page starts its own node."""
+
+
+@story
 def failover(reader: Reader) -> None:
     """At the end the tutorial's servers stop, so that the brake has something to release."""
     servers = reader.run("python -m http.server 8080")
-    node = reader.run("trunkline serve --dns 127.0.0.1:5300")
+    reader.run("trunkline serve --dns 127.0.0.1:5300")
     reader.write("gtm.yaml", EXAMPLE)
     reader.run("trunkline apply gtm.yaml")
-    reader.paste_before("trunkline serve")
-    node.interrupt()
     reader.paste("trunkline set settings")
     reader.write("gtm.yaml", example(8080))
     reader.run("trunkline apply gtm.yaml")
