@@ -34,3 +34,9 @@ def test_a_page_is_readable_before_its_scripts_run_and_keeps_its_layout(open_pag
     expect(page.locator("#first-sight").get_by_text("4 / 4", exact=True)).to_be_visible()
     assert positions(page) == drawn
     assert page.locator("body.body--dark").count() == dark == (size["color_scheme"] == "dark")
+
+
+def test_with_reduced_motion_only_declared_transitions_run(open_page: Open) -> None:
+    """Otherwise each change of a style is animated on all elements that inherit it, which makes pages slow."""
+    heading = open_page("/", reduced_motion="reduce").locator("main h1")
+    expect(heading).to_have_css("transition-property", "none")
