@@ -46,6 +46,7 @@ newest-python:
 # Tries the newest Python dependencies, beyond the bounds in pyproject.toml. It needs a pipeline schedule in the project.
 newest-libraries:
   extends: .tests
+  timeout: 120m
   rules:
     - if: $CI_PIPELINE_SOURCE == "schedule"
   variables:

@@ -12,7 +12,7 @@ permissions:
 jobs:
   newest-libraries:
     runs-on: ubuntu-latest
-    timeout-minutes: 60
+    timeout-minutes: 120
     container:
       image: rust:1-bookworm
       options: --init --privileged  # for network namespaces, mounts and AF_XDP

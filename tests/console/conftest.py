@@ -19,6 +19,9 @@ from tests.support.waiting import eventually
 
 CHROMIUM = find_chromium(windowless=True)
 
+BROWSER_OPTIONS = ["--no-sandbox", "--disable-dev-shm-usage", "--js-flags=--max-opt=1"]
+"""The last one switches off the optimizing compilers of JavaScript: a page closes before their work pays off."""
+
 Open = Callable[..., Page]
 
 TIMEOUT = 30_000
@@ -32,7 +35,7 @@ def launched_browser() -> Iterator[tuple[Browser, asyncio.AbstractEventLoop]]:
         pytest.skip(MISSING)
     expect.set_options(timeout=TIMEOUT)
     with sync_playwright() as playwright:
-        browser = playwright.chromium.launch(executable_path=CHROMIUM, args=["--no-sandbox", "--disable-dev-shm-usage"])
+        browser = playwright.chromium.launch(executable_path=CHROMIUM, args=BROWSER_OPTIONS)
         loop = asyncio.get_running_loop()
         asyncio._set_running_loop(None)
         yield browser, loop

@@ -14,6 +14,7 @@ from tests.console.accessibility import findings_in_both_themes
 from tests.console.conftest import Open
 from tests.console.console_server import TutorialConsole
 from tests.console.steps import IS_AS_WIDE_AS_THE_WINDOW, PHONE
+from tests.console.translated_steps import in_english
 from trunkline.console.charts import Curve, Mark, round_up, time_chart
 from trunkline.console.i18n import Translator, zone_of
 from trunkline.console.series_panels import failures, first_range, line_curves, name_curves, uptime_strip
@@ -140,7 +141,9 @@ def test_pages_show_queries_failovers_latency_and_uptime(open_page: Open, consol
 @pytest.mark.parametrize(
     ("options", "week", "line"),
     [
-        ({"locale": "en-US", "timezone_id": "America/New_York", "color_scheme": "dark"}, "7 d", "China Telecom"),
+        in_english(
+            {"locale": "en-US", "timezone_id": "America/New_York", "color_scheme": "dark"}, "7 d", "China Telecom"
+        ),
         ({"locale": "zh-CN", "timezone_id": "Asia/Kathmandu", "viewport": PHONE}, "7 天", "中国电信"),
     ],
     ids=["en", "zh"],

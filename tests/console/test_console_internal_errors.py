@@ -9,6 +9,7 @@ import pytest
 from playwright.sync_api import Browser, expect
 
 from tests.console.console_server import Console, TutorialConsole, running_console
+from tests.console.translated_steps import in_english
 from trunkline.console.app import is_internal
 from trunkline.errors import NotFound
 
@@ -28,7 +29,7 @@ main()
 @pytest.mark.parametrize(
     ("locale", "new", "label", "message"),
     [
-        ("en-US", "New token", "Name", "Internal error"),
+        in_english("en-US", "New token", "Name", "Internal error"),
         ("zh-CN", "新建令牌", "名称", "内部错误"),
     ],
 )

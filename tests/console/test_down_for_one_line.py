@@ -9,6 +9,7 @@ from playwright.sync_api import expect
 
 from tests.console.accessibility import findings_in_both_themes
 from tests.console.steps import CANVAS, card, enter
+from tests.console.translated_steps import in_english
 from tests.support import given
 from tests.support.waiting import eventually
 from trunkline.console.i18n import Translator
@@ -45,7 +46,9 @@ def cut(console):
 @pytest.mark.parametrize(
     ("locale", "mobile", "sentence"),
     [
-        ("en-US", "China Mobile", "up for China Telecom, China Unicom; down for China Mobile: 1 of 1 location"),
+        in_english(
+            "en-US", "China Mobile", "up for China Telecom, China Unicom; down for China Mobile: 1 of 1 location"
+        ),
         ("zh-CN", "中国移动", "对中国电信、中国联通正常；对中国移动异常：1 个探测点中有 1 个失败"),
     ],
 )

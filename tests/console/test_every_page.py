@@ -59,6 +59,11 @@ FORMS = {
 }
 """Objects with a form that says how long a failover takes."""
 
+VIEWS = [
+    *(("laptop", path) for path in PATHS),
+    *(pytest.param("phone", path, marks=() if path in SHOWN | FORMS else pytest.mark.repeated) for path in PATHS),
+]
+"""The laptop's run also tries the width of a phone and both themes, so the phone's adds mainly the Chinese texts."""
 
 NOTE_VIOLATIONS = """
 window.refused = [];
@@ -80,7 +85,7 @@ def outage(shared_console: TutorialConsole) -> TutorialConsole:
     return shared_console
 
 
-@pytest.fixture(scope="module", params=SIZES)
+@pytest.fixture(scope="module")
 def page(outage: TutorialConsole, browser: Browser, request: pytest.FixtureRequest) -> Iterator[Page]:
     """Of somebody who is logged in: on a laptop, light, in English, or on a phone, dark, in Chinese."""
     with browser.new_context(base_url=outage.url, reduced_motion="reduce", **SIZES[request.param]) as context:
@@ -90,7 +95,7 @@ def page(outage: TutorialConsole, browser: Browser, request: pytest.FixtureReque
         yield page
 
 
-@pytest.mark.parametrize("path", PATHS)
+@pytest.mark.parametrize(("page", "path"), VIEWS, indirect=["page"], scope="module")
 def test_pages_show_the_outage_fit_the_width_and_have_no_axe_finding(
     page: Page, outage: TutorialConsole, path: str
 ) -> None:

@@ -9,6 +9,7 @@ from playwright.sync_api import Browser, expect
 
 from tests.console.console_server import TutorialConsole
 from tests.console.steps import CANVAS, EVERY_CHANGE, IS_AS_WIDE_AS_THE_WINDOW, SIZES, serious
+from tests.console.translated_steps import in_english
 from tests.support.waiting import eventually
 
 TEXTS = {
@@ -40,7 +41,7 @@ def console(shared_console: TutorialConsole) -> TutorialConsole:
     return shared_console
 
 
-@pytest.mark.parametrize("size", SIZES)
+@pytest.mark.parametrize("size", [in_english("laptop"), "phone"])
 def test_an_outage_can_be_reported(console: TutorialConsole, browser: Browser, size: str) -> None:
     summary, all_users, report, other_lines = TEXTS[size]
     with browser.new_context(base_url=console.url, reduced_motion="reduce", **SIZES[size]) as context:

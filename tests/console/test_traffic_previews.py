@@ -13,6 +13,7 @@ from tests.console.accessibility import findings, findings_in_both_themes
 from tests.console.conftest import Open
 from tests.console.console_server import TutorialConsole
 from tests.console.steps import IS_AS_WIDE_AS_THE_WINDOW, PHONE, TABLES_THAT_SCROLL
+from tests.console.translated_steps import in_english
 from tests.support.given import address
 from tests.support.processes import CLIENTS, GTM
 from tests.support.steady_queries import steady_queries
@@ -46,7 +47,9 @@ def check_failover(within: Locator, warning: str) -> None:
 @pytest.mark.parametrize(
     ("options", "drain", "warning", "now"),
     [
-        ({}, "Drain", rf"server-mobile would get {NUMBER} queries/s, \d+ % of its capacity of 1", "[1-9].* queries/s"),
+        in_english(
+            {}, "Drain", rf"server-mobile would get {NUMBER} queries/s, \d+ % of its capacity of 1", "[1-9].* queries/s"
+        ),
         ({"locale": "zh-CN", "viewport": PHONE}, "摘除", "server-mobile 每秒将承担 .*容量（1）", "每秒 [1-9]"),
     ],
     ids=["en", "zh"],

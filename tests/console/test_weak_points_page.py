@@ -4,6 +4,7 @@ import pytest
 from playwright.sync_api import expect
 
 from tests.console.accessibility import findings_in_both_themes
+from tests.console.translated_steps import in_english
 from tests.support import given
 from trunkline.console.i18n import Translator
 
@@ -13,7 +14,7 @@ NAME = "<b>a,b"
 @pytest.mark.parametrize(
     ("locale", "path_row", "unmonitored", "warning"),
     [
-        (
+        in_english(
             "en-US",
             "path from China Mobile to server-mobile",
             "has no monitor",

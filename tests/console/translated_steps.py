@@ -8,10 +8,14 @@ from playwright.sync_api import Locator, Page, expect
 from trunkline.console.i18n import Translator
 
 CLIENT = "192.0.2.99"
-TRANSLATORS = [
-    pytest.param(Translator("en"), id="en", marks=pytest.mark.repeated),  # nearly all other tests are in English
-    pytest.param(Translator("zh"), id="zh"),
-]
+
+
+def in_english(*values: object) -> object:
+    """The English case of a browser test that also runs in Chinese. Nearly all other tests are in English."""
+    return pytest.param(*values, id="en", marks=pytest.mark.repeated)
+
+
+TRANSLATORS = [in_english(Translator("en")), pytest.param(Translator("zh"), id="zh")]
 in_both_languages = pytest.mark.parametrize("t", TRANSLATORS)
 
 

@@ -23,6 +23,7 @@ from tests.engine.expected_answers import WEIGHTED, Answer, Steering
 from tests.engine.random_networks import LAST_V4, MAPPED, World, client_networks, world
 from tests.engine.subnet_queries import Question, Reply, query_directly, query_over_udp
 from tests.support.given import availability, config
+from tests.support.marks import LONG_RUN
 from trunkline.documents.dns_name import text_to_wire
 from trunkline.engine import Engine
 from trunkline.snapshot.compile import Compiler
@@ -117,11 +118,14 @@ def engine() -> Iterator[Engine]:
 
 
 @pytest.mark.slow
-def test_answer_line_and_scope_are_correct_and_no_shorter_scope_is(engine: Engine) -> None:
+@pytest.mark.parametrize(
+    "worlds", [range(WORLDS // 5), pytest.param(range(WORLDS // 5, WORLDS), marks=LONG_RUN)], ids=["few", "many"]
+)
+def test_answer_line_and_scope_are_correct_and_no_shorter_scope_is(engine: Engine, worlds: range) -> None:
     (port,) = (port for _, port in engine.bind([("127.0.0.1", 0)]))
     engine.start()
     count = 0
-    for number in range(WORLDS):
+    for number in worlds:
         chance = Random(f"{SEED} {number}")
         case = world(chance)
         configuration = config(*case.documents())
@@ -138,7 +142,7 @@ def test_answer_line_and_scope_are_correct_and_no_shorter_scope_is(engine: Engin
         again = compiler.recompile(compiled, configuration, status, configuration.access_domains)
         engine.publish(difference(compiled.snapshot, again.snapshot))
         count += check_queries(engine, port, case, chance)
-    assert count == 2 * QUERIES * WORLDS
+    assert count == 2 * QUERIES * len(worlds)
 
 
 def check_queries(engine: Engine, port: int, made: World, chance: Random) -> int:

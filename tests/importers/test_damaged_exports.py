@@ -11,6 +11,7 @@ import yaml
 
 from tests.importers.imported import imported
 from tests.importers.samples import CASES, EXPORTS
+from tests.support.marks import LONG_RUN
 from trunkline.errors import DocumentError
 from trunkline.importers.export import ExportFile, responses
 
@@ -22,7 +23,7 @@ QUICK_SAMPLE = 25
 LEFT_OUT = ("route53-records.json: (0, 'ResourceRecordSets', 8", "route53-checks.json: (0, 'HealthChecks', 5")
 """Objects that are listed as a whole, so that their single settings are not: a US state and a CloudWatch alarm."""
 
-SAMPLES = [pytest.param(QUICK_SAMPLE, id="quick"), pytest.param(None, id="all", marks=pytest.mark.slow)]
+SAMPLES = [pytest.param(QUICK_SAMPLE, id="quick"), pytest.param(None, id="all", marks=LONG_RUN)]
 
 
 class Export:

@@ -6,9 +6,9 @@ from random import Random
 import pytest
 
 from tests.importers.imported import imported, same_answers
-from tests.importers.models import MORE_SEEDS
 from tests.importers.models.f5 import Query
 from tests.importers.models.f5_exports import CLIENTS, Writer, random_bigip
+from tests.support.marks import LONG_RUN
 
 FAILURE_RATES = (0, 0.15, 0.3, 0.6, 1)
 """In each state of health, the chance that a probe fails."""
@@ -58,7 +58,7 @@ def compare(seed):
 
 
 @pytest.mark.parametrize(
-    "seeds", [pytest.param(range(40), id="quick"), pytest.param(range(40, 1040), id="1000", marks=MORE_SEEDS)]
+    "seeds", [pytest.param(range(40), id="quick"), pytest.param(range(40, 1040), id="1000", marks=LONG_RUN)]
 )
 def test_names_that_are_not_listed_get_the_answers_of_bigip(seeds):
     counts = sum(map(compare, seeds), Counter())

@@ -10,8 +10,8 @@ from octodns.zone import Zone
 from octodns_trunkline.steering import documents_of, is_dynamic
 
 from tests.importers.imported import Imported, imported, same_answers
-from tests.importers.models import MORE_SEEDS
 from tests.importers.models import octodns as model
+from tests.support.marks import LONG_RUN
 from trunkline.documents.config import Config
 from trunkline.documents.monitors.status_codes import is_listed
 from trunkline.documents.reading.read import read_data
@@ -49,7 +49,7 @@ def import_of(zone):
     return imported("octodns", {f"{model.ZONE}.yaml": json.dumps(zone)})
 
 
-@pytest.mark.parametrize("seeds", [range(25), pytest.param(range(25, 1025), marks=MORE_SEEDS)], ids=["few", "many"])
+@pytest.mark.parametrize("seeds", [range(25), pytest.param(range(25, 1025), marks=LONG_RUN)], ids=["few", "many"])
 def test_every_name_that_is_not_listed_gets_the_answers_of_the_model(seeds):
     name_count = 0
     listed_count = 0
@@ -72,7 +72,7 @@ def test_every_name_that_is_not_listed_gets_the_answers_of_the_model(seeds):
 
 
 @pytest.mark.filterwarnings("ignore:`geo` records")
-@pytest.mark.parametrize("seeds", [range(15), pytest.param(range(15, 75), marks=pytest.mark.slow)], ids=["few", "many"])
+@pytest.mark.parametrize("seeds", [range(15), pytest.param(range(15, 75), marks=LONG_RUN)], ids=["few", "many"])
 def test_the_provider_and_the_import_give_the_same_answers(seeds):
     compared_count = 0
     for seed in seeds:

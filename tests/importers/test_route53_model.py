@@ -6,9 +6,9 @@ from random import Random
 import pytest
 
 from tests.importers.imported import imported, same_answers
-from tests.importers.models import MORE_SEEDS
 from tests.importers.models.route53 import Client, Route53, plain
 from tests.importers.models.route53_exports import RandomExport
+from tests.support.marks import LONG_RUN
 from trunkline.documents.monitors.status_codes import is_listed
 
 PLACES = {
@@ -65,7 +65,7 @@ def compare_with_model(seed):
     return len(names), len(export.names)
 
 
-@pytest.mark.parametrize("seeds", [range(40), pytest.param(range(40, 1040), marks=MORE_SEEDS)], ids=str)
+@pytest.mark.parametrize("seeds", [range(40), pytest.param(range(40, 1040), marks=LONG_RUN)], ids=str)
 def test_names_that_are_not_listed_get_the_answers_of_route_53(seeds):
     unlisted_counts, name_counts = zip(*map(compare_with_model, seeds), strict=True)
     assert sum(unlisted_counts) > 0.7 * sum(name_counts)

@@ -10,6 +10,7 @@ from random import Random
 import pytest
 
 from tests.support import given
+from tests.support.marks import LONG_RUN
 from tests.weak_points.sites import CARRIERS, name_with, replay, running, server
 from trunkline.control.diagnostics.weak_points import find_weak_points
 from trunkline.documents.document import Document
@@ -135,7 +136,7 @@ def shows(simulation: Simulation, point: WeakPoint) -> bool:
 
 @pytest.mark.parametrize(
     ("weak", "small_standbys", "sound", "count"),
-    [pytest.param(1, 2, 1, 14, id="each kind"), pytest.param(18, 10, 50, 200, id="200", marks=pytest.mark.slow)],
+    [pytest.param(1, 2, 1, 14, id="each kind"), pytest.param(18, 10, 50, 200, id="200", marks=LONG_RUN)],
 )
 async def test_all_planted_weak_points_are_found_and_replayed(
     tmp_path: Path, weak: int, small_standbys: int, sound: int, count: int

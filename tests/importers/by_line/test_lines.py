@@ -17,6 +17,7 @@ from tests.importers.by_line.exports import (
     from_responses,
     listed,
 )
+from tests.support.marks import LONG_RUN
 from trunkline.importers.by_line.line_names import built_in_line
 from trunkline.lines.catalogue import catalogue
 
@@ -142,7 +143,7 @@ def clients(source):
 
 
 @pytest.mark.parametrize("source", ["alidns", "dnspod"])
-@pytest.mark.parametrize(("seed", "name_count"), [(0, 40), pytest.param(1, 250, marks=pytest.mark.slow)])
+@pytest.mark.parametrize(("seed", "name_count"), [(0, 40), pytest.param(1, 250, marks=LONG_RUN)])
 def test_every_client_gets_the_records_of_its_first_line_at_the_provider(source, seed, name_count):
     rng = random.Random(seed)
     all_clients = list(clients(source))

@@ -1,3 +1,0 @@
-import pytest
-
-MORE_SEEDS = (pytest.mark.slow, pytest.mark.repeated)
