@@ -22,7 +22,7 @@ IN_LOAD := cd bench/load && cargo
 SITE_VENV := .cache/site-tools
 SITE_TOOLS := $(SITE_VENV)/.installed
 
-.PHONY: help install run carriers cluster demo test-carriers outages simulation dist release test-packages test-git-install test-upgrade test-rolling-upgrade image test-image test test-all build-tests test-python test-engine test-load check lint lint-engine lint-load lint-python types bench performance browser tools screenshots measure faults cluster-faults secondaries coverage fuzz fuzz-api docs site requirements audit clean
+.PHONY: help install run carriers cluster demo test-carriers outages simulation dist release test-packages test-git-install test-upgrade test-systemd test-rolling-upgrade image test-image test test-all build-tests test-python test-engine test-load check lint lint-engine lint-load lint-python types bench performance browser tools screenshots measure faults cluster-faults secondaries coverage fuzz fuzz-api docs site requirements audit clean
 
 help:
 	@sed -nE 's/^##@ (.*)/\n\1/p; s/^([a-z-]+):[^#]*## /  \1\t/p' Makefile | expand -t 24 | tail -n +2
@@ -208,6 +208,9 @@ test-git-install: ## install the last commit with pip from its git URL, which bu
 
 test-upgrade: install ## upgrade the wheel, the Debian and the RPM package of an older commit, or of FROM=, while the node answers (needs root, and Debian)
 	@$(MAKE) --no-print-directory --file packaging/Makefile test-upgrade
+
+test-systemd: install ## follow Going live with the Debian package under systemd in containers, with an upgrade, a reboot and a restore (needs root, and Debian)
+	@$(MAKE) --no-print-directory --file packaging/Makefile test-systemd FROM=$(or $(FROM),82ca4f9a)
 
 test-rolling-upgrade: install ## upgrade three nodes of the program OLD= one at a time, under queries and writes, with a primary and over etcd
 	$(BIN)/python -m tests.rolling_upgrade $(OLD)

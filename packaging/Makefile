@@ -21,7 +21,7 @@ export PATH := $(CURDIR)/$(TOOLS)/bin:$(PATH)
 export MATURIN_NO_MISSING_BUILD_BACKEND_WARNING := 1
 export SOURCE_DATE_EPOCH := $(shell git log -1 --format=%ct)
 
-.PHONY: dist wheels native sbom chart dist-image image source test test-wheel test-files test-deb test-image-file test-native test-image test-upgrade
+.PHONY: dist wheels native sbom chart dist-image image source test test-wheel test-files test-deb test-image-file test-native test-image test-upgrade test-systemd
 
 dist: wheels native sbom chart dist-image
 	cd dist && sha256sum -- $$(ls | grep -v SHA256SUMS) > SHA256SUMS
@@ -108,6 +108,19 @@ test-upgrade: test-wheel $(OLD)/.built
 	MAKEFLAGS= COMPRESSION=gzip packaging/native/build.sh $(MACHINE) $(TEST)/*.whl $(TEST) deb rpm
 	packaging/test/run.sh $(TEST)/*.whl $(TEST)/*.deb $(OLD)/dist/*.whl $(OLD)/dist/*.deb
 	packaging/test/run.sh $(TEST)/*.whl $(TEST)/*.rpm $(OLD)/dist/*.whl $(OLD)/dist/*.rpm
+
+DEBIAN_ROOT := build/debian
+$(DEBIAN_ROOT):
+	rm -rf $@.new
+	mmdebstrap --quiet --variant=apt --dpkgopt=force-unsafe-io \
+		--include=systemd,systemd-sysv,dbus,python3,passwd,procps,bind9-dnsutils,sudo bookworm $@.new
+	mv $@.new $@
+
+test-systemd: $(if $(BUILT),,test-wheel) $(OLD)/.built | $(DEBIAN_ROOT)
+	@command -v systemd-nspawn >/dev/null || apt-get install --yes --quiet=2 systemd-container
+	$(if $(BUILT),,@$(MAKE) --no-print-directory --file packaging/Makefile test-deb)
+	unshare --mount --net --cgroup --pid --fork --kill-child --mount-proc \
+		env PYTHONPATH=scripts .venv/bin/python -u -m tests.under_systemd $(DEBIAN_ROOT) $(TEST)/*.deb $(OLD)
 
 source: $(INSTALLED)
 	@mkdir -p $(SOURCE) dist

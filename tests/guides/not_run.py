@@ -31,8 +31,8 @@ NOT_RUN = (
     NotRun(
         ("systemctl enable --now trunkline-backup.timer",),
         needs="a running systemd",
-        checked_by="tests/project/test_systemd_unit.py",
-        instead="`trunkline backup` accepts the options of the timer's service",
+        checked_by="make test-systemd",
+        instead="systemd starts the timer in a container, and its backup appears",
     ),
     NotRun(
         ("trunkline login --url https://gtm.example.com:8443", "trunkline logout --url https://gtm.example.com:8443"),
