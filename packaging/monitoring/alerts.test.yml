@@ -7,7 +7,7 @@ tests:
     interval: 1m
     input_series:
       - {series: 'up{job="trunkline", instance="ns1"}', values: 1x60}
-      - {series: 'trunkline_ready{job="trunkline", instance="ns1"}', values: 1x60}
+      - &ready {series: 'trunkline_ready{job="trunkline", instance="ns1"}', values: 1x120}
       - {series: 'trunkline_stale{job="trunkline", instance="ns1"}', values: 0x60}
       - {series: 'trunkline_revision{job="trunkline", instance="ns1"}', values: 5+1x60}
       - {series: 'trunkline_store_revision{job="trunkline", instance="ns1"}', values: 5+1x60}
@@ -38,6 +38,7 @@ tests:
   - name: what an operator took out of service causes no alert
     interval: 1m
     input_series:
+      - *ready
       - {series: 'trunkline_access_domain_available{job="trunkline", instance="ns1", name="www.example.com", type="A"}', values: 0x60}
       - {series: 'trunkline_access_domain_enabled{job="trunkline", instance="ns1", name="www.example.com", type="A"}', values: 0x60}
       - {series: 'trunkline_pool_available{job="trunkline", instance="ns1", pool="Global"}', values: 0x60}
@@ -52,6 +53,7 @@ tests:
   - name: a process that ended
     interval: 1m
     input_series:
+      - *ready
       - {series: 'up{job="trunkline", instance="ns1"}', values: 1x4 0x10}
     promql_expr_test:
       - eval_time: 5m
@@ -61,6 +63,22 @@ tests:
         expr: max by (alertname, instance, address, pool, node, code) (ALERTS{alertstate="firing"})
         exp_samples:
           - {labels: '{alertname="TrunklineNoMetrics", instance="ns1"}', value: 1}
+
+  - name: pods that fail, and then disappear
+    interval: 1m
+    input_series:
+      - {series: 'up{job="kubernetes-pods", app_kubernetes_io_name="trunkline", instance="gtm-0"}', values: 1 0x3 stale}
+      - {series: 'up{job="kubernetes-pods", app_kubernetes_io_name="shop", instance="shop-0"}', values: 0x10}
+      - {series: 'trunkline_ready{job="kubernetes-pods", instance="gtm-0"}', values: 1 stale}
+    promql_expr_test:
+      - eval_time: 2m
+        expr: max by (alertname, instance) (ALERTS{alertstate="firing"})
+        exp_samples:
+          - {labels: '{alertname="TrunklineNoMetrics", instance="gtm-0"}', value: 1}
+      - eval_time: 8m
+        expr: max by (alertname, instance) (ALERTS{alertstate="firing"})
+        exp_samples:
+          - {labels: '{alertname="TrunklineNoNodes"}', value: 1}
 
   - name: a node that does not answer
     interval: 1m
@@ -78,6 +96,7 @@ tests:
   - name: a full disk at a node that does not state severities
     interval: 1m
     input_series:
+      - *ready
       - {series: 'trunkline_problem{job="trunkline", instance="ns1", code="store"}', values: 1x10}
     promql_expr_test:
       - eval_time: 2m
@@ -88,6 +107,7 @@ tests:
   - name: a start that does not end
     interval: 1m
     input_series:
+      - *ready
       - {series: 'trunkline_stale{job="trunkline", instance="ns1"}', values: 1x10}
     promql_expr_test:
       - eval_time: 1m
@@ -101,6 +121,7 @@ tests:
   - name: a change that is not in effect
     interval: 1m
     input_series:
+      - *ready
       - {series: 'trunkline_revision{job="trunkline", instance="ns1"}', values: 7x10}
       - {series: 'trunkline_store_revision{job="trunkline", instance="ns1"}', values: 8x10}
     promql_expr_test:
@@ -115,6 +136,7 @@ tests:
   - name: an internal error in the engine
     interval: 1m
     input_series:
+      - *ready
       - {series: 'trunkline_dns_failed_total{job="trunkline", instance="ns1"}', values: 0x5 1x30}
     promql_expr_test:
       - eval_time: 7m
@@ -128,6 +150,7 @@ tests:
   - name: two per cent of the answers are SERVFAIL
     interval: 1m
     input_series:
+      - *ready
       - {series: 'trunkline_dns_responses_total{job="trunkline", instance="ns1", transport="udp", code="NOERROR"}', values: 0+98x30}
       - {series: 'trunkline_dns_responses_total{job="trunkline", instance="ns1", transport="tcp", code="SERVFAIL"}', values: 0+2x30}
     promql_expr_test:
@@ -139,6 +162,7 @@ tests:
   - name: a flood
     interval: 1m
     input_series:
+      - *ready
       - {series: 'trunkline_dns_limited_total{job="trunkline", instance="ns1", how="dropped"}', values: 0+6000x30}
     promql_expr_test:
       - eval_time: 15m
@@ -149,6 +173,7 @@ tests:
   - name: a line table of 400 days
     interval: 1m
     input_series:
+      - *ready
       - {series: 'trunkline_line_table_age_seconds{job="trunkline", instance="ns1"}', values: 34560000x70}
     promql_expr_test:
       - eval_time: 65m
@@ -159,6 +184,7 @@ tests:
   - name: a server is down, seen by two nodes, and with it a pool and two access domains
     interval: 1m
     input_series:
+      - *ready
       - {series: 'trunkline_address_up{job="trunkline", instance="ns1", address="a"}', values: 0x10}
       - {series: 'trunkline_address_enabled{job="trunkline", instance="ns1", address="a"}', values: 1x10}
       - {series: 'trunkline_pool_available{job="trunkline", instance="ns1", pool="Global"}', values: 0x10}
@@ -195,6 +221,7 @@ tests:
   - name: an unreachable node, whose revision and answers are old
     interval: 1m
     input_series:
+      - *ready
       - {series: 'trunkline_node_reachable{job="trunkline", instance="ns1", node="ns1"}', values: 1x20}
       - {series: 'trunkline_node_reachable{job="trunkline", instance="ns1", node="ns2"}', values: 0x20}
       - {series: 'trunkline_node_revision{job="trunkline", instance="ns1", node="ns1"}', values: 9x20}
@@ -212,6 +239,7 @@ tests:
   - name: a node that does not follow
     interval: 1m
     input_series:
+      - *ready
       - {series: 'trunkline_node_reachable{job="trunkline", instance="ns1", node="ns1"}', values: 1x20}
       - {series: 'trunkline_node_reachable{job="trunkline", instance="ns1", node="ns2"}', values: 1x20}
       - {series: 'trunkline_node_revision{job="trunkline", instance="ns1", node="ns1"}', values: 9x20}
@@ -229,6 +257,7 @@ tests:
   - name: nodes that answer differently
     interval: 1m
     input_series:
+      - *ready
       - {series: 'trunkline_node_reachable{job="trunkline", instance="ns1", node="ns1"}', values: 1x20}
       - {series: 'trunkline_node_reachable{job="trunkline", instance="ns1", node="ns2"}', values: 1x20}
       - {series: 'trunkline_node_revision{job="trunkline", instance="ns1", node="ns1"}', values: 9x20}
@@ -246,6 +275,7 @@ tests:
   - name: two primaries that cannot reach each other
     interval: 1m
     input_series:
+      - *ready
       - {series: 'trunkline_node_info{job="trunkline", instance="ns1", node="ns1", role="primary", version="1"}', values: 1x10}
       - {series: 'trunkline_node_info{job="trunkline", instance="ns1", node="ns2", role="primary", version="1"}', values: 1x10}
       - {series: 'trunkline_problem{job="trunkline", instance="ns1", code="second_primary"}', values: 1x20}
@@ -259,6 +289,7 @@ tests:
   - name: names that are down for one line, and a flapping server
     interval: 1m
     input_series:
+      - *ready
       - {series: 'trunkline_names_down{job="trunkline", instance="ns1"}', values: 19x10}
       - {series: 'trunkline_access_domains{job="trunkline", instance="ns1", state="unavailable"}', values: 0x10}
       - {series: 'trunkline_problems{job="trunkline", instance="ns1", kind="flapping", severity="warning"}', values: 1x10}
@@ -274,6 +305,7 @@ tests:
   - name: a store that cannot be read, and so makes the node stale
     interval: 1m
     input_series:
+      - *ready
       - {series: 'trunkline_problem{job="trunkline", instance="ns1", code="store"}', values: 1x20}
       - {series: 'trunkline_problem_info{job="trunkline", instance="ns1", code="store", kind="node", severity="critical", shared="false"}', values: 1x20}
       - {series: 'trunkline_problems{job="trunkline", instance="ns1", kind="node", severity="critical"}', values: 1x20}
@@ -287,6 +319,7 @@ tests:
   - name: a held rollout, which two nodes report, and which leaves one of them behind
     interval: 1m
     input_series:
+      - *ready
       - {series: 'trunkline_problem{job="trunkline", instance="ns1", code="rollout"}', values: 1x20}
       - {series: 'trunkline_problem_info{job="trunkline", instance="ns1", code="rollout", kind="node", severity="critical", shared="true"}', values: 1x20}
       - {series: 'trunkline_problem{job="trunkline", instance="ns2", code="rollout"}', values: 1x20}
@@ -305,6 +338,7 @@ tests:
   - name: users get a failing server, and another one is flapping
     interval: 1m
     input_series:
+      - *ready
       - {series: 'trunkline_problems{job="trunkline", instance="ns1", kind="failing_server", severity="critical"}', values: 1x20}
       - {series: 'trunkline_problems{job="trunkline", instance="ns1", kind="flapping", severity="warning"}', values: 1x20}
     promql_expr_test:
@@ -317,6 +351,7 @@ tests:
   - name: a brake that holds, beside a node problem that is a warning
     interval: 1m
     input_series:
+      - *ready
       - {series: 'trunkline_problems{job="trunkline", instance="ns1", kind="node", severity="critical"}', values: 1x20}
       - {series: 'trunkline_problem{job="trunkline", instance="ns1", code="dnstap"}', values: 1x20}
       - {series: 'trunkline_problem_info{job="trunkline", instance="ns1", code="dnstap", kind="dnstap", severity="warning", shared="false"}', values: 1x20}

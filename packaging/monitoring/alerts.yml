@@ -4,13 +4,23 @@ groups:
   - name: trunkline-node
     rules:
       - alert: TrunklineNoMetrics
-        expr: up{job=~"trunkline.*"} == 0
+        # Pods that are scraped by their annotations share a job with all others, but keep the chart's labels.
+        expr: up{job=~"trunkline.*"} == 0 or up{app_kubernetes_io_name="trunkline"} == 0
         for: 1m
         labels: {severity: critical}
         annotations:
           runbook: docs/troubleshooting.md#no-answer
           summary: "{{ $labels.instance }} does not return metrics"
           description: The process may have ended, or its API cannot be reached from Prometheus.
+
+      - alert: TrunklineNoNodes
+        expr: absent(trunkline_ready)
+        for: 2m
+        labels: {severity: critical}
+        annotations:
+          runbook: docs/troubleshooting.md#no-answer
+          summary: No node of trunkline returns metrics
+          description: All nodes may be down, so that none can send an alert. Or Prometheus no longer finds them.
 
       - alert: TrunklineNotReady
         expr: trunkline_ready == 0

@@ -3,10 +3,13 @@
 # the newest. It is chosen at each start, so the package goes on working when Python is upgraded.
 # The links in system/ and local/ lead to /usr/bin and /usr/local/bin, and put that Python into the virtual environment.
 chosen=
-for python in /usr/lib/trunkline/local/python3.* /usr/lib/trunkline/system/python3.*; do
-    [ -x "$python" ] || continue
-    chosen=$python
-    [ "$python" -ef /usr/bin/python3 ] && break
+for version in 3.11 3.12 3.13 3.14; do
+    # Of two with the same version, the one that the admin has installed wins.
+    for python in /usr/lib/trunkline/system/python$version /usr/lib/trunkline/local/python$version; do
+        [ -x "$python" ] || continue
+        chosen=$python
+        [ "$python" -ef /usr/bin/python3 ] && break 2
+    done
 done
 [ -z "$chosen" ] || exec "$chosen" "$@"
 

@@ -184,6 +184,7 @@ def rule_test(problem_type: ProblemType, views: Shown) -> dict[str, object]:
         for node in (("ns1", "ns2") if problem_type.shared else ("ns1",))
         for name, labels, value in samples
     ]
+    series.append({"series": 'trunkline_ready{job="trunkline",instance="ns3"}', "values": "1x10"})
     one_alert = {"labels": f'{{severity="{views.row.severity}"}}', "value": 1}
     check = {
         "eval_time": "10m",
