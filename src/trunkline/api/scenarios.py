@@ -13,9 +13,17 @@ from pydantic import BaseModel, ConfigDict, create_model
 from trunkline.api.bodies import read_json, respond
 from trunkline.api.change_request import Writing
 from trunkline.api.documents import Documents
+from trunkline.api.nodes import members_of
 from trunkline.api.router import JSON, V1Router
 from trunkline.control.documents.prepare import key_of, prepare
-from trunkline.control.documents.scenario import advising_on_within, notes, records_to_add, remaining_steps, set_up
+from trunkline.control.documents.scenario import (
+    advising_on_within,
+    notes,
+    records_to_add,
+    remaining_steps,
+    set_up,
+    with_name_servers,
+)
 from trunkline.control.roles import VIEWERS
 from trunkline.documents.config import Config
 from trunkline.documents.document import Document
@@ -59,21 +67,30 @@ def _add_scenario(code: str, model: type[Scenario]) -> None:
         """Writes all objects of the scenario, or none. It is an error if one of them already exists. Without
         parameters, it sets up an example."""
         node = request.node
-        scenario = await asyncio.to_thread(read_scenario, code, await read_json(request.http))
+        parameters = await read_json(request.http)
+        scenario = await asyncio.to_thread(read_scenario, code, parameters)
+        given = [name for name, value in (parameters or {}).items() if value]
+        scenario, zone_notes = with_name_servers(scenario, given, node.stored, members_of(request.http).present())
         change = set_up(scenario, request.caller.teams)
         with advising_on_within(scenario):
             if dry_run:
                 prepared = await asyncio.to_thread(prepare, node.cluster, change, request.caller, node.stored)
-                return _respond(node.stored, scenario, prepared.draft.put, result=None)
+                return _respond(node.stored, scenario, prepared.draft.put, zone_notes, result=None)
             result = await request.submit(change)
         written_keys = {(written.kind, written.key) for written in result.documents}
         all_documents = scenario.documents(node.stored.zones)
         stored = node.stored.documents  # the stored objects have their team
         created = [stored.get(key_of(new), new) for new in all_documents if key_of(new) in written_keys]
-        return _respond(node.stored, scenario, created, result)
+        return _respond(node.stored, scenario, created, zone_notes, result)
 
 
-def _respond(config: Config, scenario: Scenario, documents: Sequence[Document], result: ApplyResult | None) -> Response:
+def _respond(
+    config: Config,
+    scenario: Scenario,
+    documents: Sequence[Document],
+    zone_notes: Sequence[str],
+    result: ApplyResult | None,
+) -> Response:
     sections: dict[str, Any] = defaultdict(tuple)
     for document in documents:
         sections[SECTION_OF[document.kind]] += (document,)
@@ -81,7 +98,7 @@ def _respond(config: Config, scenario: Scenario, documents: Sequence[Document], 
         documents=Documents.model_construct(**sections),
         applied=result,
         next_steps=remaining_steps(config, scenario, documents),
-        notes=notes(config, documents),
+        notes=(*notes(config, documents), *zone_notes),
         records=records_to_add(config, scenario, documents),
     )
     return respond(body, etag=result.revision if result else None)

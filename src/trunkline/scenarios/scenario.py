@@ -55,7 +55,10 @@ class Scenario(Part):
     zone: DomainName | None = Field(
         None, description="create this zone if it does not exist; default: a hosted zone must contain the name"
     )
-    nameservers: tuple[DomainName, ...] = Field((), description="name servers of a new zone; default: ns1 in that zone")
+    nameservers: tuple[DomainName, ...] = Field(
+        (),
+        description="name servers of a new zone; default: the nodes if their public addresses are known, or else ns1",
+    )
     nameserver_addresses: tuple[Endpoint, ...] = Field(
         (), description="IP addresses of the name servers inside a new zone, in the same order"
     )

@@ -2,26 +2,68 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
+import re
+from collections.abc import Container, Iterator, Sequence
 from contextlib import contextmanager
 from dataclasses import replace
 
+from trunkline.control.delegation.check import addresses_in_zone
 from trunkline.control.documents.change import Change, Draft
 from trunkline.control.documents.prepare import key_of
 from trunkline.control.teams.assignment import with_teams
 from trunkline.documents.config import Config
+from trunkline.documents.dns_name import parse_name
 from trunkline.documents.document import Document
 from trunkline.documents.monitors.host import host_for
 from trunkline.documents.pool import Pool
+from trunkline.documents.zones.move_rules import listed_nameservers
 from trunkline.documents.zones.zone import Zone
 from trunkline.errors import DocumentError, Problem
 from trunkline.health.by_line import locations_by_line
+from trunkline.impact.gaps.name_servers import public_address
 from trunkline.reasons.reason import Reason
+from trunkline.results.nodes import Member
 from trunkline.scenarios.next_steps import next_steps, provider_records
 from trunkline.scenarios.notes import notes_on
 from trunkline.scenarios.scenario import Scenario, ServerScenario
 from trunkline.scenarios.way_in import is_whole_domain, name_in_zone, small_zone
 from trunkline.scenarios.within import is_about_new_retry
+
+NAME_SERVER_FIELDS = ("nameservers", "nameserver_addresses")
+
+_LABEL = re.compile(r"[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?")
+
+
+def with_name_servers(
+    scenario: Scenario, given: Container[str], config: Config, nodes: Sequence[Member]
+) -> tuple[Scenario, tuple[str, ...]]:
+    """The scenario with the nodes as the name servers of its new zone, unless others are among the `given` parameters.
+
+    Also returns notes: that given name servers are not used, or why the nodes are not.
+    """
+    is_given = any(field in given for field in NAME_SERVER_FIELDS)
+    if not scenario.zone or scenario.zone in config.zones:
+        zone = config.zones[scenario.zone] if scenario.zone else config.zone_of(scenario.name)
+        if zone and is_given and not _has_name_servers(zone, scenario):
+            return scenario, (str(Reason("name_servers_not_used", zone=zone.name)),)
+        return scenario, ()
+    if is_given or scenario.nameserver_addresses:  # the example has its own
+        return scenario, ()
+    addresses = tuple(map(public_address, nodes))
+    if unknown := tuple(node.name for node in nodes if not public_address(node)):
+        return scenario, (str(Reason("public_addresses_unknown", nodes=unknown)),) if len(nodes) > 1 else ()
+    labels = [node.name for node in nodes]
+    if len(labels) == 1 or not all(map(_LABEL.fullmatch, labels)):
+        labels = [f"ns{number}" for number in range(1, len(nodes) + 1)]
+    servers = tuple(f"{label}.{scenario.zone}" for label in labels)
+    return scenario.model_copy(update={"nameservers": servers, "nameserver_addresses": addresses}), ()
+
+
+def _has_name_servers(zone: Zone, scenario: Scenario) -> bool:
+    """Whether the zone already has the name servers and addresses that the scenario names."""
+    if set(scenario.zone_nameservers) != set(listed_nameservers(zone)):
+        return False
+    return all(address in addresses_in_zone(zone, parse_name(server)) for server, address in scenario.glue)
 
 
 def set_up(scenario: Scenario, teams: Sequence[str] = ()) -> Change:

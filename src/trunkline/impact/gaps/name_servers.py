@@ -194,6 +194,12 @@ def _corrected_records(
     return [ns_record | {"type": "NS", "data": targets}, *records]
 
 
+def public_address(node: Member) -> str:
+    """The IP address at which resolvers probably reach the node, IPv4 if it has one; empty if none is known."""
+    addresses = [host for host in _hosts_of(node) if endpoint_type(host) != "domain" and not is_internal(host)]
+    return min(addresses, key=lambda address: ":" in address, default="")
+
+
 def _address_to_publish(node: Member, machines: Sequence[_Machine]) -> str:
     """An IP address of the node, or a placeholder. An internal one suits only a zone whose name servers have such."""
     is_internal_zone = any(is_internal(address) for machine in machines for address in machine.addresses)

@@ -61,6 +61,17 @@ TEXTS = {
         "name servers outside {zone} need A or AAAA records in their own zones: {names:, }",
         "位于 {zone} 之外的 NS 服务器需要在各自的区域中有 A 或 AAAA 记录：{names:、}",
     ),
+    "name_servers_not_used": Text(
+        "the given name servers are not used, because the zone {zone} exists | to change its records, run "
+        "`trunkline edit zone {zone}`",
+        "区域 {zone} 已存在，因此未使用指定的 NS 服务器 | 如需修改其记录，请运行 `trunkline edit zone {zone}`",
+    ),
+    "public_addresses_unknown": Text(
+        "the zone does not list the nodes, because no public address of {nodes:, } is known | to list them, undo "
+        "this, and give --nameservers and --nameserver-addresses",
+        "{nodes:、} 的公网地址未知，因此区域中没有列出各节点 | "
+        "如需列出，请撤销本次修改，并指定 --nameservers 和 --nameserver-addresses",
+    ),
     "second_address": Text(
         "{name} has the same server, {endpoint}, as {others:, }[ and {more} more]; each address has its own state | "
         "to take the server out, drain them all",
