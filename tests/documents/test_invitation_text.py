@@ -37,6 +37,9 @@ def test_an_invitation_needs_no_quotes_and_its_object_shows_no_secret() -> None:
         " \\\n".join(PIECES),
         "\n> ".join(PIECES),
         "\N{ZERO WIDTH SPACE}".join(PIECES),
+        f"root@ctl1.example.com:~# cat invitation\n{WORD}root@ctl1.example.com:~# ",
+        f"Please run on ctl2.example.com:\n{WORD}\nThanks\n\n> {WORD}",
+        f"{WORD}\r\n".encode("utf-16").decode(errors="replace"),
     ],
 )
 def test_what_pasting_adds_is_ignored(text: str) -> None:
@@ -51,7 +54,7 @@ def test_what_pasting_adds_is_ignored(text: str) -> None:
         ("tl1.", "invitation_damaged"),
         ("tl1.AAAAAA", "invitation_damaged"),
         (PIECES[0], "invitation_damaged"),
-        (WORD + "xy", "invitation_damaged"),
+        (f"{WORD}\nsudo trunkline join {replace(INVITATION, secret='00' * 16).encode()}", "several_invitations"),
         (WORD.lower(), "invitation_damaged"),
         ("".join([PIECES[0], *PIECES[2:]]), "invitation_damaged"),
         (replace(INVITATION, urls=("http://192.0.2.1:8300",)).encode(), "invitation_damaged"),

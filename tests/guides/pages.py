@@ -80,7 +80,7 @@ def _commands(language: str, block: str) -> list[Command]:
         return [Command(text) for text in re.split(r"(?<!\\)\n", block) if text]
     before, *prompted = re.split(r"^\$ ", block, flags=re.MULTILINE)
     assert not before, f"a console block begins without a prompt: {before}"
-    return [Command(*part.split("\n", 1)) for part in prompted]
+    return [Command(*re.split(r"(?<!\\)\n", part, maxsplit=1)) for part in prompted]
 
 
 def _masked(output: str) -> str:

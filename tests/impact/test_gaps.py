@@ -30,7 +30,7 @@ from trunkline.documents.warn import warn
 from trunkline.health.delegation import BROKEN, FAULTY, Fault, Observation
 from trunkline.health.observation import Task
 from trunkline.health.unexpected_status import UnexpectedStatus
-from trunkline.impact.gaps.installation import DAY, Installation, TableLayer, set_command
+from trunkline.impact.gaps.installation import DAY, Alias, AliasTrace, Installation, TableLayer, set_command
 from trunkline.impact.gaps.rules import MAX_GAPS, RULES, examine, is_gap
 from trunkline.impact.weak_points.report import report
 from trunkline.impact.weak_points.search import Search
@@ -153,6 +153,7 @@ NODES_ON_TWO_CARRIERS = put(FoundLines(name="ns1", lines=("telecom",)), FoundLin
 NO_AGENTS = put(without=tuple(("place", carrier) for carrier in CARRIERS))
 ONE_POOL = patch("access_domain", DOMAIN, policy="sequence", pools=["all"])
 ALL_SERVERS = put(given.pool("all", [SERVER, "www Telecom 1"]))
+NO_ADDRESS = Reason("alias_has_no_address", lines=("mobile",))
 PASSES_404 = facts(unexpected_statuses={Task(SERVER, MONITOR, 80): [UnexpectedStatus(MONITOR, 404)]})
 
 CLOSED_BY_COMMANDS: list[tuple[str, tuple[Plant, ...]]] = [
@@ -168,6 +169,10 @@ CLOSED_BY_COMMANDS: list[tuple[str, tuple[Plant, ...]]] = [
     (f"slow_failover:{DOMAIN}", (patch("monitor", MONITOR, interval=600, timeout=30),)),
     (f"slow_failover:{DOMAIN}", (patch("access_domain", DOMAIN, ttl=300), patch("zone", ZONE, min_ttl=300))),
     ("by_line_off", (patch("settings", "global", by_line=False),)),
+    (
+        "location_on_other_carrier:office",
+        (put(Location(name="office", lines=("unicom",)), FoundLines(name="office", lines=("cn_mobile_beijing",))),),
+    ),
     ("location_without_line:mobile", (put(Location(name="mobile")),)),
     (
         "location_without_line:-it's",
@@ -183,6 +188,11 @@ CLOSED_ELSEWHERE: list[tuple[str, tuple[Plant, ...], str]] = [
         f"{ZONE}. NS ns2.{ZONE}.; ns2.{ZONE}. A 192.0.2.2",
     ),
     (f"faulty_delegation:{ZONE}", (fault(FAULTY, Reason("parent_omits", names=("ns2",))),), f"zone check {ZONE}"),
+    (
+        "name_not_steered:www.example.com",
+        (facts(aliases={Alias("www.example.com", (f"www.{ZONE}",)): AliasTrace((NO_ADDRESS,))}),),
+        f"www.example.com. CNAME www.{ZONE}.",
+    ),
     ("one_name_server", (*ALONE, name_servers("192.0.2.1")), "trunkline invite node ns2"),
     (
         f"check_passes_4xx:{MONITOR}",
@@ -248,6 +258,9 @@ HARMLESS: dict[str, tuple[Plant, ...]] = {
     ),
     "an unused address": (put(given.address("spare")),),
     "a province's location": (put(Location(name="mobile", lines=("cn_mobile_beijing",))),),
+    "an address on the stated carrier, or on none": (
+        put(FoundLines(name="mobile", lines=("cn_mobile_beijing",)), FoundLines(name="unicom", lines=("aliyun",))),
+    ),
     "a token for a day": (token("operator", -0.9, 0.1),),
     "a token with a year left": (token("replica", -1, 365),),
     "a certificate that ACME is about to renew": (
@@ -271,7 +284,7 @@ def test_a_well_made_installation_has_no_gap_and_nothing_unchecked(plants: tuple
 
 @pytest.mark.parametrize(("id", "plants"), CLOSED_BY_COMMANDS, ids=[id for id, _ in CLOSED_BY_COMMANDS])
 def test_the_printed_commands_close_a_gap(id: str, plants: tuple[Plant, ...]) -> None:
-    installation = planted(*plants, facts(reporting={*CARRIERS, "-it's"}))
+    installation = planted(*plants, facts(reporting={*CARRIERS, "-it's", "office"}))
     (gap,) = examined(installation).gaps
     assert gap.id == id
     for command in gap.commands:

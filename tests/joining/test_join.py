@@ -5,6 +5,7 @@ from __future__ import annotations
 import json
 import os
 import pwd
+import shlex
 import signal
 import stat
 import sys
@@ -27,9 +28,12 @@ from tests.support.waiting import TIMEOUT, eventually
 from trunkline.__main__ import main
 from trunkline.client import Client
 from trunkline.documents.invitation_text import SECRET_BYTES, read_invitation
+from trunkline.documents.monitors.monitor import Location
 from trunkline.documents.role import MemberRole
 from trunkline.errors import Unauthorized
-from trunkline.joining.nodes import port_of
+from trunkline.joining.join import carrier_warnings
+from trunkline.joining.nodes import first_node, port_of
+from trunkline.results.joining import Welcome
 
 pytestmark = pytest.mark.slow
 
@@ -159,6 +163,49 @@ def test_a_join_uses_the_proxy_and_names_a_stopped_one(gtm: Client, tmp_path: Pa
     assert (f"through the proxy {stopped}" in error, "open TCP port" in error) == (True, False)
     with http_proxy(port_of(invitation.urls[0])) as proxy:
         assert run_join(word, tmp_path, https_proxy=proxy.url).returncode == 0
+
+
+def test_a_machine_becomes_another_agent_only_on_request(gtm: Client, tmp_path: Path) -> None:
+    for _ in range(2):
+        assert run_join(gtm.invite("agent", "dalian").invitation, tmp_path).returncode == 0
+    word = gtm.invite("agent", "harbin").invitation
+    assert "is the agent dalian" in run_join(word, tmp_path).stderr
+    assert "is the agent dalian" in run_join(gtm.invite("node", "ns8").invitation, tmp_path, *own_port()).stderr
+    assert run_join(word, tmp_path, "--replace").stdout.startswith("joined as harbin")
+
+
+def test_an_invitation_in_pieces_is_read_and_further_words_are_named(gtm: Client, tmp_path: Path) -> None:
+    invitation = read_invitation(gtm.invite("agent", "xiamen").invitation)
+    words = (replace(invitation, urls=(*invitation.urls, f"https://127.0.0.1:9/{'~' * n}")).encode() for n in (3, 4))
+    word = next(word for word in words if "-" in word)
+    first, _, rest = word.partition("-")
+    result = run(["join", first, f"-{rest}", "thanks", "--state", str(tmp_path)], environment(), TIMEOUT)
+    assert (result.returncode, "words after the invitation are ignored" in result.stderr) == (0, True)
+    assert "No such option" in run_join(word, tmp_path, "--stat").stderr
+
+
+def test_a_new_location_is_named_with_a_similar_one(ns1: Node, gtm: Client) -> None:
+    gtm.apply([Location(name="Tianjin"), Location(name="office-1")])
+    notes = ns1.run("invite", "agent", "Tianjin", "tianjin", "Tianjing", "office-2").stderr
+    assert [line.partition(" (")[0] for line in notes.splitlines() if not line.startswith("Run this")] == [
+        "warning: tianjin is a new name, but Tianjin exists",
+        "warning: Tianjing is a new name, but Tianjin exists",
+        "note: office-2 will be a new location",
+    ]
+
+
+def test_an_agent_on_another_carrier_is_named_with_a_remedy(ns1: Node, gtm: Client, tmp_path: Path) -> None:
+    """The node trusts loopback as a proxy, so a header gives the machine an address of China Mobile."""
+    invitation = read_invitation(gtm.invite("agent", "foshan", lines=["unicom"]).invitation)
+    node, _ = first_node(invitation, "token", None)
+    with node.client() as client:
+        client.act_for("175.48.0.1")
+        application = {"secret": invitation.secret, "role": "agent", "token_hash": "0" * 64}
+        (warning,) = carrier_warnings(client.read(Welcome, "POST", "/join/check", json=application))
+    assert "from 175.48.0.1 on mobile" in str(warning)
+    assert run_join(invitation.encode(), tmp_path).stderr == ""
+    assert ns1.run(*shlex.split(str(warning).split("`")[1])[1:]).returncode == 0
+    assert gtm.json("GET", "/v1/places/foshan")["lines"] == ["mobile"]
 
 
 def die_at_step(step: int) -> None:

@@ -21,7 +21,7 @@ from trunkline.api.router import JSON, LateRoute, Schemas, V1Router, request_bod
 from trunkline.authority import key_hash
 from trunkline.control.authority import ensure_authority
 from trunkline.control.documents.submit import catch_up, submit
-from trunkline.control.invitations import admit, find_invitation, invite, require_invitation
+from trunkline.control.invitations import admit, find_invitation, invite, require_invitation, similar_name
 from trunkline.control.roles import ADMINS, Principal
 from trunkline.control.tokens import hash_of
 from trunkline.documents.check import invisible_characters
@@ -29,9 +29,11 @@ from trunkline.documents.config import Config
 from trunkline.documents.document import NAME, LineReference, Part
 from trunkline.documents.invitation import Hash, Invitation
 from trunkline.documents.invitation_text import MAX_LIFETIME, SECRET_BYTES, InvitationText
+from trunkline.documents.ip_text import is_address
 from trunkline.documents.reading.read import read_document
 from trunkline.documents.role import MemberRole, Role
 from trunkline.errors import Conflict, DocumentError, Problem, StoreUnreadable
+from trunkline.impact.gaps.locations import other_carrier
 from trunkline.node.node import Node
 from trunkline.reasons.reason import Reason
 from trunkline.replication.call_back import first_reached
@@ -103,7 +105,11 @@ async def make_invitation(request: Writing) -> MadeInvitation:
     urls = tuple(dict.fromkeys((node.network.https_url, *other_urls)))
     text = InvitationText(wanted.role, urls, key_hash(authority.certificate), secret).encode()
     command = f"sudo trunkline join {text}"
-    return MadeInvitation(wanted.name, wanted.role, text, command, invitation.expires, urls, invitation.lines)
+    is_new = wanted.role is MemberRole.AGENT and wanted.name not in node.stored.locations
+    similar = similar_name(node.stored, invitation)
+    return MadeInvitation(
+        wanted.name, wanted.role, text, command, invitation.expires, urls, invitation.lines, is_new, similar
+    )
 
 
 @public_router.post("/check", summary="Check an invitation, and the way back", openapi_extra=_APPLICANT_BODY)
@@ -116,7 +122,9 @@ async def check_invitation(request: Request, node: ThisNode) -> Welcome:
     others = {name: url for name, url in _other_urls(members).items() if name != invitation.name}
     _, dns_port = node.network.asked_at
     reached = await first_reached(urls, applicant.token_hash)
-    return Welcome(invitation.name, node.place, others, members.primary_url, dns_port, client_address(request), reached)
+    address = client_address(request)
+    carrier = _other_carrier(node, invitation, address)
+    return Welcome(invitation.name, node.place, others, members.primary_url, dns_port, address, reached, carrier)
 
 
 @public_router.post(
@@ -151,6 +159,13 @@ async def _read_applicant(request: Request, node: Node) -> Applicant:
     if find_invitation(node.stored, applicant.secret) is None:
         await catch_up(node)
     return applicant
+
+
+def _other_carrier(node: Node, invitation: Invitation, address: str) -> str:
+    """The carrier of the address, if the member's location will stand only for other carriers."""
+    location = node.stored.location_documents.get(invitation.name)
+    lines = invitation.lines or (location.lines if location else ())
+    return other_carrier(lines, node.table.find(address).lines) if is_address(address) else ""
 
 
 def _invitation_of(applicant: Applicant, config: Config) -> Invitation:

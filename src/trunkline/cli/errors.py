@@ -70,6 +70,13 @@ def print_error(text: str, *, end: str = "\n", color: str | None = None) -> None
         print(typer.style(line, fg=color, bold=True) if color else line, end=end, file=sys.stderr, flush=True)
 
 
+def warn_of_unused(circumstance: str, options: Mapping[str, object]) -> None:
+    """Names the given options, those that are not None or False. `circumstance` is a phrase like "with clear"."""
+    for option, value in options.items():
+        if value is not None and value is not False:
+            print_error(f"warning: {option} has no effect {circumstance}")
+
+
 EXIT_CODES: Mapping[int, str] = {
     0: "success",
     1: "an internal error, or the server at the URL is not a trunkline node",

@@ -127,13 +127,14 @@ def _state(row: AddressStatus | PoolStatus | DomainStatus, *, otherwise: str = "
 
 def _locations(rows: Iterable[LocationStatus]) -> RenderableType:
     result = output.table(
-        "location", "city", "carrier", "lines", "state", "tasks", output.time_column("last report"), "remark"
+        "location", "city", "carrier", "lines", "state", "address", "tasks", output.time_column("last report"), "remark"
     )
     for row in rows:
         state = output.state_text(_location_state(row))
         lines = ", ".join(row.lines)
         last_report = output.time_cell(row.heard)
-        result.add_row(row.name, row.city, row.carrier, lines, state, f"{row.tasks:,}", last_report, row.remark)
+        tasks = f"{row.tasks:,}"
+        result.add_row(row.name, row.city, row.carrier, lines, state, row.address, tasks, last_report, row.remark)
     return result
 
 

@@ -25,7 +25,10 @@ _PLAIN_MESSAGES = (
 
 
 class PlainCommand(TyperCommand):
-    """A command with plain help, whose usage errors read like errors in documents."""
+    """A command with plain help, whose usage errors read like errors in documents.
+
+    If its function has the attribute `prepare_arguments`, that changes the list of arguments before it is parsed.
+    """
 
     def collect_usage_pieces(self, ctx: Any) -> list[str]:
         """The words after the command's name in the usage line of an error."""
@@ -38,6 +41,8 @@ class PlainCommand(TyperCommand):
     def parse_args(self, ctx: Any, args: list[str]) -> list[str]:
         """Parses the arguments, and returns those that are left over. Raises BadParameter with a plain message."""
         skip_needless_checks(self.get_params(ctx))
+        if prepare := getattr(self.callback, "prepare_arguments", None):
+            args = prepare(args)
         refuses_extra = not (ctx.allow_extra_args or ctx.resilient_parsing)
         ctx.allow_extra_args = True  # they are refused below, with a remedy
         try:

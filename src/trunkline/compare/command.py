@@ -10,7 +10,7 @@ from typing import Annotated
 
 import typer
 
-from trunkline.cli.errors import EXIT_CODE_OF, TEST_FAILED
+from trunkline.cli.errors import EXIT_CODE_OF, TEST_FAILED, warn_of_unused
 from trunkline.cli.progress import progress_bar
 from trunkline.cli.session import Session
 from trunkline.compare.comparer import Comparer, Options
@@ -23,6 +23,8 @@ from trunkline.documents.dns_name import normalize_name
 from trunkline.errors import OtherServerFailed
 
 Source = StrEnum("Source", {name: name for name in SOURCES})  # type: ignore[misc]  # the names are data
+
+MINUTES = 10
 
 
 def compare(
@@ -72,7 +74,7 @@ def compare(
     repeats: Annotated[
         bool, typer.Option("--watch", help="Repeat it until Ctrl-C, and print when differences begin and end.")
     ] = False,
-    minutes: Annotated[int, typer.Option("--every", min=1, help="With --watch: minutes between two rounds.")] = 10,
+    minutes: Annotated[int, typer.Option("--every", min=1, help="With --watch: minutes between two rounds.")] = MINUTES,
 ) -> None:
     """Compare the answers of another name server with those of this node, for a client on each line.
 
@@ -86,6 +88,8 @@ def compare(
         raise typer.BadParameter(str(error), param_hint="ZONE") from None
     if source and not files:
         raise typer.BadParameter("it is the format of the files in --export, which is missing", param_hint="--source")
+    if not repeats:
+        warn_of_unused("without --watch", {"--every": minutes != MINUTES})
     exported = read_exported(files, source.value if source else None, zone) if files else None
     options = Options(zone, ServerAddress.resolve(server), lines or (), exported, rate, draws)
 

@@ -121,6 +121,7 @@ def location_statuses(node: Node) -> dict[str, LocationStatus]:
             silent=check_counts[name] > 0 and name not in reporting_locations,
             node=name == node.place or name in config.nodes,
             lines=lines_of_location(name, config),
+            address=next(reversed(node.location_lines.last_addresses(name)), ""),
         )
         for name, location in locations.items()
     }

@@ -11,6 +11,7 @@ from urllib.parse import urlsplit
 
 import dns.asyncquery
 import dns.asyncresolver
+import dns.edns
 import dns.exception
 import dns.flags
 import dns.message
@@ -132,11 +133,13 @@ class Lookup:
         return False
 
     async def query(
-        self, address: str, name: dns.name.Name, type_: RdataType, *, signed: bool = False
+        self, address: str, name: dns.name.Name, type_: RdataType, *, signed: bool = False, subnet: str = ""
     ) -> dns.message.Message:
-        """Sends a non-recursive query to the server at `address`. With `signed`, it asks for DNSSEC records too."""
+        """Sends a non-recursive query to the server at `address`. With `signed`, it asks for DNSSEC records too, and
+        with `subnet` it asks on behalf of the clients in that network."""
         self._require_permitted(address)
-        query = dns.message.make_query(name, type_, use_edns=0, want_dnssec=signed)
+        options = [dns.edns.ECSOption.from_text(subnet)] if subnet else None
+        query = dns.message.make_query(name, type_, use_edns=0, want_dnssec=signed, options=options)
         query.flags &= ~dns.flags.RD
         try:
             response, _ = await dns.asyncquery.udp_with_fallback(query, address, QUERY_TIMEOUT, self.port)

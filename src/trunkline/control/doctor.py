@@ -18,6 +18,7 @@ from trunkline.documents.accepted_gap import AcceptedGap, name_for
 from trunkline.documents.config import Config
 from trunkline.errors import NotFound, NotReady, Problem
 from trunkline.health.unexpected_status import find_unexpected
+from trunkline.impact.gaps.aliases import find_aliases
 from trunkline.impact.gaps.installation import Installation, TableLayer
 from trunkline.lines.layer import Source
 from trunkline.lines.table import LineTable
@@ -44,8 +45,11 @@ async def read_installation(
 ) -> Installation:
     """What the rules read. Only `query` sends queries, and only `search` searches a large configuration."""
     config = node.stored
+    is_searched = search or len(config.documents) <= MAX_QUICK_OBJECTS
+    aliases = await asyncio.to_thread(find_aliases, config) if is_searched else []
     if query:
-        await delegations.observe_all(FULL_SEARCH_SECONDS)
+        tracing = delegations.aliases.trace_all(aliases, config, FULL_SEARCH_SECONDS)
+        await asyncio.gather(delegations.observe_all(FULL_SEARCH_SECONDS), tracing)
     now = time.time()
     health = node.health
     tasks = tuple(health.reports)
@@ -60,8 +64,9 @@ async def read_installation(
         delegations=delegations.observations(),
         unexpected_statuses=await asyncio.to_thread(find_unexpected, tasks, health, config, now),
         layers=table_layers(node.table.sources, now),
+        aliases=delegations.aliases.last_traces(aliases) if is_searched else None,
     )
-    if not search and len(config.documents) > MAX_QUICK_OBJECTS:
+    if not is_searched:
         return installation
     installation = replace(installation, warnings=await asyncio.to_thread(_all_warnings, config, node.table))
     seconds = FULL_SEARCH_SECONDS if search else QUICK_SEARCH_SECONDS

@@ -9,6 +9,7 @@ from __future__ import annotations
 import hmac
 from collections.abc import Sequence
 from dataclasses import replace
+from difflib import get_close_matches
 
 from trunkline.control.documents.change import Change, Draft
 from trunkline.control.documents.new_problems import find_new_problems
@@ -22,6 +23,10 @@ from trunkline.documents.role import MemberRole, Role
 from trunkline.documents.token import Token
 from trunkline.errors import Conflict, DocumentError, Unauthorized
 from trunkline.reasons.reason import Reason
+
+MIN_SIMILARITY = 0.8
+
+_NUMBERING = "0123456789-_ "
 
 
 def invite(invitation: Invitation, own_name: str) -> Change:
@@ -40,6 +45,23 @@ def invite(invitation: Invitation, own_name: str) -> Change:
         return Draft(put=[invitation])
 
     return Change(derive, reason=str(Reason("change_member_invited")), revision_only=True)
+
+
+def similar_name(config: Config, invitation: Invitation) -> str:
+    """The existing name that the invitation may have been meant for; empty if it has that name, or none is similar.
+
+    Names that differ only in their numbers, such as ns2 and ns3, are usually meant to differ.
+    """
+    is_node = invitation.role is MemberRole.NODE
+    names = config.nodes.keys() if is_node else config.locations - config.nodes.keys()
+    if invitation.name in names:
+        return ""
+    wanted = invitation.name.casefold()
+    by_folded_name = {name.casefold(): name for name in sorted(names)}
+    for candidate in get_close_matches(wanted, by_folded_name, cutoff=MIN_SIMILARITY):
+        if candidate == wanted or candidate.rstrip(_NUMBERING) != wanted.rstrip(_NUMBERING):
+            return by_folded_name[candidate]
+    return ""
 
 
 def find_invitation(config: Config, secret: str) -> Invitation | None:

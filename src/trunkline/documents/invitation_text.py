@@ -11,6 +11,7 @@ import base64
 import re
 import struct
 import zlib
+from contextlib import suppress
 from dataclasses import dataclass, field
 
 from trunkline.documents.role import MemberRole
@@ -29,9 +30,13 @@ _CHECKSUM_BYTES = 4
 _LETTERS = {MemberRole.NODE: b"n", MemberRole.AGENT: b"a"}
 _ROLES = {letter: role for role, letter in _LETTERS.items()}
 
-_INVITATION = re.compile(r"tl(?P<version>[0-9]{1,3})\.(?P<payload>[A-Za-z0-9_-]*)")
-_ADDED_BY_PASTING = re.compile(r"[\s\\>\u00ad\u200b\ufeff]")
-"""What terminals, shells and mail programs put into a long line that they wrap."""
+_MAX_PAYLOAD = 4096
+"""The most characters that are read after the beginning of an invitation."""
+
+_BEGINNING = re.compile(r"tl(?P<version>[0-9]{1,3})\.")
+_PAYLOAD = re.compile(rf"[A-Za-z0-9_-]{{0,{_MAX_PAYLOAD}}}")
+_ADDED_BY_PASTING = re.compile(r"[\s\\>\0\u00ad\u200b\ufeff]")
+"""What terminals, shells and mail programs put into a long line that they wrap, and what UTF-16 adds to ASCII."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -53,21 +58,35 @@ class InvitationText:
 
 def has_invitation(text: str) -> bool:
     """Whether a text contains the beginning of an invitation."""
-    return _INVITATION.search(text) is not None
+    return _BEGINNING.search(text) is not None
 
 
 def read_invitation(text: str) -> InvitationText:
-    """Finds the invitation in a text, which may have the whole command, quotes and line breaks. Raises Unauthorized,
-    whose message never repeats the text."""
-    match = _INVITATION.search(_ADDED_BY_PASTING.sub("", text))
-    if match is None:
+    """Finds the invitation in a text, which may have the whole command, quotes, line breaks and other sentences. Raises
+    Unauthorized, whose message never repeats the text."""
+    text = _ADDED_BY_PASTING.sub("", text)
+    beginnings = list(_BEGINNING.finditer(text))
+    if not beginnings:
         raise Unauthorized(Reason("invitation_missing"))
-    if match["version"] != VERSION:
-        raise Unauthorized(Reason("invitation_version", version=match["version"]))
-    try:
-        return _decode(match["payload"])
-    except (ValueError, KeyError, struct.error):
-        raise Unauthorized(Reason("invitation_damaged")) from None
+    starts = [beginning.end() for beginning in beginnings if beginning["version"] == VERSION]
+    if not starts:
+        raise Unauthorized(Reason("invitation_version", version=beginnings[0]["version"]))
+    invitations = set(filter(None, (_intact_at(text, start) for start in starts)))
+    if len(invitations) > 1:
+        raise Unauthorized(Reason("several_invitations", count=len(invitations)))
+    if not invitations:
+        raise Unauthorized(Reason("invitation_damaged"))
+    return invitations.pop()
+
+
+def _intact_at(text: str, start: int) -> InvitationText | None:
+    """The invitation whose payload begins there. Only the checksum shows where it ends, and the next word begins."""
+    payload = _PAYLOAD.match(text, start)
+    assert payload, "the pattern also matches nothing"
+    for end in range(payload.end(), start, -1):
+        with suppress(ValueError, KeyError, struct.error):
+            return _decode(text[start:end])
+    return None
 
 
 def _decode(payload: str) -> InvitationText:

@@ -5,6 +5,7 @@ from __future__ import annotations
 import os
 import sys
 from collections.abc import Mapping, Sequence
+from contextlib import suppress
 from pathlib import Path
 from typing import Annotated, Any
 
@@ -65,6 +66,9 @@ def join_command(
             metavar="URL", help="The URL at which members reach a node; default: the address that the primary sees."
         ),
     ] = None,
+    replaces: Annotated[
+        bool, typer.Option("--replace", help="Join although this machine is another agent, which then ends.")
+    ] = False,
     prints_json: Annotated[bool, typer.Option("--json", help="Print the result as JSON.")] = False,
 ) -> None:
     """Make this machine a node or an agent, and start its service if one is installed.
@@ -76,6 +80,8 @@ def join_command(
     given = node_options({"dns": dns, "http": http, "https": https, "advertise": advertise})
     with exit_codes():
         invitation = read_invitation(_text_of(words))
+        if not has_invitation(words[-1]) and has_invitation(" ".join(words)):
+            print_error(f"warning: {Reason('words_after_invitation')}")
         if given and invitation.role is MemberRole.AGENT:
             raise Unauthorized(Reason("invitation_of_agent"))
         service = _service_for(invitation.role, state, given)
@@ -84,8 +90,22 @@ def join_command(
         path = service.state if service else (state or DEFAULT_STATE).absolute()
         owner = options.read_identity(service.user, None) if service and service.user not in ("", "root") else None
         folder = MemberFolder(path, owner)
-        joined = join(invitation, folder, service, given)
+        joined = join(invitation, folder, service, given, replaces=replaces)
         _print(joined, folder, service, as_json=prints_json)
+
+
+def _join_pieces(arguments: list[str]) -> list[str]:
+    """Makes one argument of an invitation that was broken into several. A piece may look like an option."""
+    start = next((index for index, argument in enumerate(arguments) if has_invitation(argument)), len(arguments))
+    for end in range(start + 1, len(arguments) + 1):
+        text = "".join(arguments[start:end])
+        with suppress(Unauthorized):
+            read_invitation(text)
+            return [*arguments[:start], text, *arguments[end:]]
+    return arguments
+
+
+join_command.prepare_arguments = _join_pieces  # type: ignore[attr-defined]
 
 
 def node_options(values: Mapping[str, Any]) -> dict[str, Any]:

@@ -28,14 +28,24 @@ POLL_INTERVAL = 0.2
 
 @dataclass(frozen=True, slots=True)
 class Joined:
-    """The new member, and what is wrong with its connections to single nodes."""
+    """The new member, and what is wrong with its carrier, or with its connections to single nodes."""
 
     member: SavedMember
     warnings: Sequence[Reason]
 
 
-def join(invitation: InvitationText, folder: MemberFolder, service: Service | None, given: Mapping[str, Any]) -> Joined:
-    """Joins, and starts the service if there is one. `given` has the start options that the user gave for a node."""
+def join(
+    invitation: InvitationText,
+    folder: MemberFolder,
+    service: Service | None,
+    given: Mapping[str, Any],
+    *,
+    replaces: bool = False,
+) -> Joined:
+    """Joins, and starts the service if there is one. `given` has the start options that the user gave for a node.
+
+    Raises Conflict if the machine is another agent, unless it `replaces` that.
+    """
     is_node = invitation.role is MemberRole.NODE
     options_file = service.options_file if service else None
     with folder.locked():
@@ -50,6 +60,8 @@ def join(invitation: InvitationText, folder: MemberFolder, service: Service | No
             raise Conflict(Reason("join_on_other_node", folder=str(folder.path), name=welcome.name))
         if former_name and not is_same_node:
             _require_unused(folder, service)
+        if not replaces:
+            _require_no_other_agent(folder, invitation.role, welcome.name)
         member = SavedMember(invitation.role, welcome.name, invitation_hash)
         if is_node:
             node, welcome = _primary(node, welcome)
@@ -57,7 +69,7 @@ def join(invitation: InvitationText, folder: MemberFolder, service: Service | No
             joined = _plan_node(member, node, welcome, saved.options if saved else {}, given, folder)
         else:
             member = replace(member, urls=(node.url, *welcome.others.values()))
-            joined = Joined(member, check_as_agent(node, welcome).warnings)
+            joined = Joined(member, [*carrier_warnings(welcome), *check_as_agent(node, welcome).warnings])
 
         node.use_invitation()
         if service:
@@ -77,6 +89,26 @@ def _require_unused(folder: MemberFolder, service: Service | None) -> None:
     folder.require_no_configuration()
     if folder.has_running_node and not service:
         raise Conflict(Reason("folder_has_running_node", folder=str(folder.path)))
+
+
+def _require_no_other_agent(folder: MemberFolder, role: MemberRole, name: str) -> None:
+    former = folder.member()
+    if former and former.role is MemberRole.AGENT and (former.role, former.name) != (role, name):
+        raise Conflict(Reason("machine_is_other_agent", former=former.name, name=name))
+
+
+def carrier_warnings(welcome: Welcome) -> list[Reason]:
+    """A warning if the machine seems to have got the invitation of an agent on another carrier."""
+    if not welcome.other_carrier:
+        return []
+    reason = Reason(
+        "joined_on_other_carrier",
+        name=welcome.name,
+        address=welcome.address,
+        line=welcome.other_carrier,
+        value=f"[{welcome.other_carrier}]",
+    )
+    return [reason]
 
 
 def _primary(node: InvitingNode, welcome: Welcome) -> tuple[InvitingNode, Welcome]:

@@ -51,6 +51,7 @@ class LocationStatus:
     `silent`  whether it has checks but no current report
     `node`    whether any node runs checks from the location
     `lines`   the lines that it is on, except `default`
+    `address` the IP address from which its agent reports to this node; empty if none is known
     """
 
     name: str
@@ -63,6 +64,7 @@ class LocationStatus:
     silent: bool
     node: bool = False
     lines: tuple[str, ...] = ()
+    address: str = ""
 
 
 @dataclass(frozen=True)

@@ -16,6 +16,8 @@ class MadeInvitation:
     `command`     the command to paste on the other machine
     `expires`     in seconds since the epoch
     `urls`        where the other machine will look for the nodes
+    `new_location`  whether the agent's location does not exist yet
+    `similar_name`  for a new name: an existing location or node that may have been meant
     """
 
     name: str
@@ -25,6 +27,8 @@ class MadeInvitation:
     expires: float
     urls: tuple[str, ...]
     lines: tuple[str, ...] = ()
+    new_location: bool = False
+    similar_name: str = ""
 
 
 @dataclass(frozen=True)
@@ -38,6 +42,7 @@ class Welcome:
     `dns_port`  the port at which the responding node answers queries
     `address`   the IP address from which the request came
     `reached`   the first of the request's `urls` at which the responding node has reached the machine; empty if none
+    `other_carrier`  the carrier of `address`, if the lines of the member's location name only other carriers
     """
 
     name: str
@@ -47,3 +52,4 @@ class Welcome:
     dns_port: int
     address: str
     reached: str = ""
+    other_carrier: str = ""

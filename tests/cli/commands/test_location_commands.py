@@ -64,6 +64,7 @@ def test_the_state_of_each_location_is_shown(run: Run) -> None:
         "shanghai": "silent",
         "here": "idle",
     }
+    assert re.search(r"^beijing .* 127\.0\.0\.1 ", shown, re.MULTILINE)
 
 
 def test_a_token_for_one_location_is_an_agents(run: Run) -> None:

@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING, Annotated
 import typer
 from rich.text import Text
 
-from trunkline.cli.errors import TEST_FAILED
+from trunkline.cli.errors import TEST_FAILED, warn_of_unused
 from trunkline.cli.hints import hint, with_hints
 from trunkline.cli.output import Output, count, format_time
 from trunkline.cli.session import Session
@@ -37,13 +37,16 @@ def doctor(
 ) -> None:
     """Show what will go wrong in production: each gap, its consequence, and the command that closes it.
 
-    It queries the parent and the name servers of each zone. The exit code is 11 if there is a gap that is not accepted.
+    It queries the parent and the name servers of each zone, and follows the names that users type. The exit code is 11
+    if there is a gap that is not accepted.
 
     For example: trunkline doctor --accept one_name_server --reason 'only for tests'
     """
     client = session.client
     if accept is not None and reopen is not None:
         raise typer.BadParameter("--accept and --reopen are opposites: use one of them")
+    if accept is not None or reopen is not None:
+        warn_of_unused("with --accept or --reopen", {"--all": show_all, "--quick": quick})
     if accept is not None:
         if not reason.strip():
             raise typer.BadParameter("--accept needs --reason: say why the gap can stay")

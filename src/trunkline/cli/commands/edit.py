@@ -20,7 +20,7 @@ from trunkline.cli.addresses import (
     put_overrides,
 )
 from trunkline.cli.change_output import effect_of, print_change, print_plan, print_warnings
-from trunkline.cli.errors import print_error
+from trunkline.cli.errors import print_error, warn_of_unused
 from trunkline.cli.harm import RefuseHarm, Yes, confirm_harm
 from trunkline.cli.hints import hint
 from trunkline.cli.kinds import (
@@ -120,6 +120,7 @@ def override(
     """
     names = chosen_addresses(session.client, addresses, pools)
     if action is Action.CLEAR:
+        warn_of_unused("with clear", {"--for": duration})
         confirmed = confirm_harm(lambda: session.client.plan_undrain(names), yes=yes, refuse=refuse_harm)
         result = delete_each(session.client, "override", names, reason)
     else:

@@ -12,6 +12,7 @@ import typer
 from rich.text import Text
 
 from trunkline.cli import output
+from trunkline.cli.errors import warn_of_unused
 from trunkline.cli.hints import hint
 from trunkline.cli.options import Limit, Since, Until, read_period
 from trunkline.cli.session import Session
@@ -50,6 +51,7 @@ def incidents(
     client = session.client
     write = _language(language)
     if id is not None:
+        warn_of_unused("on the report about one incident", {"--name": name, "--since": since, "--until": until})
         incident = client.logged_incident(id)
         session.print(incident, write(report_of(incident)).split("\n"))
         return

@@ -12,6 +12,8 @@ from trunkline.cli.options import read_duration
 from trunkline.cli.session import Session, create_group
 from trunkline.documents.invitation_text import MAX_LIFETIME
 from trunkline.documents.role import MemberRole
+from trunkline.reasons.reason import Reason
+from trunkline.results.joining import MadeInvitation
 
 Expires = Annotated[str, typer.Option("--expires", help="How long it can be used: 30m, 12h …; at most 7d.")]
 
@@ -58,9 +60,19 @@ def _invite(session: Session, role: MemberRole, names: Sequence[str], lines: Seq
         invitation = session.client.invite(role, name, lines=lines, lifetime=lifetime)
         invitations.append(invitation)
         if not session.as_json:
+            if note := _note_on(invitation):
+                print_error(f"{'warning' if invitation.similar_name else 'note'}: {note}")
             print_error(f"Run this on {name} within {expires}. It connects to {' or '.join(invitation.urls)}.")
             print(invitation.command, flush=True)
     session.print(invitations if len(names) > 1 else invitations[0], [])
+
+
+def _note_on(invitation: MadeInvitation) -> Reason | None:
+    """Says that a name is new, because a mistyped one would become a further member."""
+    if invitation.similar_name:
+        role = invitation.role.value
+        return Reason("invited_name_is_similar", name=invitation.name, similar=invitation.similar_name, role=role)
+    return Reason("invited_location_is_new", name=invitation.name) if invitation.new_location else None
 
 
 commands = create_group("Invite another machine as a node or an agent.", {"node": invite_node, "agent": invite_agent})

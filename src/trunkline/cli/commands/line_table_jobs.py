@@ -14,7 +14,7 @@ import typer
 from rich.text import Text
 
 from trunkline.cli.downloads import download, unpacked
-from trunkline.cli.errors import TEST_FAILED
+from trunkline.cli.errors import TEST_FAILED, warn_of_unused
 from trunkline.cli.options import Reason as ReasonOption
 from trunkline.cli.output import MAX_ROWS, Output, count, more, table
 from trunkline.cli.progress import progress_bar
@@ -105,6 +105,8 @@ def update(
     For example: trunkline lines update --from-file ip2asn-combined.tsv.gz
     """
     default_urls = {Embedded.ASN: AS_NUMBERS_URL, Embedded.PROVINCE: PROVINCES_URL.format(date.today())}
+    if from_file:
+        warn_of_unused("with --from-file", {"--from-url": from_url})
     url = from_url or default_urls.get(layer, "")
     if not from_file and not url:
         raise typer.BadParameter(f"--what {layer} needs --from-file or --from-url")

@@ -12,6 +12,7 @@ from dataclasses import replace
 from pathlib import Path
 from typing import NamedTuple
 
+from trunkline.control.delegation.aliases import AliasTraces
 from trunkline.control.delegation.check import addresses_in_zone, observe_delegation
 from trunkline.control.dns_client import DnsClient
 from trunkline.documents.dns_name import parse_name
@@ -70,6 +71,8 @@ class DelegationWatch(Loop):
         """The zones that have changed since their last check, in a way that can affect the result of the check."""
         self._observed: dict[str, _Observed] = {}
         """The last check of each zone, watched or not."""
+        self.aliases = AliasTraces(dns_client)
+        """Aliases are traced only for `trunkline doctor`, and never watched."""
 
     def observations(self) -> Mapping[str, Observation]:
         """The results of the last checks by zone, except old ones and those of zones that have changed since."""

@@ -46,15 +46,20 @@ def zone_of_part(name: str, zones: Collection[str]) -> str:
 def zones_of_views(names: Iterable[str]) -> dict[str, str]:
     """For each name that looks like a view or a part, its zone.
 
-    A first label counts only if several names differ in it, because mobile.example.com alone is an ordinary zone.
+    A view's name as the first label, or after an unusual top-level domain, counts only if several names differ in it:
+    mobile.example.com alone is an ordinary zone.
     """
     zones = {}
     by_parent: dict[str, set[str]] = defaultdict(set)
     for name in names:
         first_label, _, parent = name.lower().partition(".")
+        parts = _AFTER_ANY_ZONE.fullmatch(name.lower())
         if zone := zone_before_suffix(name):
             zones[name] = zone
-        elif first_label in _VIEW_NAMES and "." in parent:
+            continue
+        if parts and parts[2] in _VIEW_NAMES:
+            by_parent[parts[1]].add(name)
+        if first_label in _VIEW_NAMES and "." in parent:
             by_parent[parent].add(name)
     for parent, views in by_parent.items():
         if len(views) > 1:

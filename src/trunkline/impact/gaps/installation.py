@@ -37,6 +37,22 @@ class TableLayer(NamedTuple):
     is_imported: bool = False
 
 
+class Alias(NamedTuple):
+    """A name at another DNS provider that should lead to one of the access domains `targets`."""
+
+    name: str
+    targets: tuple[str, ...]
+    is_guessed: bool = False
+    """No check asks for this name, so it may not be in use."""
+
+
+class AliasTrace(NamedTuple):
+    """Where an alias leads: `detours` says which lines end elsewhere, and `obstacle` why not all is known."""
+
+    detours: tuple[Reason, ...] = ()
+    obstacle: Reason | None = None
+
+
 @dataclass(frozen=True)
 class Installation:
     """All that is known of the nodes and their configuration at the time `now`, in seconds since the epoch."""
@@ -58,6 +74,8 @@ class Installation:
     """The weak points of single servers; None if they were not searched for."""
     warnings: Sequence[Problem] | None = None
     """What `plan` would warn of if all objects were new; None if that was not computed."""
+    aliases: Mapping[Alias, AliasTrace | None] | None = field(default_factory=dict)
+    """The last trace of each alias, if it has one; None if aliases were not searched for."""
 
     @cached_property
     def locations(self) -> frozenset[str]:

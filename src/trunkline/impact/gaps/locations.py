@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import re
+from collections.abc import Iterable
 from itertools import count
 
 from trunkline.documents.line_names import code_of_line
@@ -141,6 +142,24 @@ def location_without_line(installation: Installation) -> Findings:
             code = "gap_location_without_line" if is_on_no_line else "gap_location_on_other_line"
             summary = Reason(code, name=name, line=carrier or None)
             yield Finding(name, summary, Reason("close_location_without_line"), [command])
+
+
+def location_on_other_carrier(installation: Installation) -> Findings:
+    """Locations whose `lines` name another carrier than that of their address, as after two swapped invitations."""
+    config = installation.config
+    for name, location in sorted(config.location_documents.items()):
+        detected = config.found_lines.get(name)
+        if carrier := other_carrier(location.lines, detected.lines if detected else ()):
+            summary = Reason("gap_location_on_other_carrier", name=name, lines=location.lines, line=carrier)
+            command = set_command(Location.kind, name, lines=[carrier])
+            yield Finding(name, summary, Reason("close_location_on_other_carrier"), [command])
+
+
+def other_carrier(stated_lines: Iterable[str], lines_of_address: Iterable[str]) -> str:
+    """The carrier of an address, if the stated lines name only other carriers. Otherwise it is empty."""
+    stated_carriers = set(filter(None, map(_carrier_of, stated_lines)))
+    carrier = next(filter(None, map(_carrier_of, lines_of_address)), "")
+    return carrier if stated_carriers and carrier not in stated_carriers else ""
 
 
 def _missing_carrier(name: str, installation: Installation) -> str:

@@ -10,13 +10,14 @@ from collections.abc import Callable, Container, Mapping
 
 from trunkline.documents.accepted_gap import AcceptedGap
 from trunkline.documents.config import Config
-from trunkline.impact.gaps import failover, locations, name_servers, upkeep
+from trunkline.impact.gaps import aliases, failover, locations, name_servers, upkeep
 from trunkline.impact.gaps.installation import Finding, Findings, Installation, Unknown
 from trunkline.reasons.reason import Reason
 from trunkline.results.doctor import Acceptance, Checkup, Gap, Unchecked
 
 RULES: Mapping[str, Callable[[Installation], Findings]] = {
     "no_delegation": name_servers.no_delegation,
+    "name_not_steered": aliases.name_not_steered,
     "one_name_server": name_servers.one_name_server,
     "ns_records_differ": name_servers.ns_records_differ,
     "faulty_delegation": name_servers.faulty_delegation,
@@ -26,6 +27,7 @@ RULES: Mapping[str, Callable[[Installation], Findings]] = {
     "weak_point": failover.weak_point,
     "slow_failover": failover.slow_failover,
     "carrier_without_location": locations.carrier_without_location,
+    "location_on_other_carrier": locations.location_on_other_carrier,
     "few_locations": locations.few_locations,
     "location_without_agent": locations.location_without_agent,
     "location_without_line": locations.location_without_line,

@@ -22,6 +22,37 @@ TEXTS = {
         "resolvers query only port 53, so start {nodes:, } with --dns auto:53, unless that port is forwarded; {remedy}",
         "递归解析器只查询 53 端口，如果该端口没有转发，请用 --dns auto:53 启动 {nodes:、}；{remedy}",
     ),
+    "gap_name_not_steered": Text(
+        "{name} does not lead to {target}: {causes:; }", "{name} 没有指向 {target}：{causes:；}"
+    ),
+    "alias_has_addresses": Text(
+        "users on {lines:, } get {addresses:, }[ from {name}]", "{lines:、} 的用户[经 {name} ]解析到 {addresses:、}"
+    ),
+    "alias_has_no_address": Text(
+        "users on {lines:, } get no IPv4 address[ from {name}]", "{lines:、} 的用户[经 {name} ]解析不到 IPv4 地址"
+    ),
+    "because_of_name_not_steered": Text(
+        "these users get neither their carrier's server nor a failover", "这些用户既不会按运营商调度，也不会故障切换"
+    ),
+    "close_name_not_steered": Text(
+        "at the DNS provider, delete the name's records on all lines, and add this one, with the provider's proxy off: "
+        "{record}",
+        "请在 DNS 服务商处删除该名称在所有线路上的记录，再添加以下记录，并关闭服务商的代理功能：{record}",
+    ),
+    "unchecked_aliases": Text(
+        "the names that users type: too many objects for a quick check", "用户访问的域名：对象过多，快速检查不包含此项"
+    ),
+    "unchecked_alias_not_queried": Text("{name} has not been queried", "尚未查询 {name}"),
+    "unchecked_alias": Text("where {name} leads: {cause}", "{name} 的指向：{cause}"),
+    "alias_not_in_use": Text(
+        "it has no address; if users type another name, make that the host of the monitor",
+        "该名称没有地址；如果用户访问的是其他域名，请将其设为监控的 host",
+    ),
+    "alias_servers_silent": Text("no name server of {name} answers", "{name} 的 NS 服务器均无应答"),
+    "provider_ignores_subnets": Text(
+        "the name server {address} ignores client subnets, so only the line of this node is checked",
+        "NS 服务器 {address} 忽略客户端子网，因此只检查了本节点所在的线路",
+    ),
     "gap_one_name_server": Text("this node is the only name server", "本节点是唯一的 NS 服务器"),
     "because_of_one_name_server": Text(
         "if it fails, no name resolves, although your servers work",
@@ -110,6 +141,18 @@ TEXTS = {
         "运营商之间丢包时，该线路的部分递归解析器会在一分钟内无法为用户返回地址",
     ),
     "close_carrier_without_node": Text("add a node on that carrier", "请在该运营商的网络中添加节点"),
+    "gap_location_on_other_carrier": Text(
+        "the location {name} stands for {lines:, }, but its address is on {line}",
+        "探测点 {name} 代表 {lines:、}，但其地址属于 {line}",
+    ),
+    "because_of_location_on_other_carrier": Text(
+        "its checks decide for the wrong users, so a carrier that cannot reach a server gets no failover",
+        "其检查结果作用于错误的用户，某个运营商无法访问服务器时不会发生切换",
+    ),
+    "close_location_on_other_carrier": Text(
+        "state the carrier of its machine; if only its reports pass a proxy or tunnel, accept this gap",
+        "请改为其机器所在的运营商；如果只是上报经过代理服务器或隧道，请接受此隐患",
+    ),
     "gap_few_locations": Text(
         "servers are checked from only {count:location|locations}", "只有 {count} 个探测点检查服务器"
     ),

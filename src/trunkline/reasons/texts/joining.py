@@ -23,8 +23,10 @@ TEXTS = {
         "本机是探测程序 {name}，不是节点 | 请在节点上运行该命令，或指定 --url 和令牌",
     ),
     "renaming_stops_agent": Text(
-        "its agent knows only the old name, and stops checking | run `trunkline invite agent {name}`, and join again",
-        "该探测点的探测程序只知道旧名称，将停止检查 | 请运行 `trunkline invite agent {name}` 并重新加入",
+        "its agent knows only the old name, and stops checking | run `trunkline invite agent {name}`, and join again "
+        "with --replace",
+        "该探测点的探测程序只知道旧名称，将停止检查 | "
+        "请运行 `trunkline invite agent {name}`，并加上 --replace 重新加入",
     ),
     "invitation_needs_name": Text(
         "this node has no name by which other nodes could call it | run `sudo trunkline listen` on its machine; "
@@ -66,7 +68,19 @@ TEXTS = {
         "节点 {name} 仍在运行 | 请使用其他名称；如需替换该节点，请先将其停止",
     ),
     "lines_without_agent": Text("only an agent's invitation has lines", "只有探测程序的邀请可以指定线路"),
+    "invited_location_is_new": Text("{name} will be a new location", "{name} 将是一个新的探测点"),
+    "invited_name_is_similar": Text(
+        "{name} is a new name, but {similar} exists | if you meant that, do not use this invitation, and run "
+        "`trunkline invite {role} {similar}`",
+        "{name} 是新名称，但已存在 {similar} | 如果指的是后者，请不要使用此邀请，改为运行 "
+        "`trunkline invite {role} {similar}`",
+    ),
     # The invitation
+    "several_invitations": Text(
+        "the text has {count} invitations | give this machine only the one for its name",
+        "文本中有 {count} 份邀请 | 请只使用发给本机的那一份",
+    ),
+    "words_after_invitation": Text("the words after the invitation are ignored", "邀请之后的内容已被忽略"),
     "invitation_missing": Text(
         "the text has no invitation, which begins with tl1. | copy all that `trunkline invite` has printed",
         "文本中没有以 tl1. 开头的邀请 | 请完整复制 `trunkline invite` 的输出",
@@ -123,8 +137,8 @@ TEXTS = {
         "[；如果本机需要代理服务器，请在 {file} 中添加一行 HTTPS_PROXY=URL]",
     ),
     "no_node_reached_by_proxy": Text(
-        "no node can be reached: {causes:; } | correct the proxy or its variables[ in {file}], and repeat the command",
-        "无法连接任何节点：{causes:；} | 请修正代理服务器或[ {file} 中]相应的环境变量，然后重新运行命令",
+        "no node can be reached: {causes:; } | then repeat the command[; the proxy is set in {file}]",
+        "无法连接任何节点：{causes:；} | 然后请重新运行命令[；代理服务器在 {file} 中设置]",
     ),
     "no_node_usable": Text(
         "no node can accept the invitation: {causes:; } | check the nodes with `trunkline status`, and invite again",
@@ -177,6 +191,18 @@ TEXTS = {
         "`trunkline agent --state {folder}`, or give another --state",
         "{folder} 属于探测程序 {name}，探测程序的邀请不能用来添加节点 | "
         "请用 `trunkline agent --state {folder}` 启动，或用 --state 指定其他目录",
+    ),
+    "machine_is_other_agent": Text(
+        "this machine is the agent {former}, and the invitation is for {name} | paste the command on the machine of "
+        "{name}; or add --replace, and {former} stops checking",
+        "本机是探测程序 {former}，而此邀请是发给 {name} 的 | 请在 {name} 的机器上运行该命令；"
+        "或加上 --replace，{former} 将停止检查",
+    ),
+    "joined_on_other_carrier": Text(
+        "this machine connects from {address} on {line}, but {name} stands for another carrier's users | unless a "
+        "proxy or tunnel is the cause, run `trunkline set location {name} lines={value}` on a node",
+        "本机从 {line} 的地址 {address} 发起连接，但 {name} 代表的是其他运营商的用户 | "
+        "如果不是代理服务器或隧道所致，请在节点上运行 `trunkline set location {name} lines={value}`",
     ),
     "join_runs": Text(
         "another join is using {folder} | wait until it has ended", "另一个加入操作正在使用 {folder} | 请等待其结束"
