@@ -232,11 +232,13 @@ def _addresses(choice: Choice) -> Iterator[ChosenAddress]:
 
 
 def _main_lines_of(*statuses: Status | None) -> frozenset[str]:
-    """The lines by which these statuses differ. Regions are left out beside a carrier, whose location they repeat."""
+    """The lines by which these statuses differ. Regions are left out beside a carrier, whose location they repeat,
+    unless the first status is down for `default`: the users of the regions have then lost the server too."""
     present = [status for status in statuses if status]
     with_ips = [*present, *(of_ip for status in present for _, of_ip in status.down_ips)]
-    codes = {code for status in with_ips for code, _ in status.lines} - {DEFAULT}
-    return frozenset(line for code in main_lines(sorted(codes)) for line in lines_in(code))
+    codes = sorted({code for status in with_ips for code, _ in status.lines} - {DEFAULT})
+    is_down_by_default = present[0].health is Health.EXCEPTIONAL
+    return frozenset(line for code in (codes if is_down_by_default else main_lines(codes)) for line in lines_in(code))
 
 
 def _line_of(client: View, configured: Collection[str]) -> str:
