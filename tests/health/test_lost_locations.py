@@ -5,6 +5,7 @@ from dataclasses import replace
 import pytest
 
 from tests.support import given
+from trunkline.checks.agent_protocol import CheckReport
 from trunkline.documents.failover_time import lasts, monitor_detection_time
 from trunkline.documents.monitors.monitor import Location
 from trunkline.documents.node_documents import ClusterNode
@@ -126,3 +127,40 @@ def test_a_location_is_not_waited_for_longer_than_a_detection_may_take():
 def test_a_plan_says_that_one_of_two_nodes_takes_no_server_out(nodes, agents, tie, is_warned):
     warnings = given.warnings(installation(MONITOR, nodes, agents, tie=tie).documents.values())
     assert any("it runs at two locations (ns1, ns2)" in warning for warning in warnings) is is_warned
+
+
+def test_failures_count_although_each_report_is_long_on_its_way():
+    health = two_nodes(tie="down")
+    for checked in (110, 115, 120):
+        health.add_reports([up("ns1", checked + 4), down("ns2", checked, since=110)], checked + 4)
+    assert health.verdicts[TASK].state is TaskState.ALERT
+
+
+@pytest.mark.parametrize(
+    ("last", "sequence"),
+    [
+        pytest.param(replace(up("ns2", 107), unable=True, checked=0.0, sequence=2), 3, id="it could not check"),
+        pytest.param(replace(up("ns2", 105), sequence=2), 2**40, id="it has restarted"),
+    ],
+)
+def test_a_location_that_has_counted_anew_need_not_repeat_its_failure(last, sequence):
+    health = two_nodes(tie="down")
+    health.add_reports([last], 107)
+    assert health.add_reports([up("ns1", 118), down("ns2", 118, sequence=sequence)], 118) == {"a"}
+
+
+def test_an_up_that_an_older_node_has_withdrawn_does_not_bring_a_server_back():
+    health = two_nodes()
+    for now in range(105, 131, 5):
+        health.add_reports([down("ns1", now, since=105)], now)
+    withdrawn = CheckReport.of(replace(up("ns2", 132), expires=0.0), "192.0.2.1", 132)
+    health.add_reports([withdrawn.report("ns2", 132, lasts(MONITOR))], 132)
+    assert health.verdicts[TASK].detail == "refused"
+
+
+def test_deleting_a_location_does_not_turn_a_tie_into_a_recovery():
+    health = HealthState("ns1")
+    health.expect(expected_of(installation(MONITOR, ["ns1", "ns2"], ["mobile"]), "ns1"), 0.0)
+    health.add_reports([up("ns1", 100), down("ns2", 100), down("mobile", 100)], 100)
+    health.expect(expected_of(installation(MONITOR, ["ns1", "ns2"]), "ns1"), 101)
+    assert health.verdicts[TASK].state is TaskState.ALERT

@@ -14,7 +14,7 @@ PROPERTIES = {
     1: "users who can reach a working server get one in time",
     2: "users whom a fault does not concern stay",
     3: "no dead server returns",
-    4: "operators are told",
+    4: "operators are told the truth",
     5: "nodes agree, and all servers come back",
     0: "nothing crashes",
 }
@@ -50,6 +50,7 @@ class _Judge:
         self._record = record
         self._known = Knowledge(story)
         self._nodes = [node.name for node in story.installation.nodes]
+        self._node_alerts = [alert for alert in record.alerts if not alert.subject]
 
     def violations(self):
         yield from (Violation(0.0, 0, error) for error in self._record.errors)
@@ -63,6 +64,7 @@ class _Judge:
                 yield from self._untold_clones(position, node)
             for pair in combinations(running, 2):
                 yield from self._differences(position, *pair)
+        yield from self._false_alerts()
         for node in self._nodes:
             yield from self._dead_servers_that_return(node)
             yield from self._servers_that_stay_out(node)
@@ -154,7 +156,7 @@ class _Judge:
         for server in self._installation.servers:
             views = set(self._known.views(position, node, server).values())
             is_shown = any(server in down for down in answers.down.values())
-            is_told = problems & {"locations_disagree", "locations_cut_off"} and self._record.alerts
+            is_told = problems & {"locations_disagree", "locations_cut_off"} and self._node_alerts
             if views == {View.UP, View.DOWN} and not (is_shown or is_told):
                 yield Violation(world.ends, 4, f"{node} does not say that the locations disagree about {server}")
 
@@ -167,6 +169,15 @@ class _Judge:
             are_heard = all(world.runs(machine) and world.connects(machine, node) for machine in machines)
             if are_heard and "agent_runs_twice" not in self._record.displays[node, world.ends].problems:
                 yield Violation(world.ends, 4, f"{node} does not notice the {clone}")
+
+    def _false_alerts(self):
+        """While only servers have been dead for a long time, no alert may blame a node, an agent or their network."""
+        servers = set(self._installation.servers)
+        for alert in self._node_alerts:
+            since = alert.at - self._known.settling - PROBLEM_TIME
+            worlds = [world for world in self._worlds if world.ends > since and world.begins <= alert.at]
+            if not any(world.has_network_fault or (world.off | world.stopped) - servers for world in worlds):
+                yield Violation(alert.at, 4, f"{alert.node} sends a false alert: {alert.title}")
 
     def _differences(self, position, node, other):
         known = self._known
@@ -183,7 +194,7 @@ class _Judge:
 
     def _servers_that_stay_out(self, node):
         last = self._worlds[-1]
-        is_repaired = not (last.off or last.stopped or last.frozen or last.blocked or last.refused_shares or last.loss)
+        is_repaired = not (last.off or last.stopped or last.has_network_fault)
         if is_repaired and last.ends >= last.begins + self._known.settling:
             history = self._record.answers[node]
             if not history or any(history[-1].down.values()):

@@ -40,6 +40,8 @@ class Answers(NamedTuple):
 
 
 class Alert(NamedTuple):
+    """`subject` is the name of a server or a pool. It is empty for a node problem."""
+
     at: float
     node: str
     subject: str
@@ -186,9 +188,8 @@ class _Stage:
 
     def _note_alert(self, alert):
         if self._is_recording:
-            self._record.alerts.append(
-                Alert(self._timeline.now, self._timeline.current.machine, alert.key, alert.title)
-            )
+            subject = "" if alert.kind == "node" else alert.key
+            self._record.alerts.append(Alert(self._timeline.now, self._timeline.current.machine, subject, alert.title))
 
     def _note_log(self, logger, level, entry):
         if self._is_recording:

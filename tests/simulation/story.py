@@ -31,6 +31,11 @@ class World:
     has_bursts: bool = False
     clock_errors: dict[str, float] = field(default_factory=dict)
 
+    @property
+    def has_network_fault(self):
+        """Whether anything is wrong but that machines are dead, or clocks wrong."""
+        return bool(self.frozen or self.blocked or self.clones or self.refused_shares or self.loss)
+
     def cut(self, machines, others):
         self.blocked.update(product(machines, others), product(others, machines))
 

@@ -48,7 +48,7 @@ def test_a_random_story_breaks_no_property(seed):
 
 
 def test_a_story_is_the_same_each_time():
-    story = STORIES["the same, with loss between carriers"].story
+    story = STORIES["a carrier loses a server, with loss between carriers"].story
     assert play(story) == play(story)
 
 
@@ -66,12 +66,16 @@ EXCEPTIONS = {
         "a node without them loses its uplink, long before its next check of another monitor",
     ),
     "so do servers that have responded": (
-        (Reach._is_connected, "*self._servers_as_references()", ""),
+        (Reach._is_connected, "*self._servers_as_references(silent_server)", ""),
         "a site is lost with the only other node",
     ),
     "a check that overlaps a time without network says nothing": (
         (Reach.note_silence, "began < self._back_since", "not is_connected"),
         "an uplink returns during a check, and one failure is enough",
+    ),
+    "that time ends when a silent server responds again": (
+        (Reach.note_response, "checked not in responding", "False"),
+        "a server dies long after an agent has lost its uplink",
     ),
     "counts begin again after such a time": (
         (Tally.interrupted, "failures=0, ", ""),

@@ -76,6 +76,12 @@ STORIES = {
         loses_uplink("ns1").at(5, 3.3).repeated(4, pause=3.1),
         users_get=stay(32),
     ),
+    "a server dies long after an agent has lost its uplink": story(
+        Installation((on("", "ns1"),), (on("mobile", "mobile", references="working"),), by_line=True, within=90),
+        loses_uplink("mobile").at(5, 25),
+        loses_power(MOBILE).at(190, 50),
+        users_get=("mobile", TELECOM, 220, 240),
+    ),
     "two checks are lost, one before and one after a loss of the uplink": story(
         Installation((on("", "ns1", references="working"),), within=90, evaluation_count=2),
         path_breaks("ns1", MOBILE).at(18, 36),
@@ -153,7 +159,12 @@ STORIES = {
         carrier_loses("telecom", TELECOM).at(45, 45),
         users_get=[("telecom", MOBILE, 60, 90), ("unicom", UNICOM, 1, 90)],
     ),
-    "the same, with loss between carriers": story(
+    "users on other carriers follow the only agent in their country": story(
+        Installation((on("", "ns1"),), AGENTS[:1], carriers=("mobile", "telecom"), by_line=True),
+        loses_power(MOBILE).at(70, 50),
+        users_get=("unicom", TELECOM, 85, 120),
+    ),
+    "a carrier loses a server, with loss between carriers": story(
         GOING_LIVE,
         packets_are_lost(0.05).at(0, 90),
         carrier_loses("telecom", TELECOM).at(45, 45),

@@ -139,11 +139,12 @@ class Reach:
 
     def note_response(self, checked: Checked, valid_for: float) -> None:
         """Records that a server has responded, even if only with a refusal."""
-        self._responding[endpoint_type(checked.server)].add(checked, valid_for)
-        self._routed.add(checked, valid_for)
+        responding = self._responding[endpoint_type(checked.server)]
         self._last_response = monotonic()
-        if not self.has_references:  # with references, a server may be in the same room
+        if checked not in responding:  # one that has responded all along may be in the same room
             self._back_since = min(self._back_since, self._last_response)
+        responding.add(checked, valid_for)
+        self._routed.add(checked, valid_for)
 
     async def note_silence(self, checked: Checked, valid_for: float, began: float, max_wait: float) -> None:
         """Records that a check, which `began` at this monotonic time, got no response.
@@ -152,31 +153,34 @@ class Reach:
         """
         self._responding[endpoint_type(checked.server)].discard(checked)
         self._routed.add(checked, valid_for)
-        is_connected = await self._is_connected(began, max_wait)
+        is_connected = await self._is_connected(checked.server, began, max_wait)
         self._back_since = min(self._back_since, monotonic()) if is_connected else inf
         if began < self._back_since:
             reason = _all_silent(self._references) if self.has_references else Reason("nothing_responds")
             raise CannotProbe(reason, LocalCause.NETWORK)
 
-    async def _is_connected(self, since: float, max_wait: float) -> bool:
+    async def _is_connected(self, silent_server: str, since: float, max_wait: float) -> bool:
         """Whether something responds after `since`. A location that has nothing to test counts as connected."""
         if self._references:
             responds = await self._reference_tests.any_responds(self._references, since, max_wait)
             self.has_references = responds is not None
             if responds is not None:
                 return responds
-        if self._has_response_since(since) or not (nodes := _as_references(self.node_urls())):
+        if self._last_response > since or not (nodes := _as_references(self.node_urls())):
             return True
-        responds = await self._stand_in_tests.any_responds([*nodes, *self._servers_as_references()], since, max_wait)
-        return responds is not False or self._has_response_since(since)
+        stand_ins = [*nodes, *self._servers_as_references(silent_server)]
+        responds = await self._stand_in_tests.any_responds(stand_ins, since, max_wait)
+        return responds is not False or self._last_response > since
 
-    def _has_response_since(self, since: float) -> bool:
-        return self._last_response > since
-
-    def _servers_as_references(self) -> list[Reference]:
+    def _servers_as_references(self, silent_server: str) -> list[Reference]:
         """The nodes may be lost with the silent server, and the next check of another server may be a minute away."""
-        responding = islice(chain(*self._responding.values()), SERVERS_AS_REFERENCES)
-        return [Reference(server, port or None, NODES_HEAD_START, self._destinations) for server, port, _ in responding]
+        references: dict[str, Reference] = {}
+        for server, port, _ in chain(*self._responding.values()):
+            if server != silent_server:
+                references[server] = Reference(server, port or None, NODES_HEAD_START, self._destinations)
+            if len(references) == SERVERS_AS_REFERENCES:
+                break
+        return list(references.values())
 
     def has_lost_route(self, checked: Checked) -> bool:
         """Whether the route to a server has disappeared, while another machine with the same IP version responds and

@@ -106,7 +106,8 @@ class Arrivals:
         began after the return has confirmed it.
         """
         back = self._returns.get(report.task, {}).pop(report.place, None)
-        if report.place == self._location or last.state is not TaskState.OK or not report.checked:
+        has_counted_anew = last.unable or is_other_process(report, last)
+        if report.place == self._location or has_counted_anew or last.state is not TaskState.OK or not report.checked:
             return False
         is_in_time = now < (back.until if back else deadlines.overdue_at(last)) + report.late
         if is_in_time and back is None:
@@ -114,7 +115,7 @@ class Arrivals:
         since = back.since if back and is_in_time else now
         if report.checked > since + deadlines.timeout and report.reason.code not in RECOVERING:
             return False
-        self._returns.setdefault(report.task, {})[report.place] = _Span(since, deadlines.overdue_at(report))
+        self._returns.setdefault(report.task, {})[report.place] = _Span(since, now + deadlines.report_gap)
         return report.state is TaskState.ALERT
 
 

@@ -45,7 +45,7 @@ def stand_ins(config: Config, *further_nodes: str) -> frozenset[str]:
 def deciding_locations(
     by_line: Mapping[str, frozenset[str]], nodes: frozenset[str], lines: Sequence[str], reporting: frozenset[str]
 ) -> frozenset[str]:
-    """Those of the `reporting` locations that represent a client on these lines. `nodes` are the `stand_ins`."""
+    """The `reporting` locations that represent a client on these lines. `nodes` are the `stand_ins`."""
     for _, of_category in groupby(lines, category_of):
         on_lines = [by_line.get(line, frozenset()) & reporting for line in of_category]
         for locations in (*(on_line - nodes for on_line in on_lines), *on_lines):

@@ -69,7 +69,7 @@ def counting_reports(
     results = [report for report in results if report.place in locations] or results  # until new locations report
     if len(results) < 2:
         return results
-    newest_check = min(now, max(map(deadlines.checked_at, results)))
+    newest_check = max(min(now, deadlines.checked_at(report), deadlines.valid_until(report)) for report in results)
     return [report for report in results if deadlines.valid_until(report) >= newest_check]
 
 

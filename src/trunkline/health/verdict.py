@@ -144,7 +144,7 @@ class Voting:
         """
         events = [(voter.since, voter.state is TaskState.OK) for voter in voters]
         for report in reports:
-            if report.state is not TaskState.NO_DATA and report.place in self.places and report not in voters:
+            if report.state is not TaskState.NO_DATA and report not in voters:
                 lost_at = self.deadlines.checked_at(report) + self.deadlines.report_gap
                 events.append((lost_at, report.state is TaskState.ALERT))
         _, was_down = max(events)

@@ -115,7 +115,7 @@ TEXTS = {
         "two agents report as {places:, }[, from {addresses:, }], perhaps a virtual machine and its clone. Only what "
         "both see changes answers: stop the wrong one, or invite it under a name of its own",
         "有两个探测程序同时以 {places:、} 为名上报[，来源地址为 {addresses:、}]，可能是虚拟机及其克隆。"
-        "只有两者结果一致时解析结果才会改变：请停止多余的一份，或用单独的名称重新邀请它",
+        "只有两者结果一致时解析结果才会改变：请停止多余的一份，或用单独的名称重新邀请",
     ),
     "locations_cut_off": Text(
         "the location {places:, } reaches no server, although others do: it may be cut off itself. With by_line, its "
