@@ -136,17 +136,23 @@ def test_failures_count_although_each_report_is_long_on_its_way():
     assert health.verdicts[TASK].state is TaskState.ALERT
 
 
+NEW_PROCESS = 2**40
+
+
 @pytest.mark.parametrize(
-    ("last", "sequence"),
+    ("earlier", "sequence", "counts"),
     [
-        pytest.param(replace(up("ns2", 107), unable=True, checked=0.0, sequence=2), 3, id="it could not check"),
-        pytest.param(replace(up("ns2", 105), sequence=2), 2**40, id="it has restarted"),
+        pytest.param([replace(up("ns2", 107), unable=True, checked=0.0, sequence=2)], 3, True, id="it could not check"),
+        pytest.param([down("ns2", 107, sequence=NEW_PROCESS)], NEW_PROCESS + 1, True, id="it has restarted"),
+        pytest.param([], NEW_PROCESS, False, id="it has restarted, and was not heard since"),
     ],
 )
-def test_a_location_that_has_counted_anew_need_not_repeat_its_failure(last, sequence):
+def test_a_location_that_has_stayed_in_contact_need_not_repeat_its_failure(earlier, sequence, counts):
     health = two_nodes(tie="down")
-    health.add_reports([last], 107)
-    assert health.add_reports([up("ns1", 118), down("ns2", 118, sequence=sequence)], 118) == {"a"}
+    health.add_reports([replace(up("ns2", 101), sequence=1)], 101)
+    health.add_reports([up("ns1", 107), *earlier], 107)
+    health.add_reports([up("ns1", 113), down("ns2", 113, since=107, sequence=sequence)], 113)
+    assert (health.verdicts[TASK].state is TaskState.ALERT) is counts
 
 
 def test_an_up_that_an_older_node_has_withdrawn_does_not_bring_a_server_back():

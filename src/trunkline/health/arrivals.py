@@ -59,8 +59,9 @@ class Arrivals:
                 return None  # it has seen failures, but too few to decide
             if report.unable and not report.checked:
                 report = replace(report, state=last.state, since=last.since, checked=deadlines.checked_at(last))
+            due = self._due_at(report, last, deadlines)
             report = self._of_two_processes(report, last, deadlines, now)
-            if report is last or self._must_be_repeated(report, last, deadlines, now):
+            if report is last or self._must_be_repeated(report, last, due, deadlines, now):
                 return None
         return {**_after_silence_of_all(known, report, deadlines, now), report.place: report}
 
@@ -99,17 +100,23 @@ class Arrivals:
         self._twins.setdefault(report.task, {})[report.place] = report if is_overruled else rival
         return rival if is_overruled else report
 
-    def _must_be_repeated(self, report: Report, last: Report, deadlines: Deadlines, now: float) -> bool:
+    def _due_at(self, report: Report, last: Report, deadlines: Deadlines) -> float:
+        """Until when this report shows that contact was never lost. After a check that says nothing, a location is
+        silent until it has counted enough failures."""
+        twin = self._twins.get(report.task, {}).get(report.place)
+        previous = twin if twin and is_other_process(report, last) else last
+        return previous.expires if previous.unable else deadlines.overdue_at(previous)
+
+    def _must_be_repeated(self, report: Report, last: Report, due: float, deadlines: Deadlines, now: float) -> bool:
         """Whether a report has a failure that its location found while contact with it was lost.
 
         A location that was cut off has seen failures that were its own. So such a failure counts only once a check that
         began after the return has confirmed it.
         """
         back = self._returns.get(report.task, {}).pop(report.place, None)
-        has_counted_anew = last.unable or is_other_process(report, last)
-        if report.place == self._location or has_counted_anew or last.state is not TaskState.OK or not report.checked:
+        if report.place == self._location or last.state is not TaskState.OK or not report.checked:
             return False
-        is_in_time = now < (back.until if back else deadlines.overdue_at(last)) + report.late
+        is_in_time = now < (back.until if back else due) + report.late
         if is_in_time and back is None:
             return False
         since = back.since if back and is_in_time else now
