@@ -183,9 +183,9 @@ def open_search_result(page: Page, words: str, result_page: str) -> None:
 @pytest.mark.slow
 def test_a_reader_searches_in_both_languages_and_switches_on_the_same_page(page: Page, address: str) -> None:
     page.goto(address)
-    open_search_result(page, "stale_seconds", "/manual/agents/")
+    open_search_result(page, "stale_seconds", "/manual/health/")
     page.get_by_role("link", name="简体中文").click()
-    expect(page.locator("h1")).to_contain_text("探测程序与按线路判定", timeout=TIMEOUT)
+    expect(page.locator("h1")).to_contain_text("服务器何时判为异常", timeout=TIMEOUT)
     open_search_result(page, "健康检查", "/zh-CN/concepts/")
     open_search_result(page, "智能解析", "/zh-CN/?")
     page.get_by_role("link", name="English").click()

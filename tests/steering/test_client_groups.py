@@ -52,7 +52,7 @@ def random_availability(config, chance):
     expected = expected_of(config, "here")
     health.expect(expected, 0.0)
     for task in expected:
-        for place in sorted(expected[task].places):
+        for place in sorted(expected[task].voting.places):
             state = chance.choice([TaskState.OK, TaskState.ALERT, TaskState.NO_DATA])
             health.add_reports([Report(task, place, state, text("seen"), 0.0, chance.choice([-1.0, 100.0]))], 0.0)
     return Availability.of(config, health.verdicts)

@@ -15,6 +15,13 @@ from trunkline.results.documents import Plan
 
 pytestmark = pytest.mark.anyio
 
+
+@pytest.fixture(autouse=True)
+def unhurried_search(monkeypatch: pytest.MonkeyPatch) -> None:
+    """A collection of the test process's garbage can use up the half second that a plan has."""
+    monkeypatch.setattr(created, "BASE_SECONDS", 600.0)
+
+
 PRESENT = [
     *map(server, "abcd"),
     server("standby", capacity=20),

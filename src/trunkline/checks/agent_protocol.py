@@ -136,7 +136,7 @@ class CheckReport(AssignedCheck):
         since = now - self.ago
         checked = 0.0 if self.checked is None else max(0.0, now - self.checked)
         expires = now + min(self.lasts, max_lifetime) if self.lasts else min(now, checked + max_lifetime)
-        if state is TaskState.OK and not (self.lasts or self.unable) and expires == now:
+        if state is TaskState.OK and checked and not (self.lasts or self.unable) and expires == now:
             state = TaskState.NO_DATA  # its location has withdrawn it early, as older nodes do after a restart
         return Report(
             self.task,
