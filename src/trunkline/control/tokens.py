@@ -5,6 +5,7 @@ from __future__ import annotations
 import hashlib
 import hmac
 import secrets
+import threading
 import time
 from collections.abc import Sequence
 from dataclasses import replace
@@ -154,18 +155,23 @@ def _tokens_of_user(config: Config, user_name: str) -> list[str]:
     return [name for name, user in user_by_token.items() if user.identity in identities]
 
 
+_making_secret = threading.Lock()
+"""Several parts of a starting node need the secret. If each made one, the file could have one that the node refuses."""
+
+
 def local_secret(path: Path) -> str:
     """The secret in that file. Raises StoreUnreadable.
 
     If the file is missing or empty, a new secret is written to it, and only the file's owner may read it.
     """
     try:
-        secret = path.read_text("ascii").strip() if path.exists() else ""
-        if not secret:
-            secret = new_secret()
-            path.touch(mode=0o600)
-            path.chmod(0o600)  # an existing empty file may have been readable for all
-            path.write_text(f"{secret}\n")
+        with _making_secret:
+            secret = path.read_text("ascii").strip() if path.exists() else ""
+            if not secret:
+                secret = new_secret()
+                path.touch(mode=0o600)
+                path.chmod(0o600)  # an existing empty file may have been readable for all
+                path.write_text(f"{secret}\n")
     except (OSError, UnicodeDecodeError) as error:
         raise StoreUnreadable(Reason("token_file_unusable", path=str(path), error=str(error))) from None
     return secret
