@@ -29,16 +29,11 @@ from trunkline.importers import providers
 from trunkline.importers.settings import ANY_VALUE
 from trunkline.lines.catalogue import ALIASES, DEFAULT, Category, Line, catalogue
 from trunkline.lines.embedded import embedded
-from trunkline.reasons.catalogue import TOPICS
-from trunkline.reasons.reason import REMEDY, Reason, steps
+from trunkline.reasons.catalogue import TEMPLATES
+from trunkline.reasons.reason import REMEDY
 
 DOCS = Path(__file__).parent.parent / "docs"
 API_EXAMPLES = Path(__file__).with_name("api_examples.md")
-EXAMPLE = steps(
-    Reason("pool_down", pool="Unicom", cause=Reason("no_answer", seconds=1)),
-    Reason("default_line"),
-    Reason("selected", name="Global"),
-)
 _STYLE = re.compile(r"(?<!{){(\w+):(?:[\w ]+\|)?([^}]*)}")
 WORDS = {str: "text", int: "whole number", float: "number", bool: "true or false", AwareDatetime: "date and time"}
 ABBREVIATIONS = ("Dns", "Tsig")
@@ -54,40 +49,19 @@ the order of this page, and within a category the narrowest line. The built-in l
 the lines that are marked as built-in, for some of them only a part; the others match no client until you
 import data. In the built-in table a cloud server whose network is announced by a carrier matches the line
 of the carrier."""
-FIRST_TOPICS = (
-    *("delegation", "hosts", "sign_in", "spill", "traffic", "utilisation", "xdp", "dnstap", "zones", "moves", "alerts"),
-    *("problem_list", "harm", "weak_points", "teams", "general", "answers", "health", "checks", "node", "line_tables"),
-)
-"""The modules of `reasons.texts` with which the table of reasons begins. Others follow in alphabetical order."""
-ERROR_TOPICS = (
-    "problems",
-    "file_problems",
-    "warnings",
-    "requests",
-    "tokens",
-    "store",
-    "replication",
-    "line_table_jobs",
-    "line_files",
-)
-"""The modules of `reasons.texts` that are in the table of problems and errors instead."""
-ABOUT_PROBLEMS = """An error of the API has `reasons`: one for each of its `problems`, in the same order, or one for its
-`message`. Plans and results have `warning_reasons` for their `warnings`. A parameter `remedy` is a reason too; it takes
-the place of the remedy in the table."""
 WITHOUT_EFFECT = """These settings do not change answers, or not while they have the given value. Every other setting
 that [`trunkline import`](../move-a-zone.md) does not convert is listed in its messages."""
 COMMON_OF_SCENARIOS = "Every scenario has these options, except that `custom` has none about health checks and pools:"
 
 
 def main() -> None:
-    """Writes the pages."""
+    """Writes the pages, and the file of reasons."""
     pages = {
         "reference/documents.md": documents(),
         "reference/api.md": api(),
         "reference/command-line.md": command_line(),
         "reference/import.md": settings_without_effect(),
         "reference/lines.md": lines(),
-        "reference/reasons.md": reasons(),
         "reference/sizes.md": limits(),
         "zh-CN/reference/documents.md": documents(in_chinese),
     }
@@ -95,6 +69,7 @@ def main() -> None:
         path = DOCS / name
         path.parent.mkdir(parents=True, exist_ok=True)
         path.write_text("\n".join([GENERATED, *text]).rstrip() + "\n", encoding="utf-8")
+    (DOCS / "reference/reasons.json").write_text(reasons(), encoding="utf-8")
 
 
 def settings_without_effect() -> Iterator[str]:
@@ -304,32 +279,21 @@ def lines() -> Iterator[str]:
     yield from (f"| `{alias}` | `{code}` |" for alias, code in ALIASES.items())
 
 
-def reasons() -> Iterator[str]:
-    """A row for each code: first those about answers and health, then those about what was sent."""
-    yield "# Reasons\n\nBeside each sentence that says why, the API returns the same as data, in `reason`:\n"
-    yield f"```json\n{json.dumps(EXAMPLE.as_json())}\n```\n\nThat is: {EXAMPLE}\n"
-    yield "`code` is one of these. The names in braces are its parameters; those in square brackets can be missing.\n"
-    yield "| code | sentence |\n|---|---|"
-    other_topics = [topic for topic in TOPICS if topic not in FIRST_TOPICS + ERROR_TOPICS]
-    for code, template in _templates([*FIRST_TOPICS, *other_topics]).items():
-        yield f"| `{code}` | {_sentence(template)} |"
-    yield f"\n## Problems and errors\n\n{ABOUT_PROBLEMS}\n"
-    yield "| code | message | remedy |\n|---|---|---|"
-    for code, template in _templates(ERROR_TOPICS).items():
+def reasons() -> str:
+    """The message and the remedy of each code, as JSON with one code on each line."""
+    entries = []
+    for code, template in sorted(TEMPLATES.items()):
         message, _, remedy = template.replace(f"[{REMEDY}", f"{REMEDY}[").partition(REMEDY)
-        yield f"| `{code}` | {_sentence(message)} | {_sentence(remedy) or '-'} |"
-
-
-def _templates(topics: Iterable[str]) -> dict[str, str]:
-    """The English templates of these topics, by code."""
-    return {code: text.en for topic in topics for code, text in TOPICS[topic].items()}
+        texts = {"message": _sentence(message)}
+        if remedy:
+            texts["remedy"] = _sentence(remedy)
+        entries.append(f'  "{code}": {json.dumps(texts, ensure_ascii=False)}')
+    return "{\n" + ",\n".join(entries) + "\n}\n"
 
 
 def _sentence(template: str) -> str:
     """The template without the styles of its parameters, except the noun of a number."""
-    plain = _STYLE.sub(_without_style, template)
-    escaped = plain.replace("\\", "\\\\").replace("```", "\\`" * 3)
-    return _cell(escaped.replace("{{", "{").replace("}}", "}"))
+    return _STYLE.sub(_without_style, template)
 
 
 def _without_style(match: re.Match[str]) -> str:

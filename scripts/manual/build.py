@@ -10,7 +10,7 @@ from pathlib import Path
 from typing import Any
 
 from manual.navigation import menu
-from manual.pages import LANGUAGES, PICTURES, ROOT, Language, SiteError, all_sources, page_text, site_path
+from manual.pages import COPIED, LANGUAGES, ROOT, Language, SiteError, all_sources, page_text, site_path
 
 THEME = Path(__file__).with_name("theme")
 """Templates and styles that replace or add to those of the generator."""
@@ -33,7 +33,7 @@ def _write_project(project: Path, sources: set[Path], language: Language) -> Non
     for source in sources:
         path = project / "docs" / site_path(source)
         path.parent.mkdir(parents=True, exist_ok=True)
-        if source.suffix in PICTURES:
+        if source.suffix in COPIED:
             shutil.copy(ROOT / source, path)
         else:
             path.write_text(page_text(source, language), encoding="utf-8")

@@ -18,7 +18,8 @@ SECURITY_POLICY = Path("SECURITY.md")
 DOCS = Path("docs")
 CHINESE_DOCS = DOCS / "zh-CN"
 REFERENCE = DOCS / "reference"
-PICTURES = (".png", ".svg")
+COPIED = (".png", ".svg", ".json")
+"""Pictures and files for programs. They become no pages, so the search does not find them."""
 
 GENERATED = "<!-- Written by `make docs`; change the code, not this file. -->\n"
 """The first line of a generated page."""
@@ -90,9 +91,9 @@ def linked_source(file: Path, link: str) -> Path:
 
 
 def site_path(source: Path) -> Path:
-    """Where the generator finds the page or picture, below the folder of its language."""
+    """Where the generator finds the page or copied file, below the folder of its language."""
     path = source.relative_to(DOCS) if source.is_relative_to(DOCS) else source
-    if source.suffix in PICTURES:
+    if source.suffix in COPIED:
         return path
     if source == SECURITY_POLICY:  # the guide docs/security.md has its name
         return Path("security-policy.md")
@@ -142,7 +143,7 @@ def all_sources() -> set[Path]:
         files = {translation(source, language) for language in LANGUAGES}
         new_sources = {linked_source(file, link) for file in files for link in links(file)} - sources
         sources |= new_sources
-        unread += [target for target in new_sources if target.suffix not in PICTURES]
+        unread += [target for target in new_sources if target.suffix not in COPIED]
     return sources
 
 

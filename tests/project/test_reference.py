@@ -12,8 +12,8 @@ from reference_zh import CONSOLE_TEXTS, TEXTS, in_chinese
 
 ROOT = Path(__file__).parents[2]
 
-PAGES = ["documents.md", "api.md", "command-line.md", "lines.md", "reasons.md", "sizes.md"]
-PATHS = [*(f"reference/{page}" for page in PAGES), "reference/import.md", "zh-CN/reference/documents.md"]
+PAGES = ["documents.md", "api.md", "command-line.md", "lines.md", "sizes.md"]
+PATHS = [*(f"reference/{name}" for name in (*PAGES, "import.md", "reasons.json")), "zh-CN/reference/documents.md"]
 
 
 @pytest.fixture(scope="module")
@@ -29,6 +29,14 @@ def generated(tmp_path_factory: pytest.TempPathFactory) -> Path:
 @pytest.mark.parametrize("page", PATHS)
 def test_reference_pages_are_up_to_date(page: str, generated: Path) -> None:
     assert (generated / page).read_text() == (ROOT / "docs" / page).read_text(), "run `make docs`"
+
+
+def test_programs_can_read_the_message_and_remedy_of_each_reason() -> None:
+    reasons = json.loads(write_reference.reasons())
+    assert reasons["parent_without_glue"] == {
+        "message": "the parent has no glue for {name}",
+        "remedy": "enter its addresses at the registrar",
+    }
 
 
 @pytest.fixture(scope="module")

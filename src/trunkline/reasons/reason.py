@@ -90,7 +90,7 @@ class Reason:
     @classmethod
     def __get_pydantic_json_schema__(cls, schema: CoreSchema, handler: Any) -> dict[str, Any]:
         """The schema for OpenAPI."""
-        code = {"type": "string", "description": "see docs/reference/reasons.md"}
+        code = {"type": "string", "description": "see docs/reference/reasons.json"}
         return {"type": "object", "properties": {"code": code}, "required": ["code"], "additionalProperties": True}
 
 
