@@ -104,7 +104,7 @@ TEXTS = {
     "path of the request; at most 16,000 characters": "请求路径；最多 16,000 个字符",
     "HTTP method": "HTTP 请求方法",
     "additional request headers; viewers do not see the values of those that contain credentials": "附加的请求头；含有凭据的请求头，其值对 viewer 角色隐藏",
-    "headers whose values are in environment variables of the node and agents, by header name; the names of the variables begin with TRUNKLINE_HEADER_": "从节点和探测程序的环境变量取值的请求头，以请求头名称为键；变量名须以 TRUNKLINE_HEADER_ 开头",
+    "headers whose values are in environment variables of the node and agents, by header name; the names of the variables begin with TRUNKLINE_HEADER_": "从节点和探针的环境变量取值的请求头，以请求头名称为键；变量名须以 TRUNKLINE_HEADER_ 开头",
     "body of the request, in UTF-8": "请求体，UTF-8 编码",
     "lowest status code that fails the check": "状态码达到该值即判为失败",
     "the only status codes that pass, such as [200, 300-399], in place of status_threshold": "只有这些状态码算正常，例如 [200, 300-399]；用来代替 status_threshold",
@@ -199,7 +199,7 @@ TEXTS = {
     "the reason; shown wherever a failure of the address is shown; at most 4,000 characters": "原因；凡是显示该地址故障之处都会显示；最多 4,000 个字符",
     "seconds since the epoch, when it ends; at most 90 days ahead": "结束时间，Unix 时间戳（秒）；最晚为 90 天之后",
     # places
-    "A location of an agent or node: its city, carrier and lines.": "探测程序或节点所在的探测点：城市、运营商和线路。",
+    "A location of an agent or node: its city, carrier and lines.": "探针或节点所在的探测点：城市、运营商和线路。",
     "a comment; at most 500 characters": "备注；最多 500 个字符",
     "the carrier that it should be on: without lines, `trunkline doctor` reports if its address is on another; at most 500 characters": "探测点应在的运营商：未设置 lines 时，如果其地址属于其他运营商，`trunkline doctor` 会指出；最多 500 个字符",
     "the lines whose clients it stands for, with all wider ones; default: those of its own address": "探测点代表哪些线路的客户端，包括其所有上级线路；默认：其自身地址所属的线路",

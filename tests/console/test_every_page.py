@@ -41,7 +41,7 @@ SHOWN = {
     },
     "/probe?view=places": {"en": ["Beijing"], "zh": ["北京"]},
     "/zones": {"en": ["201 access domains moved"], "zh": ["201 个接入域名已切换"]},
-    "/nodes": {"en": ["Locations and agents", "Health by line"], "zh": ["探测点与探测程序", "按线路判定健康状态"]},
+    "/nodes": {"en": ["Locations and agents", "Health by line"], "zh": ["探测点与探针", "按线路判定健康状态"]},
     "/events": {"en": ["201 access domains · China Unicom"], "zh": ["201 个接入域名 · 中国联通"]},
     "/weak-points?view=simulate&line=mobile": {"en": ["603 answers would change"], "zh": ["603 条应答将发生变化"]},
     "/pools/Global": {

@@ -216,7 +216,7 @@ WORDS = {
     "Headers": "请求头",
     "Name: value, one per line; viewers do not see credentials": "每行一个“名称: 值”；只读用户看不到凭据",
     "Headers from environment variables": "从环境变量读取的请求头",
-    "Name: variable, one per line; set on nodes and agents": "每行一个“名称: 变量名”，在节点和探测程序上设置",
+    "Name: variable, one per line; set on nodes and agents": "每行一个“名称: 变量名”，在节点和探针上设置",
     "Request body": "请求体",
     "Follow redirects": "跟随重定向",
     "Use TLS": "使用 TLS",

@@ -16,7 +16,7 @@ WORDS = {
     "Fewer servers": "服务器减少",
     "Some servers fail": "部分服务器异常",
     "{count} events since {when}": "自 {when} 起共 {count} 条事件",
-    "All {count} problems": "全部 {count} 个故障",
+    "All {count} problems": "全部 {count} 个问题",
     "Show on Home": "在首页查看",
     "Failing or degraded": "服务器故障或部分异常",
 }

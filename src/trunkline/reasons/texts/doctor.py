@@ -119,7 +119,7 @@ TEXTS = {
     "because_of_carrier_without_location": Text(
         "its users keep a server that only they cannot reach", "服务器仅对该线路不可达时，其用户不会被切走"
     ),
-    "close_carrier_without_location": Text("add an agent on that carrier", "请在该运营商的网络中添加探测程序"),
+    "close_carrier_without_location": Text("add an agent on that carrier", "请在该运营商的网络中添加探针"),
     "gap_location_decides_alone": Text(
         "one location decides alone for {lines:, }, and the monitor {monitor} needs only a few lost checks",
         "线路 {lines:、} 只由一个探测点判定，而监控 {monitor} 只需丢失少数几次检查就会判定故障",
@@ -130,7 +130,7 @@ TEXTS = {
     ),
     "close_location_decides_alone": Text(
         "give each of these carriers three agents, or require more failures in a row, which makes a failover slower",
-        "请为这些运营商各部署三个探测程序，或增加连续失败次数（故障切换会相应变慢）",
+        "请为这些运营商各部署三个探针，或增加连续失败次数（故障切换会相应变慢）",
     ),
     "gap_carrier_without_node": Text(
         "the line {line} has answers of its own, but all nodes are on other carriers",
@@ -161,13 +161,13 @@ TEXTS = {
         "无法按多数判断是服务器故障，还是探测点自身的网络故障",
     ),
     "close_few_locations": Text(
-        "check from three networks; each node and each agent counts", "请从三个网络进行检查；节点和探测程序都计算在内"
+        "check from three networks; each node and each agent counts", "请从三个网络进行检查；节点和探针都计算在内"
     ),
     "gap_location_without_agent": Text(
-        "no agent has reported for the location {name}", "探测点 {name} 从未收到探测程序的上报"
+        "no agent has reported for the location {name}", "探测点 {name} 从未收到探针的上报"
     ),
     "because_of_location_without_agent": Text("nothing is checked from that network", "没有任何检查从该网络发出"),
-    "close_location_without_agent": Text("start its agent, or delete the location", "请启动其探测程序，或删除该探测点"),
+    "close_location_without_agent": Text("start its agent, or delete the location", "请启动其探针，或删除该探测点"),
     "gap_location_without_line": Text(
         "the location {name} is on no line[, although it is described as {line}]",
         "探测点 {name} 不属于任何线路[，但其描述为 {line}]",
@@ -184,7 +184,7 @@ TEXTS = {
         "请明确指定线路：经过 NAT 或隧道时，无法从地址判断线路",
     ),
     "gap_by_line_off": Text(
-        "agents check from {lines:, }, but by_line is off", "已有探测程序位于 {lines:、}，但未开启 by_line"
+        "agents check from {lines:, }, but by_line is off", "已有探针位于 {lines:、}，但未开启 by_line"
     ),
     "because_of_by_line_off": Text(
         "if one carrier cannot reach a server, the others outvote it, and its users keep that server",
@@ -193,9 +193,9 @@ TEXTS = {
     "close_by_line_off": Text(
         "let each carrier's locations decide for its users", "请让各运营商的探测点为其用户做判断"
     ),
-    "gap_agent_with_one_node": Text("the agent {name} reports to only one node", "探测程序 {name} 只向一个节点上报"),
+    "gap_agent_with_one_node": Text("the agent {name} reports to only one node", "探针 {name} 只向一个节点上报"),
     "because_of_agent_with_one_node": Text(
-        "if that node fails, the checks of the agent are lost too", "该节点一旦故障，此探测程序的检查结果也随之丢失"
+        "if that node fails, the checks of the agent are lost too", "该节点一旦故障，此探针的检查结果也随之丢失"
     ),
     "close_agent_with_one_node": Text(
         "let it connect to {nodes:, }; if its log shows another cause than the network, let it join again",
@@ -205,7 +205,7 @@ TEXTS = {
     "gap_token_expired": Text("the token {name} has expired at {at}", "令牌 {name} 已于 {at} 过期"),
     "because_of_token_expires": Text(
         "from then on, the node, agent or program that uses it is refused",
-        "此后，使用该令牌的节点、探测程序或程序会被拒绝",
+        "此后，使用该令牌的节点、探针或程序会被拒绝",
     ),
     "close_token_expires": Text(
         "create a successor, put it in use, and only then run `trunkline token revoke {name}`",
@@ -253,7 +253,7 @@ TEXTS = {
     "unchecked_delegation": Text("the delegation of {zone}: {cause}", "{zone} 的委派：{cause}"),
     "unchecked_agents": Text(
         "whether agents report to {nodes:, }: unreachable, or of an older release",
-        "探测程序是否向 {nodes:、} 上报：节点不可达，或版本较旧",
+        "探针是否向 {nodes:、} 上报：节点不可达，或版本较旧",
     ),
     "unchecked_certificate": Text(
         "the certificate of {name}: the node has not reported it yet, or is of an older release",

@@ -145,7 +145,7 @@ TEXTS = {
         "(--resolver), or run an agent on each of these lines",
         "域名展平未区分线路：递归解析器丢弃了客户端子网，或主机忽略了客户端子网，{lines:、} 的用户得到 {hosts:、}"
         "[ 及另外 {more} 个主机] 的相同 IP 地址 | "
-        "请指定会转发客户端子网的递归解析器（--resolver），或在这些线路上分别运行探测程序",
+        "请指定会转发客户端子网的递归解析器（--resolver），或在这些线路上分别运行探针",
     ),
     "lookups_late": Text(
         "flattened hosts are looked up more than {seconds} s late, so users may get outdated IP addresses; the limit "

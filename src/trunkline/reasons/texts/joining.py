@@ -20,13 +20,12 @@ TEXTS = {
     ),
     "command_at_agent": Text(
         "this machine is the agent {name}, not a node | run the command on a node, or give --url and a token",
-        "本机是探测程序 {name}，不是节点 | 请在节点上运行该命令，或指定 --url 和令牌",
+        "本机是探针 {name}，不是节点 | 请在节点上运行该命令，或指定 --url 和令牌",
     ),
     "renaming_stops_agent": Text(
         "its agent knows only the old name, and stops checking | run `trunkline invite agent {name}`, and join again "
         "with --replace",
-        "该探测点的探测程序只知道旧名称，将停止检查 | "
-        "请运行 `trunkline invite agent {name}`，并加上 --replace 重新加入",
+        "该探测点的探针只知道旧名称，将停止检查 | 请运行 `trunkline invite agent {name}`，并加上 --replace 重新加入",
     ),
     "invitation_needs_name": Text(
         "this node has no name by which other nodes could call it | run `sudo trunkline listen` on its machine; "
@@ -61,13 +60,13 @@ TEXTS = {
     "name_of_node": Text("{name} is the name of a node | choose another name", "{name} 是节点的名称 | 请使用其他名称"),
     "name_of_agent": Text(
         "{name} is the location of an agent | choose another name",
-        "{name} 是探测程序所在的探测点 | 请使用其他名称",
+        "{name} 是探针所在的探测点 | 请使用其他名称",
     ),
     "name_of_running_node": Text(
         "the node {name} still runs | choose another name, or stop that node to replace it",
         "节点 {name} 仍在运行 | 请使用其他名称；如需替换该节点，请先将其停止",
     ),
-    "lines_without_agent": Text("only an agent's invitation has lines", "只有探测程序的邀请可以指定线路"),
+    "lines_without_agent": Text("only an agent's invitation has lines", "只有探针的邀请可以指定线路"),
     "invited_location_is_new": Text("{name} will be a new location", "{name} 将是一个新的探测点"),
     "invited_name_is_similar": Text(
         "{name} is a new name, but {similar} exists | if you meant that, do not use this invitation, and run "
@@ -116,12 +115,12 @@ TEXTS = {
     "invitation_of_agent": Text(
         "the invitation is for an agent, and cannot make a node | leave out the options of a node, or create another "
         "on a node: `trunkline invite node NAME`",
-        "此邀请用于探测程序，不能用来添加节点 | 请去掉节点专用的选项，或在节点上重新邀请：`trunkline invite node NAME`",
+        "此邀请用于探针，不能用来添加节点 | 请去掉节点专用的选项，或在节点上重新邀请：`trunkline invite node NAME`",
     ),
     "invitation_of_node": Text(
         "the invitation is for a node, and cannot make an agent | create another on a node: "
         "`trunkline invite agent NAME`",
-        "此邀请用于节点，不能用来添加探测程序 | 请在节点上重新邀请：`trunkline invite agent NAME`",
+        "此邀请用于节点，不能用来添加探针 | 请在节点上重新邀请：`trunkline invite agent NAME`",
     ),
     # Connections
     "other_authority": Text(
@@ -155,7 +154,7 @@ TEXTS = {
     "joining_node_unreachable": Text(
         "{node} cannot connect to this machine at {urls: or } | open TCP port {port} on this machine for all nodes and "
         "agents, or give its URL with --advertise; then repeat the command, whose invitation is still valid",
-        "{node} 无法通过 {urls: 或 } 连接本机 | 请在本机向所有节点和探测程序开放 TCP 端口 {port}，"
+        "{node} 无法通过 {urls: 或 } 连接本机 | 请在本机向所有节点和探针开放 TCP 端口 {port}，"
         "或用 --advertise 指定本机的 URL；然后重新运行命令，邀请仍然有效",
     ),
     "other_node_unreachable": Text(
@@ -189,13 +188,13 @@ TEXTS = {
     "folder_of_agent": Text(
         "{folder} belongs to the agent {name}, and an agent's invitation cannot make a node | start it with "
         "`trunkline agent --state {folder}`, or give another --state",
-        "{folder} 属于探测程序 {name}，探测程序的邀请不能用来添加节点 | "
+        "{folder} 属于探针 {name}，探针的邀请不能用来添加节点 | "
         "请用 `trunkline agent --state {folder}` 启动，或用 --state 指定其他目录",
     ),
     "machine_is_other_agent": Text(
         "this machine is the agent {former}, and the invitation is for {name} | paste the command on the machine of "
         "{name}; or add --replace, and {former} stops checking",
-        "本机是探测程序 {former}，而此邀请是发给 {name} 的 | 请在 {name} 的机器上运行该命令；"
+        "本机是探针 {former}，而此邀请是发给 {name} 的 | 请在 {name} 的机器上运行该命令；"
         "或加上 --replace，{former} 将停止检查",
     ),
     "joined_on_other_carrier": Text(
@@ -239,7 +238,7 @@ TEXTS = {
     "agent_removed": Text(
         "the node does not accept the token of this agent: the agent was removed or replaced | to bring it back, run "
         "`trunkline invite agent {name}` on a node, and join again",
-        "节点不接受本探测程序的令牌：本探测程序已被移除或替换 | "
+        "节点不接受本探针的令牌：本探针已被移除或替换 | "
         "如需恢复，请在节点上运行 `trunkline invite agent {name}` 并重新加入",
     ),
     # Reasons of changes in the history

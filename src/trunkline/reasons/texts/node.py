@@ -80,7 +80,7 @@ TEXTS = {
     "certificate_ends": Text(
         "the certificate {path} is valid until {at}: renew it, or agents, other nodes and browsers cannot connect any "
         "more",
-        "证书 {path} 的有效期至 {at}：请续期，否则探测程序、其他节点和浏览器将无法连接",
+        "证书 {path} 的有效期至 {at}：请续期，否则探针、其他节点和浏览器将无法连接",
     ),
     "network_down": Text(
         "this machine's network is down: see its interface and gateway",
@@ -95,13 +95,13 @@ TEXTS = {
     "locations_silent": Text(
         "no reports from the location {places:, }[, so {effect}]: its agent or node has stopped, or reaches no "
         "node. See its log, or delete the location",
-        "探测点 {places:、} 没有上报[，因此{effect}]：其探测程序或节点已停止，或无法连接任何节点。"
+        "探测点 {places:、} 没有上报[，因此{effect}]：其探针或节点已停止，或无法连接任何节点。"
         "请查看其日志，或删除该探测点",
     ),
     "monitors_skipped": Text(
         "the agent at {places:, } is running, but sends no results for the monitor {monitors:, }[ and {more} more]: "
         "it may be too old for the monitor's settings. Read its log, and upgrade it",
-        "探测点 {places:、} 的探测程序正在运行，但没有上报监控 {monitors:、}[ 及另外 {more} 个监控] 的结果："
+        "探测点 {places:、} 的探针正在运行，但没有上报监控 {monitors:、}[ 及另外 {more} 个监控] 的结果："
         "可能是版本过旧，不支持监控的设置。请查看其日志并升级",
     ),
     "locations_disagree": Text(
@@ -114,7 +114,7 @@ TEXTS = {
     "agent_runs_twice": Text(
         "two agents report as {places:, }[, from {addresses:, }], perhaps a virtual machine and its clone. Only what "
         "both see changes answers: stop the wrong one, or invite it under a name of its own",
-        "有两个探测程序同时以 {places:、} 为名上报[，来源地址为 {addresses:、}]，可能是虚拟机及其克隆。"
+        "有两个探针同时以 {places:、} 为名上报[，来源地址为 {addresses:、}]，可能是虚拟机及其克隆。"
         "只有两者结果一致时解析结果才会改变：请停止多余的一份，或用单独的名称重新邀请",
     ),
     "locations_cut_off": Text(
@@ -172,7 +172,7 @@ TEXTS = {
     "node_without_url": Text(
         "node {nodes:, } has no URL for other nodes and agents, so a failure of another node can cut it off: restart "
         "it with --https and --advertise",
-        "节点 {nodes:、} 没有可供其他节点和探测程序访问的 URL，其他节点故障时该节点可能被隔离："
+        "节点 {nodes:、} 没有可供其他节点和探针访问的 URL，其他节点故障时该节点可能被隔离："
         "请加上 --https 和 --advertise 重启该节点",
     ),
     "node_url_fails": Text(
@@ -184,7 +184,7 @@ TEXTS = {
         "node {name} has a new address, but advertises its former URL | run `trunkline listen --advertise {url}` on "
         "its machine, so that agents reach it again; without a service, restart it with that option",
         "节点 {name} 的地址已变更，但仍在通告原来的 URL | "
-        "请在其所在机器上运行 `trunkline listen --advertise {url}`，使探测程序能重新访问该节点；"
+        "请在其所在机器上运行 `trunkline listen --advertise {url}`，使探针能重新访问该节点；"
         "没有服务时，请加上该选项重启节点",
     ),
     "own_url_fails": Text(
@@ -198,8 +198,8 @@ TEXTS = {
     "agents_with_one_node": Text(
         "the agent at {places:, } reports to only one node, and falls silent if that node fails: see the agent's log "
         "for the nodes that it cannot use, or upgrade it",
-        "探测点 {places:、} 的探测程序只向一个节点上报，该节点故障时将无法上报："
-        "请在探测程序的日志中查看哪些节点无法使用，或将其升级",
+        "探测点 {places:、} 的探针只向一个节点上报，该节点故障时将无法上报："
+        "请在探针的日志中查看哪些节点无法使用，或将其升级",
     ),
     "nodes_differ": Text(
         "node {nodes:, } gives different answers from the same revision, probably because health reports "

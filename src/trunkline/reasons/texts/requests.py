@@ -28,7 +28,7 @@ TEXTS = {
     "no_location_on_line": Text(
         "no location on {line} checks {address}, so nothing would notice | "
         "run an agent on it, or set `lines` of a location",
-        "{line}上没有探测点检查 {address}，无法发现故障 | 请在该线路运行探测程序，或为探测点设置线路",
+        "{line}上没有探测点检查 {address}，无法发现故障 | 请在该线路运行探针，或为探测点设置线路",
     ),
     "nothing_to_simulate": Text(
         "nothing to simulate | name an address, a pool or a line",
@@ -58,7 +58,7 @@ TEXTS = {
     ),
     "checked_by_node": Text(
         "the node itself checks from this location | give the agent another location",
-        "该探测点由节点自身检查 | 请为探测程序指定其他探测点",
+        "该探测点由节点自身检查 | 请为探针指定其他探测点",
     ),
     "ambiguous": Text(
         "{given} may mean {names: or } | write its full name",

@@ -35,7 +35,7 @@ TEXTS = {
     ),
     "role_viewer": Text("viewer", "只读"),
     "role_operator": Text("operator", "操作员"),
-    "role_agent": Text("agent", "探测程序"),
+    "role_agent": Text("agent", "探针"),
     "role_replica": Text("replica", "从节点"),
     "role_admin": Text("admin", "管理员"),
     "token_of_place": Text(

@@ -25,7 +25,7 @@ TEXTS = {
     ),
     "unnoticed_by_line_off": Text(
         "nothing would notice, because health by line is off | run an agent on the line, and set by_line",
-        "未按线路判断健康状态，无法发现故障 | 请在该线路运行探测程序，并开启 by_line",
+        "未按线路判断健康状态，无法发现故障 | 请在该线路运行探针，并开启 by_line",
     ),
     "unnoticed_too_few_locations": Text(
         "too few checks on {line} would notice | run all monitors of the address on that line, or change its judgement",
