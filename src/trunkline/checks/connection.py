@@ -10,10 +10,11 @@ import asyncio
 import ssl
 import time
 from functools import lru_cache
+from math import inf
 from typing import cast
 
 from trunkline.checks.errors import HungUp
-from trunkline.checks.local_cause import require_unreserved
+from trunkline.checks.handshake import open_socket
 from trunkline.documents.monitors.requests import TlsOptions
 from trunkline.errors import CannotProbe
 from trunkline.reasons.reason import Reason
@@ -104,35 +105,34 @@ class Connection(asyncio.Protocol):
 
 
 async def connect(
-    address: str, port: int, tls: TlsOptions | None, name: str, alpn: str, source: str | None = None
+    address: str,
+    port: int,
+    tls: TlsOptions | None,
+    name: str,
+    alpn: str,
+    source: str | None = None,
+    seconds: float = inf,
 ) -> Connection:
     """Connects to an IP address. The caller has to close the connection.
 
     `name` is the TLS server name; `tls.name` takes precedence over it. `alpn` is the application protocol (RFC 7301),
-    or empty. `source` is the local address of a connection without TLS; if it is None, the system selects the address.
+    or empty. For `source` and `seconds`, see open_socket.
     """
-    loop = asyncio.get_running_loop()
-    if tls is None:
-        local_address = (source, 0) if source else None
-        transport, connection = await loop.create_connection(Connection, address, port, local_addr=local_address)
-    else:
+    context = None
+    server = None
+    if tls is not None:
         if tls.client_certificate and _expiry_of(tls.client_certificate) < time.time():
             raise CannotProbe(Reason("client_certificate_expired"))  # all servers would refuse it, and seem to be down
         context = tls_context(tls.verify, alpn, tls.ca_certificate, tls.client_certificate, tls.client_key)
         name = tls.name or name
         server = name if tls.sni and _is_valid_sni(name) else _NO_NAME
-        try:
-            transport, connection = await loop.create_connection(
-                Connection, address, port, ssl=context, server_hostname=server
-            )
-        except ConnectionError as error:
-            if error.errno is None:  # with an errno, the TCP connection itself failed
-                raise HungUp(Reason("tls_closed")) from None
-            raise
+    loop = asyncio.get_running_loop()
+    tcp = await open_socket(address, port, seconds, source)
     try:
-        require_unreserved(transport.get_extra_info("socket").fileno())
-    except BaseException:
-        connection.close()
+        _, connection = await loop.create_connection(Connection, sock=tcp, ssl=context, server_hostname=server)
+    except ConnectionError as error:
+        if error.errno is None:  # with an errno, the TCP connection itself failed
+            raise HungUp(Reason("tls_closed")) from None
         raise
     return connection
 

@@ -130,11 +130,11 @@ async def _connect(hop: _Hop, target: Target, alpn: str) -> Connection:
     """The connection to the first address of the host that accepts one."""
     addresses = [hop.address] if hop.address else await target.addresses_of(hop.name)
     if len(addresses) == 1:
-        return await connect(addresses[0], hop.port, hop.request.tls, hop.name, alpn)
+        return await connect(addresses[0], hop.port, hop.request.tls, hop.name, alpn, seconds=target.timeout)
 
     async def attempt(address: str, waited: float) -> Connection | Exception:
         try:
-            return await connect(address, hop.port, hop.request.tls, hop.name, alpn)
+            return await connect(address, hop.port, hop.request.tls, hop.name, alpn, seconds=target.timeout)
         except Exception as error:
             return error
 

@@ -64,7 +64,7 @@ class NetworkProber:
         actual_port = monitor.port_for(port)
         if actual_port is None and monitor.takes_port:
             raise CannotProbe(Reason("no_port", monitor=monitor.name))
-        target = Target(endpoint, actual_port or 0, monitor.ip_version, self._destinations)
+        target = Target(endpoint, actual_port or 0, monitor.ip_version, self._destinations, timeout=monitor.timeout)
         checked = Checked(ip or endpoint, target.port, monitor.name)
         began = monotonic()
         try:
@@ -202,7 +202,7 @@ async def _check(monitor: Monitor, target: Target, limit: TimeLimit, seconds: fl
             finding = request.judge(echoed)
             latency = echoed.latency
         case UdpRequest():
-            datagram = await exchange(request.payload, target, seconds)
+            datagram = await exchange(request.payload, target, seconds, repeat=request.needs_reply)
             finding = request.judge(datagram)
             latency = datagram.latency
         case TcpRequest():

@@ -267,7 +267,7 @@ def _all_silent(references: Sequence[Reference]) -> Reason:
 
 
 async def _test(reference: Reference) -> bool:
-    target = Target(reference.address, reference.port or 0, destinations=reference.destinations)
+    target = Target(reference.address, reference.port or 0, None, reference.destinations, timeout=REFERENCE_TIMEOUT)
     try:
         if reference.port is None:
             reply = await echo(REFERENCE_PACKETS, target, REFERENCE_TIMEOUT)

@@ -7,6 +7,7 @@ import socket
 from collections.abc import Callable, Coroutine, Sequence
 from dataclasses import dataclass
 from functools import lru_cache
+from math import inf
 from time import monotonic
 from typing import Any, TypeVar
 
@@ -39,6 +40,8 @@ class Target:
     """The local address that packets are sent from; None lets the system select it."""
     chosen: str | None = None
     """Which of the endpoint's IP addresses to connect to; None means the first."""
+    timeout: float = inf
+    """The time limit that the caller applies. A lost first packet is repeated early enough for it."""
 
     @property
     def is_name(self) -> bool:

@@ -57,7 +57,8 @@ class _Conversation:
         """Connects, and sends the request."""
         address = await target.address()
         self._began = monotonic()
-        self.connection = await connect(address, target.port, self._request.tls, target.endpoint, alpn="")
+        tls = self._request.tls
+        self.connection = await connect(address, target.port, tls, target.endpoint, alpn="", seconds=target.timeout)
         self._latency = monotonic() - self._began
         self.connection.write(self._request.send)
 

@@ -15,6 +15,7 @@ from dataclasses import dataclass, field
 from time import monotonic
 
 from trunkline.checks.errors import describe_error
+from trunkline.checks.handshake import REPEAT_SHARE, open_socket
 from trunkline.checks.local_cause import require_unreserved
 from trunkline.checks.target import Target, family_of
 from trunkline.checks.time_limit import TimeLimit
@@ -150,24 +151,24 @@ def _checksum(packet: bytes) -> int:
     return total ^ 0xFFFF
 
 
-async def exchange(payload: bytes, target: Target, seconds: float) -> UdpReply:
+async def exchange(payload: bytes, target: Target, seconds: float, *, repeat: bool = False) -> UdpReply:
     """Returns the first datagram that the server sends back.
 
     If no datagram arrives within `seconds`, the payload of the result is None. The monitor decides whether that is a
-    failure.
+    failure. With `repeat`, the datagram is sent a second time if the reply is late, so one lost packet does no harm.
 
     Raises OSError if the datagram is refused (ICMP) or cannot be sent, TimeoutError if the endpoint's name is not
     resolved in time.
     """
     limit = TimeLimit(seconds)
-    reply = await _exchange(payload, target, limit)
+    repeat_after = seconds * REPEAT_SHARE if repeat else None
+    reply = await _exchange(payload, target, limit, repeat_after)
     if reply.payload is None and limit.paused:  # the reply may have been lost while this machine was suspended
-        reply = await _exchange(payload, target, TimeLimit(seconds))
+        reply = await _exchange(payload, target, TimeLimit(seconds), repeat_after)
     return reply
 
 
-async def _exchange(payload: bytes, target: Target, limit: TimeLimit) -> UdpReply:
-    loop = asyncio.get_running_loop()
+async def _exchange(payload: bytes, target: Target, limit: TimeLimit, repeat_after: float | None) -> UdpReply:
     began = None
     try:
         async with limit:
@@ -179,8 +180,7 @@ async def _exchange(payload: bytes, target: Target, limit: TimeLimit) -> UdpRepl
                     udp.bind((target.source, 0))
                 udp.connect((address, target.port))  # the kernel then drops datagrams of other hosts
                 began = monotonic()
-                udp.send(payload)
-                response = await loop.sock_recv(udp, MAX_DATAGRAM_BYTES)
+                response = await _ask(udp, payload, repeat_after)
                 return UdpReply(response, monotonic() - began)
     except TimeoutError:
         if began is None:
@@ -188,13 +188,25 @@ async def _exchange(payload: bytes, target: Target, limit: TimeLimit) -> UdpRepl
     return UdpReply(None, None)
 
 
+async def _ask(udp: socket.socket, payload: bytes, repeat_after: float | None) -> bytes:
+    loop = asyncio.get_running_loop()
+
+    def send_again() -> None:
+        with suppress(OSError):  # the first datagram may still get a reply
+            udp.send(payload)
+
+    udp.send(payload)
+    timer = None if repeat_after is None else loop.call_later(repeat_after, send_again)
+    try:
+        return await loop.sock_recv(udp, MAX_DATAGRAM_BYTES)
+    finally:
+        if timer:
+            timer.cancel()
+
+
 async def connect(target: Target) -> TcpReply:
     """Measures the time to connect. Raises OSError if that fails. The caller sets the time limit."""
-    loop = asyncio.get_running_loop()
     address = await target.address()
     began = monotonic()
-    with socket.socket(family_of(address), socket.SOCK_STREAM) as tcp:
-        require_unreserved(tcp.fileno())
-        tcp.setblocking(False)
-        await loop.sock_connect(tcp, (address, target.port))
+    with await open_socket(address, target.port, target.timeout):
         return TcpReply(monotonic() - began)

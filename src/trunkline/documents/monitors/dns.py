@@ -71,7 +71,7 @@ class DnsMonitor(PortMonitor):
         query = dns.message.make_query(
             self.query_name, self.query_type, id=token, flags=flags, use_edns=0, payload=UDP_SIZE
         )
-        return UdpRequest(judge=partial(self.judge, query), payload=query.to_wire())
+        return UdpRequest(judge=partial(self.judge, query), payload=query.to_wire(), needs_reply=True)
 
     def judge(self, query: dns.message.Message, reply: UdpReply) -> CheckResult:
         """The response code must match, and the answer must contain the expected record if one is given."""

@@ -111,9 +111,10 @@ class UdpReply:
 
 @dataclass(frozen=True, slots=True)
 class UdpRequest(Request[UdpReply]):
-    """One UDP datagram."""
+    """One UDP datagram. If it `needs_reply` and gets none, it is sent once more within the timeout."""
 
     payload: bytes
+    needs_reply: bool = False
 
 
 @dataclass(frozen=True, slots=True)

@@ -28,7 +28,7 @@ class UdpMonitor(PortMonitor):
 
     def request(self, token: int) -> UdpRequest:
         """The datagram."""
-        return UdpRequest(self.judge, payload_bytes(self.send))
+        return UdpRequest(self.judge, payload_bytes(self.send), needs_reply=bool(self.expect))
 
     def judge(self, reply: UdpReply) -> CheckResult:
         """Compares the reply with `expect`. This is not called if the port is refused (ICMP port unreachable), because
