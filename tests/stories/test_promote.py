@@ -51,7 +51,7 @@ def test_planned_switch_then_a_dead_primary_that_comes_back(tmp_path: Path) -> N
             assert first.run("disable", "address", "server-unicom").returncode == 0
 
             with running_node(tmp_path / "ns2", *follow) as second:
-                eventually(lambda: "1 writes that only this node had" in second.readiness()[1])
+                eventually(lambda: "1 write that only this node had" in second.readiness()[1])
                 eventually(lambda: second.ask(CLIENTS["unicom"]), lambda answer: answer != {UNICOM})
                 eventually(lambda: second.ask(CLIENTS["mobile"]), lambda answer: answer == {MOBILE})
                 (saved,) = second.state.glob("unreplicated-*.yaml")

@@ -31,7 +31,7 @@ def promise(domain: AccessDomain, config: Config) -> Reason:
 
 def price(interval: float, timeout: float, ttl: int) -> Reason:
     """What checks and a TTL with these values cost, as a sentence."""
-    return Reason("failover_price", rate=float(f"{1 / interval:.2g}"), timeout=timeout, ttl=ttl)
+    return Reason("failover_price", interval=interval, timeout=timeout, ttl=ttl)
 
 
 def notes_on(created: Config, others: Iterable[Address]) -> Iterator[Reason]:

@@ -63,7 +63,7 @@ def test_the_promise_its_price_and_existing_servers_are_printed(run: Run, option
     shop = "scenario multi-isp shop.example.com --mobile 127.1.1.1 --unicom 127.3.3.3 --within 30s"
     printed = run(*shop.split(), *options, COLUMNS="300").stdout
     assert f"{mark} users move within 29 s" in printed
-    assert "0.2 a second from each location; resolvers ask again every 15 s; a response slower than 2 s" in printed
+    assert "checks each server every 5 s; resolvers ask again every 15 s; a response slower than 2 s" in printed
     assert "checks ask for shop.example.com" in printed
     assert "shop Mobile 1 has the same server, 127.1.1.1, as www Primary-DC 1" in printed
     assert printed.count("has the same server") == 1

@@ -125,7 +125,7 @@ TEXTS = {
     ),
     "checks_impossible": Text("{effect}; at the location {location}: {cause}", "{effect}；探测点 {location}：{cause}"),
     "failures_unnoticed": Text(
-        "a failure of {addresses:, }[ and {more} more addresses][ for {lines:, }] would not be noticed",
+        "a failure of {addresses:, }[ and {more:more address|more addresses}][ for {lines:, }] would not be noticed",
         "无法[在{lines:、}线路上]发现 {addresses:、} [及另外 {more} 个地址]的故障",
     ),
     "locations_late": Text(
@@ -257,7 +257,7 @@ TEXTS = {
         "{cause}；其余节点继续按之前的配置应答：请修复该节点、更正配置或回滚，下一个配置版本将重新开始尝试",
     ),
     "unreplicated_writes": Text(
-        "{count} writes that only this node had when another node became the primary are not in effect; see "
+        "not in effect: {count:write|writes} that only this node had when another node became the primary; see "
         "{paths:, }, apply what is still needed, and remove the file",
         "另一节点被提升为主节点时，有 {count} 次写入仅存在于本节点，目前未生效；请查看 {paths:、}，"
         "应用仍需要的内容后删除该文件",

@@ -25,9 +25,9 @@ TEXTS = {
         "这超过了所选的 {within} 秒 | 请调低 TTL，或提高已有地址的检查频率",
     ),
     "failover_price": Text(
-        "checks of each server: {rate} a second from each location; resolvers ask again every {ttl} s; "
+        "each location checks each server every {interval} s; resolvers ask again every {ttl} s; "
         "a response slower than {timeout} s counts as a failure",
-        "每个探测点每秒检查每台服务器 {rate} 次；递归解析器每 {ttl} 秒重新查询；响应慢于 {timeout} 秒即算失败",
+        "每个探测点每 {interval} 秒检查一次每台服务器；递归解析器每 {ttl} 秒重新查询；响应慢于 {timeout} 秒即算失败",
     ),
     "checks_ask_for": Text(
         "checks ask for {host} | if users type another name, make it the host of the monitor {monitor}",

@@ -176,7 +176,9 @@ TEXTS = {
         "来自 {server} 的区域 {zone} 已签名，而本节点的应答不会带有这些签名 | 请传送未签名的区域，"
         "或由 trunkline 签名：将 dnssec 设为 true，并设置 move",
     ),
-    "zones_not_transferred": Text("{causes:; }[; and {more:,} more zones]", "{causes:；}[；另有 {more:,} 个区域]"),
+    "zones_not_transferred": Text(
+        "{causes:; }[; and {more:more zone|more zones}]", "{causes:；}[；另有 {more:,} 个区域]"
+    ),
     "zone_changed_meanwhile": Text("zone {zone} was changed during its transfer", "区域 {zone} 在传送期间被修改"),
     "problem_of_record": Text("{place}: {problem}", "{place}：{problem}"),
     "primary_failed": Text("{server}[, queried from {source}]: {cause}", "{server}[（从 {source} 查询）]：{cause}"),
