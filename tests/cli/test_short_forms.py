@@ -13,9 +13,9 @@ import pytest
 
 from tests.cli.conftest import Run
 from tests.support.waiting import eventually
-from trunkline.cli import last_change, session
+from trunkline.cli import session
 from trunkline.cli.output import format_time, time_cell, time_column
-from trunkline.client import Client
+from trunkline.client import Client, user_writes
 from trunkline.documents.pool import Address
 from trunkline.node.store_session import SYSTEM_USER
 
@@ -105,7 +105,7 @@ def test_undo_alone_suggests_the_last_change_and_changes_nothing(
     revision = gtm.patch("pool", "Mobile", {"enabled": False}, why="new racks").revision
     gtm.create_token("cannot-be-undone")
     gtm.revoke_token("cannot-be-undone")
-    monkeypatch.setattr(last_change, "PAGE", 2)
+    monkeypatch.setattr(user_writes, "PAGE", 2)
     result = run("undo")
     assert (result.exit_code, result.stderr) == (2, "nothing was undone: give the revision\n")
     assert re.search(rf"revision {revision} by local, at .*changed pool Mobile.*new racks", result.stdout, re.DOTALL)
@@ -117,7 +117,7 @@ def test_undo_alone_suggests_the_last_change_and_changes_nothing(
 
 
 def test_undo_knows_the_name_under_which_a_node_writes() -> None:
-    assert last_change.NODE_ITSELF == SYSTEM_USER
+    assert user_writes.NODE_ITSELF == SYSTEM_USER
 
 
 @pytest.mark.usefixtures("tutorial")

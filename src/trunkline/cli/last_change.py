@@ -9,18 +9,12 @@ from trunkline.cli.hints import hint
 from trunkline.cli.output import Output, format_time, grid
 from trunkline.cli.session import Session
 from trunkline.client import Client
-from trunkline.documents.kind_names import SECTION_OF
+from trunkline.client.user_writes import MAX_PAGES, PAGE, is_by_user, recent_writes
 from trunkline.errors import NotFound
 from trunkline.reasons.reason import Reason
 
 if TYPE_CHECKING:
     from trunkline.results.documents import HistoryEntry
-
-NODE_ITSELF = "trunkline"
-"""The author of writes that a node makes by itself, such as the end of a drain."""
-
-PAGE = 100
-MAX_PAGES = 10
 
 MAX_NAMED = 5
 """The most objects of the change that are named."""
@@ -34,16 +28,14 @@ def suggest_undo(session: Session) -> None:
 
 def _last_change(client: Client) -> HistoryEntry:
     """The newest write that a user has made and that can be undone. Changes of tokens cannot be undone."""
-    before = None
-    for _ in range(MAX_PAGES):
-        writes = client.history(limit=PAGE, before=before, changes=MAX_NAMED)
-        for write in writes:
-            if write.by != NODE_ITSELF and any(change.kind in SECTION_OF for change in write.changes):
-                return write
-        if len(writes) < PAGE:
-            raise NotFound(Reason("history_without_changes"))
-        before = writes[-1].revision
-    raise NotFound(Reason("no_recent_change_by_user", count=PAGE * MAX_PAGES))
+    count = 0
+    for write in recent_writes(client, MAX_NAMED):
+        if is_by_user(write):
+            return write
+        count += 1
+    if count < PAGE * MAX_PAGES:
+        raise NotFound(Reason("history_without_changes"))
+    raise NotFound(Reason("no_recent_change_by_user", count=count))
 
 
 def _render(write: HistoryEntry) -> Output:

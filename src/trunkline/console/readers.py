@@ -9,10 +9,12 @@ from concurrent.futures import Future
 from contextlib import suppress
 from dataclasses import dataclass, replace
 from functools import partial
+from itertools import chain, islice
 from threading import Lock
 from typing import Any, TypeVar
 
 from trunkline.client import Client, Json, StatusPage
+from trunkline.client.user_writes import is_by_user, recent_writes
 from trunkline.console.console_state import (
     STATUS_TYPES,
     ConsoleState,
@@ -39,7 +41,7 @@ RATES_LIFETIME = 1.8
 """Seconds for which query rates and incidents are reused."""
 
 MAX_WRITES = 8
-"""How many writes of the history are read."""
+"""How many writes of users are shown."""
 
 MAX_INCIDENTS = 3
 """How many incidents are read."""
@@ -187,10 +189,13 @@ class RecentActivityReader:
         self._incidents_read_at = -math.inf
 
     def read(self, revision: int) -> RecentActivity:
-        """The latest writes at that revision of the documents. It is the same object until the revision changes."""
+        """The latest writes of users at that revision. It is the same object until the revision changes."""
         with self._lock:
             if revision != self._revision:
-                self._recent = RecentActivity(tuple(self._client.history(limit=MAX_WRITES, changes=MAX_CHANGES)))
+                after = self._revision if revision > self._revision else 0  # a restore may lower the revision
+                newer = filter(is_by_user, recent_writes(self._client, MAX_CHANGES, after))
+                known = (write for write in self._recent.writes if write.revision <= after)
+                self._recent = RecentActivity(tuple(islice(chain(newer, known), MAX_WRITES)))
                 self._revision = revision
             return self._recent
 

@@ -28,6 +28,7 @@ from trunkline.console.parts.widgets import Text, panel, title_row
 from trunkline.console.problem_panel import ProblemPanel
 from trunkline.console.readers import RecentActivity
 from trunkline.console.series_panels import draw_queries_by_line
+from trunkline.documents.kind_names import SECTION_OF
 from trunkline.errors import TrunklineError
 from trunkline.results.documents import HistoryEntry, RecordedChange
 from trunkline.results.status import StatusCount
@@ -199,6 +200,8 @@ def describe_changes(t: Translator, changes: Iterable[RecordedChange]) -> str:
     """What a write did, such as `created Pool A, Pool B; deleted Pool D`."""
     titles_by_action: dict[str, list[str]] = {}
     for change in changes:
+        if change.kind not in SECTION_OF:  # such as the keys that a node makes for a new zone
+            continue
         action = change_kind(change)
         title = formatting.document_title(t, change.kind, change.key)
         if change.kind == "override":
