@@ -14,10 +14,12 @@ from trunkline.console.i18n import Translator
 from trunkline.console.locations import agent_state
 from trunkline.console.pages.access_domain import line_path
 from trunkline.console.parts.search_words import search_filter
-from trunkline.console.parts.state import UP, line_state, state_of
+from trunkline.console.parts.state import UP, line_health_state, line_state, state_of
 from trunkline.documents.config import Config
+from trunkline.reasons.reason import Reason
 from trunkline.results.checks import LocationStatus
-from trunkline.results.status import AddressStatus, LineStatus
+from trunkline.results.logs import LoggedStatus
+from trunkline.results.status import AddressStatus, LineHealth, LineStatus
 
 
 def line_of(config: Config, down: str = "") -> LineStatus:
@@ -74,6 +76,26 @@ def test_an_address_that_is_set_by_hand_has_that_state(status: str, down: str, l
     found = given.availability(config, down).addresses["a"]
     row = AddressStatus("a", "192.0.2.1", True, str(found.health), found.available, "", found.reason, ())
     assert state_of(row).label == label
+
+
+NO_ANSWER = Reason("no_answer", seconds=2)
+
+
+@pytest.mark.parametrize(
+    ("reason", "available", "label"),
+    [
+        (Reason("connected", milliseconds=1), True, "Up"),
+        (Reason("failing_at", cause=NO_ANSWER, failing=1, count=3), True, "Failing server"),
+        (Reason("forced", state="down", why="drill"), False, "Forced down"),
+        (Reason("draining", why="new disks"), False, "Draining"),
+    ],
+)
+def test_the_state_agrees_with_the_reason_in_the_history_and_for_a_line(
+    reason: Reason, available: bool, label: str
+) -> None:
+    fields: dict[str, Any] = {"health": "ok", "available": available, "because": "", "reason": reason}
+    logged = LoggedStatus(number=1, at=0.0, kind="address", key="a", enabled=True, **fields)
+    assert state_of(logged).label == line_health_state(LineHealth("mobile", **fields)).label == label
 
 
 @pytest.mark.parametrize(("typed", "sought"), [("test", "test"), ("fast", "fast policy:fastest"), ("rain", "rain")])

@@ -8,6 +8,7 @@ from enum import StrEnum
 
 from trunkline.health.by_line import ByLine, for_all_clients, for_client, main_lines
 from trunkline.lines.catalogue import DEFAULT
+from trunkline.reasons.causes import fails_somewhere
 from trunkline.reasons.reason import Reason, several
 
 DISABLED = Reason("disabled")
@@ -89,7 +90,7 @@ class Status:
     @property
     def fails_somewhere(self) -> bool:
         """Whether some locations find the object down, but too few for it to count as down."""
-        return self.reason.code in ("failing_at", "monitor_result", "silenced") and "failing_at" in self.reason.codes
+        return fails_somewhere(self.reason)
 
     @property
     def is_disabled(self) -> bool:

@@ -25,6 +25,11 @@ def spares_users(reason: Reason) -> bool:
     return reason.code in _AVOIDED_TROUBLES
 
 
+def fails_somewhere(reason: Reason) -> bool:
+    """Whether this reason of an address that is up says that some locations find it down."""
+    return reason.code in ("failing_at", "monitor_result", "silenced") and "failing_at" in reason.codes
+
+
 def causes_in(reason: Reason, *, is_cause: bool = False) -> Iterator[Reason | str]:
     """The root causes of a reason, which are its innermost reasons.
 

@@ -9,7 +9,7 @@ from itertools import pairwise
 from trunkline.console.console_state import ObjectStatus
 from trunkline.console.i18n import Translator
 from trunkline.console.parts.markup import Markup, icon, join_markup, span
-from trunkline.reasons.causes import DEAD_ENDS, spares_users
+from trunkline.reasons.causes import DEAD_ENDS, fails_somewhere, spares_users
 from trunkline.reasons.reason import Reason
 from trunkline.results.logs import LoggedStatus
 from trunkline.results.status import (
@@ -104,8 +104,8 @@ def state_of(row: ObjectStatus | LoggedStatus) -> State:
         return DISABLED
     if isinstance(row, AddressStatus) and row.override:
         return _BY_OVERRIDE[row.override.state]
-    if isinstance(row, AddressStatus) and row.reason.code == "manual":
-        return FORCED_UP if row.available else FORCED_DOWN
+    if by_operator := _set_by_operator(row.reason, available=row.available):
+        return by_operator
     if isinstance(row, AddressStatus) and row.held:
         return HELD_BY_BRAKE
     if isinstance(row, AddressStatus) and row.flapping:
@@ -124,10 +124,23 @@ def state_of(row: ObjectStatus | LoggedStatus) -> State:
     is_address = isinstance(row, AddressStatus) or (isinstance(row, LoggedStatus) and row.kind == "address")
     if row.health == "ok_alert" and not is_address:
         return _reduced_state(row) if isinstance(row, DomainStatus) else REDUCED
-    return _health_state(row.health, row.reason)
+    return _health_state(row.health, row.reason) if is_address else _BY_HEALTH.get(row.health, UNKNOWN)
+
+
+def _set_by_operator(reason: Reason, *, available: bool) -> State | None:
+    """The state that an operator has set, according to the reason. Log entries and lines have only the reason."""
+    if reason.code == "for_line":
+        reason = dict(reason.parameters)["cause"]
+    if reason.code == "draining":
+        return DRAINING
+    if reason.code in ("forced", "manual"):
+        return FORCED_UP if available else FORCED_DOWN
+    return None
 
 
 def _health_state(health: str, reason: Reason) -> State:
+    if health == "ok" and fails_somewhere(reason):
+        return FAILING
     if health == "ok_alert" and spares_users(reason):
         return DEGRADED
     return _BY_HEALTH.get(health, UNKNOWN)
@@ -145,7 +158,7 @@ def line_health_state(row: LineHealth) -> State:
     """The state of an address or a pool for the clients on one line."""
     if "some_addresses_available" in row.reason.codes:
         return REDUCED
-    return _health_state(row.health, row.reason)
+    return _set_by_operator(row.reason, available=row.available) or _health_state(row.health, row.reason)
 
 
 def task_state(task: TaskStatus | LocationReport) -> State:
