@@ -87,6 +87,11 @@ def test_the_canvas_shows_which_line_failed_over_in_a_sequence(cut, open_page):
 def test_the_form_of_a_location_keeps_and_changes_its_lines(cut, open_page):
     page = open_page("/nodes")
     row = page.get_by_role("row").filter(has_text="On the lines: China Mobile")
+    expect(row).to_contain_text("127.0.0.1")
+    heard = row.locator("time").get_attribute("data-at")
+    task = {"address": "server-mobile", "endpoint": "127.1.1.1", "monitor": "far", "port": 80}
+    unchanged = {**task, "state": "alert", "reason": {"code": "no_answer", "seconds": 1}, "ago": 0, "lasts": 1800}
+    eventually(lambda: cut.report("mobile", [unchanged]) and row.locator("time").get_attribute("data-at") != heard)
     row.get_by_role("button", name="Edit").click()
     expect(page.get_by_label("Lines", exact=True)).to_have_value("mobile")
     page.get_by_label("Lines", exact=True).fill("中国移动，edu")

@@ -65,6 +65,7 @@ def test_replica_is_promoted_and_the_dead_primary_is_removed(tmp_path: Path, bro
             rows = page.locator(".nodes tbody tr")
             expect(rows).to_have_count(2)
             expect(rows.nth(0)).to_contain_text("Primary")
+            expect(rows.nth(0)).to_contain_text("127.0.0.1")
             rows.nth(1).get_by_role("button", name="Promote ns2").click()
             page.get_by_label("Type ns2 to confirm").fill("ns2")
             page.get_by_role("alertdialog").get_by_role("button", name="Promote").click()

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Callable
+from collections.abc import Callable, Iterable
 from functools import partial
 
 from nicegui import ui
@@ -32,8 +32,8 @@ NO_AGENT = State("unknown", "pending", "No agent")
 NO_CHECKS = State("unknown", "pending", "No checks")
 
 
-def draw_locations(ctx: PageContext) -> None:
-    """The list of locations. Operators can add, change and delete them."""
+def draw_locations(ctx: PageContext) -> Callable[[Iterable[LocationStatus]], None]:
+    """The list of locations. Operators can add, change and delete them. Returns the function that fills it."""
     t = ctx.t
     note = t("A server can be down for one network and up for others, so agents check it from several locations.")
 
@@ -61,9 +61,9 @@ def draw_locations(ctx: PageContext) -> None:
             if ctx.may_change(Location.kind):
                 ui.button(t("New location"), icon="add", on_click=lambda: edit_location(ctx)).props("outline")
         widgets.Text("p", note, "quiet")
-        titles = (t("Name"), t("State"), t("Checks"), t("Last report"), "")
+        titles = (t("Name"), t("State"), t("IP address"), t("Checks"), t("Last report"), "")
         rows = DataTable(titles, partial(_location_cells, t), t("No locations yet."), draw_actions)
-    ctx.on_update(lambda state: rows.show({location.name: location for location in state.locations}))
+    return lambda locations: rows.show({location.name: location for location in locations})
 
 
 def _location_cells(t: Translator, location: LocationStatus) -> tuple[str | Cell, ...]:
@@ -75,6 +75,7 @@ def _location_cells(t: Translator, location: LocationStatus) -> tuple[str | Cell
     return (
         with_note(name, lines),
         with_note(chip(t, state), explanation),
+        span(location.address or "–", "mono"),
         str(location.tasks),
         last_report,
     )

@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections import Counter
 from collections.abc import Callable, Sequence
 from functools import partial
+from urllib.parse import urlsplit
 
 from nicegui import ui
 
@@ -13,7 +14,7 @@ from trunkline.console.invitations import invite_button
 from trunkline.console.locations import draw_locations
 from trunkline.console.page import Group, Page, PageContext
 from trunkline.console.parts.data_table import Cell, DataTable
-from trunkline.console.parts.markup import with_note
+from trunkline.console.parts.markup import span, with_note
 from trunkline.console.parts.refresh import RefreshTask
 from trunkline.console.parts.relative_time import ago
 from trunkline.console.parts.state import UP, State, chip, urgency
@@ -22,10 +23,11 @@ from trunkline.console.previews.confirm import confirm_by_name
 from trunkline.console.settings_form import draw_location_settings
 from trunkline.documents.role import MemberRole
 from trunkline.reasons.reason import read_reason, several
+from trunkline.results.checks import LocationStatus
 from trunkline.results.nodes import Member
 
 UPDATE_INTERVAL = 2.0
-"""Seconds between two reads. The page polls, because a node can become unreachable without any change of documents."""
+"""Seconds between two reads. The page polls, because the times of the last contacts change without any event."""
 
 UNREACHABLE = State("down", "cancel", "Unreachable")
 HELD_BACK = State("down", "cancel", "Held back")
@@ -38,8 +40,14 @@ ROLES = {"primary": "Primary", "replica": "Replica", "equal": "Equal"}
 
 async def build(ctx: PageContext) -> None:
     """Builds the page, on which admins can add a node or an agent, promote a replica and remove a node that is gone."""
-    refresh = RefreshTask(_Nodes(ctx).read)
-    draw_locations(ctx)
+    nodes = _Nodes(ctx)
+    show_locations = draw_locations(ctx)
+
+    async def read() -> None:
+        show_locations(await ctx.call(lambda: ctx.client.statuses(LocationStatus)))
+        await nodes.read()
+
+    refresh = RefreshTask(read)
     await draw_location_settings(ctx)
     await refresh.follow(ctx)
     ctx.run_every(UPDATE_INTERVAL, refresh.run_once)
@@ -55,9 +63,12 @@ class _Nodes:
             with title_row(t("Nodes")):
                 invite_button(ctx, MemberRole.NODE)
             Text("p", t("All nodes have the same configuration and give the same answers."), "quiet")
-            titles = t("Name"), t("State"), t("Role"), t("Revision in use"), t("DNS answers"), t("Software version")
+            titles = t("Name"), t("State"), t("IP address"), t("Role"), t("Revision in use"), t("DNS answers")
             self._table = DataTable(
-                (*titles, t("Last contact"), ""), self._cells, t("No nodes yet."), self._draw_actions
+                (*titles, t("Software version"), t("Last contact"), ""),
+                self._cells,
+                t("No nodes yet."),
+                self._draw_actions,
             )
 
     async def read(self) -> None:
@@ -74,6 +85,7 @@ class _Nodes:
         return (
             Cell(t.location(node.name), "name"),
             with_note(chip(t, state), explain(t, node, state, newest_revision)),
+            span(address_of(node) or "–", "mono"),
             t(ROLES[node.role]),
             str(node.published),
             _answers_text(t, node, state),
@@ -138,6 +150,11 @@ def node_states(rows: Sequence[Member]) -> dict[str, State]:
         return WITH_PROBLEMS if row.own_problems else UP
 
     return {node.name: state(node) for node in rows}
+
+
+def address_of(node: Member) -> str:
+    """Where the other nodes reach a node, or else where it answers DNS queries. Empty if neither is known."""
+    return urlsplit(node.url).hostname or ", ".join(dict.fromkeys(listener.host for listener in node.dns))
 
 
 def _answers_text(t: Translator, node: Member, state: State) -> str:
