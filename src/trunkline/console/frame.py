@@ -125,7 +125,8 @@ def _theme() -> str:
 def draw_frame(ctx: PageContext, page: Page, pages: Sequence[Page]) -> tuple[ui.element, WorstProblem]:
     """Draws the frame. Returns the element for the page's content, and the banner above it, which is still empty."""
     t = ctx.t
-    subject = " ".join(ctx.path.values())  # a page about one document has that document's name as its title
+    # A page about one document has that document's name as its title.
+    subject = "" if page.has_own_heading else " ".join(ctx.path.values())
     dark_mode = start_page(t, subject or t(page.title))
     # Without `value`, the framework would ask the browser whether the drawer is open, and report an error if the
     # browser needs more than a second.
@@ -145,10 +146,11 @@ def draw_frame(ctx: PageContext, page: Page, pages: Sequence[Page]) -> tuple[ui.
     with ui.element("div").classes("content").props("id=content tabindex=-1") as content:
         notice_area = MarkupElement("div", classes="notices").props("role=status aria-live=polite")
         worst_problem = WorstProblem(ctx)
-        if subject:
+        if ctx.path:
             with Text("p", classes="quiet kind"):
                 _draw_kind(t, page, pages)
-        Text("h1", subject or t(page.title))
+        if not page.has_own_heading:
+            Text("h1", subject or t(page.title))
     add_search_dialog(t)
     ctx.on_update(lambda state: live.show(state, notice_area))
     watch_login(ctx)

@@ -52,6 +52,8 @@ class Page:
     `group` and `position` place the page in the menu; `position` is None for a page that is not in the menu.
 
     `parts` is title → URL of those parts of the page that the search finds too.
+
+    A page with `has_own_heading` draws its `h1` itself.
     """
 
     path: str
@@ -61,6 +63,7 @@ class Page:
     position: int | None = None
     group: Group = Group.NONE
     parts: Mapping[str, str] = field(default_factory=dict, compare=False)
+    has_own_heading: bool = False
 
     def contains(self, page: Page) -> bool:
         """Whether `page` is this page or lies below it, as `/pools/{name}` lies below the list `/pools`."""

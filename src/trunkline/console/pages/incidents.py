@@ -80,8 +80,8 @@ class _IncidentPage(RefreshTask):
         self._ctx = ctx
         self._incident = incident
         t = ctx.t
+        self._summary = MarkupElement("h1", classes="incident-summary")
         with ui.element("section").classes("panel"):
-            self._summary = MarkupElement("h2", classes="incident-summary")
             self._timelines = MarkupElement("div", classes="line-times")
             ui.button(t("Report as text"), icon="content_copy", on_click=on_page(self._open_report)).props("outline")
         with panel(t("Causes")):
@@ -154,6 +154,7 @@ async def build_incident(ctx: PageContext) -> None:
     try:
         incident = await ctx.call(ctx.client.logged_incident, ctx.path["id"])
     except NotFound:
+        Text("h1", ctx.t("Incident"))
         Text(
             "p", ctx.t("This node has no record of this incident. Try a node that was running at that time."), "notices"
         )
@@ -165,5 +166,5 @@ async def build_incident(ctx: PageContext) -> None:
 
 PAGES = (
     Page("/incidents", "Incidents", "history", build_list),
-    Page("/incidents/{id}", "Incident", "history", build_incident),
+    Page("/incidents/{id}", "Incident", "history", build_incident, has_own_heading=True),
 )
