@@ -13,7 +13,7 @@ from tests.console.conftest import Open
 from tests.console.console_server import TutorialConsole
 from tests.console.steps import IS_AS_WIDE_AS_THE_WINDOW
 from tests.console.translated_steps import agree, button, in_both_languages, type_to_confirm
-from tests.support.given import domain
+from tests.support.given import address, domain, pool
 from tests.support.processes import MOBILE, UNICOM
 from tests.support.waiting import eventually
 from trunkline.client import Client
@@ -115,11 +115,19 @@ def test_a_server_is_silenced_drained_and_put_back_from_its_page(
     button(page, t("End silence")).click()
     expect(page.locator(".object-reason")).not_to_contain_text("cable cut")
 
+    client.apply(
+        [address("twin", UNICOM), pool("Twin", ["twin", "server-mobile"]), domain("twin.example.com", ["Twin"])]
+    )
     button(page, t("Drain …")).click()
+    warning = page.locator(".drain-preview .warned")
+    expect(warning).to_contain_text("twin")
+    expect(warning).not_to_contain_text("trunkline drain")
+    page.get_by_role("checkbox", name="twin").click()
+    expect(warning).to_have_count(0)
     reason.fill("new cable")
     reason.press("Enter")
     button(page, t("Put back …")).click()
     assert client.get("override", "server-unicom").body["reason"] == "new cable"
     agree(page, t)
     expect(button(page, t("Drain …"))).to_be_visible()
-    assert client.list("override").body == []
+    assert [body["name"] for body in client.list("override").body] == ["twin"]

@@ -19,4 +19,5 @@ WORDS = {
     "All {count} problems": "全部 {count} 个问题",
     "Show on Home": "在首页查看",
     "Failing or degraded": "服务器故障或部分异常",
+    "Also drain the other addresses of this server: {names}": "同时摘除该服务器的其他地址：{names}",
 }

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Awaitable, Callable, Mapping, Sequence
+from dataclasses import replace
 from typing import TypeVar
 
 from nicegui import ui
@@ -20,8 +21,12 @@ from trunkline.console.traffic import draw_changed_loads
 from trunkline.console.unsaved_input import SHOWN_WARNINGS
 from trunkline.documents.access_domain import AccessDomain
 from trunkline.errors import Problem
+from trunkline.reasons.reason import Reason
 from trunkline.results.answers import AnswerChange
 from trunkline.results.documents import ChangeKind, Plan
+
+SAME_SERVER = "drain_same_endpoint"
+"""The code of the warning about other addresses of a drained server."""
 
 T = TypeVar("T")
 
@@ -137,8 +142,15 @@ def draw_consequences(t: Translator, plan: Plan) -> None:
     """Draws the warnings of a plan, and the traffic that it moves."""
     ui.context.client.storage[SHOWN_WARNINGS] = [str(warning) for warning in plan.warnings]
     repeated_code = "left_without_address" if plan.harm else None  # `draw_harm` says more about it
-    _draw_problems(t, [warning for warning in plan.warnings if warning.reason.code != repeated_code])
+    _draw_problems(t, [_without_command(warning) for warning in plan.warnings if warning.reason.code != repeated_code])
     draw_changed_loads(t, plan.traffic)
+
+
+def _without_command(warning: Problem) -> Problem:
+    """Leaves out the command that drains the other addresses of a server: the dialog has a checkbox for them."""
+    if warning.reason.code != SAME_SERVER:
+        return warning
+    return replace(warning, reason=Reason(SAME_SERVER, **dict(warning.reason.parameters), remedy=""))
 
 
 def draw_later_answers(t: Translator, plan: Plan) -> None:

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import time
-from collections.abc import Awaitable, Callable
+from collections.abc import Awaitable, Callable, Sequence
 from datetime import datetime, tzinfo
 from zoneinfo import ZoneInfo
 
@@ -16,7 +16,13 @@ from trunkline.console.parts.fields import Fields, fill_in, search_select
 from trunkline.console.parts.formatting import shorten_list
 from trunkline.console.parts.refresh import RefreshTask
 from trunkline.console.parts.widgets import Text
-from trunkline.console.previews.confirm import draw_answers, draw_consequences, draw_later_answers, draw_warning
+from trunkline.console.previews.confirm import (
+    SAME_SERVER,
+    draw_answers,
+    draw_consequences,
+    draw_later_answers,
+    draw_warning,
+)
 from trunkline.console.previews.harm import confirm_harm, draw_harm
 from trunkline.console.take_out.inputs import NO_END, draw_reason, durations, input_error, submit_on_enter
 from trunkline.documents.maintenance import Maintenance
@@ -25,27 +31,29 @@ from trunkline.documents.reading.read import read_document
 from trunkline.documents.time_zones import find_time_zone
 from trunkline.errors import DocumentError, TrunklineError
 from trunkline.reasons.reason import Reason
-from trunkline.results.documents import ApplyResult
+from trunkline.results.documents import ApplyResult, Plan
 
 TYPED_END = -1
 """The value of the duration option "until a set time", for which the user types the end time."""
 
 
-async def drain_address(ctx: PageContext, name: str) -> ApplyResult | None:
-    """Opens the dialog for this address. Returns the result of the write, or None if the user cancelled."""
+async def drain_address(ctx: PageContext, name: str, *others: str) -> ApplyResult | None:
+    """Opens the dialog for these addresses. Returns the result of the write, or None if the user cancelled."""
     t = ctx.t
-    preview = await ctx.call(preview_drain, ctx.client, [name])
+    preview = await ctx.call(preview_drain, ctx.client, [name, *others])
 
     def draw(fields: Fields) -> Callable[[], Awaitable[ApplyResult | None]]:
-        return _DrainForm(ctx, name, fields, preview).write
+        return _DrainForm(ctx, name, others, fields, preview).write
 
-    return await fill_in(ctx, t("Drain {name}", name=name), t("Drain"), draw, "plan")
+    return await fill_in(ctx, t("Drain {name}", name=shorten_list([name, *others])), t("Drain"), draw, "plan")
 
 
 class _DrainForm:
     """The inputs of a drain, and a preview that is updated when they change. Draws itself into the current element."""
 
-    def __init__(self, ctx: PageContext, name: str, fields: Fields, preview: DrainPreview) -> None:
+    def __init__(
+        self, ctx: PageContext, name: str, further: Sequence[str], fields: Fields, preview: DrainPreview
+    ) -> None:
         t = ctx.t
         self._ctx = ctx
         self._name = name
@@ -64,9 +72,14 @@ class _DrainForm:
             browser_zone = t.zone.key if isinstance(t.zone, ZoneInfo) else ""
             self._time_zone = fields.text("time_zone", t("Time zone"), value=browser_zone).props("debounce=300")
             submit_on_enter(self._time_zone, fields)
-            others = ui.select([], value=[], label=t("Further addresses"), multiple=True, with_input=True)
+            others = ui.select(
+                [*further], value=[*further], label=t("Further addresses"), multiple=True, with_input=True
+            )
             self._others = fields.add("name", others.props("use-chips"))
             search_select(ctx, others, "address")
+        self._same_server = addresses_of_same_server(preview.plan)
+        label = t("Also drain the other addresses of this server: {names}", names=shorten_list(self._same_server))
+        self._whole_server = ui.checkbox(label).set_visibility(bool(self._same_server))
         self._alert = ui.checkbox(t("Send alerts about it meanwhile"))
         self._preview = ui.element("div").classes("drain-preview")
         self._show_preview(preview)
@@ -75,7 +88,7 @@ class _DrainForm:
         for control in (self._is_planned, self._duration):
             control.on_value_change(self._show_needed_inputs)
         times = self._is_planned, self._starts, self._duration, self._ends, self._repeat, self._time_zone
-        for time_or_addresses in (*times, self._others):
+        for time_or_addresses in (*times, self._others, self._whole_server):
             time_or_addresses.on_value_change(lambda: refresh.request())
 
     def _draw_time(self, field: str, label: str) -> ui.input:
@@ -90,7 +103,8 @@ class _DrainForm:
 
     @property
     def _names(self) -> list[str]:
-        return list(dict.fromkeys([self._name, *self._others.value]))
+        same_server = self._same_server if self._whole_server.value else ()
+        return list(dict.fromkeys([self._name, *self._others.value, *same_server]))
 
     async def _update_preview(self) -> None:
         try:
@@ -166,6 +180,12 @@ class _DrainForm:
         if seconds == TYPED_END:
             return _read_future_time("ends", self._ends.value, zone).timestamp()
         return None if seconds == NO_END else starts + seconds
+
+
+def addresses_of_same_server(plan: Plan) -> list[str]:
+    """The addresses through which users would still get a drained server, according to the plan's warnings."""
+    reasons = [warning.reason for warning in plan.warnings if warning.reason.code == SAME_SERVER]
+    return sorted({name for reason in reasons for name in dict(reason.parameters)["names"]})
 
 
 def _read_future_time(field: str, typed: str | None, zone: tzinfo | None) -> datetime:
