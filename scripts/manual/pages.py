@@ -17,6 +17,7 @@ CHINESE_README = Path("README.zh-CN.md")
 SECURITY_POLICY = Path("SECURITY.md")
 DOCS = Path("docs")
 CHINESE_DOCS = DOCS / "zh-CN"
+CONTENTS = DOCS / "contents.md"
 REFERENCE = DOCS / "reference"
 COPIED = (".png", ".svg", ".json")
 """Pictures and files for programs. They become no pages, so the search does not find them."""

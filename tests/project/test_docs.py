@@ -131,11 +131,12 @@ def test_the_objects_that_a_guide_shows_are_valid(page: Path) -> None:
             assert read_texts([(page.name, text)])
 
 
-@pytest.mark.parametrize(("readme", "folder"), [("README.md", "docs"), ("README.zh-CN.md", "docs/zh-CN")])
-def test_the_readme_lists_each_guide_by_its_title(readme: str, folder: str) -> None:
-    pages = [f"{folder}/{page.name}" for page in GUIDES]
-    links = [f"[{HEADING.findall((ROOT / page).read_text())[0]}]({page})" for page in pages]
-    assert [link for link in links if link not in (ROOT / readme).read_text()] == []
+@pytest.mark.parametrize("folder", ["docs", "docs/zh-CN"])
+def test_the_contents_list_each_guide_by_its_title(folder: str) -> None:
+    contents = ROOT / folder / "contents.md"
+    pages = [ROOT / folder / guide.name for guide in GUIDES if guide.name != contents.name]
+    links = [f"[{HEADING.findall(page.read_text())[0]}]({page.name})" for page in pages]
+    assert [link for link in links if link not in contents.read_text()] == []
 
 
 @pytest.mark.parametrize(("english", "chinese"), CHINESE.items(), ids=CHINESE)
