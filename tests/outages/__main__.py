@@ -19,7 +19,7 @@ from tests.outages.installation import THIS_PROGRAM, Programs
 from tests.outages.judge import Outcome
 from tests.outages.peers import PEERS
 from tests.outages.report import print_table, progress_line, save_figures
-from tests.outages.rows import PEER_ROWS, ROWS
+from tests.outages.rows import HALF_DEAD_SECONDS, PEER_ROWS, ROWS
 from tests.outages.world import PROGRAM_PATH
 from trunkline.scenarios.within import TIMINGS
 
@@ -61,15 +61,25 @@ def obstacle():
     return None
 
 
+def _usual_seconds(run):
+    """About how long a run takes, with the recovery."""
+    steps = ROWS[run.row].steps
+    if any(step.is_half_dead for step in steps):
+        return 1.5 * HALF_DEAD_SECONDS
+    return (run.within + 5) * (len(steps) + 1)
+
+
 def batches(runs, networks):
     """Runs that can share an installation, divided so that all batches take about equally long; the longest first."""
 
     def duration(some_runs):
-        return sum((run.within + 5) * (len(ROWS[run.row].steps) + 1) for run in some_runs)
+        return sum(map(_usual_seconds, some_runs))
 
     groups = defaultdict(list)
     for run in runs:
         groups[run.within, ROWS[run.row].layout].append(run)
+    for group in groups.values():
+        group.sort(key=_usual_seconds, reverse=True)
     divided = []
     for group in groups.values():
         count = min(ceil(networks * duration(group) / duration(runs)), len(group))

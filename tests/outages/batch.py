@@ -15,7 +15,7 @@ from tests.outages.incidents import alert_problems, are_all_resolved, incident_p
 from tests.outages.installation import Installation
 from tests.outages.judge import Outcome, judge
 from tests.outages.peers import PEERS
-from tests.outages.rows import ROWS
+from tests.outages.rows import HALF_DEAD_SECONDS, ROWS
 from tests.outages.users import start_users
 from tests.outages.world import STEERED_NAME, NotReadyError, World, wait_until
 
@@ -26,6 +26,9 @@ STOP_SIGNALS = (signal.SIGINT, signal.SIGTERM, signal.SIGHUP)
 
 WATCHED_BEYOND = 5
 """Seconds for which users are watched after the promised time."""
+
+RECOVERY_TIME = 300
+"""Seconds after a repair within which the name servers must use all servers again."""
 
 
 @dataclass(frozen=True)
@@ -58,7 +61,8 @@ def run_batch(runs, subject, setup_turn, results):
             try:
                 if installation is None:
                     with setup_turn:
-                        world = World(Path(folder), stack, layout.node_count, has_cdn=layout.has_cdn)
+                        features = {"has_cdn": layout.has_cdn, "has_redirect": layout.has_redirect}
+                        world = World(Path(folder), stack, layout.node_count, **features)
                         installation = _install(world, layout, run.within, subject)
                     wait_until(installation.is_settled, "the first checks")
                 _measure(run, world, installation, outcome)
@@ -93,7 +97,10 @@ def _measure(run, world, installation, outcome):
         for step in row.steps:
             start = time.monotonic()
             step.act(world, installation)
-            visits = _watch(users, start, run.within + WATCHED_BEYOND + step.longer_by)
+            if step.is_half_dead:
+                visits = _watch(users, start, max(start + HALF_DEAD_SECONDS - time.monotonic(), 0))
+            else:
+                visits = _watch(users, start, run.within + WATCHED_BEYOND + step.longer_by)
             _log_failures(world.folder, run, visits, start)
             outcome.add(judge(step, moves, visits, start, run.within))
             if not (failures and moves is None):  # after a hopeless step, users still suffer from that
@@ -104,12 +111,16 @@ def _measure(run, world, installation, outcome):
         world.repair()
         if row.undo:
             row.undo(world, installation)
-        wait_until(installation.is_settled, "the recovery")
+        wait_until(installation.is_settled, "the recovery", RECOVERY_TIME)
         settled = time.monotonic()
         wait_until(lambda: all(user.is_at_home(since=settled) for user in users), "the users' return")
-    if run.judges_incidents:
+    if not run.judges_incidents:
+        return
+    if all(step.is_promised for step in row.steps):
         running = [node for node, process in processes.items() if process.poll() is None]
         outcome.problems += _incident_problems(world, installation, running, [*filter(None, failures)], began)
+    elif not outcome.alerts:
+        outcome.problems.append("there is no alert")
 
 
 def _note_failed_requests(visits, by_carrier):

@@ -43,6 +43,7 @@ class Layout:
     has_agents: bool = True
     has_hanging_servers: bool = False
     has_cdn: bool = False
+    has_redirect: bool = False
 
 
 @dataclass(frozen=True)

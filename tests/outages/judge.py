@@ -1,17 +1,28 @@
 """What the users' requests say about a step."""
 
 from dataclasses import dataclass, field
+from statistics import fmean
 
 from tests.support.three_carriers import CARRIERS
 
 SLOW = 0.5
 """Seconds by which a user's request may begin late. Beyond that the machine is too slow for checks of one second."""
 
+SETTLING_TIME = 120
+"""Seconds after which users must have left a half-dead server for good."""
+
+MAX_LATE_SHARE = 0.01
+"""The share of their requests that may fail after SETTLING_TIME."""
+
 
 @dataclass
 class Outcome:
     """`seconds` has the time without service of each user who lost it. `is_unfinished` says that one of them was
-    still without service when the step ended. `needless` counts the users who moved without a reason."""
+    still without service when the step ended. `needless` counts the users who moved without a reason.
+
+    If the server is half dead, `failed` says for each request of its users whether it failed, and `failed_late` for
+    those after SETTLING_TIME.
+    """
 
     seconds: list[float] = field(default_factory=list)
     is_unfinished: bool = False
@@ -20,11 +31,18 @@ class Outcome:
     alerts: list[str] = field(default_factory=list)
     delay: float = 0.0
     slowest_lookup: float = 0.0
+    failed: list[bool] = field(default_factory=list)
+    failed_late: list[bool] = field(default_factory=list)
 
     @property
     def is_too_slow(self):
         """Whether the machine may have caused the problems."""
         return bool(self.problems) and self.delay > SLOW
+
+    @property
+    def is_measured(self):
+        """Whether users were watched, on a machine that was quick enough."""
+        return self.slowest_lookup > 0 and not self.is_too_slow
 
     def add(self, other):
         self.seconds += other.seconds
@@ -34,6 +52,8 @@ class Outcome:
         self.alerts += other.alerts
         self.delay = max(self.delay, other.delay)
         self.slowest_lookup = max(self.slowest_lookup, other.slowest_lookup)
+        self.failed += other.failed
+        self.failed_late += other.failed_late
 
 
 def judge(step, moves_before, visits, start, promise):
@@ -43,6 +63,8 @@ def judge(step, moves_before, visits, start, promise):
         outcome.add(_judge_user(step, moves_before, carrier, requests, start, promise))
     if step.moves and not step.is_planned and not outcome.seconds:
         outcome.problems.append("no user noticed the failure")
+    if outcome.failed_late and fmean(outcome.failed_late) >= MAX_LATE_SHARE:
+        outcome.problems.append(f"too many requests fail after {SETTLING_TIME} s")
     return outcome
 
 
@@ -58,12 +80,15 @@ def _judge_user(step, moves_before, carrier, requests, start, promise):
     if failures:
         outcome.seconds.append(max(failures))
         outcome.is_unfinished = not last.is_served
-        if max(failures) > promise:
+        if step.is_promised and max(failures) > promise:
             outcome.problems.append(f"{carrier} is without service for too long")
     if step.moves is None:
         return outcome
     before = moves_before.get(carrier, carrier)
     wanted = step.moves.get(carrier, carrier)
+    if step.is_half_dead and before != wanted:
+        outcome.failed = [not request.is_served for request in requests]
+        outcome.failed_late = [not request.is_served for request in requests if request.start >= start + SETTLING_TIME]
     if failures and (step.is_planned or before == wanted):
         outcome.problems.append(f"requests from {carrier} fail")
     if any(server not in (before, wanted) for request in requests for server in request.servers):

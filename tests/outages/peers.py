@@ -1,4 +1,7 @@
-"""gdnsd and PowerDNS on the nodes' machines, with the same steering, interval and TTL. Each checks by itself."""
+"""gdnsd and PowerDNS on the nodes' machines, with the same steering, interval and TTL. Each checks by itself.
+
+Neither follows a redirect, so they are told to check an HTTPS site directly.
+"""
 
 from network import NAME, SERVERS, USERS
 
@@ -10,14 +13,18 @@ START_OF_AUTHORITY = f"{ZONE}. 86400 SOA ns1.{ZONE}. hostmaster.{ZONE}. 1 3600 6
 GDNSD = """\
 options => {{ listen => {address}, run_dir => {folder}/run, state_dir => {folder}/state }}
 service_types => {{ web => {{
-  plugin => http_status, vhost => {name}, interval => {interval}, timeout => {timeout},
-  down_thresh => {count}, ok_thresh => 1, up_thresh => 1
+  {check}, interval => {interval}, timeout => {timeout}, down_thresh => {count}
 }} }}
 plugins => {{ geoip => {{
   maps => {{ carriers => {{ datacenters => [{carriers}], nets => {{ {networks} }} }} }}
   resources => {{ www => {{ map => carriers, service_types => web, dcmap => {{ {servers} }} }} }}
 }} }}
 """
+
+GDNSD_HTTP = f"plugin => http_status, vhost => {NAME}"
+GDNSD_HTTPS = f"""plugin => extmon, cmd => [
+    "/usr/bin/curl", "--fail", "--silent", "--insecure", "--resolve", "{NAME}:443:%%ITEM%%", "https://{NAME}/"
+  ]"""
 
 POWERDNS = """\
 launch=bind
@@ -52,9 +59,10 @@ def _preferred(carrier):
 
 class Gdnsd(Peer):
     """It needs whole seconds, and a timeout below the interval, so it cannot check more often than every 2 s. It also
-    gets the same count of failures, instead of its ten. It lowers the TTL by itself while checks fail."""
+    gets the same count of failures, instead of its ten. It keeps its defaults against flapping: ten passes in a row
+    clear the count, and twenty bring a server back. It lowers the TTL by itself while checks fail."""
 
-    packages = ("gdnsd",)
+    packages = ("gdnsd", "curl")
 
     def prepare(self, folder, address):
         timing = self._timing
@@ -62,7 +70,7 @@ class Gdnsd(Peer):
         configuration = GDNSD.format(
             address=address,
             folder=folder,
-            name=NAME,
+            check=GDNSD_HTTPS if self._world.has_redirect else GDNSD_HTTP,
             interval=int(max(timing.interval, timing.timeout + 1)),
             timeout=int(timing.timeout),
             count=timing.evaluation_count,
@@ -94,7 +102,8 @@ class PowerDns(Peer):
 
     def _first_working(self, carrier):
         groups = ",".join(f"{{'{SERVERS[server]}'}}" for server in _preferred(carrier))
-        return f"ifurlup('http://{NAME}/', {{{groups}}}, {{timeout='{int(self._timing.timeout)}'}})"
+        scheme = "https" if self._world.has_redirect else "http"
+        return f"ifurlup('{scheme}://{NAME}/', {{{groups}}}, {{timeout='{int(self._timing.timeout)}'}})"
 
 
 PEERS = {"gdnsd": Gdnsd, "powerdns": PowerDns}

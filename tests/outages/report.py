@@ -1,22 +1,23 @@
 """Prints the outcomes, and saves their figures for the page Performance."""
 
 from collections import Counter, defaultdict
-from dataclasses import replace
-from statistics import median
+from statistics import fmean, median
 
 from compare.servers.debian import version_of
 from performance import runs
 
-from tests.outages.judge import Outcome
+from tests.outages.judge import SETTLING_TIME, Outcome
 from tests.outages.rows import ROWS
 
 COLUMNS = "{:17}{:54}{:>8}{:>9}{:>8}{:>8}{:>10}{:>8}  {}"
+SHARE_COLUMNS = "{:17}{:54}{:>16}{:>13}"
 PACKAGES = {"unbound": "unbound", "powerdns": "pdns-server"}
 
 
 def progress_line(run, outcome):
     alerts = "".join(f"\n      alert: {title} ({count})" for title, count in Counter(outcome.alerts).items())
-    return f"{run.row}, {run.within} s, seed {run.seed}: {_longest(outcome)}, {_verdict(outcome)}{alerts}"
+    shares = f", {_share(outcome.failed)} failed, then {_share(outcome.failed_late)}" if outcome.failed else ""
+    return f"{run.row}, {run.within} s, seed {run.seed}: {_longest(outcome)}{shares}, {_verdict(outcome)}{alerts}"
 
 
 def print_table(results):
@@ -27,39 +28,39 @@ def print_table(results):
         lookup = f"{outcome.slowest_lookup:.1f} s"
         figures = (f"{within} s", _longest(outcome), middle, lookup, outcome.needless, len(outcome.alerts))
         print(COLUMNS.format(row, ROWS[row].description, *figures, _verdict(outcome)))
+    if half_dead := [(row, outcome) for (row, _), outcome in _by_row(results).items() if outcome.failed]:
+        _print_shares(half_dead)
+
+
+def _print_shares(rows):
+    print("\n" + SHARE_COLUMNS.format("row", "failure", "failed requests", f"after {SETTLING_TIME} s"))
+    for row, outcome in rows:
+        print(SHARE_COLUMNS.format(row, ROWS[row].description, _share(outcome.failed), _share(outcome.failed_late)))
 
 
 def save_figures(server, results):
-    """Replaces this name server's saved figures of these rows, also with those of broken promises."""
-    if any(outcome.is_too_slow for outcome in results.values()):
-        print("The figures are not saved, because some runs were not judged.")
-        return
-    figures = {
-        f"{row} {within}": {
-            "longest": round(max(outcome.seconds, default=0), 1),
-            "median": round(median(outcome.seconds or [0]), 1),
-            "is_unfinished": int(outcome.is_unfinished),
-            "needless": outcome.needless,
-        }
-        for (row, within), outcome in _by_row(results).items()
-    }
-    seeds = " ".join(dict.fromkeys(str(run.seed) for run in results))
-    program = "" if server == "trunkline" else f" PROGRAM={server}"
+    """Replaces this name server's saved figures of these runs, also with those of broken promises. The figures of
+    other runs stay."""
+    measured = {run: outcome for run, outcome in results.items() if outcome.is_measured}
+    figures = {f"{run.row} {run.within} {run.seed}": _figures(outcome) for run, outcome in measured.items()}
     saved = runs.load_runs(runs.OUTAGES_FILE)
-    run = runs.run_of(f'make outages SEEDS="{seeds}"{program}', figures)
-    run.versions.update({name: version_of(package).partition("-")[0] for name, package in PACKAGES.items()})
-    saved[server] = _with_other_rows(run, saved.get(server))
+    earlier = saved.get(server)
+    if earlier:
+        figures = earlier.figures | figures
+    program = "" if server == "trunkline" else f" PROGRAM={server}"
+    saved[server] = runs.run_of(f"make outages{program}", figures)
+    saved[server].versions.update({name: version_of(package).partition("-")[0] for name, package in PACKAGES.items()})
     runs.save_runs(saved, runs.OUTAGES_FILE)
-    print("The figures are saved: `make performance ONLY=none` writes them into the manual.")
+    print(f"{len(measured)} of {len(results)} runs are saved: `make performance ONLY=none` writes them into the manual")
 
 
-def _with_other_rows(run, earlier):
-    """Keeps the rows that were not repeated, if they were measured in the same way. Their commit is named too."""
-    is_comparable = earlier and (earlier.command, earlier.machine) == (run.command, run.machine)
-    if not is_comparable or earlier.figures.keys() <= run.figures.keys():
-        return run
-    commits = dict.fromkeys([*earlier.versions["commit"].split(", "), run.versions["commit"]])
-    return replace(run, figures=earlier.figures | run.figures, versions=run.versions | {"commit": ", ".join(commits)})
+def _figures(outcome):
+    figures = {"longest": round(max(outcome.seconds, default=0), 1), "is_unfinished": int(outcome.is_unfinished)}
+    figures["machine"] = runs.machine()
+    if outcome.failed:
+        figures["failed"] = round(fmean(outcome.failed), 4)
+        figures["failed_late"] = round(fmean(outcome.failed_late), 4)
+    return figures
 
 
 def _by_row(results):
@@ -71,6 +72,10 @@ def _by_row(results):
 
 def _longest(outcome):
     return f"{'>' if outcome.is_unfinished else ''}{max(outcome.seconds, default=0):.1f} s"
+
+
+def _share(failed):
+    return f"{100 * fmean(failed):.1f} %"
 
 
 def _verdict(outcome):

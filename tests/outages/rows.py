@@ -17,6 +17,12 @@ from tests.outages.world import wait_until
 
 UPLINK_FLAPS = 6
 
+HALF_DEAD_SECONDS = 240
+"""For how long a server is half dead. It is long enough to see whether users are sent back to it."""
+
+CRASH_SECONDS = 20
+"""For how long a server that crashes in a loop is dead, and then well."""
+
 NODE_NOT_REACHED = 15
 """The exit code of `drain --wait` when caches have expired, but a node has not confirmed the drain."""
 
@@ -27,13 +33,17 @@ class Step:
     afterwards. If it is None, users may get any server.
 
     A planned step allows no failed request. In a hopeless one no server works, and answers must have all of them.
-    Users are watched for `longer_by` more seconds than usual.
+    Users are watched for `longer_by` more seconds than usual. If the server `is_half_dead`, they are watched for
+    HALF_DEAD_SECONDS, and the share of their failed requests is judged. The time of `--within` applies only if the
+    step `is_promised`.
     """
 
     act: Callable
     moves: Mapping[str, str] | None = field(default_factory=dict)
     is_planned: bool = False
     is_hopeless: bool = False
+    is_half_dead: bool = False
+    is_promised: bool = True
     longer_by: float = 0
 
 
@@ -88,6 +98,28 @@ def leave_cdn(act, *carriers):
 
 def answer_502(world, _):
     (world.folder / "server-mobile" / "broken").touch()
+
+
+def lose_back_end(world, _):
+    (world.folder / "server-mobile" / "half-broken").touch()
+
+
+def fill_uplink(world, _):
+    world.lose_packets(50, "server-mobile")
+
+
+def crash_in_a_loop(world, _):
+    server = world.programs["server-mobile"]
+    for _ in range(HALF_DEAD_SECONDS // (2 * CRASH_SECONDS)):
+        server.stop()
+        time.sleep(CRASH_SECONDS)
+        server.start()
+        time.sleep(CRASH_SECONDS)
+
+
+def half_dead(description, act, *, has_redirect=False, is_promised=False):
+    step = Step(act, MOBILE_MOVES, is_half_dead=True, is_promised=is_promised)
+    return Row(description, (step,), Layout(has_redirect=has_redirect), shortest_promise=30)
 
 
 def cut_agent_from_primary(world, _):
@@ -217,7 +249,11 @@ ROWS = {
     "off-loss": with_loss("a server is powered off", Step(power_off("server-mobile"), MOBILE_MOVES)),
     "site-loss": with_loss("site lost: server and replica", Step(power_off("server-telecom", "ns2"), TELECOM_MOVES)),
     "path-loss": with_loss("a carrier loses a server", Step(cut_from("telecom", "server-telecom"), TELECOM_MOVES)),
+    "redirect": half_dead("a server redirects to a dead HTTPS site", answer_502, has_redirect=True, is_promised=True),
+    "half-502": half_dead("a server answers 502 to every second request", lose_back_end),
+    "half-loss": half_dead("a server's uplink loses half of its packets", fill_uplink),
+    "crash-loop": half_dead("a server is dead and well for 20 s in turn", crash_in_a_loop),
 }
 
-PEER_ROWS = ("refuses", "off", "path")
+PEER_ROWS = ("refuses", "off", "path", "redirect", "half-502", "half-loss", "crash-loop")
 """The rows for other name servers, unless others are chosen."""

@@ -8,11 +8,13 @@ from tests.outages.judge import judge
 
 SERVERS = {"m": ("mobile",), "t": ("telecom",), "u": ("unicom",), "a": ("mobile", "telecom", "unicom")}
 MOVES = {"moves": {"mobile": "telecom"}}
+HALF_DEAD = {**MOVES, "is_half_dead": True, "is_promised": False}
 
 
 def outcome_of(letters, *, delay=0.0, **fields):
     """A user on Mobile, with a promise of 3 s. Each letter is the answer in one second; a capital one has failed."""
-    step = SimpleNamespace(**{"moves": {}, "is_planned": False, "is_hopeless": False, **fields})
+    usual = {"moves": {}, "is_planned": False, "is_hopeless": False, "is_half_dead": False, "is_promised": True}
+    step = SimpleNamespace(**usual | fields)
     requests = [
         SimpleNamespace(
             start=second, delay=delay, lookup_seconds=0, servers=SERVERS[letter.lower()], is_served=letter.islower()
@@ -38,6 +40,10 @@ def outcome_of(letters, *, delay=0.0, **fields):
         ("mMmmmm", {}, ["requests from mobile fail"]),
         ("MTAAAA", {"moves": None, "is_hopeless": True}, []),
         ("MMMMMM", {"moves": None, "is_hopeless": True}, ["mobile does not get all three dead servers"]),
+        pytest.param("Mm" * 60 + "t" * 60, HALF_DEAD, [], id="left in time"),
+        pytest.param(
+            "Mm" * 20 + "t" * 90 + "M" + "t" * 49, HALF_DEAD, ["too many requests fail after 120 s"], id="back"
+        ),
     ],
 )
 def test_the_problems_of_a_step_follow_from_the_requests(letters, step, problems):
@@ -46,6 +52,12 @@ def test_the_problems_of_a_step_follow_from_the_requests(letters, step, problems
 
 def test_the_time_without_service_ends_with_the_start_of_the_last_failed_request():
     assert outcome_of("MtMttt", **MOVES).seconds == [2]
+
+
+def test_failed_requests_are_counted_in_all_and_after_two_minutes():
+    outcome = outcome_of("Mm" * 61 + "t" * 58, **HALF_DEAD)
+    assert (sum(outcome.failed), len(outcome.failed)) == (61, 180)
+    assert (sum(outcome.failed_late), len(outcome.failed_late)) == (1, 60)
 
 
 @pytest.mark.parametrize(

@@ -3,8 +3,9 @@
 import asyncio
 import re
 import socket
+import ssl
 import time
-from contextlib import suppress
+from contextlib import closing, suppress
 from dataclasses import dataclass
 from threading import Event, Thread
 
@@ -33,6 +34,10 @@ A_RECORD = re.compile(rb"\x00\x01\x00\x01.{4}\x00\x04(.{4})", re.DOTALL)
 """Type, class, TTL, length and address. Searching is much faster than parsing."""
 
 REQUEST = f"GET / HTTP/1.0\r\nHost: {NAME}\r\n\r\n".encode()
+
+TLS = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
+TLS.check_hostname = False
+TLS.verify_mode = ssl.CERT_NONE
 
 
 @dataclass
@@ -97,7 +102,16 @@ class User:
 
 async def _fetch(address):
     response = await _exchange(socket.SOCK_STREAM, (address, 80), REQUEST)
+    if response.startswith(b"HTTP/1.1 301"):
+        response = await _fetch_over_https(address)
     return response.startswith(b"HTTP/1.1 200")
+
+
+async def _fetch_over_https(address):
+    reader, writer = await asyncio.open_connection(address, 443, ssl=TLS, server_hostname=NAME)
+    with closing(writer):
+        writer.write(REQUEST)
+        return await reader.readline()
 
 
 async def _exchange(kind, destination, message):

@@ -18,6 +18,7 @@ from threading import Thread
 import dns.exception
 import dns.message
 import dns.query
+import trustme
 from namespaces import BACKBONE, Host, ip, leave_network, unshare
 from network import NAME, SERVERS, USERS
 
@@ -47,16 +48,25 @@ http {{
   access_log off;
   client_body_temp_path {folder}; proxy_temp_path {folder}; fastcgi_temp_path {folder};
   uwsgi_temp_path {folder}; scgi_temp_path {folder};
+  upstream back_ends {{ server 127.0.0.1:8081 max_fails=0; server 127.0.0.1:8082 max_fails=0; }}
+  server {{ listen 127.0.0.1:8081; return 200 "welcome"; }}
   server {{ listen 80 default_server; return 404; }}
+  {redirect}
   server {{
-    listen 80; server_name {name};
+    {listen_plain} listen 443 ssl; server_name {name};
+    ssl_certificate {certificate}; ssl_certificate_key {certificate};
     if (-f {folder}/broken) {{ return 502; }}
+    if (-f {folder}/half-broken) {{ rewrite ^ /balanced last; }}
     if (-f {folder}/lose-$remote_addr) {{ rewrite ^ /lost last; }}
     location / {{ return 200 "welcome"; }}
     location /lost {{ proxy_pass http://unix:{folder}/lost; }}
+    location /balanced {{ proxy_pass http://back_ends; proxy_next_upstream off; }}
   }}
 }}
 """
+"""Nothing listens at the port of the second back end."""
+
+REDIRECT = f"server {{ listen 80; server_name {NAME}; return 301 https://$host$request_uri; }}"
 
 UNBOUND = """\
 server:
@@ -83,16 +93,25 @@ class NotReadyError(Exception):
     """A step has failed that a row needs before it can measure."""
 
 
-def wait_until(condition, what):
-    deadline = time.monotonic() + PATIENCE
+def wait_until(condition, what, seconds=PATIENCE):
+    deadline = time.monotonic() + seconds
     while not condition():
         if time.monotonic() > deadline:
-            raise NotReadyError(f"waited {PATIENCE} s for {what}")
+            raise NotReadyError(f"waited {seconds} s for {what}")
         time.sleep(0.5)
 
 
 def _nft(script):
     subprocess.run([shutil.which("nft", path=PROGRAM_PATH), "--file", "-"], input=script, text=True, check=True)
+
+
+def _between_carriers():
+    """For each carrier, what selects its packets to the others in a rule of nft."""
+    addresses = {carrier: [USERS[carrier], AGENTS[carrier], SERVERS[carrier]] for carrier in USERS}
+    for node, carrier in NODE_CARRIERS.items():
+        addresses[carrier].append(NODES[node])
+    inside = (", ".join(of_carrier) for of_carrier in addresses.values())
+    return [f"ip saddr {{ {own} }} ip daddr != {{ {own} }}" for own in inside]
 
 
 class Program:
@@ -137,10 +156,14 @@ class Webhook(BaseHTTPRequestHandler):
 
 
 class World:
-    """It moves this process to a new network. `programs` has what runs on each machine, by the machine's name."""
+    """It moves this process to a new network. `programs` has what runs on each machine, by the machine's name.
 
-    def __init__(self, folder, stack, node_count, *, has_cdn):
+    All servers have the site over HTTP and HTTPS. With `has_redirect`, Mobile's server redirects the one to the other.
+    """
+
+    def __init__(self, folder, stack, node_count, *, has_cdn, has_redirect):
         self.folder = folder
+        self.has_redirect = has_redirect
         self.nodes = list(NODES)[:node_count]
         self.programs = {}
         self.has_loss = False
@@ -153,6 +176,7 @@ class World:
         for kind, machines in (("users", USERS), ("agent", AGENTS), ("server", SERVERS)):
             addresses |= {f"{kind}-{carrier}": address for carrier, address in machines.items()}
         self.hosts = {name: Host(name, address) for name, address in addresses.items()}
+        trustme.CA().issue_cert(NAME).private_key_and_cert_chain_pem.write_to_path(folder / "site.pem")
         for carrier in SERVERS:
             self._start_web_server(f"server-{carrier}")
         if has_cdn:
@@ -197,15 +221,14 @@ class World:
         for machine in machines:
             self.programs[machine].stop()
 
-    def lose_packets(self, per_cent):
-        """The backbone drops this share of the packets from each carrier to the others."""
-        addresses = {carrier: [USERS[carrier], AGENTS[carrier], SERVERS[carrier]] for carrier in USERS}
-        for node, carrier in NODE_CARRIERS.items():
-            addresses[carrier].append(NODES[node])
-        inside = (", ".join(of_carrier) for of_carrier in addresses.values())
-        drop = f"numgen random mod 100 < {per_cent} drop"
-        rules = "".join(f"ip saddr {{ {own} }} ip daddr != {{ {own} }} {drop}\n" for own in inside)
-        _nft(f"table ip loss {{\nchain between_carriers {{\ntype filter hook forward priority 0\n{rules}}}\n}}\n")
+    def lose_packets(self, per_cent, machine=None):
+        """The backbone drops this share of the packets from and to a machine, or else between the carriers."""
+        if machine:
+            selectors = [f"ip {side} {self.hosts[machine].address}" for side in ("saddr", "daddr")]
+        else:
+            selectors = _between_carriers()
+        rules = "".join(f"{selector} numgen random mod 100 < {per_cent} drop\n" for selector in selectors)
+        _nft(f"table ip loss {{\nchain forwarded {{\ntype filter hook forward priority 0\n{rules}}}\n}}\n")
         self.has_loss = True
 
     def lose_one_check(self, carrier):
@@ -227,7 +250,8 @@ class World:
     def repair(self):
         """Ends all failures."""
         for carrier in SERVERS:
-            (self.folder / f"server-{carrier}" / "broken").unlink(missing_ok=True)
+            for mark in ("broken", "half-broken"):
+                (self.folder / f"server-{carrier}" / mark).unlink(missing_ok=True)
         ip(*(f"rule delete {selector} blackhole" for selector in self._cuts))
         self._cuts.clear()
         if self.has_loss:
@@ -275,7 +299,10 @@ class World:
     def _start_web_server(self, machine):
         folder = self.folder / machine
         folder.mkdir()
-        (folder / "nginx.conf").write_text(NGINX.format(folder=folder, name=NAME))
+        redirects = self.has_redirect and machine == "server-mobile"
+        site = {"redirect": REDIRECT if redirects else "", "listen_plain": "" if redirects else "listen 80;"}
+        configuration = NGINX.format(folder=folder, name=NAME, certificate=self.folder / "site.pem", **site)
+        (folder / "nginx.conf").write_text(configuration)
         self.start(machine, "nginx", "-e", "stderr", "-c", folder / "nginx.conf")
 
     def _start_cdn(self):
