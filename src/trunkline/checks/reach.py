@@ -10,9 +10,8 @@ import asyncio
 import errno
 import socket
 from collections import OrderedDict
-from collections.abc import Callable, Iterable, Iterator, Sequence
+from collections.abc import Callable, Iterable, Sequence
 from ipaddress import ip_address
-from itertools import chain, islice
 from math import inf
 from time import monotonic
 from typing import NamedTuple
@@ -110,9 +109,24 @@ class _RecentChecks:
     def __contains__(self, checked: Checked) -> bool:
         return self._ends.get(checked, -inf) > monotonic()
 
-    def __iter__(self) -> Iterator[Checked]:
-        """The newest first."""
-        return (checked for checked in reversed(self._ends) if checked in self)
+    def newest(self, count: int, without: str = "") -> list[Checked]:
+        """The newest checks of so many servers, other than `without`.
+
+        It deletes the expired checks that it passes: thousands of silent servers would each walk past them again.
+        """
+        now = monotonic()
+        by_server: dict[str, Checked] = {}
+        expired = []
+        for checked, end in reversed(self._ends.items()):
+            if len(by_server) == count:
+                break
+            if end <= now:
+                expired.append(checked)
+            elif checked.server != without:
+                by_server.setdefault(checked.server, checked)
+        for checked in expired:
+            del self._ends[checked]
+        return list(by_server.values())
 
 
 class Reach:
@@ -174,13 +188,10 @@ class Reach:
 
     def _servers_as_references(self, silent_server: str) -> list[Reference]:
         """The nodes may be lost with the silent server, and the next check of another server may be a minute away."""
-        references: dict[str, Reference] = {}
-        for server, port, _ in chain(*self._responding.values()):
-            if server != silent_server:
-                references[server] = Reference(server, port or None, NODES_HEAD_START, self._destinations)
-            if len(references) == SERVERS_AS_REFERENCES:
-                break
-        return list(references.values())
+        newest: list[Checked] = []
+        for responding in self._responding.values():
+            newest += responding.newest(SERVERS_AS_REFERENCES - len(newest), without=silent_server)
+        return [Reference(server, port or None, NODES_HEAD_START, self._destinations) for server, port, _ in newest]
 
     def has_lost_route(self, checked: Checked) -> bool:
         """Whether the route to a server has disappeared, while another machine with the same IP version responds and
@@ -189,7 +200,7 @@ class Reach:
         self._responding[kind].discard(checked)
         if checked not in self._routed or kind == "domain":
             return False
-        return any(_is_routed_elsewhere(other.server) for other in islice(self._responding[kind], MAX_ROUTE_TESTS))
+        return any(_is_routed_elsewhere(other.server) for other in self._responding[kind].newest(MAX_ROUTE_TESTS))
 
 
 def _is_routed_elsewhere(address: str) -> bool:
