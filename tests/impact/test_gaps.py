@@ -112,6 +112,19 @@ def patch(kind: str, key: str, **fields: Any) -> Plant:
     return plant
 
 
+def many_names(count: int) -> Plant:
+    """Further names, each with two servers of its own."""
+    documents = []
+    for number in range(count):
+        servers = [given.address(f"{number}-{side}", f"10.{side}.0.{number}", monitors=[MONITOR]) for side in (1, 2)]
+        pool = given.pool(f"pool-{number}", [server.name for server in servers])
+        documents += [*servers, pool, given.domain(f"n{number}.{ZONE}", [pool.name], ttl=15)]
+    return put(*documents)
+
+
+UNUSED_SERVERS = put(*(given.address(f"spare-{number}", monitors=["tcp"]) for number in range(800)))
+
+
 def facts(**fields: Any) -> Plant:
     return lambda installation: replace(installation, **fields)
 
@@ -201,6 +214,8 @@ CLOSED_ELSEWHERE: list[tuple[str, tuple[Plant, ...], str]] = [
     ),
     (f"check_passes_4xx:{MONITOR}", (PASSES_404,), "path=PATH"),
     (f"weak_point:{SERVER}", (put(given.pool("all", [SERVER])), ONE_POOL), f"simulate --address '{SERVER}'"),
+    ("too_many_checks:max-checks", (many_names(10), facts(max_checks=5)), "--max-checks 6 "),
+    ("too_many_checks:rate", (put(given.monitor("tcp", interval=1, timeout=1)), UNUSED_SERVERS), "below 800 a second"),
     ("carrier_without_location:unicom", (put(without=(("place", "unicom"),)),), "invite agent unicom --line unicom"),
     ("carrier_without_node:mobile", (NODES_ON_TWO_CARRIERS,), "trunkline invite node ns3"),
     (
@@ -256,6 +271,7 @@ HARMLESS: dict[str, tuple[Plant, ...]] = {
         put(*(Location(name=f"{carrier}2", lines=(carrier,)) for carrier in CARRIERS)),
         facts(reporting={*CARRIERS, *(f"{carrier}2" for carrier in CARRIERS)}),
     ),
+    "just enough slots for a data centre": (many_names(10), facts(max_checks=6)),
     "an unused address": (put(given.address("spare")),),
     "a province's location": (put(Location(name="mobile", lines=("cn_mobile_beijing",))),),
     "an address on the stated carrier, or on none": (

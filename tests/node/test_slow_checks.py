@@ -13,7 +13,7 @@ from tests.support import given
 from tests.support.in_process_node import DOWN, UP, web
 from trunkline.checks import scheduler
 from trunkline.checks.agent_protocol import CheckReport, decode_assignments, encode_assignments
-from trunkline.checks.check_slots import CheckSlots, Lane, Pace
+from trunkline.checks.check_slots import CheckSlots, Lane, Pace, spare_slots
 from trunkline.checks.scheduler import MAX_CONCURRENT_CHECKS, CheckScheduler
 from trunkline.checks.searches import MAX_COST_IN_LOOP, run_search, search_lateness
 from trunkline.documents.config import Config
@@ -102,6 +102,19 @@ def test_slots_stay_free_beside_hanging_servers(monitors: int, paces: list[Pace]
     slots = filled([Lane(f"monitor-{number % monitors}", pace) for pace in paces for number in range(2000)])
     assert slots.free >= free
     assert slots.has_room(Lane("monitor-0", Pace.USUAL))
+
+
+@pytest.mark.parametrize(("descriptors", "spare"), [(1024, 0), (4096, 512), (65_536, 1024)])
+def test_confirmations_have_spare_slots_as_far_as_the_descriptors_allow(descriptors: int, spare: int) -> None:
+    slots: CheckSlots[str] = CheckSlots(MAX_CONCURRENT_CHECKS, spare_slots(MAX_CONCURRENT_CHECKS, descriptors))
+    lanes = [Lane("web", Pace.USUAL)] * 400 + [Lane("web", Pace.HANGING)] * (spare + 1)
+    for lane in lanes:
+        assert slots.has_room(lane)
+        slots.occupy(lane)
+    assert slots.free == MAX_CONCURRENT_CHECKS - 401
+    for lane in lanes:
+        slots.release(lane)
+    assert slots.free == MAX_CONCURRENT_CHECKS
 
 
 def test_held_lanes_take_turns() -> None:

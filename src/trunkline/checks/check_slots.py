@@ -3,6 +3,9 @@
 Checks that are likely to take equally long form a lane. The fewer slots are free, the fewer a lane may hold, so no lane
 takes the last ones. Lanes that may be slow also have a common limit, however many monitors there are, and take turns
 within it. Hanging servers then delay only each other.
+
+Checks that confirm a slow failure have spare slots beyond the limit. When a data centre falls silent, each of its
+servers needs several timeouts in a row, and these would wait for the first failed checks of the others.
 """
 
 from __future__ import annotations
@@ -23,6 +26,12 @@ SLOTS_PER_FREE_SLOT_IF_DOWN = 3
 """All hanging servers that are down may together hold this many slots for each free slot: 384 of 512. No failover
 waits for them."""
 
+SPARE_SLOTS_PER_SLOT = 2
+"""The spare slots, as a multiple of the limit: enough for the second and the third failed check of each server."""
+
+DESCRIPTORS_PER_SLOT = 4
+"""There are only as many spare slots as leave each slot this many file descriptors. A check may need two of them."""
+
 T = TypeVar("T")
 
 
@@ -42,38 +51,58 @@ class Lane(NamedTuple):
     pace: Pace
 
 
-class CheckSlots(Generic[T]):
-    """Counts the running checks, and holds those that are due while their lane is full."""
+def spare_slots(count: int, descriptors: int) -> int:
+    """The number of spare slots beside `count` slots, in a process that may have so many file descriptors."""
+    affordable = descriptors // DESCRIPTORS_PER_SLOT - count
+    return max(0, min(SPARE_SLOTS_PER_SLOT * count, affordable))
 
-    def __init__(self, count: int) -> None:
+
+class CheckSlots(Generic[T]):
+    """Counts the running checks, and holds those that are due while their lane is full.
+
+    Checks with the pace HANGING use the `spare` slots first.
+    """
+
+    def __init__(self, count: int, spare: int = 0) -> None:
+        self._count = count
         self.free = count
+        self._spare = spare
         self._running: Counter[Lane] = Counter()
         self._running_by_pace: Counter[Pace] = Counter()
         self._held: dict[Pace, dict[Lane, deque[tuple[float, T]]]] = {pace: {} for pace in Pace}
 
     def has_room(self, lane: Lane) -> bool:
         """Whether another check of the lane may begin."""
+        if self._gets_spare(lane.pace):
+            return True
         return self._pace_has_room(lane.pace) and self._running[lane] < SLOTS_PER_FREE_SLOT * self.free
+
+    def _gets_spare(self, pace: Pace) -> bool:
+        return pace is Pace.HANGING and self._running_by_pace[pace] < self._spare
 
     def _pace_has_room(self, pace: Pace) -> bool:
         running = self._running_by_pace
+        if self._gets_spare(pace):
+            return True
         if pace is Pace.USUAL:
             return self.free > 0
         if pace is Pace.HANGING_AND_DOWN and running[pace] >= SLOTS_PER_FREE_SLOT_IF_DOWN * self.free:
             return False
-        return running.total() - running[Pace.USUAL] < SLOW_SLOTS_PER_FREE_SLOT * self.free
+        return self._count - self.free - running[Pace.USUAL] < SLOW_SLOTS_PER_FREE_SLOT * self.free
 
     def occupy(self, lane: Lane) -> None:
         """Notes that a check begins."""
-        self.free -= 1
+        if not self._gets_spare(lane.pace):
+            self.free -= 1
         self._running[lane] += 1
         self._running_by_pace[lane.pace] += 1
 
     def release(self, lane: Lane) -> None:
         """Notes that a check has ended."""
-        self.free += 1
         self._running[lane] -= 1
         self._running_by_pace[lane.pace] -= 1
+        if not self._gets_spare(lane.pace):
+            self.free += 1
         if not self._running[lane]:
             del self._running[lane]
 

@@ -41,6 +41,12 @@ def raise_descriptor_limit() -> None:
         resource.setrlimit(resource.RLIMIT_NOFILE, (wanted, hard))
 
 
+def descriptor_limit() -> int:
+    """How many file descriptors this process may have."""
+    limit, _ = resource.getrlimit(resource.RLIMIT_NOFILE)
+    return WANTED_DESCRIPTORS if limit == resource.RLIM_INFINITY else limit
+
+
 def require_unreserved(descriptor: int) -> None:
     """Raises CannotProbe if a new socket has one of the reserved descriptors.
 

@@ -13,8 +13,9 @@ from functools import partial
 from math import inf
 
 from trunkline.checks.check_queue import CheckQueue, Tick, Turn, phase
-from trunkline.checks.check_slots import CheckSlots, Lane, Pace
+from trunkline.checks.check_slots import CheckSlots, Lane, Pace, spare_slots
 from trunkline.checks.check_state import CheckState
+from trunkline.checks.local_cause import descriptor_limit
 from trunkline.checks.prober import Prober
 from trunkline.checks.searches import search_lateness
 from trunkline.documents.failover_time import lasts
@@ -78,7 +79,7 @@ class _Check:
 
 
 class CheckScheduler:
-    """Runs the checks of one location, at most `at_once` at the same time.
+    """Runs the checks of one location, at most `at_once` at the same time; see `check_slots`.
 
     `report` is awaited with the new report after each check. `late` is called when a check begins, with its task and
     the seconds since it was due. `chance` returns a random number from 0 to 1 for the jitter.
@@ -95,11 +96,12 @@ class CheckScheduler:
         late: Callable[[Task, float], object] = lambda task, seconds: None,
     ) -> None:
         self.late = late
+        self.at_once = at_once
         self._prober = prober
         self._location = location
         self._report = report
         self._chance = chance
-        self._slots: CheckSlots[_Check] = CheckSlots(at_once)
+        self._slots: CheckSlots[_Check] = CheckSlots(at_once, spare_slots(at_once, descriptor_limit()))
         self._assigned: dict[Task, _Check] = {}
         self._queue: CheckQueue[_Check] = CheckQueue()
         self._next_start: asyncio.Handle | None = None

@@ -65,6 +65,7 @@ async def read_installation(
         unexpected_statuses=await asyncio.to_thread(find_unexpected, tasks, health, config, now),
         layers=table_layers(node.table.sources, now),
         aliases=delegations.aliases.last_traces(aliases) if is_searched else None,
+        max_checks=node.checks.scheduler.at_once,
     )
     if not is_searched:
         return installation

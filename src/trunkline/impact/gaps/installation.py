@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import json
 import re
+import sys
 from collections.abc import Iterator, Mapping, Sequence, Set
 from dataclasses import dataclass, field
 from functools import cached_property
@@ -76,6 +77,8 @@ class Installation:
     """What `plan` would warn of if all objects were new; None if that was not computed."""
     aliases: Mapping[Alias, AliasTrace | None] | None = field(default_factory=dict)
     """The last trace of each alias, if it has one; None if aliases were not searched for."""
+    max_checks: int = sys.maxsize
+    """The `--max-checks` of the node that examines."""
 
     @cached_property
     def locations(self) -> frozenset[str]:

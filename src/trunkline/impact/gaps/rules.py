@@ -10,7 +10,7 @@ from collections.abc import Callable, Container, Mapping
 
 from trunkline.documents.accepted_gap import AcceptedGap
 from trunkline.documents.config import Config
-from trunkline.impact.gaps import aliases, failover, locations, name_servers, upkeep
+from trunkline.impact.gaps import aliases, failover, locations, name_servers, pace, upkeep
 from trunkline.impact.gaps.installation import Finding, Findings, Installation, Unknown
 from trunkline.reasons.reason import Reason
 from trunkline.results.doctor import Acceptance, Checkup, Gap, Unchecked
@@ -26,6 +26,7 @@ RULES: Mapping[str, Callable[[Installation], Findings]] = {
     "check_passes_4xx": failover.check_passes_4xx,
     "weak_point": failover.weak_point,
     "slow_failover": failover.slow_failover,
+    "too_many_checks": pace.too_many_checks,
     "carrier_without_location": locations.carrier_without_location,
     "location_on_other_carrier": locations.location_on_other_carrier,
     "few_locations": locations.few_locations,

@@ -113,6 +113,24 @@ TEXTS = {
         "shorten it to {seconds} s, at the price of more checks and queries",
         "请缩短到 {seconds} 秒，代价是检查和查询会增多",
     ),
+    "gap_too_few_slots": Text(
+        "if one server of each pool falls silent, {count} checks wait for their timeout at once, "
+        "and --max-checks is {limit}",
+        "如果每个地址池都有一台服务器无响应，将有 {count} 个检查同时等待超时，而 --max-checks 为 {limit}",
+    ),
+    "gap_check_rate": Text("{place} runs {count} checks a second", "{place} 每秒执行 {count} 次检查"),
+    "because_of_too_many_checks": Text(
+        "when a whole data centre is lost, the failover may take longer than promised",
+        "整个数据中心失联时，故障切换可能慢于承诺的时间",
+    ),
+    "close_too_few_slots": Text(
+        "start all nodes and agents with --max-checks {limit} or more",
+        "请用 --max-checks {limit} 或更大的值启动所有节点和探针",
+    ),
+    "close_check_rate": Text(
+        "stay below {limit} a second: lengthen the interval of monitors, or divide them among locations with places",
+        "请控制在每秒 {limit} 次以内：加大监控的 interval，或用 places 把监控分给不同的探测点",
+    ),
     "gap_carrier_without_location": Text(
         "the line {line} has answers of its own, but no location", "线路 {line} 有单独的应答，但没有探测点"
     ),

@@ -1,0 +1,65 @@
+"""Gaps through which the loss of a whole data centre takes longer to detect than the printed time."""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from collections.abc import Iterable, Iterator
+from math import ceil
+
+from trunkline.documents.monitors.monitor import Monitor
+from trunkline.health.assignment import runs_at
+from trunkline.impact.gaps.installation import Finding, Findings, Installation
+from trunkline.reasons.reason import Reason
+
+MAX_CHECKS_PER_SECOND = 800
+"""With more, one core has no time left for a large failover. `make measure BENCH=site-outage` shows that."""
+
+USABLE_SLOTS = 0.9
+"""The share of `--max-checks` that one monitor can use for the first failed checks, with some room for the jitter."""
+
+
+def too_many_checks(installation: Installation) -> Findings:
+    """Locations that lack the slots or the CPU time for the moment in which a data centre falls silent.
+
+    Other nodes and agents do not report their `--max-checks`, so this node's is assumed for all.
+    """
+    named = {location for monitor in installation.config.monitors.values() for location in monitor.places}
+    locations = sorted({installation.location, *named})  # any other runs no more checks than these
+    data_centres = _data_centres(installation)
+    hanging = max((_hanging(installation, names, at) for names in data_centres for at in locations), default=0)
+    needed = ceil(hanging / USABLE_SLOTS)
+    if needed > installation.max_checks:
+        summary = Reason("gap_too_few_slots", count=round(hanging), limit=installation.max_checks)
+        yield Finding("max-checks", summary, Reason("close_too_few_slots", limit=needed))
+    rates = {location: _rate(installation, location) for location in locations}
+    busiest = max(rates, key=rates.__getitem__)
+    if rates[busiest] > MAX_CHECKS_PER_SECOND:
+        summary = Reason("gap_check_rate", place=busiest, count=round(rates[busiest]))
+        yield Finding("rate", summary, Reason("close_check_rate", limit=MAX_CHECKS_PER_SECOND))
+
+
+def _data_centres(installation: Installation) -> list[set[str]]:
+    """The addresses that may be lost together. The configuration does not say where servers are, so these are the
+    first addresses of all pools, the second ones, and so on."""
+    by_position: defaultdict[int, set[str]] = defaultdict(set)
+    for pool in installation.pools:
+        for position, member in enumerate(pool.addresses):
+            by_position[position].add(member.address)
+    return list(by_position.values())
+
+
+def _hanging(installation: Installation, addresses: Iterable[str], location: str) -> float:
+    """How many regular checks wait for their timeout at one time, if these addresses are silent."""
+    return sum(monitor.timeout / monitor.interval for monitor in _monitors(installation, addresses, location))
+
+
+def _rate(installation: Installation, location: str) -> float:
+    return sum(1 / monitor.interval for monitor in _monitors(installation, installation.config.addresses, location))
+
+
+def _monitors(installation: Installation, addresses: Iterable[str], location: str) -> Iterator[Monitor]:
+    """The monitor of each task that a location runs for these addresses."""
+    config = installation.config
+    references = (reference for name in addresses for reference in config.addresses[name].monitors)
+    monitors = (config.monitors[reference.monitor] for reference in references)
+    return (monitor for monitor in monitors if runs_at(monitor, location))
