@@ -4,7 +4,9 @@ Mobile's server shares its site with the primary ns1, Telecom's with the replica
 The nodes' addresses are on those carriers.
 """
 
+import random
 import signal
+import socket
 import time
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass, field
@@ -13,7 +15,8 @@ from network import SERVERS
 
 from tests.outages.cdn import LIFETIME
 from tests.outages.installation import Layout
-from tests.outages.world import wait_until
+from tests.outages.users import REQUEST
+from tests.outages.world import PATIENCE, wait_until
 
 UPLINK_FLAPS = 6
 
@@ -101,7 +104,15 @@ def answer_502(world, _):
 
 
 def lose_back_end(world, _):
+    """Other visitors come at random moments. Without them, two name servers would take turns once the users have
+    left, and all checks of one of them would pass."""
     (world.folder / "server-mobile" / "half-broken").touch()
+    end = time.monotonic() + HALF_DEAD_SECONDS
+    while time.monotonic() < end:
+        with socket.create_connection((SERVERS["mobile"], 80), PATIENCE) as connection:
+            connection.sendall(REQUEST)
+            connection.recv(1500)
+        time.sleep(random.uniform(0, 1))
 
 
 def fill_uplink(world, _):
