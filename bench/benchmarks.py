@@ -98,6 +98,10 @@ BENCHMARKS = {
         f"python -m signatures --load {LOAD_GENERATOR}",
         (BUILD_LOAD_GENERATOR,),
     ),
+    "site-outage": Benchmark(
+        "1,000 servers fall silent at once (needs root and nft); fails if an answer changes later than promised",
+        "python -m site_outage",
+    ),
     "sizing": Benchmark(
         "memory, CPU time, apply, failover and restart of a node with 10 to 100,000 names; fails on a wrong answer",
         "python -m sizing",

@@ -105,11 +105,16 @@ def missing() -> str:
         return f"needs root, network namespaces and veth: {error}"
 
 
+def enter_new_network() -> None:
+    """Moves this thread to a new network namespace. Raises OSError without root."""
+    _check(_LIBC.unshare(CLONE_NEWNET))
+
+
 @contextmanager
 def _namespace() -> Iterator[Namespace]:
     with ExitStack() as stack:
         with _returning():
-            _check(_LIBC.unshare(CLONE_NEWNET))
+            enter_new_network()
             descriptor = os.open(OWN_NAMESPACE, os.O_RDONLY)
             stack.callback(os.close, descriptor)
         yield Namespace(descriptor)
