@@ -115,6 +115,9 @@ TEXTS = {
     "One request over HTTP/1.1 and TLS. Certificates are verified only with `verify`.": "通过 HTTP/1.1 和 TLS 发送一次请求。只有设置了 `verify` 才验证证书。",
     "send the host name in the TLS handshake (SNI)": "在 TLS 握手时发送主机名（SNI）",
     "warn when the certificate expires within this number of days": "证书距到期不足该天数时发出警告",
+    "with follow_redirects: follow only redirects to the same host, at the checked server": (
+        "与 follow_redirects 同用：只跟随指向同一主机的重定向，请求仍发往被检查的服务器"
+    ),
     "true: expiry within certificate_days fails the check": "true：证书距到期不足 certificate_days 天时，检查失败",
     "ICMP echo requests, evaluated by the percentage of lost packets.": "发送 ICMP 回显请求，按丢包率判定。",
     "packets per check": "每次检查的发包数",

@@ -9,7 +9,7 @@ import pytest
 from tests.checks.conftest import Serve
 from tests.checks.web_servers import responding, serve
 from trunkline.checks.prober import NetworkProber
-from trunkline.documents.monitors.http import DAY, HttpsMonitor
+from trunkline.documents.monitors.http import DAY, HttpMonitor, HttpsMonitor
 from trunkline.documents.monitors.requests import HttpReply
 from trunkline.health.observation import Observation
 
@@ -53,19 +53,37 @@ async def test_verified_certificate_must_match_the_requested_name_or_address(
 @pytest.mark.usefixtures("trusted")
 async def test_expired_certificate_is_not_trusted(certified: Serve) -> None:
     over = certified("www.example.com", not_after=datetime.now(UTC) - timedelta(days=1))
-    assert (await check(over, host="www.example.com")).ok
+    seen = await check(over, host="www.example.com")
+    assert seen.ok
+    assert "; the certificate has expired (20" in seen.detail
     seen = await check(over, host="www.example.com", verify=True)
     assert (seen.ok, seen.detail) == (False, "its certificate is not trusted: the certificate has expired")
 
 
 @pytest.mark.parametrize(("fails", "ok"), [(False, True), (True, False)])
 async def test_near_expiry_is_reported_and_fails_if_configured(certified: Serve, fails: bool, ok: bool) -> None:
-    soon = certified("www.example.com", not_after=datetime.now(UTC) + timedelta(days=9, hours=1))
+    expiry = datetime.now(UTC) + timedelta(days=9, hours=1)
+    soon = certified("www.example.com", not_after=expiry)
     seen = await check(soon, certificate_days=10, certificate_fails=fails)
     assert seen.ok is ok
     assert seen.detail.startswith("HTTP 200 in ")
-    assert seen.detail.endswith("; the certificate expires in 9 days")
+    assert seen.detail.endswith(f"; the certificate expires in 9 days ({expiry:%Y-%m-%d})")
     assert "certificate" not in (await check(soon, certificate_days=9, certificate_fails=fails)).detail
+
+
+@pytest.mark.parametrize(("host", "is_reported"), [("www.example.com", True), ("localhost", False)])
+async def test_only_the_checked_server_s_certificate_counts_after_a_redirect(
+    certified: Serve, host: str, is_reported: bool
+) -> None:
+    over = certified(host, not_after=datetime.now(UTC) - timedelta(days=1))
+    monitor = HttpMonitor(name="web", protocol="http", host="www.example.com", follow_redirects=True)
+    async with (
+        serve(responding("200 OK"), tls=over) as secure_port,
+        serve(responding("301 Moved", b"", f"Location: https://{host}:{secure_port}/")) as port,
+    ):
+        seen = await NetworkProber().check(monitor, "127.0.0.1", port)
+    assert seen.ok
+    assert ("the certificate has expired" in seen.detail) is is_reported
 
 
 LEFT = [(30.0, None), (29.9, "expires in 29 days"), (0.5, "expires in less than a day"), (-0.1, "has expired")]

@@ -147,6 +147,35 @@ async def test_redirect_to_another_host_is_followed_there() -> None:
     assert seen.detail == "HTTP 404 (expected below 400)"
 
 
+@pytest.mark.parametrize(("host", "detail"), [("WWW.example.com", "HTTP 502"), ("localhost", "HTTP 301")])
+async def test_same_host_only_follows_no_redirect_to_another_host(host: str, detail: str, tls: ssl.SSLContext) -> None:
+    async with serve(responding("502 Bad Gateway"), tls=tls) as secure:
+        answer = responding("301 Moved", b"", f"Location: https://{host}:{secure}/")
+        seen = await check(answer, follow_redirects=True, same_host_only=True, host="www.example.com")
+    assert seen.detail.startswith(detail)
+
+
+@pytest.mark.parametrize(
+    ("body", "ok", "detail"), [(b"", False, "HTTP 200, but the body did not begin"), (b"x", True, "HTTP 200 in")]
+)
+async def test_body_must_begin_but_need_not_end_in_time(body: bytes, ok: bool, detail: str) -> None:
+    async def answer(head: bytes, writer: asyncio.StreamWriter) -> None:
+        writer.write(b"HTTP/1.1 200 OK\r\nContent-Length: 30000\r\n\r\n" + body)
+        await asyncio.Event().wait()
+
+    seen = await check(answer, timeout=0.3)
+    assert seen.ok is ok
+    assert seen.detail.startswith(detail)
+
+
+async def test_reset_ends_a_body_without_a_length() -> None:
+    async def answer(head: bytes, writer: asyncio.StreamWriter) -> None:
+        writer.get_extra_info("socket").setsockopt(socket.SOL_SOCKET, socket.SO_LINGER, struct.pack("ii", 1, 0))
+        writer.write(b"HTTP/1.0 200 OK\r\n\r\nwell")
+
+    assert (await check(answer)).ok
+
+
 BODIES = {
     "there": ("联通 ok".encode(), "联通", True),
     "not there": (b"nothing", "联通", False),

@@ -102,8 +102,18 @@ async def test_curl_accepts_them_too() -> None:
     assert {name: result for name, parts in TAKEN.items() if (result := await fetch(parts))} == {}
 
 
-async def test_errors_in_an_unread_body_are_ignored() -> None:
-    assert (await check(CHUNKED + b"no chunk\r\n")).ok
+@pytest.mark.parametrize(
+    "parts", [[CHUNKED + b"no chunk\r\n"], [CHUNKED, b"2\r\nwe\r\n"], [OK, LENGTH, b"\r\nwe"], [OK, LENGTH, b"\r\n"]]
+)
+async def test_body_that_breaks_off_fails_also_if_no_text_is_searched(parts: list[bytes]) -> None:
+    seen = await check(*parts)
+    assert not seen.ok
+    assert seen.detail.startswith(NOT_HTTP)
+    assert (await check(*parts, method="HEAD")).ok
+
+
+async def test_large_body_is_not_read_to_its_end() -> None:
+    assert (await check(OK, b"Content-Length: 1000000\r\n\r\n", b"x" * 10_000)).ok
 
 
 async def test_headers_may_end_with_the_connection() -> None:

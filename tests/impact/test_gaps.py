@@ -167,6 +167,7 @@ NO_AGENTS = put(without=tuple(("place", carrier) for carrier in CARRIERS))
 ONE_POOL = patch("access_domain", DOMAIN, policy="sequence", pools=["all"])
 ALL_SERVERS = put(given.pool("all", [SERVER, "www Telecom 1"]))
 NO_ADDRESS = Reason("alias_has_no_address", lines=("mobile",))
+PASSES_301 = facts(unexpected_statuses={Task(SERVER, MONITOR, 80): [UnexpectedStatus(MONITOR, 301, can_follow=True)]})
 PASSES_404 = facts(unexpected_statuses={Task(SERVER, MONITOR, 80): [UnexpectedStatus(MONITOR, 404)]})
 
 CLOSED_BY_COMMANDS: list[tuple[str, tuple[Plant, ...]]] = [
@@ -213,6 +214,7 @@ CLOSED_ELSEWHERE: list[tuple[str, tuple[Plant, ...], str]] = [
         f"trunkline set monitor 'www check' host=www.{ZONE}",
     ),
     (f"check_passes_4xx:{MONITOR}", (PASSES_404,), "path=PATH"),
+    (f"check_passes_3xx:{MONITOR}", (PASSES_301,), "follow_redirects=true same_host_only=true"),
     (f"weak_point:{SERVER}", (put(given.pool("all", [SERVER])), ONE_POOL), f"simulate --address '{SERVER}'"),
     ("too_many_checks:max-checks", (many_names(10), facts(max_checks=5)), "--max-checks 6 "),
     ("too_many_checks:rate", (put(given.monitor("tcp", interval=1, timeout=1)), UNUSED_SERVERS), "below 800 a second"),

@@ -1,4 +1,4 @@
-"""A check that passes with a 4xx status that its monitor does not ask for is a warning, and changes no verdict."""
+"""A check that passes with an unexpected status or an expiring certificate is a warning, and changes no verdict."""
 
 from collections.abc import Set
 from typing import Any
@@ -6,11 +6,13 @@ from typing import Any
 import pytest
 
 from tests.support import given
+from trunkline.documents.monitors.http import DAY
 from trunkline.documents.monitors.requests import HttpReply
 from trunkline.health.assignment import expected_of
 from trunkline.health.health_state import HealthState
 from trunkline.health.observation import Report, Task
 from trunkline.node.loops.loop import Now
+from trunkline.node.loops.server_certificates import ServerCertificateWatch
 from trunkline.node.loops.unexpected_statuses import UnexpectedStatusWatch
 from trunkline.reasons.reason import Reason, text
 from trunkline.results.checks import TaskState
@@ -52,7 +54,9 @@ class Watch:
     ("fields", "status", "is_warned"),
     [
         ({}, 200, False),
-        ({}, 399, False),
+        ({}, 299, False),
+        ({}, 301, True),
+        ({"status_codes": ["200-399"]}, 301, False),
         ({}, 400, True),
         ({}, 499, True),
         ({}, 500, False),
@@ -66,7 +70,7 @@ class Watch:
         ({"enabled": False}, 404, False),
     ],
 )
-async def test_only_a_client_error_that_passes_unasked_is_a_warning(
+async def test_only_a_redirect_or_client_error_that_passes_unasked_is_a_warning(
     fields: dict[str, Any], status: int, is_warned: bool
 ) -> None:
     watch = Watch(**fields)
@@ -84,6 +88,33 @@ async def test_the_warning_has_the_cause_and_the_remedy() -> None:
         "or list 404 in its status_codes if that is expected)"
     )
     assert {verdict.state for verdict in watch.health.verdicts.values()} == {TaskState.OK}
+
+
+@pytest.mark.parametrize(
+    ("follows", "remedy"), [(False, "web follow_redirects=true"), (True, "set the monitor's host")]
+)
+async def test_the_remedy_for_a_redirect_is_to_follow_it_or_to_ask_for_its_host(follows: bool, remedy: str) -> None:
+    watch = Watch(follow_redirects=follows, same_host_only=True)
+    watch.respond(301)
+    assert remedy in await watch.warning()
+
+
+async def test_a_certificate_is_one_problem_before_its_expiry_and_another_after_it() -> None:
+    watch = Watch("left", "right", protocol="https", certificate_days=14)
+    loop = ServerCertificateWatch(watch.health, lambda: watch.config)
+
+    async def problems(days_left: int, status: int = 200) -> dict[str, str]:
+        reply = HttpReply(status, 0.003, certificate_left=days_left * DAY, certificate_date="2030-01-31")
+        watch.report(watch.monitor.request(0).judge(reply).reason if status else Reason("refused"))
+        outcome = await loop.step(Now(NOW, NOW))
+        return {finding.type.code: finding.reason.parts[0] for finding in outcome.findings}
+
+    assert await problems(14) == {}
+    soon = {"server_certificate_expires": "left, right: the certificate expires in 13 days (2030-01-31)"}
+    assert await problems(13) == soon
+    assert await problems(13, status=0) == soon
+    assert await problems(0) == {"server_certificate_expired": "left, right: the certificate has expired (2030-01-31)"}
+    assert await problems(90) == {}
 
 
 async def test_the_location_is_named_if_others_get_another_status() -> None:

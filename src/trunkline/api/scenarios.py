@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import asyncio
 from collections import defaultdict
-from collections.abc import Sequence
+from collections.abc import Collection, Sequence
 from typing import Annotated, Any
 
 from fastapi import Query, Response
@@ -28,7 +28,10 @@ from trunkline.control.roles import VIEWERS
 from trunkline.documents.config import Config
 from trunkline.documents.document import Document
 from trunkline.documents.kind_names import SECTION_OF
+from trunkline.errors import DocumentError
+from trunkline.reasons.reason import Reason
 from trunkline.results.documents import ApplyResult, Preset
+from trunkline.scenarios.extras import EXTRAS, fields_too_new
 from trunkline.scenarios.presets import SCENARIOS, read_scenario
 from trunkline.scenarios.scenario import Scenario, schema_of
 
@@ -71,17 +74,31 @@ def _add_scenario(code: str, model: type[Scenario]) -> None:
         scenario = await asyncio.to_thread(read_scenario, code, parameters)
         given = [name for name, value in (parameters or {}).items() if value]
         scenario, zone_notes = with_name_servers(scenario, given, node.stored, members_of(request.http).present())
-        change = set_up(scenario, request.caller.teams)
         with advising_on_within(scenario):
-            if dry_run:
-                prepared = await asyncio.to_thread(prepare, node.cluster, change, request.caller, node.stored)
-                return _respond(node.stored, scenario, prepared.draft.put, zone_notes, result=None)
-            result = await request.submit(change)
-        written_keys = {(written.kind, written.key) for written in result.documents}
-        all_documents = scenario.documents(node.stored.zones)
-        stored = node.stored.documents  # the stored objects have their team
-        created = [stored.get(key_of(new), new) for new in all_documents if key_of(new) in written_keys]
+            try:
+                created, result = await _create(request, scenario, dry_run=dry_run)
+            except DocumentError as error:
+                refused = fields_too_new(error) & EXTRAS
+                if not refused:
+                    raise
+                created, result = await _create(request, scenario, refused, dry_run=dry_run)
+                zone_notes += (str(Reason("extras_left_out", fields=tuple(sorted(refused)))),)
         return _respond(node.stored, scenario, created, zone_notes, result)
+
+
+async def _create(
+    request: Writing, scenario: Scenario, without: Collection[str] = (), *, dry_run: bool
+) -> tuple[Sequence[Document], ApplyResult | None]:
+    node = request.node
+    change = set_up(scenario, request.caller.teams, without)
+    if dry_run:
+        prepared = await asyncio.to_thread(prepare, node.cluster, change, request.caller, node.stored)
+        return prepared.draft.put, None
+    result = await request.submit(change)
+    written_keys = {(written.kind, written.key) for written in result.documents}
+    all_documents = scenario.documents(node.stored.zones)
+    stored = node.stored.documents  # the stored objects have their team
+    return [stored.get(key_of(new), new) for new in all_documents if key_of(new) in written_keys], result
 
 
 def _respond(

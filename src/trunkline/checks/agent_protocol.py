@@ -15,6 +15,7 @@ from pydantic import AfterValidator, ConfigDict, Field, ValidationError, field_v
 from trunkline.documents.dns_name import DomainName
 from trunkline.documents.document import Name, Part, Ttl
 from trunkline.documents.host import AddressType, Host
+from trunkline.documents.monitors.http import WebMonitor
 from trunkline.documents.monitors.load_header import MAX_LOAD_LENGTH
 from trunkline.documents.monitors.monitor import Monitor, Port
 from trunkline.health.assignment import Assignment
@@ -256,6 +257,9 @@ class Assignments(Message):
     retry_intervals: Mapping[Name, float] = Field(
         {}, description="the `retry_interval` of monitors, by name; earlier releases check without it"
     )
+    same_host_only: tuple[Name, ...] = Field(
+        (), description="the monitors that have this field; earlier releases follow all their redirects"
+    )
     authority: str = Field("", description="the certificate of the installation's authority as PEM, if it has one")
 
 
@@ -304,6 +308,7 @@ def encode_assignments(
     monitors = []
     load_headers = {}
     retry_intervals = {}
+    same_host_only = []
     for name, monitor in sorted(by_name.items()):
         if monitor.utilisation_header:
             load_headers[name] = monitor.utilisation_header
@@ -311,6 +316,9 @@ def encode_assignments(
         if monitor.retry_interval is not None:
             retry_intervals[name] = monitor.retry_interval
             monitor = monitor.model_copy(update={"retry_interval": None})
+        if isinstance(monitor, WebMonitor) and monitor.same_host_only:
+            same_host_only.append(name)
+            monitor = monitor.model_copy(update={"same_host_only": False})
         if monitor.team:  # a check does not depend on the team, and older agents refuse that field
             monitor = monitor.model_copy(update={"team": None})
         monitors.append(monitor)
@@ -324,6 +332,7 @@ def encode_assignments(
         ip_tasks=tuple(check for check in checks if isinstance(check, AssignedIpCheck)),
         load_headers=load_headers,
         retry_intervals=retry_intervals,
+        same_host_only=tuple(same_host_only),
     )
 
 
@@ -337,12 +346,15 @@ def decode_assignments(message: Mapping[str, Any]) -> tuple[dict[Task, Assignmen
     """The assignments in a message, and a warning for each monitor that this version does not support."""
     monitors: dict[str, Monitor] = {}
     warnings: list[str] = []
+    same_host_only = set(message.get("same_host_only", ()))
     for fields in message["monitors"]:
         name = fields["name"]
         if load_header := message.get("load_headers", {}).get(name):
             fields = {**fields, "load_header": load_header}
         if retry_interval := message.get("retry_intervals", {}).get(name):
             fields = {**fields, "retry_interval": retry_interval}
+        if name in same_host_only:
+            fields = {**fields, "same_host_only": True}
         try:
             monitors[name] = Monitor.model_validate(fields)
         except ValidationError as error:

@@ -6,28 +6,30 @@ addresses. Proxies are not used.
 
 from __future__ import annotations
 
+import asyncio
 import os
 import re
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass, replace
+from datetime import datetime
 from functools import partial
-from time import monotonic
+from time import monotonic, time
 from urllib.parse import SplitResult, quote, unquote, urljoin, urlsplit
 
 from trunkline.checks import http1
-from trunkline.checks.connection import Connection, certificate_left, connect
+from trunkline.checks.connection import Connection, certificate_expiry, connect
 from trunkline.checks.cookies import Cookies
-from trunkline.checks.errors import BadReply, Unprocessed
+from trunkline.checks.errors import BadReply, Unfinished, Unprocessed, find_cause
 from trunkline.checks.http1 import only_decoded
 from trunkline.checks.target import Target, try_in_turn
 from trunkline.documents.document import HEADER_VALUE
 from trunkline.documents.monitors.host import normal_host_name
+from trunkline.documents.monitors.http import REDIRECTS
 from trunkline.documents.monitors.requests import HttpReply, HttpRequest, TlsOptions
 from trunkline.errors import CannotProbe
 from trunkline.reasons.reason import Reason
 
 DEFAULT_PORT = {"http": 80, "https": 443}
-REDIRECTS = (301, 302, 303, 307, 308)
 DEFAULT_HEADERS = {"User-Agent": "trunkline", "Accept": "*/*", "Accept-Encoding": "identity", "Connection": "close"}
 
 CONNECT_DELAY = 0.25
@@ -72,12 +74,20 @@ async def send_request(request: HttpRequest, target: Target) -> HttpReply:
     hop = first_hop
     cookies = Cookies()
     hop_with_cookies = hop
+    previous = None
     for _ in range(1 + request.redirects):
         try:
             reply = await _send(hop_with_cookies, target, began)
         except Unprocessed:  # repeating it is safe (RFC 9113 section 8.7)
             reply = await _send(hop_with_cookies, target, began)
+        if previous and previous.certificate_date and not reply.certificate_date:
+            reply = replace(
+                reply, certificate_left=previous.certificate_left, certificate_date=previous.certificate_date
+            )
+        previous = reply
         if not request.redirects or not _is_redirect(reply):
+            return reply
+        if request.same_host and _leaves_host(hop, reply):
             return reply
         cookies.keep(hop.name, hop.url, reply.head)
         hop = _next_hop(hop, first_hop, reply)
@@ -88,6 +98,19 @@ async def send_request(request: HttpRequest, target: Target) -> HttpReply:
 
 def _is_redirect(reply: HttpReply) -> bool:
     return reply.status in REDIRECTS and "location" in reply.headers
+
+
+def _leaves_host(hop: _Hop, reply: HttpReply) -> bool:
+    try:
+        _, name = _host_of(_redirect_url(hop, reply))
+    except ValueError:
+        raise BadReply(Reason("redirect_invalid")) from None
+    return name != hop.name
+
+
+def _redirect_url(hop: _Hop, reply: HttpReply) -> SplitResult:
+    location = quote(reply.headers["location"].encode("latin-1"), safe=_URL_CHARACTERS)
+    return urlsplit(urljoin(hop.url, location))
 
 
 def _is_redirect_or(enough: Callable[[HttpReply], bool], reply: HttpReply) -> bool:
@@ -109,6 +132,7 @@ def headers_from(environment: Mapping[str, str], variables: Mapping[str, str]) -
 async def _send(hop: _Hop, target: Target, began: float) -> HttpReply:
     request = hop.request
     connection = await _connect(hop, target, "h2" if request.http2 else "http/1.1")
+    expiry = certificate_expiry(connection) if request.tls and request.tls.read_expiry else None
     try:
         if request.http2:
             from trunkline.checks import http2  # few monitors use it
@@ -119,11 +143,19 @@ async def _send(hop: _Hop, target: Target, began: float) -> HttpReply:
             fields = _with_defaults(request.headers, decode=request.read > 0)
             headers = [("Host", hop.host), *fields.items()]
             reply = await http1.exchange(connection, request, headers, began)
-        if request.tls is not None and request.tls.read_expiry:
-            return replace(reply, certificate_left=certificate_left(connection))
-        return reply
+        return _with_expiry(reply, expiry)
+    except asyncio.CancelledError as cancelled:
+        if unfinished := find_cause(cancelled, Unfinished):
+            raise cancelled from Unfinished(_with_expiry(unfinished.args[0], expiry))
+        raise
     finally:
         connection.close()
+
+
+def _with_expiry(reply: HttpReply, expiry: datetime | None) -> HttpReply:
+    if expiry is None:
+        return reply
+    return replace(reply, certificate_left=expiry.timestamp() - time(), certificate_date=expiry.date().isoformat())
 
 
 async def _connect(hop: _Hop, target: Target, alpn: str) -> Connection:
@@ -190,11 +222,11 @@ def _next_hop(hop: _Hop, first: _Hop, reply: HttpReply) -> _Hop:
     It goes to the checked endpoint if the host is the same as in the first request; other hosts are resolved.
 
     The monitor's headers and body may contain secrets. They are not sent to other hosts, nor after a redirect from
-    HTTPS to HTTP. The monitor's TLS name and client certificate are used only for the first host.
+    HTTPS to HTTP. The monitor's TLS name and client certificate are used only for the first host, and only its
+    certificate's expiry is read.
     """
-    location = quote(reply.headers["location"].encode("latin-1"), safe=_URL_CHARACTERS)
     try:
-        url = urlsplit(urljoin(hop.url, location))
+        url = _redirect_url(hop, reply)
         default_port = DEFAULT_PORT[url.scheme]
         host, name = _host_of(url)
         is_same_server = url.scheme == hop.scheme and host == hop.host
@@ -209,9 +241,9 @@ def _next_hop(hop: _Hop, first: _Hop, reply: HttpReply) -> _Hop:
     may_send_secrets = is_first_host and has_original_headers and not is_downgrade
     becomes_get = _becomes_get(hop.request.method, reply.status)
     path = url.path or "/"
-    tls = first.request.tls or TlsOptions()
+    tls = first.request.tls or TlsOptions(read_expiry=True)
     if not is_first_host:
-        tls = replace(tls, name=None, client_certificate=None, client_key=None)
+        tls = replace(tls, read_expiry=False, name=None, client_certificate=None, client_key=None)
     request = replace(
         hop.request,
         target=f"{path}?{url.query}" if url.query else path,

@@ -43,7 +43,8 @@ async def exchange(
 ) -> HttpReply:
     """The final response, with the first `request.read` bytes of its decoded body.
 
-    Reading stops earlier if `request.enough` accepts what has arrived. The latency is from `began` to the headers.
+    If none are to be read, it waits for `request.awaited` bytes. Reading stops earlier if `request.enough` accepts what
+    has arrived. The latency is from `began` to the headers.
 
     Raises h11.LocalProtocolError if the request is invalid, and BadReply if the response is invalid. If the call is
     cancelled after the headers have arrived, the CancelledError has an Unfinished exception as its cause.
@@ -51,16 +52,25 @@ async def exchange(
     if request.body or request.method in ("POST", "PUT"):
         headers = [*headers, ("Content-Length", str(len(request.body)))]
     connection.write(_encode_head(request.method, request.target, tuple(headers)) + request.body)
-    reply = _Reply(request.method, request.read)
+    reply = _Reply(request.method, request.read, request.awaited)
     try:
         while not reply.is_whole:
-            reply.take(await connection.read())
+            reply.take(await _read(connection, reply))
             if reply.head and not reply.is_whole and request.enough(reply.so_far(began)):
                 break
     except asyncio.CancelledError as cancelled:
         cause = Unfinished(reply.so_far(began)) if reply.head else None
         raise cancelled from cause
     return reply.so_far(began)
+
+
+async def _read(connection: Connection, reply: _Reply) -> bytes:
+    try:
+        return await connection.read()
+    except OSError:
+        if reply.may_end_abruptly:
+            return b""
+        raise
 
 
 @lru_cache(4096)
@@ -71,16 +81,19 @@ def _encode_head(method: str, target: str, headers: tuple[tuple[str, str], ...])
 
 
 class _Reply:
-    """The part of a response that has arrived. `method` is the request's; `read` is how many body bytes are needed.
+    """The part of a response that has arrived. `method` is the request's; `read` is how many body bytes are needed,
+    and `awaited` how many have to arrive.
 
     `head` is the head of the final response; None until it is complete.
     """
 
-    def __init__(self, method: str, read: int) -> None:
+    def __init__(self, method: str, read: int, awaited: int) -> None:
         self.head: Head | None = None
         self._head_bytes = b""
         self._method = method
         self._needed = read
+        self._awaited = awaited
+        self._body_size = 0
         self._parsed_size = 0
         self._data = bytearray()
         self._content = bytearray()
@@ -88,13 +101,22 @@ class _Reply:
     @property
     def is_whole(self) -> bool:
         """Whether the head has arrived, and either the whole body or as much of it as is needed."""
-        return self.head is not None and (len(self._content) >= self._needed or self._body.is_whole)
+        has_enough = len(self._content) >= self._needed if self._needed else self._body_size >= self._awaited
+        return self.head is not None and (has_enough or self._body.is_whole)
+
+    @property
+    def may_end_abruptly(self) -> bool:
+        """Whether a reset counts as the end of the body. Simple servers close without reading the request, which resets
+        the connection."""
+        return self.head is not None and not (self._needed or self._body.has_framing)
 
     def so_far(self, began: float) -> HttpReply:
         """The part of the response that has arrived. Call this only when the head is complete."""
         assert self.head
         latency = self._head_received_at - began
-        return HttpReply(self.head.status, latency, self.head.headers, bytes(self._content), head=self._head_bytes)
+        status, headers, *_ = self.head
+        lacks_body = not (self._body_size or self._body.is_whole)
+        return HttpReply(status, latency, headers, bytes(self._content), head=self._head_bytes, lacks_body=lacks_body)
 
     def take(self, data: bytes) -> None:
         """Adds data; empty data means the end of the connection. Raises BadReply."""
@@ -131,13 +153,14 @@ class _Reply:
     def _begin_body(self, head: Head) -> None:
         self.head = head
         self._head_received_at = monotonic()
-        if self._needed:
-            self._body = body_of(head, self._method)
-            self._decode = decoder(head.headers.get("content-encoding", ""))
+        self._body = body_of(head, self._method)
+        self._decode = decoder(head.headers.get("content-encoding", "")) if self._needed else _unchanged
+        if self._needed or self._awaited:
             self._take_body(bytes(self._data))
 
     def _take_body(self, data: bytes) -> None:
         encoded = self._body.take(data)
+        self._body_size += len(encoded)
         missing = self._needed - len(self._content)
         self._content += self._decode(encoded, missing)
 
@@ -151,6 +174,7 @@ class _Reply:
             raise HungUp(Reason("hung_up"))
         if not self.head and not self._needed and b"\n" in self._data:
             self._take_head(b"\n\n")
+            self._awaited = 0
         elif not self.head or self._body.has_framing:
             raise HungUp(Reason("http_cut_short"))
         else:

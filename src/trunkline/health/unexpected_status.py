@@ -1,6 +1,6 @@
-"""Finds HTTP checks that pass with a 4xx status that their monitor does not ask for.
+"""Finds HTTP checks that pass with a 3xx or 4xx status that their monitor does not ask for.
 
-Such a check usually reaches the wrong virtual host or a page that does not exist, so it stays up while the site fails.
+Such a check usually reaches a redirect, the wrong virtual host or a missing page, so it stays up while the site fails.
 The status is read from the reports and compared with the present monitor, so agents of any release can provide it.
 """
 
@@ -11,7 +11,7 @@ from collections.abc import Iterable, Mapping
 from typing import NamedTuple
 
 from trunkline.documents.config import Config
-from trunkline.documents.monitors.http import WebMonitor
+from trunkline.documents.monitors.http import REDIRECTS, WebMonitor
 from trunkline.health.health_state import HealthState
 from trunkline.health.observation import Report, Task
 from trunkline.reasons.reason import Reason
@@ -31,6 +31,8 @@ class UnexpectedStatus(NamedTuple):
     status: int
     locations: tuple[str, ...] = ()
     """The locations that get the status; empty if all passing checks get it."""
+    can_follow: bool = False
+    """Whether the status is a redirect, and the monitor follows none."""
 
 
 def find_unexpected(
@@ -43,14 +45,14 @@ def find_unexpected(
         address = config.addresses.get(task.address)
         if not (isinstance(monitor, WebMonitor) and address and address.enabled):
             continue
-        if statuses := _unexpected_in(_reports_of_up(task, health, now), monitor):
+        if statuses := _unexpected_in(reports_of_up(task, health, now), monitor):
             statuses_by_task[task] = statuses
     return statuses_by_task
 
 
 def has_just_failed(task: Task, health: HealthState, now: float) -> bool:
     """Whether a location still finds the task up although its last check has failed, so that its status is unknown."""
-    return any(_passed_status(report.reason) is None for report in _reports_of_up(task, health, now))
+    return any(_passed_status(report.reason) is None for report in reports_of_up(task, health, now))
 
 
 def warning_of(statuses_by_task: Mapping[Task, Iterable[UnexpectedStatus]]) -> Reason | None:
@@ -62,21 +64,32 @@ def warning_of(statuses_by_task: Mapping[Task, Iterable[UnexpectedStatus]]) -> R
     if not addresses_by_status:
         return None
     statuses = sorted(addresses_by_status)
-    causes = tuple(_cause(status, sorted(addresses_by_status[status])) for status in statuses[:MAX_NAMED])
-    return Reason("unexpected_status", causes=causes, more=len(statuses[MAX_NAMED:]) or None, status=statuses[0].status)
+    causes = tuple(_cause(status, addresses_by_status[status]) for status in statuses[:MAX_NAMED])
+    first = statuses[0]
+    warning = Reason("unexpected_status", causes=causes, more=len(statuses[MAX_NAMED:]) or None, status=first.status)
+    if first.can_follow:
+        return warning.with_remedy(Reason("follow_redirect", name=first.monitor, status=first.status))
+    return warning
 
 
-def _cause(unexpected: UnexpectedStatus, addresses: list[str]) -> Reason:
+def named_servers(addresses: Iterable[str]) -> Reason:
+    """The first of these names, and how many more there are."""
+    names = sorted(addresses)
+    return Reason("first_names", names=tuple(names[:MAX_NAMED]), more=len(names[MAX_NAMED:]) or None)
+
+
+def _cause(unexpected: UnexpectedStatus, addresses: Iterable[str]) -> Reason:
     return Reason(
         "passes_with_status",
         monitor=unexpected.monitor,
         status=unexpected.status,
-        servers=Reason("first_names", names=tuple(addresses[:MAX_NAMED]), more=len(addresses[MAX_NAMED:]) or None),
+        servers=named_servers(addresses),
         places=unexpected.locations or None,
     )
 
 
-def _reports_of_up(task: Task, health: HealthState, now: float) -> list[Report]:
+def reports_of_up(task: Task, health: HealthState, now: float) -> list[Report]:
+    """The reports that count and find the task up."""
     return [report for report, counts in health.reports_on(task, now) if counts and report.state is TaskState.OK]
 
 
@@ -87,10 +100,16 @@ def _unexpected_in(reports: Iterable[Report], monitor: WebMonitor) -> list[Unexp
             locations_by_status.setdefault(status, []).append(report.place)
     locations_differ = len(locations_by_status) > 1
     return [
-        UnexpectedStatus(monitor.name, status, tuple(locations) if locations_differ else ())
+        UnexpectedStatus(
+            monitor.name, status, tuple(locations) if locations_differ else (), _can_follow(monitor, status)
+        )
         for status, locations in locations_by_status.items()
         if monitor.passes_unasked(status)
     ]
+
+
+def _can_follow(monitor: WebMonitor, status: int) -> bool:
+    return status in REDIRECTS and not monitor.follow_redirects
 
 
 def _passed_status(reason: Reason) -> int | None:

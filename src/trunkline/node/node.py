@@ -73,6 +73,7 @@ from trunkline.node.loops.retention import Retention
 from trunkline.node.loops.runner import LoopRunner
 from trunkline.node.loops.sampling import QuerySampling
 from trunkline.node.loops.serials import SerialCorrections
+from trunkline.node.loops.server_certificates import ServerCertificateWatch
 from trunkline.node.loops.signing_keys import SigningKeys
 from trunkline.node.loops.spill_over import DemandSteps, MissingDemandWatch, SpillPreparation, SpillWatch
 from trunkline.node.loops.stated_loads import StatedLoads
@@ -320,6 +321,7 @@ class Node:
                 self._locations_silent,
                 self.location_lines.last_addresses,
             ),
+            ServerCertificateWatch(self.health, lambda: self.answering),
             UnexpectedStatusWatch(self.health, lambda: self.answering, self._addresses_changed),
             self.stated_loads,
             QueryReadings(self.queries),

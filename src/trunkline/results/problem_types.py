@@ -74,7 +74,13 @@ MONITORS_SKIPPED = ProblemType("monitors_skipped", kinds.UNCHECKED, shared=True)
 """Agents are running, but send no results for some monitors."""
 
 UNEXPECTED_STATUS = ProblemType("unexpected_status", kinds.UNEXPECTED_STATUS, shared=True)
-"""HTTP checks pass with a 4xx status that their monitors do not ask for."""
+"""HTTP checks pass with a 3xx or 4xx status that their monitors do not ask for."""
+
+SERVER_CERTIFICATE_EXPIRED = ProblemType("server_certificate_expired", kinds.NOTICE, shared=True)
+"""Servers pass their checks with an expired certificate."""
+
+SERVER_CERTIFICATE_EXPIRES = ProblemType("server_certificate_expires", kinds.NOTICE, shared=True)
+"""The certificates of servers expire within the `certificate_days` of their monitors."""
 
 CHECKS_LATE = ProblemType("checks_late", kinds.UNCHECKED, shared=True)
 """The checks of some locations begin late, so a failover may take longer than its printed time."""

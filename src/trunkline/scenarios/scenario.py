@@ -25,6 +25,7 @@ from trunkline.documents.reading.read import read_document
 from trunkline.documents.reference import DEFAULT_POLICY, Judgement
 from trunkline.errors import DocumentError, Problem
 from trunkline.reasons.reason import Reason
+from trunkline.scenarios.extras import OWN_REDIRECTS
 from trunkline.scenarios.way_in import address_type
 from trunkline.scenarios.within import Within, timing_within
 
@@ -316,6 +317,8 @@ class ServerScenario(Scenario):
         fields = self._given("protocol", "port", "path") | self._timing()
         if host := self._checked_host():
             fields["host"] = host
+        if self.protocol in ("http", "https"):
+            fields |= OWN_REDIRECTS
         monitor = cast(Monitor, build_document("monitors", name=name, **fields))
         self._require_promise(monitor)
         return monitor

@@ -13,7 +13,7 @@ from typing import Annotated, Any
 
 from pydantic import BeforeValidator
 
-from trunkline.errors import DocumentError, Problem, TrunklineError
+from trunkline.errors import Problem
 from trunkline.reasons.reason import Reason
 
 
@@ -66,11 +66,6 @@ def timing_within(seconds: float) -> Timing:
 def is_about_new_retry(problem: Problem) -> bool:
     """Whether the problem is that a node of an earlier release does not know `retry_interval`."""
     return problem.field == "retry_interval" and "field_too_new" in problem.reason.codes
-
-
-def refuses_retry(error: TrunklineError) -> bool:
-    """Whether the error has such a problem."""
-    return isinstance(error, DocumentError) and any(map(is_about_new_retry, error.problems))
 
 
 def read_within(given: Any) -> float:

@@ -31,7 +31,7 @@ from trunkline.documents.monitors.host import host_for
 from trunkline.errors import Conflict, NotFound, TrunklineError
 from trunkline.reasons.reason import Reason
 from trunkline.results.documents import ApplyResult, Plan
-from trunkline.scenarios.within import refuses_retry
+from trunkline.scenarios.extras import fields_too_new
 
 
 async def open_form(ctx: PageContext, kind: str, key: str | None) -> str | None:
@@ -122,7 +122,7 @@ class FormDialog:
         if last_input is not None:
             self._restore(last_input)
         elif self._kind == "monitor" and self._key is None:
-            await self._withdraw_refused_retry()
+            await self._withdraw_refused_fields()
         await self._related.read_missing(self._ctx, references(self._kind, self._values))
         # The title of a new document is the label of its button, without the ellipsis.
         title = self._t("Edit {name}", name=self._key) if self._key else self._t(NEW_LABELS[self._kind]).rstrip(" …")
@@ -138,14 +138,14 @@ class FormDialog:
         saved: SavedForm | None = await dialog_result(self._dialog)
         return saved
 
-    async def _withdraw_refused_retry(self) -> None:
-        """Proposes no `retry_interval` while a node of an earlier release is in the cluster."""
+    async def _withdraw_refused_fields(self) -> None:
+        """Proposes no fields that a node of an earlier release refuses."""
         try:
             monitor = parse_document("monitor", {**DEFAULTS["monitor"], "name": "new"})
             await self._ctx.call(self._ctx.client.plan, [monitor])
         except TrunklineError as error:
-            if refuses_retry(error):
-                self._values.pop("retry_interval", None)
+            for name in fields_too_new(error):
+                self._values.pop(name, None)
 
     def _close(self, saved: SavedForm | None = None) -> None:
         """Closes the dialog after a save or a cancel, and deletes the stored input."""

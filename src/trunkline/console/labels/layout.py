@@ -13,6 +13,7 @@ from trunkline.documents.monitors.monitor import PROTOCOLS
 from trunkline.documents.monitors.tls import TLS_FIELDS
 from trunkline.policies import all_policies
 from trunkline.reasons.reason import JUDGEMENT
+from trunkline.scenarios.extras import OWN_REDIRECTS
 from trunkline.scenarios.within import TIMINGS, USUAL_CHOICE
 
 Values = Mapping[str, Json]
@@ -286,6 +287,11 @@ MONITOR = Layout(
         ),
         Field("request_body", "Request body", applies=_field_is("method", "POST", "PUT", "OPTIONS")),
         Field("follow_redirects", "Follow redirects"),
+        Field(
+            "same_host_only",
+            "Follow only redirects to the same host",
+            applies=lambda values: bool(values.get("follow_redirects")),
+        ),
         Field("tls", "Use TLS"),
         Field("verify", "Fail if the certificate is not trusted", applies=_uses_tls),
         Field("ca_certificate", "Trusted authorities", "PEM; empty: the system's", applies=_uses_tls, entry="lines"),
@@ -330,6 +336,6 @@ NEW_LABELS = {
 
 DEFAULTS: Mapping[str, Values] = {
     "pool": {"type": "IPv4"},
-    "monitor": {"protocol": "http", **TIMINGS[USUAL_CHOICE].monitor_fields()},
+    "monitor": {"protocol": "http", **TIMINGS[USUAL_CHOICE].monitor_fields(), **OWN_REDIRECTS},
 }
 """The initial values in the form of a new document, for fields whose own default is less useful."""

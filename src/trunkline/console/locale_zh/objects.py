@@ -219,6 +219,7 @@ WORDS = {
     "Name: variable, one per line; set on nodes and agents": "每行一个“名称: 变量名”，在节点和探针上设置",
     "Request body": "请求体",
     "Follow redirects": "跟随重定向",
+    "Follow only redirects to the same host": "只跟随指向同一主机的重定向",
     "Use TLS": "使用 TLS",
     "Fail if the certificate is not trusted": "证书不受信任时判为失败",
     "Send the host name (SNI)": "发送主机名（SNI）",

@@ -11,6 +11,7 @@ from trunkline.console.i18n import Translator
 from trunkline.console.parts.fields import Fields, read_number
 from trunkline.console.parts.widgets import Text, named
 from trunkline.documents.monitors.host import host_for
+from trunkline.scenarios.extras import OWN_REDIRECTS
 from trunkline.scenarios.notes import price
 from trunkline.scenarios.within import TIMINGS, USUAL_CHOICE, Timing
 
@@ -101,5 +102,5 @@ class CheckInputs:
         if self._port.visible:
             values["port"] = read_number(self._port.value)
         if self._path.visible:
-            values |= {"path": self._path.value.strip(), "host": self.host}
+            values |= {"path": self._path.value.strip(), "host": self.host, **OWN_REDIRECTS}
         return {name: value for name, value in values.items() if value != ""}

@@ -31,9 +31,9 @@ from trunkline.documents.config import Config
 from trunkline.documents.pool import Address
 from trunkline.errors import DocumentError, TrunklineError
 from trunkline.reasons.reason import Reason
+from trunkline.scenarios.extras import EXTRAS, fields_too_new
 from trunkline.scenarios.notes import promise, promised_seconds
 from trunkline.scenarios.presets import SCENARIOS
-from trunkline.scenarios.within import refuses_retry
 
 EMPTY = "custom"
 """The code of the scenario without pools."""
@@ -114,16 +114,17 @@ class NewDomainForm:
     async def _accepted_draft(self) -> Draft:
         """All objects to create, in a form that the node accepts. Raises TrunklineError.
 
-        While a node of an earlier release is in the cluster, the monitor gets no `retry_interval`.
+        While a node of an earlier release is in the cluster, the monitor gets no fields that this node refuses.
         """
         check = self._check.monitor_fields()
         try:
             draft = await self._draft(check)
             await self._ctx.call(self._ctx.client.plan, draft.documents())
         except TrunklineError as error:
-            if not refuses_retry(error):
+            refused = fields_too_new(error) & {*EXTRAS, "retry_interval"}
+            if not refused:
                 raise
-            check.pop("retry_interval", None)
+            check = {name: value for name, value in check.items() if name not in refused}
             draft = await self._draft(check)
             await self._ctx.call(self._ctx.client.plan, draft.documents())
         return draft

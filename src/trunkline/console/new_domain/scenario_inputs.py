@@ -125,7 +125,8 @@ class ScenarioInputs:
         missing = [name for name in self._scenario.servers if name not in parameters]
         if missing and (self._scenario.needs_all or len(missing) == len(self._scenario.servers)):
             raise field_error(missing[0], self._ctx.t("Enter at least one address."))
-        parameters = {**domain, **check, **parameters}
+        check_parameters = {name: value for name, value in check.items() if name in self._scenario.model_fields}
+        parameters = {**domain, **check_parameters, **parameters}
         try:
             return await self._dry_run(parameters)
         except DocumentError as error:

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Container, Iterator, Sequence
+from collections.abc import Collection, Container, Iterator, Sequence
 from contextlib import contextmanager
 from dataclasses import replace
 
@@ -15,6 +15,7 @@ from trunkline.documents.config import Config
 from trunkline.documents.dns_name import parse_name
 from trunkline.documents.document import Document
 from trunkline.documents.monitors.host import host_for
+from trunkline.documents.monitors.monitor import Monitor
 from trunkline.documents.pool import Pool
 from trunkline.documents.zones.move_rules import listed_nameservers
 from trunkline.documents.zones.zone import Zone
@@ -66,15 +67,16 @@ def _has_name_servers(zone: Zone, scenario: Scenario) -> bool:
     return all(address in addresses_in_zone(zone, parse_name(server)) for server, address in scenario.glue)
 
 
-def set_up(scenario: Scenario, teams: Sequence[str] = ()) -> Change:
+def set_up(scenario: Scenario, teams: Sequence[str] = (), without: Collection[str] = ()) -> Change:
     """The change that creates the objects of the scenario.
 
     A zone that already exists stays as it is. If any other object exists, the change is refused with DocumentError.
     `teams` are the caller's teams. The objects go to the team that owns the scenario's name, or else to the first team.
+    The monitor is created `without` these fields.
     """
 
     def derive(present: Config) -> Draft:
-        documents = scenario.documents(present.zones)
+        documents = [_without(document, without) for document in scenario.documents(present.zones)]
         if problems := list(_problems(present, scenario, documents)):
             raise DocumentError(problems)
         new_documents = [document for document in documents if key_of(document) not in present.documents]
@@ -83,6 +85,13 @@ def set_up(scenario: Scenario, teams: Sequence[str] = ()) -> Change:
         return Draft(put=with_teams(new_documents, present, new_teams))
 
     return Change(derive, reason=str(Reason("change_scenario", name=scenario.code)))
+
+
+def _without(document: Document, fields: Collection[str]) -> Document:
+    if not isinstance(document, Monitor):
+        return document
+    model_fields = type(document).model_fields
+    return document.model_copy(update={name: model_fields[name].default for name in fields if name in model_fields})
 
 
 @contextmanager

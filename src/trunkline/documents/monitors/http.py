@@ -24,9 +24,14 @@ from trunkline.documents.reading.text_length import ADDRESS, CONTENT, SHORT_TEXT
 from trunkline.reasons.reason import Reason, several
 
 DEFAULT_THRESHOLD: Final = 500
+REDIRECTS = (301, 302, 303, 307, 308)
 MAX_REDIRECTS = 5
 BODY_LIMIT = 64 * 1024
 """How many bytes at the beginning of the body are searched for `body_text` and `absent_text`."""
+
+AWAITED_BYTES = 8 * 1024
+"""How much of each body a check waits for. That is more than one packet, and servers send it without waiting for an
+acknowledgement (RFC 6928), so it costs no further round trip."""
 
 DECODED = ("", "identity", "gzip", "x-gzip", "deflate")
 """Values of Content-Encoding that the HTTP client decodes."""
@@ -102,6 +107,9 @@ class WebMonitor(PatternMonitor):
         description="the only status codes that pass, such as [200, 300-399], in place of status_threshold",
     )
     follow_redirects: bool = Field(False, description="follow up to five redirects and check the last response")
+    same_host_only: bool = Field(
+        False, description="with follow_redirects: follow only redirects to the same host, at the checked server"
+    )
     body_text: Annotated[str | None, CONTENT] = Field(
         None, min_length=1, description="text that the first 64 KiB of the body must contain; at most 65,536 characters"
     )
@@ -118,7 +126,7 @@ class WebMonitor(PatternMonitor):
         return self.load_header
 
     def request(self, token: int) -> HttpRequest:
-        """The HTTP request. The body is read only if a text or a pattern has to be searched in it."""
+        """The HTTP request. The body is kept only if a text or a pattern has to be searched in it."""
         return HttpRequest(
             self.judge,
             self.path,
@@ -132,6 +140,8 @@ class WebMonitor(PatternMonitor):
             redirects=MAX_REDIRECTS if self.follow_redirects else 0,
             tls=self._tls(),
             pattern_size=self.pattern_size,
+            awaited=AWAITED_BYTES,
+            same_host=self.same_host_only,
         )
 
     def problems(self) -> FieldProblems:
@@ -140,10 +150,31 @@ class WebMonitor(PatternMonitor):
         yield from host_problems(self.host)
 
     def judge(self, reply: HttpReply) -> CheckResult:
-        """The check passes if the status code is accepted, and the response satisfies all texts and patterns."""
+        """Evaluates the response, and adds a note if the certificate has expired or expires soon."""
+        result = self._judge_response(reply)
+        expiry = self._expiry(reply)
+        return replace(result, reason=several([result.reason, expiry])) if expiry else result
+
+    def _expiry(self, reply: HttpReply) -> Reason | None:
+        seconds_left = reply.certificate_left
+        if seconds_left is None or seconds_left >= self._warning_days * DAY:
+            return None
+        date = reply.certificate_date
+        if seconds_left < DAY:
+            return Reason("certificate_expired" if seconds_left <= 0 else "certificate_expires_today", date=date)
+        return Reason("certificate_expires", days=int(seconds_left // DAY), date=date)
+
+    @property
+    def _warning_days(self) -> int:
+        return 0
+
+    def _judge_response(self, reply: HttpReply) -> CheckResult:
+        """The check passes if the status code is accepted, the body begins, and it satisfies all texts and patterns."""
         failure = self._status_failure(reply.status) or self._text_failure(reply) or self._pattern_failure(reply)
         if failure:
             return CheckResult(False, failure)
+        if reply.is_late and reply.lacks_body:
+            return CheckResult(False, Reason("http_no_body", status=reply.status, seconds=self.timeout))
         if reply.is_late and (self.absent_text or self.absent_pattern):
             # The forbidden text may be in the part of the body that did not arrive in time.
             return CheckResult(False, Reason("http_body_late", status=reply.status, seconds=self.timeout))
@@ -152,9 +183,9 @@ class WebMonitor(PatternMonitor):
         return CheckResult(True, reason, load)
 
     def passes_unasked(self, status: int) -> bool:
-        """Whether this is a client error (4xx) that passes, although neither `status_codes` nor `pattern` names it."""
+        """Whether this is a 3xx or 4xx status that passes, although neither `status_codes` nor `pattern` names it."""
         is_asked_for = bool(self.status_codes) or str(status) in (self.pattern or "")
-        return HTTPStatus.BAD_REQUEST <= status < self.status_threshold and not is_asked_for
+        return HTTPStatus.MULTIPLE_CHOICES <= status < self.status_threshold and not is_asked_for
 
     def _status_failure(self, status: int) -> Reason | None:
         if self.status_codes and not is_listed(status, self.status_codes):
@@ -209,7 +240,7 @@ class WebMonitor(PatternMonitor):
         """Whether the result of the check is certain, so that the rest of the body need not be read."""
         if self._status_failure(reply.status):
             return True
-        return not self._needs_whole_body and self._has_text(reply)
+        return bool(self.body_text) and not self._needs_whole_body and self._has_text(reply)
 
     def _tls(self) -> TlsOptions | None:
         return None
@@ -263,16 +294,16 @@ class HttpsMonitor(TlsMonitor, WebMonitor):
     certificate_fails: bool = Field(False, description="true: expiry within certificate_days fails the check")
 
     def judge(self, reply: HttpReply) -> CheckResult:
-        """Evaluates the reply as for http, and then by the remaining validity of the certificate."""
+        """Evaluates the reply as for http, and with `certificate_fails` also by the validity of the certificate."""
         result = super().judge(reply)
-        seconds_left = reply.certificate_left
-        if self.certificate_days is None or seconds_left is None or seconds_left >= self.certificate_days * DAY:
-            return result
-        reason = several([result.reason, _certificate_expiry(seconds_left)])
-        return replace(result, ok=result.ok and not self.certificate_fails, reason=reason)
+        return replace(result, ok=False) if self.certificate_fails and self._expiry(reply) else result
+
+    @property
+    def _warning_days(self) -> int:
+        return self.certificate_days or 0
 
     def _tls(self) -> TlsOptions:
-        return self.tls_options(sni=self.sni, read_expiry=self.certificate_days is not None)
+        return self.tls_options(sni=self.sni, read_expiry=True)
 
     @model_validator(mode="after")
     def _check_tls_options(self) -> Self:
@@ -297,9 +328,3 @@ def _require_unique(headers: Iterable[str]) -> None:
         if name in seen:
             raise ValueError(Reason("header_twice", name=name))
         seen.add(name)
-
-
-def _certificate_expiry(seconds_left: float) -> Reason:
-    if seconds_left < DAY:
-        return Reason("certificate_expired" if seconds_left <= 0 else "certificate_expires_today")
-    return Reason("certificate_expires", days=int(seconds_left // DAY))

@@ -123,8 +123,10 @@ class HttpReply:
 
     headers, trailers  with names in lower case
     body               the beginning of the body, up to the `read` bytes of the request
-    certificate_left   the seconds until the server's certificate expires
+    certificate_left   the seconds until the checked server's certificate expires
+    certificate_date   the day on which it expires in UTC, such as 2030-01-31
     is_late            whether the timeout expired before the end of the body
+    lacks_body         whether no byte of an announced body has arrived
     head               the raw status line and headers, including the final empty line; empty with HTTP/2
     """
 
@@ -136,6 +138,8 @@ class HttpReply:
     certificate_left: float | None = None
     is_late: bool = False
     head: bytes = b""
+    certificate_date: str | None = None
+    lacks_body: bool = False
 
 
 @dataclass(frozen=True, slots=True)
@@ -145,6 +149,8 @@ class HttpRequest(Request[HttpReply]):
     header_env    further headers, each with the name of the environment variable that has its value
     host          the Host header, and by default the name in the TLS handshake; None: the endpoint
     read          the number of body bytes to read
+    awaited       the number of body bytes to wait for if none are read
+    same_host     follows no redirect to another host, but returns that response
     enough        returns whether the reply so far decides the check, so that reading can stop
     http2         uses HTTP/2 without an upgrade from HTTP/1.1 (RFC 9113 section 3.3)
     pattern_size  the size of the patterns that `judge` searches for
@@ -162,6 +168,8 @@ class HttpRequest(Request[HttpReply]):
     tls: TlsOptions | None = None
     http2: bool = False
     pattern_size: int = 0
+    awaited: int = 0
+    same_host: bool = False
 
 
 def round_milliseconds(seconds: float) -> float:

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections import Counter
 from collections.abc import Sequence
+from typing import Any
 
 from trunkline.documents.access_domain import AccessDomain
 from trunkline.documents.config import Config
@@ -12,6 +13,7 @@ from trunkline.documents.monitors.http import WebMonitor
 from trunkline.documents.monitors.monitor import Monitor
 from trunkline.documents.pool import Address
 from trunkline.documents.zones.zone import Zone
+from trunkline.health.unexpected_status import UnexpectedStatus
 from trunkline.impact.gaps.installation import (
     Finding,
     Findings,
@@ -22,6 +24,7 @@ from trunkline.impact.gaps.installation import (
 )
 from trunkline.impact.gaps.locations import ENOUGH_LOCATIONS
 from trunkline.reasons.reason import Reason
+from trunkline.scenarios.extras import OWN_REDIRECTS
 from trunkline.scenarios.within import TIMINGS, USUAL_CHOICE
 
 USUAL_TIMING = TIMINGS[USUAL_CHOICE]
@@ -44,8 +47,8 @@ def address_without_monitor(installation: Installation) -> Findings:
         monitor = _monitor_of_neighbours(address, config) or f"{host[:MAX_HOST_IN_NAME]} check"
         commands = []
         if monitor not in config.monitors:
-            timing = USUAL_TIMING.monitor_fields()
-            commands.append(apply_command("monitors", name=monitor, protocol="http", host=host, **timing))
+            fields = {**USUAL_TIMING.monitor_fields(), **OWN_REDIRECTS}
+            commands.append(apply_command("monitors", name=monitor, protocol="http", host=host, **fields))
         commands.append(set_command(Address.kind, address.name, monitors=[monitor]))
         summary = Reason("gap_address_without_monitor", name=address.name)
         yield Finding(address.name, summary, Reason("close_address_without_monitor"), commands)
@@ -76,21 +79,32 @@ def _monitor_names(domain: AccessDomain, config: Config) -> list[str]:
     return [reference.monitor for member in members for reference in config.addresses[member.address].monitors]
 
 
+def check_passes_3xx(installation: Installation) -> Findings:
+    """Monitors that pass with a redirect that they do not ask for."""
+    return _passes_unasked(installation, range(300, 400), "close_check_passes_3xx")
+
+
 def check_passes_4xx(installation: Installation) -> Findings:
     """Monitors that pass with a 4xx status that they do not ask for."""
+    return _passes_unasked(installation, range(400, 500), "close_check_passes_4xx")
+
+
+def _passes_unasked(installation: Installation, codes: range, remedy_code: str) -> Findings:
     config = installation.config
-    first_cases: dict[str, tuple[str, int]] = {}
+    first_cases: dict[str, tuple[str, UnexpectedStatus]] = {}
     for task, statuses in installation.unexpected_statuses.items():
-        case = task.address, statuses[0].status
-        first_cases[task.monitor] = min(case, first_cases.get(task.monitor, case))
-    for name, (address, status) in sorted(first_cases.items()):
+        for case in ((task.address, unexpected) for unexpected in statuses if unexpected.status in codes):
+            first_cases[task.monitor] = min(case, first_cases.get(task.monitor, case))
+    for name, (address, unexpected) in sorted(first_cases.items()):
         monitor = config.monitors[name]
         assert isinstance(monitor, WebMonitor)
-        summary = Reason("passes_with_status", monitor=name, servers=address, status=status)
+        summary = Reason("passes_with_status", monitor=name, servers=address, status=unexpected.status)
         # No remedy makes the status a failure: that would take the servers out of the answers.
-        fields = {"path": "PATH"} if monitor.host else {"host": _host_of(config.addresses[address], config)}
-        remedy = Reason("close_check_passes_4xx", status=status)
-        yield Finding(name, summary, remedy, [set_command(Monitor.kind, name, **fields)])
+        fields: dict[str, Any] = {} if monitor.host else {"host": _host_of(config.addresses[address], config)}
+        if unexpected.can_follow:
+            fields |= OWN_REDIRECTS
+        command = set_command(Monitor.kind, name, **fields or {"path": "PATH"})
+        yield Finding(name, summary, Reason(remedy_code, status=unexpected.status), [command])
 
 
 def slow_failover(installation: Installation) -> Findings:

@@ -23,6 +23,7 @@ RULES: Mapping[str, Callable[[Installation], Findings]] = {
     "faulty_delegation": name_servers.faulty_delegation,
     "no_alerts": upkeep.no_alerts,
     "address_without_monitor": failover.address_without_monitor,
+    "check_passes_3xx": failover.check_passes_3xx,
     "check_passes_4xx": failover.check_passes_4xx,
     "weak_point": failover.weak_point,
     "slow_failover": failover.slow_failover,

@@ -1,4 +1,4 @@
-"""Reports HTTP checks that pass with a 4xx status that nobody asked for; see `health.unexpected_status`."""
+"""Reports HTTP checks that pass with a status that nobody asked for; see `health.unexpected_status`."""
 
 from __future__ import annotations
 

@@ -65,6 +65,12 @@ TEXTS = {
         "请将监控的 host 设为用户访问的域名，path 设为可正常访问的页面；"
         "如果 {status} 符合预期，请将其列入 status_codes",
     ),
+    "follow_redirect": Text(
+        "check the page behind the redirect: `trunkline set monitor {name} follow_redirects=true same_host_only=true`, "
+        "or list {status} in the monitor's status_codes if the redirect is all that you want to check",
+        "请检查重定向之后的页面：`trunkline set monitor {name} follow_redirects=true same_host_only=true`；"
+        "如果只需检查重定向本身，请将 {status} 列入监控的 status_codes",
+    ),
     "passes_with_status": Text(
         "monitor {monitor} passes on {servers} only with HTTP {status}[ (from {places:, })]",
         "监控 {monitor} 检查 {servers} 时收到 HTTP {status}[（探测点：{places:、}）]，但仍判为正常",
@@ -96,13 +102,28 @@ TEXTS = {
         "HTTP {status}, but the body did not end within {seconds} s, so the rest may contain what must be absent",
         "HTTP {status}，但正文在 {seconds} 秒内没有结束，其余部分可能含有不应出现的内容",
     ),
+    "http_no_body": Text(
+        "HTTP {status}, but the body did not begin within {seconds} s",
+        "HTTP {status}，但 {seconds} 秒内没有收到正文",
+    ),
     "http_encoded": Text(
         "HTTP {status}, but its body has an encoding that cannot be searched",
         "HTTP {status}，但响应体的编码方式不支持查找文本",
     ),
-    "certificate_expired": Text("the certificate has expired", "证书已过期"),
-    "certificate_expires_today": Text("the certificate expires in less than a day", "证书将在一天内过期"),
-    "certificate_expires": Text("the certificate expires in {days} days", "证书将在 {days} 天后过期"),
+    "certificate_expired": Text("the certificate has expired[ ({date})]", "证书已过期[（{date}）]"),
+    "certificate_expires_today": Text(
+        "the certificate expires in less than a day[ ({date})]", "证书将在一天内过期[（{date}）]"
+    ),
+    "certificate_expires": Text(
+        "the certificate expires in {days:day|days}[ ({date})]", "证书将在 {days} 天后过期[（{date}）]"
+    ),
+    "certificate_of_servers": Text("{servers}: {cause}", "{servers}：{cause}"),
+    "server_certificates": Text(
+        "{causes:; }[; and {more} more] | renew the certificate and reload the web server: browsers refuse an expired "
+        "certificate, and the server stays in answers",
+        "{causes:；}[；另有 {more} 项] | "
+        "请更新证书并重新加载 Web 服务器：浏览器会拒绝过期的证书，而该服务器仍留在应答中",
+    ),
     "dns_ok": Text("{rcode} in {milliseconds} ms", "{rcode}，用时 {milliseconds} ms"),
     "dns_rcode": Text("{rcode}, expected {expected}", "{rcode}，期望 {expected}"),
     "dns_answer": Text(

@@ -92,6 +92,14 @@ TEXTS = {
         "give it a monitor that its server passes, or it leaves the answers",
         "请为其添加监控，并确认服务器能通过检查，否则该地址会退出应答",
     ),
+    "because_of_check_passes_3xx": Text(
+        "the check sees only a redirect, and keeps passing when the site behind it fails",
+        "检查只访问到重定向，其后的网站故障时仍会判为正常",
+    ),
+    "close_check_passes_3xx": Text(
+        "check the page that users end up on; if {status} is expected, list it in status_codes",
+        "请检查用户最终打开的页面；如果 {status} 符合预期，请将其列入 status_codes",
+    ),
     "because_of_check_passes_4xx": Text(
         "the check does not reach your site, and keeps passing when the site fails",
         "检查没有访问到网站本身，网站故障时仍会判为正常",

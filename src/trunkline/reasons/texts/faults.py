@@ -22,7 +22,11 @@ TEXTS = {
     ),
     "fault_agent_runs_twice": Text("an agent runs twice[: {places:, }]", "同一个探测点运行了两份[：{places:、}]"),
     "fault_monitors_skipped": Text("agents skip monitors[: {places:, }]", "探测点跳过了部分监控[：{places:、}]"),
-    "fault_unexpected_status": Text("health checks pass with a 4xx status", "健康检查在 4xx 状态码下仍然通过"),
+    "fault_unexpected_status": Text(
+        "health checks pass with a 3xx or 4xx status", "健康检查在 3xx 或 4xx 状态码下仍然通过"
+    ),
+    "fault_server_certificate_expired": Text("a server's certificate has expired", "服务器证书已过期"),
+    "fault_server_certificate_expires": Text("a server's certificate expires soon", "服务器证书即将过期"),
     "fault_checks_late": Text("health checks are late", "健康检查延迟"),
     "fault_hosts_unresolved": Text("flattened hosts cannot be resolved", "无法解析展平的主机名"),
     "fault_hosts_internal": Text("flattened hosts have internal addresses", "展平的主机名解析到内网地址"),

@@ -29,6 +29,10 @@ TEXTS = {
         "a response slower than {timeout} s counts as a failure",
         "每个探测点每 {interval} 秒检查一次每台服务器；递归解析器每 {ttl} 秒重新查询；响应慢于 {timeout} 秒即算失败",
     ),
+    "extras_left_out": Text(
+        "the monitor has no {fields:, }, because a node is too old for it | set it after you have upgraded all nodes",
+        "有节点版本过旧，因此监控未设置 {fields:、} | 请在升级所有节点后再设置",
+    ),
     "checks_ask_for": Text(
         "checks ask for {host} | if users type another name, make it the host of the monitor {monitor}",
         "检查请求的域名是 {host} | 如果用户访问的是其他域名，请将其设为监控 {monitor} 的 host",

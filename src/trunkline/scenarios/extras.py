@@ -1,0 +1,20 @@
+"""Fields that the product gives to the monitors that it writes, although they are not the defaults."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+
+from trunkline.errors import DocumentError, TrunklineError
+
+OWN_REDIRECTS: Mapping[str, bool] = {"follow_redirects": True, "same_host_only": True}
+"""Most sites redirect port 80 to HTTPS without asking the application. The response of another host, such as a sign-in
+service, says nothing about the checked server."""
+
+EXTRAS = frozenset({"same_host_only"})
+"""These fields are left out while a node of an earlier release refuses them. The printed failover time still holds."""
+
+
+def fields_too_new(error: TrunklineError) -> frozenset[str]:
+    """The fields that were refused because a node of an earlier release does not know them."""
+    problems = error.problems if isinstance(error, DocumentError) else ()
+    return frozenset(problem.field for problem in problems if "field_too_new" in problem.reason.codes)
