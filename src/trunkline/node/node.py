@@ -163,6 +163,7 @@ class Node:
         """The documents that this node may answer with during a staged rollout."""
 
         # Health checks and lookups
+        self.prober = prober
         self.checks = HealthChecks(prober, place, self._report_received, checks_at_once)
         """Runs the health checks of this location, and takes the reports of the others."""
         self.health = self.checks.health

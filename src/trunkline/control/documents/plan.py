@@ -9,6 +9,7 @@ from dataclasses import replace
 from operator import attrgetter
 
 from trunkline.control.documents.change import Change
+from trunkline.control.documents.changed_endpoints import warn_of_changed_endpoints
 from trunkline.control.documents.differences import document_changes
 from trunkline.control.documents.new_hosts import warn_of_unknown_hosts, with_new_hosts
 from trunkline.control.documents.prepare import PreparedChange, prepare, with_serials
@@ -16,7 +17,7 @@ from trunkline.control.documents.record_changes import zone_changes
 from trunkline.control.documents.rename import rename
 from trunkline.control.documents.warnings import find_warnings, warn_of_other_ways, warn_of_unresolved_hosts
 from trunkline.control.present import read_present
-from trunkline.control.roles import Principal
+from trunkline.control.roles import Principal, Role
 from trunkline.documents.config import Key, affected_domains
 from trunkline.documents.pool import Address
 from trunkline.documents.staged import staged_changes
@@ -59,7 +60,11 @@ async def plan(node: Node, change: Change, principal: Principal) -> Plan:
             entry.dry_run = True
             raise
     present = await with_new_hosts(present, node.hosts, prepared)
-    return await asyncio.to_thread(_plan, present, prepared)
+    result = await asyncio.to_thread(_plan, present, prepared)
+    if principal.role is Role.VIEWER:  # a viewer must not make the node connect to a server
+        return result
+    unreachable = await warn_of_changed_endpoints(node.prober, node.place, prepared)
+    return replace(result, warnings=(*unreachable, *result.warnings))
 
 
 async def plan_rename(node: Node, key: Key, new_name: str, principal: Principal) -> Plan:

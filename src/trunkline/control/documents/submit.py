@@ -20,6 +20,7 @@ from dataclasses import replace
 from functools import partial
 
 from trunkline.control.documents.change import NO_PRECONDITION, Change
+from trunkline.control.documents.changed_endpoints import warn_of_changed_endpoints
 from trunkline.control.documents.differences import document_changes, written_changes
 from trunkline.control.documents.new_hosts import with_new_hosts
 from trunkline.control.documents.new_problems import check_again, work_for
@@ -106,6 +107,8 @@ async def _submit(node: Node, change: Change, principal: Principal, entry: Entry
         earlier = replace(earlier, counted=counted)
         result = replace(result, harm=await asyncio.to_thread(harm_done, earlier, node.published, prepared, result))
     if prepared and result.documents:
+        unreachable = await warn_of_changed_endpoints(node.prober, node.place, prepared)
+        result = replace(result, warnings=(*unreachable, *result.warnings))
         result = replace(
             result, harm=with_lost_settings(result.harm, prepared.before.settings, prepared.after.settings)
         )

@@ -41,9 +41,9 @@ class ServerCertificateWatch(Loop):
         self._reported = expiring | {task: self._reported[task] for task in unknown}
         findings = []
         for problem, is_over in ((SERVER_CERTIFICATE_EXPIRED, True), (SERVER_CERTIFICATE_EXPIRES, False)):
-            found = {task: expiry for task, expiry in self._reported.items() if has_expired(expiry) == is_over}
-            if addresses := {task.address for task in found}:
+            expiries = {task: expiry for task, expiry in self._reported.items() if has_expired(expiry) == is_over}
+            if addresses := {task.address for task in expiries}:
                 findings.append(
-                    Finding(problem, warning_of_expiry(found), addresses, objects={Address.kind: addresses})
+                    Finding(problem, warning_of_expiry(expiries), addresses, objects={Address.kind: addresses})
                 )
         return Outcome(findings=findings)
