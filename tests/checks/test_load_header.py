@@ -94,6 +94,13 @@ def test_assignments_have_the_header_outside_the_monitor_so_that_older_agents_ru
     assert decode_assignments(message) == (assignments, [])
 
 
+def test_assignments_have_same_host_only_outside_the_monitor_too() -> None:
+    assignments = {TASK: Assignment(given.monitor(protocol="http", same_host_only=True), "192.0.2.1")}
+    message = json.loads(encode_assignments("beijing", assignments).model_dump_json())
+    assert "same_host_only" not in message["monitors"][0]
+    assert decode_assignments(message) == (assignments, [])
+
+
 @pytest.mark.parametrize("load", ["0.83", "", None])
 def test_a_report_has_the_field_only_if_the_header_was_read(load: str | None) -> None:
     report = Report(TASK, "beijing", TaskState.OK, text("fine"), since=0, expires=10, load=load)

@@ -334,4 +334,6 @@ def test_a_name_is_created_while_an_older_node_is_in_the_cluster(page: Page, t: 
             expect(page.locator(".promise")).to_contain_text("33")
             create(page, t)
         with node.client() as client:
-            assert not client.get("monitor", "www check").body.get("retry_interval")
+            monitor = client.get("monitor", "www check").body
+        assert monitor["follow_redirects"]
+        assert not monitor.keys() & {"retry_interval", "same_host_only"}

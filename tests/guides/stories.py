@@ -208,7 +208,7 @@ def kubernetes(reader: Reader) -> None:
         reader.wait_for("dig @192.0.2.1 shop.example.com +short", ip)
 
     east, moved, west = "198.51.100.10", "198.51.100.11", "203.0.113.10"
-    servers = {ip: reader.run(f"python -m http.server 80 --bind {ip}") for ip in (east, moved, west)}
+    servers = {ip: reader.run(f"python {ROOT}/tests/guides/web_server.py {ip}") for ip in (east, moved, west)}
     start_node(reader, options="--dns 192.0.2.1:53 --resolver 192.0.2.1:53")
     reader.write("zone.yaml", zone)
     reader.write("shop.yaml", shop.replace("interval: 5, timeout: 2", "interval: 1, timeout: 1"))
@@ -252,7 +252,7 @@ def dynamic_updates(reader: Reader) -> None:
 @story
 def going_live(reader: Reader) -> None:
     """All members run on this machine. One other node is the provider, the resolver and the parent of the domain."""
-    reader.run("python -m http.server 80")
+    reader.run(f"python {ROOT}/tests/guides/web_server.py")
     reader.run("trunkline serve --location ns1 --dns 192.0.2.1:53 --https 192.0.2.1:8443")
     reader.write("site.yaml", reader.page.files()[0])
     ports = (

@@ -1,8 +1,16 @@
-"""A web server on port 80 that fails while the file `broken` exists, and prints the alerts that it gets."""
+"""A web server on ports 80 and 443 that fails while the file `broken` exists, and prints the alerts that it gets.
 
+It listens on the address that is its argument, or else on all.
+"""
+
+import ssl
+import sys
+import threading
 from http.server import BaseHTTPRequestHandler
 from pathlib import Path
 from socketserver import ThreadingTCPServer
+
+import trustme
 
 
 class Requests(BaseHTTPRequestHandler):
@@ -17,6 +25,12 @@ class Requests(BaseHTTPRequestHandler):
 
 
 if __name__ == "__main__":
-    with ThreadingTCPServer(("", 80), Requests) as server:  # HTTPServer would look up the name of its host
+    address = "".join(sys.argv[1:])
+    tls = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
+    trustme.CA().issue_cert("www.example.com").configure_cert(tls)
+    secure = ThreadingTCPServer((address, 443), Requests)  # HTTPServer would look up the name of its host
+    secure.socket = tls.wrap_socket(secure.socket, server_side=True, do_handshake_on_connect=False)
+    threading.Thread(target=secure.serve_forever, daemon=True).start()
+    with ThreadingTCPServer((address, 80), Requests) as server:
         print("listening")
         server.serve_forever()
