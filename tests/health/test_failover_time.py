@@ -65,18 +65,21 @@ def test_the_longest_detection_takes_the_number_of_seconds_that_is_shown() -> No
     assert detection_time(10, 5, 2) == 26
 
 
+BROWSERS = ", browsers up to 60 s later"
+
+
 @pytest.mark.parametrize(
     ("address", "sentence"),
     [
-        ({"monitors": ["web"]}, "failures are detected within 26 s, caches follow within 60 s"),
-        ({"monitors": ["web", "slow"]}, "failures are detected within 131 s, caches follow within 60 s"),
+        ({"monitors": ["web"]}, "failures are detected within 26 s, caches follow within 60 s" + BROWSERS),
+        ({"monitors": ["web", "slow"]}, "failures are detected within 131 s, caches follow within 60 s" + BROWSERS),
         (
             {"monitors": ["web", "slow"], "judgement": "all_ok"},
-            "failures are detected within 26 s, caches follow within 60 s",
+            "failures are detected within 26 s, caches follow within 60 s" + BROWSERS,
         ),
         (
             {"monitors": ["web", "slow", "slower"], "judgement": "p50_ok"},
-            "failures are detected within 131 s, caches follow within 60 s",
+            "failures are detected within 131 s, caches follow within 60 s" + BROWSERS,
         ),
         ({}, "no failover: no address depends on health checks"),
         ({"monitors": ["web"], "mode": "manual"}, "no failover: no address depends on health checks"),
@@ -89,8 +92,8 @@ def test_an_access_domain_says_how_soon_its_clients_get_another_answer(address: 
 def test_addresses_without_failover_are_mentioned_and_disabled_ones_are_not() -> None:
     checked = {"name": "one", "endpoint": "127.0.0.1", "monitors": ["web"]}
     other = {"name": "two", "endpoint": "127.0.0.2"}
-    assert str(failover_of(checked, other)).endswith("60 s; no failover for 1 address")
-    assert str(failover_of(checked, other | {"enabled": False})).endswith("60 s")
+    assert str(failover_of(checked, other)).endswith("later; no failover for 1 address")
+    assert str(failover_of(checked, other | {"enabled": False})).endswith(BROWSERS)
 
 
 @pytest.mark.parametrize(

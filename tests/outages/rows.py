@@ -169,7 +169,10 @@ def restart(machine):
 
 def drain(node, accepted=(0,)):
     def act(world, installation):
-        installation.command(node, "drain", SERVERS["unicom"], "--reason", "new disks", "--wait", accepted=accepted)
+        options = ["--reason", "new disks", "--wait"]
+        if "--browser-cache" in installation.command(node, "drain", "--help"):
+            options += ["--browser-cache", "0s"]  # these users keep an answer only for its TTL
+        installation.command(node, "drain", SERVERS["unicom"], *options, accepted=accepted)
         world.programs["server-unicom"].stop()
 
     return Step(act, {"unicom": "mobile"}, is_planned=True)

@@ -43,7 +43,7 @@ def test_drain_and_undrain_reach_all_replicas_and_are_written_once_with_their_au
                 client = stack.enter_context(node.client())
                 eventually(lambda client=client: sum(bool(member.dns) for member in client.nodes()) == 3)
 
-        drained = second.run("drain", "left", "--reason", "new disks", "--wait")
+        drained = second.run("drain", "left", "--reason", "new disks", "--wait", "--browser-cache", "0s")
         assert drained.returncode == 0, drained.stderr
         assert answer(third) == {RIGHT}
         assert "written to the store later" in drained.stderr
@@ -89,7 +89,7 @@ def test_drain_names_another_address_of_the_same_server(tmp_path: Path) -> None:
         shop = [given.address("twin", LEFT), given.pool("shop", ["twin", "right"])]
         with node.client() as client:
             client.apply([*shop, given.domain("shop.example.com", ["shop"], ttl=1)])
-        drained = node.run("drain", "left", "--reason", "new disks", "--wait")
+        drained = node.run("drain", "left", "--reason", "new disks", "--wait", "--browser-cache", "0s")
         assert drained.returncode == 15, drained.stderr
         assert "no longer in any answer" not in drained.stdout
         assert "trunkline drain --reason '…' twin" in drained.stdout

@@ -21,6 +21,9 @@ always running at the same moment."""
 MAX_MISSED_INTERVALS = 3
 """Number of intervals without a report after which a location no longer counts."""
 
+BROWSER_CACHE = 60
+"""Seconds for which Chromium and libcurl keep an answer, whatever its TTL."""
+
 SLOW_FAILOVER = 120
 """A failover that may take longer than this many seconds, with the TTL, is worth a hint."""
 

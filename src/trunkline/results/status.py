@@ -102,7 +102,7 @@ class OverrideStatus:
     """An operator's override of an address; `expires` is None if it has no end.
 
     `still_answered` names the access domains that keep answering with the address, because nothing better is available.
-    `drained_at` is when a drained address has expired from all caches. It is None while some clients still get the
+    `drained_at` is when a drained address has expired from resolvers. It is None while some clients still get the
     address. `gaps` has the nodes and names to which a drain does not apply.
     """
 

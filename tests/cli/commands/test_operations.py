@@ -68,7 +68,7 @@ def test_a_simulation_says_that_the_brake_may_let_the_first_answers_change(run: 
 def test_a_drain_shows_when_caches_expire(run: Run) -> None:
     output = run("drain", "server-telecom", "--reason", "new disks", "--for", "2h").stdout
     assert re.search(r"server-telecom is no longer in any answer; it expires from caches in (59|60) s, at ", output)
-    assert "the drain ends at" in output
+    assert "; browsers may need 60 s more\nthe drain ends at" in output
     assert re.search(r"draining since .*expires from caches at ", run("show", "addresses").stdout)
 
 
@@ -87,16 +87,21 @@ def test_all_addresses_of_a_pool_are_drained_and_released_together(run: Run, gtm
     assert run("override", "--pool", "Site", "clear").exit_code == 4
 
 
-def test_a_drain_can_wait_until_caches_have_expired(run: Run, gtm: Client, monkeypatch: pytest.MonkeyPatch) -> None:
+@pytest.mark.parametrize(
+    ("options", "seconds", "ending"), [((), 120, ", also those of browsers"), (("--browser-cache", "0s"), 60, "")]
+)
+def test_a_drain_can_wait_until_caches_have_expired(
+    run: Run, gtm: Client, monkeypatch: pytest.MonkeyPatch, options: tuple[str, ...], seconds: int, ending: str
+) -> None:
     slept: list[float] = []
     monkeypatch.setattr(drain.time, "sleep", slept.append)
     began = time.time()
     monkeypatch.setattr(drain.time, "time", lambda: began + sum(slept))
-    ended = run("drain", "server-telecom", "--reason", "new disks", "--wait")
+    ended = run("drain", "server-telecom", "--reason", "new disks", "--wait", *options)
     *_, output, way_back = ended.stdout.splitlines()
-    assert output == "server-telecom is no longer in any answer; caches have expired"
+    assert output == f"server-telecom is no longer in any answer; caches have expired{ending}"
     assert "trunkline undrain server-telecom" in way_back
-    assert sum(slept) == pytest.approx(60, abs=2)
+    assert sum(slept) == pytest.approx(seconds, abs=2)
 
 
 def test_a_drain_does_not_wait_if_the_address_is_still_answered(run: Run, gtm: Client) -> None:
@@ -200,7 +205,7 @@ def test_a_failed_command_has_a_code_and_a_message(run: Run, code: int, typed: s
 def test_an_address_with_a_similar_name_is_not_affected(run: Run, gtm: Client) -> None:
     gtm.apply([address("server-telecom-2", "127.7.7.7"), zone("example.net"), domain("x.example.net")])
     output = run("drain", "server-telecom-2", "--reason", "x").stdout
-    assert "\nserver-telecom-2 is no longer in any answer; caches have expired\n" in output
+    assert "\nserver-telecom-2 is no longer in any answer; caches have expired; " in output
 
 
 def test_forgotten_records_of_dynamic_updates_can_be_deleted(run: Run, gtm: Client) -> None:

@@ -57,6 +57,11 @@ MAX_CONFIRM_TIMEOUT = 60.0
 CACHE_MARGIN = 1.0
 """Seconds for which a resolver may use a record beyond its TTL, because it counts in whole seconds."""
 
+BrowserCache = Annotated[
+    str,
+    typer.Option(metavar="DURATION", help="How long browsers keep an answer after resolvers do; 0s for no such wait."),
+]
+
 
 def drain(
     session: Session,
@@ -70,6 +75,7 @@ def drain(
     time_zone: TimeZone = None,
     dry_run: DryRun = False,
     wait: Annotated[bool, typer.Option("--wait", help="Wait until the addresses expire from all caches.")] = False,
+    browser_cache: BrowserCache = "60s",
     alert: Annotated[bool, typer.Option("--alert", help="Send alerts about the addresses while drained.")] = False,
     yes: Yes = False,
     refuse_harm: RefuseHarm = False,
@@ -91,6 +97,7 @@ def drain(
     if at is None and (repeat or time_zone):
         raise typer.BadParameter("--repeat and --time-zone need a start: add --at 02:00 --for 2h")
     seconds = read_duration(duration) if duration is not None else 0
+    browser_seconds = 0 if browser_cache in ("0", "0s") else read_duration(browser_cache)
     names = chosen_addresses(session.client, addresses, pools)
     for name in names:
         require_address(session.client, name)
@@ -112,7 +119,7 @@ def drain(
     for change in result.documents:
         if change.key in earlier_overrides:
             print_error(_replacement_notice(change.key, earlier_overrides[change.key]))
-    _print_drains(session, names, wait=wait, is_single_address=len(names) == 1 and not pools)
+    _print_drains(session, names, browser_seconds, wait=wait, is_single_address=len(names) == 1 and not pools)
 
 
 def _print_dry_run(session: Session, names: Sequence[str], schedule: Maintenance | None) -> None:
@@ -160,23 +167,26 @@ def _render_preview(preview: DrainPreview, schedule: Maintenance | None) -> Outp
     yield from render_moves(preview.plan)
 
 
-def _print_drains(session: Session, names: Sequence[str], *, wait: bool, is_single_address: bool) -> None:
+def _print_drains(
+    session: Session, names: Sequence[str], browser_seconds: float, *, wait: bool, is_single_address: bool
+) -> None:
     """Prints when the addresses expire from caches, and how to put them back. With `wait`, first awaits the expiry."""
     way_back = "to end the drain: " + hint(f"trunkline undrain {shell_arguments(*names)}")
     if wait:
         print_error(way_back)  # printed before the wait too, because the wait may fail or be interrupted
     drains = _confirmed_drains(session.client, names, MAX_CONFIRM_TIMEOUT if wait else CONFIRM_TIMEOUT)
     clock_offset = session.client.node_time() - time.time()
+    included = f", including {browser_seconds:g} s for browsers (--browser-cache)" if browser_seconds else ""
     while wait:
-        remaining = _drained_at(drains) + CACHE_MARGIN - time.time() - clock_offset
+        remaining = _drained_at(drains) + browser_seconds + CACHE_MARGIN - time.time() - clock_offset
         if remaining <= 0:
             break
         if remaining > CACHE_MARGIN:
-            print_error(f"{title_of(names)}: expires from caches in {math.ceil(remaining - CACHE_MARGIN)} s")
+            print_error(f"{title_of(names)}: expires from caches in {math.ceil(remaining - CACHE_MARGIN)} s{included}")
         time.sleep(min(remaining, COUNTDOWN_INTERVAL))
         drains = _confirmed_drains(session.client, names, MAX_CONFIRM_TIMEOUT)
     bodies = [{"address": name, **session.client.json_of(override)} for name, override in drains.items()]
-    lines = [*_render_caches(drains, time.time() + clock_offset)]
+    lines = [*_render_caches(drains, time.time() + clock_offset, browser_seconds)]
     if expires := drains[names[0]].expires:
         lines.append(f"the drain ends at {format_time(expires)}")
     session.print(bodies[0] if is_single_address else bodies, [*lines, way_back])
@@ -252,7 +262,7 @@ def _drained_at(drains: Mapping[str, OverrideStatus]) -> float:
     return max(override.drained_at or 0.0 for override in drains.values())
 
 
-def _render_caches(drains: Mapping[str, OverrideStatus], now: float) -> Output:
+def _render_caches(drains: Mapping[str, OverrideStatus], now: float, browser_seconds: float) -> Output:
     names_by_gap: dict[str, list[str]] = {}
     for name, override in drains.items():
         for gap in override.gaps:
@@ -275,6 +285,10 @@ def _render_caches(drains: Mapping[str, OverrideStatus], now: float) -> Output:
         cache_state = f"{expire_phrase} from caches in {math.ceil(drained_at - now)} s, at {format_time(drained_at)}"
     else:
         cache_state = "caches have expired"
+    if browser_seconds and drained_at + browser_seconds > now:
+        cache_state += f"; browsers may need {browser_seconds:g} s more"
+    elif browser_seconds:
+        cache_state += ", also those of browsers"
     if all(override.is_complete for override in drained.values()):
         yield Text(f"{title_of(names)} {verb} no longer in any answer; {cache_state}")
     else:

@@ -16,7 +16,7 @@ WORDS = {
     "Nothing matches.": "没有匹配的结果。",
     "None yet.": "暂无。",
     "ends at {when}": "将于 {when} 结束",
-    "leaves caches in {count} s": "缓存将在 {count} 秒后全部过期",
+    "leaves caches, also of browsers, in {count} s": "包括浏览器在内的缓存将在 {count} 秒后全部过期",
     "otherwise drained": "除此之外已摘除",
     "no longer in caches: it can be shut down": "缓存已全部过期，可以停机",
     "still in the answers of {names}, because nothing else is available": "{names} 的应答中仍有此地址，因为没有其他可用地址",

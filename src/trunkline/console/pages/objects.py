@@ -35,6 +35,7 @@ from trunkline.console.take_out.planned import draw_planned
 from trunkline.console.teams import TeamFilter, draw_owner_note, with_team
 from trunkline.console.traffic import rate_markup
 from trunkline.console.unsaved_input import leave_page
+from trunkline.documents.failover_time import BROWSER_CACHE
 from trunkline.documents.silence import Silence
 from trunkline.results.status import NO_REFERRERS, AddressStatus, DomainStatus, MonitorStatus, OverrideStatus
 from trunkline.results.traffic import Load
@@ -186,9 +187,9 @@ def _override_note(t: Translator, override: OverrideStatus | None) -> Iterator[M
             text = span(t("still in the answers of {names}, because nothing else is available", names=names))
             yield html_tag("strong", {}, text)
         elif override.drained_at is not None:
-            countdown_text = t("leaves caches in {count} s", count="{count}")  # the countdown fills in the count
+            countdown_text = t("leaves caches, also of browsers, in {count} s", count="{count}")  # for the countdown
             done = t("no longer in caches: it can be shut down") if override.is_complete else t("otherwise drained")
-            yield html_tag("strong", {}, countdown(countdown_text, override.drained_at, done))
+            yield html_tag("strong", {}, countdown(countdown_text, override.drained_at + BROWSER_CACHE, done))
     if override and override.expires:
         yield span(t("ends at {when}", when=format_time(t, override.expires)), "block")
 
