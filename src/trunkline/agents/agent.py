@@ -44,6 +44,7 @@ from trunkline.errors import NotFound, NotReady, StoreUnreadable, TrunklineError
 from trunkline.health.assignment import Assignment
 from trunkline.health.lookup import Lookup
 from trunkline.health.observation import Report, Task
+from trunkline.reasons.reason import text
 from trunkline.results.checks import TaskState
 from trunkline.runtime.destinations import Destinations, shown_url
 from trunkline.runtime.logs import log, set_up_logs
@@ -231,9 +232,7 @@ class Agent:
         while True:
             node = self._nodes[0]
             try:
-                response = await in_daemon_thread(
-                    node.reading.assignments, self._location, known=self._etag, wait=LONG_POLL_TIMEOUT
-                )
+                response = await node.changed_assignments(self._etag)
             except NotFound as error:
                 self._pause(error)
                 await self._try_next()
@@ -426,6 +425,20 @@ class NodeLink:
     outbox: Outbox = field(default_factory=Outbox)
     _last_error: str = ""
     _last_refusal: Unauthorized | None = None
+    _long_poll: asyncio.Timeout | None = None
+
+    async def changed_assignments(self, etag: str) -> tuple[Json, str] | None:
+        """Waits for other assignments. A silent node would keep the agent from them for half a minute, so this raises
+        Unreachable as soon as reports do not get through."""
+        try:
+            async with asyncio.timeout(None) as self._long_poll:
+                return await in_daemon_thread(
+                    self.reading.assignments, self.location, known=etag, wait=LONG_POLL_TIMEOUT
+                )
+        except TimeoutError:
+            raise Unreachable(text(self._last_error)) from None
+        finally:
+            self._long_poll = None
 
     async def send_reports(self) -> None:
         """Sends the reports that are due, many in one message, until cancelled."""
@@ -437,6 +450,8 @@ class NodeLink:
                 await in_daemon_thread(self.sending.report, self.location, reports, lookups)
             except TrunklineError as error:
                 self.outbox.put_back(tasks, hosts)
+                if self._long_poll and isinstance(error, Unreachable) and not self._last_error:
+                    self._long_poll.reschedule(0)
                 self.note_unreachable(error)
                 await asyncio.sleep(RETRY_DELAY)
             else:
