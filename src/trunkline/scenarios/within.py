@@ -24,7 +24,7 @@ class Timing:
     interval: float
     timeout: float
     evaluation_count: int
-    retry_interval: float
+    retry_interval: float | None
     ttl: int
 
     def monitor_fields(self, given: Mapping[str, Any] | None = None) -> dict[str, Any]:
@@ -34,14 +34,14 @@ class Timing:
         shortest_interval = max(given.get("timeout", 0), given.get("retry_interval", 0))
         interval = given.get("interval", max(self.interval, shortest_interval))
         timeout = min(self.timeout, interval)
-        retry_interval = min(self.retry_interval, interval)
+        retry_interval = self.retry_interval and min(self.retry_interval, interval)
         fields = asdict(replace(self, interval=interval, timeout=timeout, retry_interval=retry_interval))
         del fields["ttl"]
-        return {**fields, **given}
+        return {**{name: value for name, value in fields.items() if value is not None}, **given}
 
 
 TIMINGS: Mapping[int, Timing] = {
-    10: Timing(interval=1, timeout=1, evaluation_count=2, retry_interval=1, ttl=5),
+    10: Timing(interval=1, timeout=1, evaluation_count=3, retry_interval=None, ttl=4),
     30: Timing(interval=5, timeout=2, evaluation_count=3, retry_interval=1, ttl=15),
     90: Timing(interval=10, timeout=5, evaluation_count=3, retry_interval=1, ttl=60),
 }
