@@ -180,6 +180,7 @@ CLOSED_BY_COMMANDS: list[tuple[str, tuple[Plant, ...]]] = [
     ("no_alerts", (put(Settings(by_line=True), without=(("contact_group", "on call"),)),)),
     (f"address_without_monitor:{SERVER}", (patch("address", SERVER, monitors=None),)),
     (f"weak_point:{SERVER}", (patch("address", SERVER, mode="manual"),)),
+    (f"unsteady_servers_kept:{MONITOR}", (patch("monitor", MONITOR, avoid_unsteady=False),)),
     (f"slow_failover:{DOMAIN}", (patch("monitor", MONITOR, interval=600, timeout=30),)),
     (f"slow_failover:{DOMAIN}", (patch("access_domain", DOMAIN, ttl=300), patch("zone", ZONE, min_ttl=300))),
     ("by_line_off", (patch("settings", "global", by_line=False),)),

@@ -66,6 +66,7 @@ def _servers(installation, addresses):
     fields = TIMINGS[installation.within].monitor_fields()
     fields |= {"failure_rate": installation.failure_rate, "recovery_count": installation.recovery_count}
     fields["evaluation_count"] = installation.evaluation_count or fields["evaluation_count"]
+    fields["avoid_unsteady"] = installation.avoid_unsteady
     ports = {"web": 80, "tls": 443} if installation.second_monitor else {"web": 80}
     yield from (given.monitor(name, port=port, **fields) for name, port in ports.items())
     checked = {"monitors": list(ports), "judgement": installation.second_monitor or "any_ok"}

@@ -1,5 +1,6 @@
 """Draws an installation and a sequence of faults from a seed."""
 
+from dataclasses import replace
 from random import Random
 
 from tests.simulation import story
@@ -12,7 +13,7 @@ LAST_REPAIR = 480
 
 def draw_story(seed):
     chance = Random(seed)
-    installation = _installation(chance)
+    installation = replace(_installation(chance), avoid_unsteady=seed % 2 == 0)
     # Faults that meet are the interesting ones, so one server and one location get more than their share.
     servers = [*installation.servers, *[chance.choice(installation.servers)] * 2]
     locations = [*installation.locations, *[chance.choice(installation.nodes)] * len(installation.locations)]

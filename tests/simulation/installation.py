@@ -76,6 +76,7 @@ class Installation:
     second_monitor: str = ""
     has_mail_server: bool = False
     ip_lifetime: int = 0
+    avoid_unsteady: bool = False
 
     @cached_property
     def servers(self):

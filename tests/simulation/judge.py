@@ -22,6 +22,8 @@ PROPERTIES = {
 PROBLEM_TIME = 75
 """Seconds for which a disagreement or a clone must have lasted until the operator knows of it."""
 
+OFTEN_FAIL = "many checks fail"
+
 DELIVERY = 0.1
 """Seconds for which a message is on its way. Times in messages are wrong by as much."""
 
@@ -95,12 +97,17 @@ class _Judge:
             if not (is_promised or self._has_server((position,), node, users)):
                 continue
             due = world.begins + (known.detection if is_promised else known.settling)
+            if self._may_be_held(position, server) and not is_promised:
+                due += known.long_row
             for at, answers in self._answers(node, due, world.ends):
                 if server in answers.servers[users.name]:
                     yield Violation(at, 1, f"{node} gives {users.name} {server}, which they cannot reach")
                     return
             if is_promised and self._worlds[position - 1].serves(server, users.name):
                 yield from self._untold_outage(position, node, users, server)
+
+    def _may_be_held(self, position, server, at=None):
+        return self._installation.avoid_unsteady and bool(self._known.find_unsteady(position, server, at))
 
     def _has_server(self, positions, node, users):
         return any(self._known.must_be_in(positions, node, users, server) for server in self._installation.servers)
@@ -174,6 +181,9 @@ class _Judge:
         """While only servers have been dead for a long time, no alert may blame a node, an agent or their network."""
         servers = set(self._installation.servers)
         for alert in self._node_alerts:
+            position = bisect_right(self._worlds, alert.at, key=lambda world: world.begins) - 1
+            if OFTEN_FAIL in alert.title and any(self._known.find_unsteady(position, server) for server in servers):
+                continue
             since = alert.at - self._known.settling - PROBLEM_TIME
             worlds = [world for world in self._worlds if world.ends > since and world.begins <= alert.at]
             if not any(world.has_network_fault or (world.off | world.stopped) - servers for world in worlds):
@@ -184,6 +194,8 @@ class _Judge:
         world = self._worlds[position]
         views = (view for server in self._installation.servers for view in known.views(position, node, server).values())
         if other not in known.circle(position, node) or View.UNSTEADY in views:
+            return
+        if any(self._may_be_held(position, server) for server in self._installation.servers):
             return
         settled = world.begins + known.settling
         for at, _ in self._answers(node, settled, world.ends) + self._answers(other, settled, world.ends):
@@ -197,5 +209,6 @@ class _Judge:
         is_repaired = not (last.off or last.stopped or last.has_network_fault)
         if is_repaired and last.ends >= last.begins + self._known.settling:
             history = self._record.answers[node]
-            if not history or any(history[-1].down.values()):
+            down = set().union(*history[-1].down.values()) if history else self._installation.servers
+            if not all(self._may_be_held(len(self._worlds) - 1, server, last.ends) for server in down):
                 yield Violation(last.ends, 5, f"all is repaired, but {node} does not have all servers")

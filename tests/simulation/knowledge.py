@@ -2,17 +2,24 @@
 
 from enum import Enum
 from functools import cache
+from math import inf
 
 from tests.simulation.installation import MAIL_SERVER, REFERENCE
 from tests.simulation.story import CLONE
 
-TTL = {10: 5, 30: 15, 90: 60}
+TTL = {10: 4, 30: 15, 90: 60}
 INTERVAL = {10: 1, 30: 5, 90: 10}
+DETECTION = {10: 5, 30: 15, 90: 30}
 TIMEOUT = {10: 1, 30: 2, 90: 5}
 """Seconds, by the promise, as the manual has them."""
 
 RECONNECTION = 8
 """Seconds in which members are in contact again after a repair: a request times out, and TCP repeats the next."""
+
+MEMORY = 120 + 60
+"""Seconds for which a location may hold a server unsteady: two minutes, and then the checks that confirm it."""
+
+LONG_ROW = 16
 
 
 class View(Enum):
@@ -32,7 +39,7 @@ class Knowledge:
         self.installation = installation
         self.worlds = story.worlds
         self.ttl = TTL[within]
-        self.detection = within - self.ttl
+        self.detection = DETECTION[within]
         """Seconds from a failure until the answer must have changed, so that the youngest cache keeps the promise."""
         expiry = 3 * INTERVAL[within] + TIMEOUT[within]
         recovery = (installation.recovery_count - 1) * INTERVAL[within] * 1.1
@@ -42,6 +49,9 @@ class Knowledge:
         self.views = cache(self._views)
         self.circle = cache(self._circle)
         self.ranks = cache(self._ranks)
+        self.long_row = LONG_ROW * (TIMEOUT[within] + 1)
+        """Seconds that a location needs to find a server down where failures are common."""
+        self._troubled_until = cache(self._trouble_of)
         self._doubters = cache(self._doubters_of)
 
     def recent(self, position):
@@ -83,11 +93,41 @@ class Knowledge:
             return None
         if not world.connects(machine, server) and self._knows_itself_cut_off(world, machine, location):
             return None
-        if world.has_bursts or (world.loss and self.installation.within == 10):
+        return self._own_view(world, server, machine)
+
+    def _own_view(self, world, server, machine):
+        has_lossy_link = machine in world.link_losses or server in world.link_losses
+        if world.has_bursts or has_lossy_link or (world.loss and self.installation.within == 10):
             return View.UNSTEADY
         if not world.serves(server, machine):
             return View.DOWN
         return View.UNSTEADY if server in world.refused_shares else View.UP
+
+    def find_unsteady(self, position, server, at=None):
+        """The locations that may find the server unsteady in this state: at its beginning, or from the time `at` on."""
+        at = at or self.worlds[position].begins
+        return {name for name in self._locations if self._troubled_until(position, server, name) > at}
+
+    def _trouble_of(self, position, server, name):
+        """Until when a location may find a server unsteady, if it has failed there in more than one row."""
+        rows = 0
+        last_failure = until = -inf
+        was_down = False
+        for world in self.worlds[: position + 1]:
+            views = {self._own_view(world, server, machine) for machine in (name, CLONE + name) if world.runs(machine)}
+            if not views or world.is_dead(name):
+                # A location that does not run forgets nothing, and sees the same outage on both sides of its pause.
+                until += world.ends - world.begins
+                last_failure += world.ends - world.begins
+            elif views == {View.UP}:
+                was_down = False
+            else:
+                rows = rows if world.begins < last_failure + MEMORY else 0
+                rows += 2 if View.UNSTEADY in views or world.loss else not was_down
+                was_down = True
+                last_failure = world.ends
+                until = last_failure + MEMORY if rows > 1 else until
+        return until
 
     def _knows_itself_cut_off(self, world, machine, location):
         """A location can tell by its reference addresses, or else if it reaches neither a node nor a server."""
@@ -117,6 +157,8 @@ class Knowledge:
         """The locations that may find the server down. One that has fallen silent may have done so just before."""
         views = self.views(position, node, server)
         doubters = {name for name, view in views.items() if view is not View.UP}
+        if self.installation.avoid_unsteady:
+            doubters |= self.find_unsteady(position, server)
         for name in self._locations.keys() - views.keys():
             heard = [earlier for earlier in range(position) if name in self.views(earlier, node, server)]
             if heard and name in self.doubters(self.recent(heard[-1]), node, server):

@@ -3,7 +3,7 @@
 import asyncio
 from contextlib import suppress
 from hashlib import blake2s
-from itertools import count
+from itertools import chain, count
 
 from tests.simulation.installation import REFERENCE
 from tests.simulation.story import CLONE
@@ -28,6 +28,7 @@ class Network:
         self.processes = {}
         self._machines = story.installation.machines
         self._ip_lifetime = story.installation.ip_lifetime
+        self._within = story.installation.within
         self._seed = story.seed
         self._timeline = timeline
         self._addresses = addresses
@@ -40,14 +41,15 @@ class Network:
         return self._timeline.current.machine
 
     async def connect(self, target):
-        """Replaces `transports.connect`. Linux repeats a SYN after 1, 3 and 7 s."""
+        """Replaces `transports.connect`. Linux repeats a SYN after 1, 3 and 7 s, and trunkline earlier if it must."""
         source = self._here
         server = self._addresses.machines[await target.address()]
         began = self._timeline.now
-        for attempt in count():
+        has_short_timeout = self._within == 10
+        for pause in chain([1 / 3, 2 / 3] if has_short_timeout else [1], (2**attempt for attempt in count(1))):
             if self._has_round_trip(source, server):
                 break
-            await asyncio.sleep(2**attempt)
+            await asyncio.sleep(pause)
         await asyncio.sleep(2 * self._delay(source, server))
         refused_share = self.world.refused_shares.get(server)
         if server in self.world.stopped or (refused_share and self._chance(source, server) < refused_share):
@@ -132,6 +134,9 @@ class Network:
 
     def _is_lost(self, source, target):
         world = self.world
+        link_loss = max(world.link_losses.get(source, 0.0), world.link_losses.get(target, 0.0))
+        if link_loss and self._random("link", source, target, round(self._timeline.now, 3)) < link_loss:
+            return True
         if not world.loss or self._machine(source).carrier == self._machine(target).carrier:
             return False
         if world.has_bursts:

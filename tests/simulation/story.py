@@ -29,12 +29,14 @@ class World:
     loss: float = 0.0
     """The share of the packets between carriers that are lost."""
     has_bursts: bool = False
+    link_losses: dict[str, float] = field(default_factory=dict)
+    """The share of the packets that are lost in each direction, by machine."""
     clock_errors: dict[str, float] = field(default_factory=dict)
 
     @property
     def has_network_fault(self):
         """Whether anything is wrong but that machines are dead, or clocks wrong."""
-        return bool(self.frozen or self.blocked or self.clones or self.refused_shares or self.loss)
+        return bool(self.frozen or self.blocked or self.clones or self.refused_shares or self.loss or self.link_losses)
 
     def cut(self, machines, others):
         self.blocked.update(product(machines, others), product(others, machines))
@@ -166,6 +168,13 @@ def refuses_some(server, share):
         world.refused_shares[server] = share
 
     return Fault(f"{server} refuses {share:.0%} of its connections", apply)
+
+
+def link_loses(machine, share):
+    def apply(world):
+        world.link_losses[machine] = share
+
+    return Fault(f"the link of {machine} loses {share:.0%} of its packets", apply)
 
 
 def packets_are_lost(share, *, in_bursts=False):

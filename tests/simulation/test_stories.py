@@ -134,7 +134,7 @@ EXCEPTIONS = {
         "a site is lost with its agent",
     ),
     "a tie keeps the state": (
-        (Voting._vote, "if is_tie and", "if False and"),
+        (Voting._decides, "self._keeps_tie(against)", "False"),
         "one of two nodes loses a server",
     ),
     "also when it comes from the loss of a location": (

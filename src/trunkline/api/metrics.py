@@ -185,6 +185,9 @@ class _CurrentMetrics(Collector):
             yield gauge(f"{kind}_query_rate", help_text, rates, kind)
         help_text = "The utilisation that the server states in its health checks; 1 is full. Only while it is fresh."
         yield gauge("address_utilisation_ratio", help_text, self.node.stated_loads.utilisation, "address")
+        help_text = "The share of the last checks of an address that failed at a location; only while some did."
+        failed_shares = self.node.health.failed_shares(time.time())
+        yield gauge("address_failed_checks_ratio", help_text, failed_shares, "address", "location")
 
     def _spills(self) -> Iterator[Metric]:
         spills = spills_of(self.published)
@@ -342,6 +345,9 @@ class _StatusMetrics(Collector):
         }
         help_text = "1 if the address is available for clients on the line; only while its health differs by line."
         yield gauge("address_up_for_line", help_text, by_line, "address", "line")
+        unsteady = {name: True for name, status in statuses.addresses.items() if status.is_unsteady_somewhere}
+        help_text = "1 while some or all clients avoid the address because it fails many checks."
+        yield gauge("address_unsteady", help_text, unsteady, "address")
         in_service = {name: _in_service(name, config) for name in statuses.addresses if name in config.addresses}
         help_text = "0 if an operator disabled or drained the address, or forces it down."
         yield gauge("address_enabled", help_text, in_service, "address")

@@ -21,6 +21,7 @@ from trunkline.documents.monitors.monitor import Monitor, Port
 from trunkline.health.assignment import Assignment
 from trunkline.health.lookup import MAX_IPS, Lookup
 from trunkline.health.observation import Report, Task
+from trunkline.health.steadiness import KEPT_RESULTS, MAX_STRIKES, Grade, Steadiness
 from trunkline.health.tally import Tally
 from trunkline.lines.catalogue import DEFAULT
 from trunkline.reasons.reason import Reason, read_reason, text
@@ -34,6 +35,8 @@ MAX_SECONDS = 10_000_000_000
 
 MAX_REASON_LENGTH = 10_000
 """Maximum number of characters of a reason, as text or as JSON."""
+
+Seconds = Annotated[float, Field(ge=0, le=MAX_SECONDS, allow_inf_nan=False)]
 
 SequenceNumber = Annotated[
     int, Field(ge=0, lt=2**53, description="rises with each result, from a random start for each process; 0 if unknown")
@@ -74,26 +77,43 @@ class AssignedIpCheck(AssignedCheck):
     lines: tuple[str, ...] = Field((DEFAULT,), description="the lines that get the IP address")
 
 
+class Strikes(Message):
+    """The recent failures of a task, which may make it unsteady."""
+
+    count: float = Field(ge=0, le=MAX_STRIKES)
+    grade: Grade
+    first_failed: Seconds | None = Field(None, description="seconds since the first of them")
+    calm: Seconds | None = Field(None, description="seconds since the last run of failures ended")
+    cause: Annotated[dict[str, Any] | None, AfterValidator(_drop_if_too_long)] = Field(
+        None, description="why the last of them failed"
+    )
+
+    @classmethod
+    def of(cls, steadiness: Steadiness, now: float) -> Strikes:
+        """The message that is sent at `now`, in seconds since the epoch."""
+        return cls.model_construct(
+            count=steadiness.strikes,
+            grade=steadiness.grade,
+            first_failed=max(0.0, now - steadiness.first_failed) if steadiness.first_failed else None,
+            calm=max(0.0, now - steadiness.calm_since) if steadiness.calm_since else None,
+            cause=steadiness.cause.as_json() if steadiness.cause else None,
+        )
+
+
 class CheckReport(AssignedCheck):
     """The current report of one location on one task."""
 
     endpoint: str = Field(max_length=1000, description="what it checked; a report on another endpoint is ignored")
     state: Literal["ok", "alert", "no_data"]
     detail: str = Field("", max_length=MAX_REASON_LENGTH, description="what was seen, in words")
-    ago: float = Field(ge=0, le=MAX_SECONDS, allow_inf_nan=False, description="seconds since its state began")
-    lasts: float = Field(
-        ge=0, le=MAX_SECONDS, allow_inf_nan=False, description="seconds for which it counts from now on"
-    )
-    late: float = Field(
-        0, ge=0, le=MAX_SECONDS, allow_inf_nan=False, description="seconds by which the location's checks are late"
-    )
+    ago: Seconds = Field(description="seconds since its state began")
+    lasts: Seconds = Field(description="seconds for which it counts from now on")
+    late: Seconds = Field(0, description="seconds by which the location's checks are late")
     retries: bool = Field(False, description="the location uses the monitor's retry_interval")
     unable: bool = Field(False, description="the check cannot be run from that location now")
     has_references: bool = Field(False, description="the location has reference addresses")
-    checked: float | None = Field(
-        None, ge=0, le=MAX_SECONDS, allow_inf_nan=False, description="seconds since the check"
-    )
-    latency: float | None = Field(None, ge=0, le=MAX_SECONDS, allow_inf_nan=False, description="seconds, if answered")
+    checked: Seconds | None = Field(None, description="seconds since the check")
+    latency: Seconds | None = Field(None, description="seconds, if answered")
     reason: Annotated[dict[str, Any] | None, AfterValidator(_drop_if_too_long)] = Field(
         None, description="what was seen, as data"
     )
@@ -101,6 +121,10 @@ class CheckReport(AssignedCheck):
         None, max_length=MAX_LOAD_LENGTH, description="the value of the monitor's load_header; empty if it is missing"
     )
     sequence: SequenceNumber = 0
+    results: int = Field(
+        1, ge=1, lt=2 << KEPT_RESULTS, description="after a leading 1, a bit for each recent check: set if it failed"
+    )
+    strikes: Strikes | None = None
 
     @classmethod
     def of(cls, report: Report, endpoint: str, now: float, *, with_reason: bool = False) -> CheckReport:
@@ -109,6 +133,7 @@ class CheckReport(AssignedCheck):
         Without `with_reason`, the reason is sent only as text: earlier releases refuse the field `reason`.
         """
         task = report.task
+        steadiness = report.steadiness
         return cls.model_construct(
             address=task.address,
             endpoint=endpoint,
@@ -128,7 +153,19 @@ class CheckReport(AssignedCheck):
             reason=report.reason.as_json() if with_reason else None,
             load=report.load,
             sequence=report.sequence,
+            results=steadiness.results,
+            strikes=Strikes.of(steadiness, now) if steadiness.first_failed or steadiness.calm_since else None,
         )
+
+    def steadiness(self, now: float) -> Steadiness:
+        """What the recent checks show, in a message that was received at `now`."""
+        strikes = self.strikes
+        if strikes is None:
+            return Steadiness(self.results)
+        first_failed = 0.0 if strikes.first_failed is None else now - strikes.first_failed
+        calm_since = 0.0 if strikes.calm is None else now - strikes.calm
+        cause = read_reason(strikes.cause, "") if strikes.cause else None
+        return Steadiness(self.results, strikes.count, strikes.grade, first_failed, calm_since, cause)
 
     def report(self, location: str, now: float, max_lifetime: float) -> Report:
         """The report in a message that was received at `now`. It expires after at most `max_lifetime` seconds."""
@@ -154,10 +191,9 @@ class CheckReport(AssignedCheck):
             latency=self.latency,
             load=self.load,
             sequence=self.sequence,
+            steadiness=self.steadiness(now),
         )
 
-
-Seconds = Annotated[float, Field(ge=0, le=MAX_SECONDS, allow_inf_nan=False)]
 
 IpAddresses = Annotated[tuple[Annotated[str, Field(max_length=45)], ...], Field(max_length=MAX_IPS)]
 
@@ -260,6 +296,9 @@ class Assignments(Message):
     same_host_only: tuple[Name, ...] = Field(
         (), description="the monitors that have this field; earlier releases follow all their redirects"
     )
+    avoid_unsteady: tuple[Name, ...] = Field(
+        (), description="the monitors with that field, which earlier releases lack"
+    )
     authority: str = Field("", description="the certificate of the installation's authority as PEM, if it has one")
 
 
@@ -288,7 +327,7 @@ def previous_tallies(message: Mapping[str, Any], now: float) -> dict[tuple[Task,
     for fields in message.get("reports", ()):
         report = CheckReport.model_validate(fields)
         since = now - report.ago
-        tally = Tally(TaskState(report.state), failures=0, since=since, reason=text(report.detail))
+        tally = Tally(TaskState(report.state), 0, since, text(report.detail), steadiness=report.steadiness(now))
         tallies[report.task, report.endpoint] = tally
     return tallies
 
@@ -319,6 +358,8 @@ def encode_assignments(
         if isinstance(monitor, WebMonitor) and monitor.same_host_only:
             same_host_only.append(name)
             monitor = monitor.model_copy(update={"same_host_only": False})
+        if monitor.avoid_unsteady:
+            monitor = monitor.model_copy(update={"avoid_unsteady": False})
         if monitor.team:  # a check does not depend on the team, and older agents refuse that field
             monitor = monitor.model_copy(update={"team": None})
         monitors.append(monitor)
@@ -333,6 +374,7 @@ def encode_assignments(
         load_headers=load_headers,
         retry_intervals=retry_intervals,
         same_host_only=tuple(same_host_only),
+        avoid_unsteady=tuple(name for name, monitor in sorted(by_name.items()) if monitor.avoid_unsteady),
     )
 
 
@@ -355,6 +397,8 @@ def decode_assignments(message: Mapping[str, Any]) -> tuple[dict[Task, Assignmen
             fields = {**fields, "retry_interval": retry_interval}
         if name in same_host_only:
             fields = {**fields, "same_host_only": True}
+        if name in message.get("avoid_unsteady", ()):
+            fields = {**fields, "avoid_unsteady": True}
         try:
             monitors[name] = Monitor.model_validate(fields)
         except ValidationError as error:

@@ -7,6 +7,7 @@ from dataclasses import dataclass, field
 from trunkline.documents.failover_time import lasts
 from trunkline.documents.monitors.monitor import Monitor
 from trunkline.health.observation import Observation, Report, Task
+from trunkline.health.steadiness import UNMEASURED, Steadiness
 from trunkline.health.succession import Trouble
 from trunkline.health.tally import Rules, Tally
 from trunkline.reasons.reason import Reason
@@ -43,6 +44,10 @@ class CheckState:
         return self.tally is not None and self.tally.state is TaskState.ALERT
 
     @property
+    def steadiness(self) -> Steadiness:
+        return self.tally.steadiness if self.tally else UNMEASURED
+
+    @property
     def is_unconfirmed(self) -> bool:
         """Whether the last checks have failed, but too few of them for the task to be down."""
         return self.tally is not None and self.tally.failures > 0 and not self.is_down
@@ -68,7 +73,8 @@ class CheckState:
         """How bad the state is."""
         if self.tally is None:
             return Trouble(is_open=True)
-        return Trouble(self.is_down, self.tally.failures, is_open=self.is_running or bool(self._awaited))
+        is_open = self.is_running or bool(self._awaited)
+        return Trouble(self.is_down, self.steadiness.fails_often, self.tally.failures, is_open)
 
     def succeed(self, predecessor: CheckState) -> None:
         """Continues with the state of another IP address of the host, and with its running checks."""
@@ -97,14 +103,14 @@ class CheckState:
         self._heirs = ()
         return heirs
 
-    def count(self, observation: Observation, rules: Rules, now: float) -> None:
-        """Adds the result of a check.
+    def count(self, observation: Observation, rules: Rules, now: float, *, has_better: bool = True) -> None:
+        """Adds the result of a check. For `has_better`, see Tally.add.
 
         An IP address that has returned needs only one success, because it may leave again before it could have more.
         """
         if self.has_returned:
-            rules = Rules(rules.evaluation_count)
-        self.tally = (self.tally or Tally()).add(observation, rules, now)
+            rules = Rules(rules.evaluation_count, avoids_unsteady=rules.avoids_unsteady)
+        self.tally = (self.tally or Tally()).add(observation, rules, now, has_better=has_better)
         # After one failure the previous load is kept: a busy server may miss a check just when its load matters.
         if self.tally.failures != 1:
             self.load = observation.load
@@ -114,9 +120,9 @@ class CheckState:
         if not self.is_unconfirmed:
             self.is_remembered = False
 
-    def count_own(self, observation: Observation, rules: Rules, now: float) -> None:
+    def count_own(self, observation: Observation, rules: Rules, now: float, *, has_better: bool = True) -> None:
         """Adds the result of a check of the task's own server."""
-        self.count(observation, rules, now)
+        self.count(observation, rules, now, has_better=has_better)
         if not self.is_unconfirmed:
             self.is_inherited = False
 
@@ -145,4 +151,5 @@ class CheckState:
             load=self.load,
             late=late,
             retries=monitor.retry_interval is not None,
+            steadiness=tally.steadiness,
         )

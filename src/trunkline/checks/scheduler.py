@@ -18,11 +18,12 @@ from trunkline.checks.check_state import CheckState
 from trunkline.checks.local_cause import descriptor_limit
 from trunkline.checks.prober import Prober
 from trunkline.checks.searches import search_lateness
-from trunkline.documents.failover_time import lasts
+from trunkline.documents.failover_time import detection_time, lasts
 from trunkline.documents.monitors.monitor import Monitor
 from trunkline.errors import CannotProbe
 from trunkline.health.assignment import Assignment
 from trunkline.health.observation import Observation, Report, Task, predecessors
+from trunkline.health.steadiness import Comparison
 from trunkline.health.succession import Known, Succession
 from trunkline.health.tally import Rules, Tally
 from trunkline.lines.catalogue import DEFAULT
@@ -45,6 +46,12 @@ TIMER_ROUNDING = 0.0005
 SECONDS_PER_EXTRA_START = 0.0005
 """Each iteration of the event loop starts one check, plus one more for each period of this length that the iteration
 took. This keeps checks on time while other threads compute, which makes an iteration take milliseconds."""
+
+QUICK_CHECK_PAUSE = 1.0
+"""Seconds from a check to the next while it is in doubt whether the server is unsteady."""
+
+MAX_QUICK_CHECKS = 50
+"""The maximum number of such checks in a second. Thousands of servers may recover together."""
 
 MAX_STARTED = 64
 """The maximum number of checks that are started in one iteration of the event loop."""
@@ -113,6 +120,8 @@ class CheckScheduler:
         """The running checks of IP addresses that have left their hosts."""
         self._unable: dict[Task, str] = {}
         self._clock_steps = ClockSteps()
+        self._comparison = Comparison()
+        self._last_quick_check = -inf
 
     @property
     def tallies(self) -> Tallies:
@@ -349,8 +358,18 @@ class CheckScheduler:
         if monitor.retry_interval is not None and check.turn is Turn.CONFIRMS and not state.is_unable:
             failed_at = min(now, began + monitor.timeout)  # a later test of the references is part of the pause
             check.tick = check.tick.no_later_than(failed_at + monitor.retry_interval)
+        if monitor.avoid_unsteady and not (state.is_down or state.is_unable):
+            self._hasten_if_in_doubt(check, now)
         check.gap = monitor.interval
         self._enqueue(check, now)
+
+    def _hasten_if_in_doubt(self, check: _Check, now: float) -> None:
+        if not check.state.steadiness.is_in_doubt(time.time()):
+            return
+        quick_check = max(now + QUICK_CHECK_PAUSE, self._last_quick_check + 1 / MAX_QUICK_CHECKS)
+        if quick_check < check.tick.begins:
+            check.tick = check.tick.no_later_than(quick_check)
+            self._last_quick_check = quick_check
 
     async def _check(self, check: _Check, rules: Rules) -> list[_Check]:
         """Runs a check and counts its result. Returns the new IP addresses for which the result has counted too."""
@@ -364,14 +383,23 @@ class CheckScheduler:
             state.note_unable(result)
             return []
         now = self._now()
-        state.count_own(result, rules, now)
+        server = check.task.ip or check.assignment.endpoint
+        has_better = result.ok or self._has_better(server, check.assignment.monitor)
+        state.count_own(result, rules, now, has_better=has_better)
+        if not state.is_down:
+            self._comparison.note(server, state.steadiness, time.monotonic())
         heirs = []
         for heir_state in heir_states:
             heir = self._assigned.get(heir_state.task)
             if heir and heir.state is heir_state:
-                heir_state.count(result, rules, now)
+                heir_state.count(result, rules, now, has_better=has_better)
                 heirs.append(heir)
         return heirs
+
+    def _has_better(self, server: str, monitor: Monitor) -> bool:
+        """Compares with the checks since this monitor has last checked all its other servers."""
+        round_seconds = detection_time(monitor.interval, monitor.timeout, 1)
+        return self._comparison.has_better(server, time.monotonic() - round_seconds)
 
     async def _probe(self, check: _Check) -> Observation | Reason:
         """The result of a check, or why the check was not possible."""
@@ -420,4 +448,6 @@ def rules_of(monitor: Monitor, waited: float = 0.0) -> Rules:
     this process is overloaded does not count towards that gap: otherwise no server could recover on a busy node.
     """
     max_gap = lasts(monitor) + waited
-    return Rules(monitor.evaluation_count, monitor.recovery_count, monitor.fail_back_delay, max_gap)
+    return Rules(
+        monitor.evaluation_count, monitor.recovery_count, monitor.fail_back_delay, max_gap, monitor.avoid_unsteady
+    )

@@ -31,6 +31,7 @@ STYLES = {
     "degraded": "yellow",
     "drain": "yellow",
     "flapping": "yellow",
+    "unsteady": "red",
     "no data": "yellow",
     "silent": "yellow",
     "stale": "yellow",

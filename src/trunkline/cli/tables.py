@@ -11,6 +11,7 @@ from rich.text import Text
 
 from trunkline.cli import output
 from trunkline.client import Json
+from trunkline.reasons.shell import shell_arguments
 
 if TYPE_CHECKING:
     from trunkline.results.checks import LocationStatus
@@ -70,12 +71,15 @@ def _addresses(rows: Iterable[AddressStatus]) -> RenderableType:
             state = output.state_text("available" if line_status.available else "unavailable")
             reason = output.reason_beside(line_status.health, line_status.because)
             reason = reason.removeprefix(f"{label}: ")  # the first column names the line already
-            result.add_row(f"  {label}", "", state, output.health_text(line_status.health), "", reason)
+            line_health = "unsteady" if line_status.unsteady else line_status.health
+            result.add_row(f"  {label}", "", state, output.health_text(line_health), "", reason)
     return result
 
 
 def _address_health(address: AddressStatus) -> str:
-    """The health of an address, or else "flapping", "overloaded" or "unchecked" if that state matters more."""
+    """The health of an address, or else a state that matters more, such as "flapping" or "unchecked"."""
+    if address.unsteady:
+        return "unsteady"
     if address.flapping:
         return "flapping"
     if address.overload and address.health in ("ok", "ok_no_monitor"):
@@ -89,7 +93,7 @@ def _urgency(address: AddressStatus) -> int:
     unremarkable = taken_out + 1
     if not address.enabled:
         return unremarkable
-    health = "exceptional" if address.held else _address_health(address)
+    health = "exceptional" if address.held or address.unsteady else _address_health(address)
     if health in URGENT_HEALTH:
         return URGENT_HEALTH.index(health)
     return unremarkable if address.available else taken_out
@@ -105,6 +109,9 @@ def _address_reason(address: AddressStatus) -> str:
     reasons = [*(str(note) for note in (address.flapping, address.overload) if note), *reasons]
     if address.check_warning:
         reasons.append("warning: passes with an unexpected status")
+    if address.unsteady or any(line.unsteady for line in address.lines):
+        end_now = f"trunkline override {shell_arguments(address.name)} up --for 3m --reason repaired"
+        reasons.append(f"it returns two minutes after its last failures, or with `{end_now}`")
     if address.override:
         reasons += _override_details(address.override)
     return "; ".join(reason for reason in reasons if reason)
@@ -168,10 +175,11 @@ def results_by_location(address: AddressStatus) -> RenderableType:
             result.add_row(monitor, port, "", output.health_text(task.state), "", task.detail)
         for report in task.places:
             since = output.time_cell(report.since) if report.since else ""
-            detail = report.detail if report.utilisation is None else str(report.result)
+            detail = report.detail if report.result is report.reason else str(report.result)
+            state = "unsteady" if report.unsteady and report.state == "ok" else report.state
             if not report.counts:
                 detail += "; does not count now"
-            result.add_row(monitor, port, report.place, output.health_text(report.state), since, detail)
+            result.add_row(monitor, port, report.place, output.health_text(state), since, detail)
             monitor = ""  # only the first row of a task shows its monitor and port
             port = ""
     return result

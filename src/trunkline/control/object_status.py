@@ -22,6 +22,7 @@ from trunkline.documents.pool import Address, Pool
 from trunkline.health.address_status import Verdicts, checked_endpoints, tasks_of
 from trunkline.health.observation import Report, Task
 from trunkline.health.status import Health, Status
+from trunkline.health.steadiness import Grade
 from trunkline.health.tally import CANNOT_CHECK
 from trunkline.health.unexpected_status import find_unexpected, warning_of
 from trunkline.health.utilisation import figure_of
@@ -111,6 +112,7 @@ def address(node: Node, name: str) -> AddressStatus:
         team=document.team,
         check_warning=check_warning(node, name),
         failover=address_failover(document, config.monitors, older_agents) if older_agents else None,
+        unsteady=status.unsteady,
     )
 
 
@@ -150,6 +152,7 @@ def pool(node: Node, name: str) -> PoolStatus:
         referrers=direct_referrers(config, "pool", name),
         team=document.team,
         lines=_lines(status),
+        unsteady=status.unsteady,
     )
 
 
@@ -307,8 +310,8 @@ def _answered_with(published: EngineState, key: str) -> Iterator[str]:
 
 def _lines(status: Status) -> tuple[LineHealth, ...]:
     return tuple(
-        LineHealth(line, str(line_status.health), line_status.available, line_status.because, line_status.reason)
-        for line, line_status in status.lines
+        LineHealth(line, str(on_line.health), on_line.available, on_line.because, on_line.reason, on_line.unsteady)
+        for line, on_line in status.lines
     )
 
 
@@ -343,8 +346,20 @@ def _task(node: Node, task: Task, endpoint: str | None) -> TaskStatus:
 def _report(report: Report, document: Monitor | None, counts: bool, now: float) -> LocationReport:
     figure = figure_of(report, document, now) if counts and document else None
     utilisation = None if isinstance(figure, Reason) else figure
-    since = report.since or None
-    return LocationReport(report.place, str(report.state), report.detail, report.reason, since, counts, utilisation)
+    steadiness = report.steadiness
+    return LocationReport(
+        place=report.place,
+        state=str(report.state),
+        detail=report.detail,
+        reason=report.reason,
+        since=report.since or None,
+        counts=counts,
+        utilisation=utilisation,
+        checks=steadiness.checks,
+        failed=steadiness.failed,
+        unsteady=steadiness.grade is Grade.UNSTEADY,
+        returns_at=steadiness.returns_at,
+    )
 
 
 def _count_states(published: EngineState, verdicts: Verdicts, monitor_name: str) -> Counter[TaskState]:

@@ -115,15 +115,13 @@ def address_status(
 def _checked_status(address: Address, tasks: Sequence[Task], verdicts: Verdicts) -> Status:
     """The status that follows from the verdicts on these tasks alone."""
     task_verdicts = [(task, verdicts.get(task, UNKNOWN)) for task in tasks]
-    health, reason = _health(address, task_verdicts)
-    status = Status(health, health is not Health.EXCEPTIONAL, reason)
+    status = _status_of(address, task_verdicts)
     verdicts_by_line = [verdict.lines for _, verdict in task_verdicts if verdict.lines]
     if not verdicts_by_line:
         return status
 
     def status_on(lines: Sequence[str]) -> Status:
-        health, reason = _health(address, [(task, verdict.on(lines)) for task, verdict in task_verdicts])
-        return Status(health, health is not Health.EXCEPTIONAL, reason)
+        return _status_of(address, [(task, verdict.on(lines)) for task, verdict in task_verdicts])
 
     split = split_status(verdicts_by_line, status_on)
     return split if split.lines else status
@@ -163,8 +161,8 @@ def _override_reason(override: Override, failure: Reason | None) -> Reason:
     return Reason("draining", at=override.since or None, by=author, why=override.reason, cause=failure)
 
 
-def _health(address: Address, verdicts: Sequence[tuple[Task, Verdict]]) -> tuple[Health, Reason]:
-    """The health of an address, from the verdicts on its tasks. With several tasks, the reason names the monitors."""
+def _status_of(address: Address, verdicts: Sequence[tuple[Task, Verdict]]) -> Status:
+    """The status of an address, from the verdicts on its tasks. With several tasks, the reason names the monitors."""
     failing = [(task, verdict) for task, verdict in verdicts if verdict.state is TaskState.ALERT]
     _, first_verdict = verdicts[0]
     if len(verdicts) == 1:
@@ -174,11 +172,13 @@ def _health(address: Address, verdicts: Sequence[tuple[Task, Verdict]]) -> tuple
     else:
         cause = _notable_result(verdicts) or first_verdict.reason
     if not failing:
-        return Health.OK, cause
+        return Status(Health.OK, True, cause)
     passing_count = len(verdicts) - len(failing)
     if address.judgement.met(passing_count, len(verdicts)):
-        return Health.OK_ALERT, Reason("judgement_met", cause=cause, judgement=str(address.judgement))
-    return Health.EXCEPTIONAL, cause
+        return Status(Health.OK_ALERT, True, Reason("judgement_met", cause=cause, judgement=str(address.judgement)))
+    unsteady_count = sum(verdict.unsteady for _, verdict in failing)
+    is_unsteady = address.judgement.met(passing_count + unsteady_count, len(verdicts))
+    return Status(Health.EXCEPTIONAL, False, cause, unsteady=is_unsteady)
 
 
 def _notable_result(verdicts: Sequence[tuple[Task, Verdict]]) -> Reason | None:

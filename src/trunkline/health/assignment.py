@@ -90,7 +90,9 @@ def voting_of(monitor: Monitor, config: Config, local_location: str, lines: ByLi
     settings = config.settings
     tie: Tie = settings.tie or ("keep_without_references" if config.keeps_tie else "down")
     nodes = stand_ins(config, local_location)
-    return Voting(places, Deadlines.of(monitor), monitor.failure_rate, tie, running, nodes, settings.stale_seconds)
+    deadlines = Deadlines.of(monitor)
+    stale_seconds = settings.stale_seconds
+    return Voting(places, deadlines, monitor.failure_rate, tie, running, nodes, stale_seconds, monitor.avoid_unsteady)
 
 
 def addresses_with_changed_checks(before: Config, after: Config) -> Collection[str]:

@@ -182,7 +182,11 @@ def _pool_status(pool: Pool, config: Config, addresses: Mapping[str, Status]) ->
     health, reason = _judge_pool(pool, enabled, up, addresses)
     if not pool.enabled:
         return Status(health, False, DISABLED)
-    return Status(health, health is not Health.EXCEPTIONAL, reason)
+    if health is not Health.EXCEPTIONAL:
+        return Status(health, True, reason)
+    unsteady_count = sum(addresses[name].unsteady for name in enabled)
+    is_unsteady = unsteady_count > 0 and pool.judgement.met(len(up) + unsteady_count, len(enabled))
+    return Status(health, False, reason, unsteady=is_unsteady)
 
 
 def _judge_pool(pool: Pool, enabled: list[str], up: set[str], addresses: Mapping[str, Status]) -> tuple[Health, Reason]:
@@ -217,6 +221,8 @@ def domain_status(domain: SteeringSettings, config: Config, pools: Mapping[str, 
         return Status(health, False, Reason("no_pool"))
     if not any(can_serve(config.pools[ref.pool], config) for ref in domain.pools):
         return Status(health, False, steps(NO_ENABLED_ADDRESS, Reason("zone_records")))
+    if not up and any(pools[ref.pool].unsteady for ref in domain.pools):
+        return Status(health, False, Reason("only_unsteady"), unsteady=True)
     if not up:
         return Status(health, False, Reason("fallback_active"))
     if lines := lines_without_pool(domain, config, up):

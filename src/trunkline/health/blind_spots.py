@@ -48,6 +48,8 @@ class BlindSpots:
     """For each location that reaches no address: the tasks that fail at this location but succeed at others."""
     disputed: list[tuple[Task, str]] = field(default_factory=list)
     """Pairs of a task and a location that finds it down, while another finds it up. Only addresses in use count."""
+    half_dead: list[Report] = field(default_factory=list)
+    """The current reports on addresses in use that often fail their checks."""
 
 
 def find_blind_spots(
@@ -64,8 +66,9 @@ def find_blind_spots(
         last_reports = [report for report in tuple(by_location.values()) if report.place in rules.places]
         spots.silent.update(report.place for report in last_reports)
         reported_monitors.update((report.place, task.monitor) for report in last_reports if report.expires > now)
-        current_reports = (report for report in last_reports if report.expires > now)
-        checking = {report.place: report.state for report in current_reports if not report.unable}
+        results = [report for report in last_reports if report.expires > now and not report.unable]
+        checking = {report.place: report.state for report in results}
+        spots.half_dead += (report for report in results if report.steadiness.is_half_dead)
         if TaskState.OK in checking.values():
             _note_results(task, checking, reaching, unreached)
         if len(checking) < len(rules.places):
@@ -75,6 +78,7 @@ def find_blind_spots(
                     Unchecked(task, line, location, by_location.get(location)) for location in sorted(locations)
                 )
     spots.unchecked = [spot for spot in spots.unchecked if _depends_on_checks(spot.task.address, config)]
+    spots.half_dead = [report for report in spots.half_dead if _depends_on_checks(report.task.address, config)]
     spots.silent -= {location for location, _ in reported_monitors}
     spots.skipped -= reported_monitors
     for location, tasks in unreached.items():

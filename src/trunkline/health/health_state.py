@@ -50,7 +50,8 @@ class _Results(NamedTuple):
 
     def trouble(self) -> Trouble:
         down_at = sum(report.state is TaskState.ALERT for report in self.reports.values())
-        return Trouble(down_at, is_open=not self.reports)
+        unsteady_at = sum(report.steadiness.fails_often for report in self.reports.values())
+        return Trouble(down_at, unsteady_at, is_open=not self.reports)
 
 
 class HealthState:
@@ -218,13 +219,16 @@ class HealthState:
     def times(self, task: Task, now: float) -> Mapping[str, float]:
         """The response time of the task in seconds, for each location whose report counts.
 
-        The time is infinite if the checks fail or get no response. May be called from another thread.
+        The time is infinite if the checks fail or get no response. Where they often fail, the timeout is added for the
+        share that does. May be called from another thread.
         """
         times = {}
         for report, is_counted in self.reports_on(task, now):
             is_inherited = report.state is TaskState.OK and not self.recent.has(task, report.place)
             if is_counted and not is_inherited:
                 times[report.place] = self.recent.time(task, report.place) if report.state is TaskState.OK else inf
+                if report.steadiness.fails_often and (expected := self._expected.get(task)):
+                    times[report.place] += (report.steadiness.failed_share or 0.0) * expected.voting.deadlines.timeout
         return times
 
     def reports_on(self, task: Task, now: float) -> tuple[tuple[Report, bool], ...]:
@@ -238,6 +242,17 @@ class HealthState:
         return tuple(
             (report, report.place in counting and voting.deadlines.valid_until(report) > now) for report in reports
         )
+
+    def failed_shares(self, now: float) -> dict[tuple[str, str], float]:
+        """By address and location: the share of failed checks of the worst task, if it is above 0. May be called from
+        another thread."""
+        shares: dict[tuple[str, str], float] = {}
+        for task, by_location in self.reports.copy().items():
+            for location, report in by_location.items():
+                if report.steadiness.failed and report.expires > now:
+                    key = task.address, location
+                    shares[key] = max(shares.get(key, 0.0), report.steadiness.failed_share or 0.0)
+        return shares
 
     def reporting_locations(self, now: float) -> set[str]:
         """The locations with a current report on a task that they run. A report that they cannot check counts too."""
@@ -317,8 +332,10 @@ def _predecessors(
 def _outline(verdict: Verdict) -> tuple[object, ...]:
     """The parts of a verdict whose change must be published: the state, the kind of a failure, whether a minority of
     the locations sees a failure, and the outline of each line's verdict."""
-    if verdict.state is TaskState.ALERT:
-        kind: object = _kind_of(verdict.reason)
+    if verdict.unsteady:
+        kind: object = verdict.reason.code  # its failures are of many kinds
+    elif verdict.state is TaskState.ALERT:
+        kind = _kind_of(verdict.reason)
     else:
         kind = verdict.reason.code == "failing_at"  # a minority of the locations sees a failure
     return verdict.state, kind, *((line, _outline(on_line)) for line, on_line in verdict.lines)

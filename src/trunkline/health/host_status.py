@@ -76,7 +76,9 @@ def _host_health(host: Host, resolution: Resolution, ips: IpStatuses, unchecked:
         assert result is not None, "the line default has a result"
         statuses_on_lines = {ip: checked[ip].on(client_lines) for ip in result.ips if ip in checked}
         cause = _why_down(host, result, statuses_on_lines)
-        return _down(cause) if cause else Status(Health.OK_ALERT, True, several([*troubles, *answered_failures]))
+        if cause:
+            return replace(_down(cause), unsteady=any(status.unsteady for status in statuses_on_lines.values()))
+        return Status(Health.OK_ALERT, True, several([*troubles, *answered_failures]))
 
     by_line = [status.lines for status in checked.values() if status.lines]
     return split_status([resolution.results, *by_line], status_on)

@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Mapping
 from dataclasses import dataclass, field, replace
 
+from trunkline.health.steadiness import UNMEASURED, Steadiness
 from trunkline.reasons.reason import Reason
 from trunkline.results.checks import TaskState
 
@@ -98,6 +99,7 @@ class Report:
     """The seconds by which the most overdue check of the location, of any task, was late; 0 if all were on time."""
     retries: bool = False
     """Whether the location uses a `retry_interval` for the task."""
+    steadiness: Steadiness = field(default=UNMEASURED, compare=False)
 
     @property
     def detail(self) -> str:
@@ -107,4 +109,7 @@ class Report:
     def shifted(self, step: float) -> Report:
         """The report after the clock has jumped by `step` seconds."""
         checked = self.checked + step if self.checked else 0.0
-        return replace(self, since=self.since + step, expires=self.expires + step, checked=checked)
+        steadiness = self.steadiness.shifted(step)
+        return replace(
+            self, since=self.since + step, expires=self.expires + step, checked=checked, steadiness=steadiness
+        )

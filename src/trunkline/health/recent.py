@@ -58,7 +58,7 @@ class Recent:
         if checks is None:
             checks = _Checks()
             self._checks.setdefault(report.task, {})[report.place] = checks
-        checks.add(checked_at, report.latency, report.state)
+        checks.add(checked_at, report.latency, report.state, failed=report.steadiness.last_failed)
 
     def forget(self, tasks: Iterable[Task]) -> None:
         """Removes the checks of deleted tasks."""
@@ -99,9 +99,10 @@ class _Checks:
         self.at = array("d")
         self.latencies = array("f")
         self.states = array("b")
+        """Twice the position in _STATES, plus 1 if the check failed."""
         self.counts = CheckCounts()
 
-    def add(self, at: float, latency: float | None, state: TaskState) -> None:
+    def add(self, at: float, latency: float | None, state: TaskState, *, failed: bool) -> None:
         up = 0 if state is TaskState.ALERT else 1
         answered = 0 if latency is None else 1
         self.counts = self.counts.plus(CheckCounts(checks=1, up=up, answered=answered, latency=latency or 0.0))
@@ -109,8 +110,8 @@ class _Checks:
             del self.at[0], self.latencies[0], self.states[0]
         self.at.append(at)
         self.latencies.append(nan if latency is None else latency)
-        self.states.append(_STATES.index(state))
+        self.states.append(2 * _STATES.index(state) + failed)
 
     def __iter__(self) -> Iterator[Check]:
         for at, latency, state in zip(self.at, self.latencies, self.states, strict=True):
-            yield Check(at, None if isnan(latency) else latency, _STATES[state])
+            yield Check(at, None if isnan(latency) else latency, _STATES[state // 2], failed=bool(state % 2))

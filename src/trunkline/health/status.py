@@ -40,6 +40,8 @@ class Status:
     types: tuple[tuple[str, Status], ...] = ()
     """For a flattened address: its status for A and its status for AAAA. Empty if both types are available for the
     same clients."""
+    unsteady: bool = False
+    """Whether the object is unavailable only because it is half dead. Clients get it if they have nothing better."""
 
     def of_type(self, record_type: str) -> Status:
         """The status in answers of this record type."""
@@ -60,6 +62,10 @@ class Status:
         return self.available and not (self.lines or self.down_ips or self.types)
 
     @property
+    def is_unsteady_somewhere(self) -> bool:
+        return self.unsteady or any(status.unsteady for _, status in self.lines)
+
+    @property
     def is_split(self) -> bool:
         """Whether the object is available for some lines and not for others."""
         if not self.lines:
@@ -76,11 +82,11 @@ class Status:
         if self.types or other.types:
             return all(self.of_type(type_).steers_as(other.of_type(type_)) for type_ in ("A", "AAAA"))
         if not (self.is_split or other.is_split):
-            return self.available == other.available
+            return (self.available, self.unsteady) == (other.available, other.unsteady)
         return self._availability_by_line() == other._availability_by_line()
 
-    def _availability_by_line(self) -> list[tuple[str, bool]]:
-        return [(line, status.available) for line, status in self.lines]
+    def _availability_by_line(self) -> list[tuple[str, bool, bool]]:
+        return [(line, status.available, status.unsteady) for line, status in self.lines]
 
     @property
     def because(self) -> str:
@@ -118,7 +124,7 @@ def split_status(parts: Sequence[ByLine[object]], status_on: Callable[[Sequence[
     reason = several([Reason("up_for", lines=up), *causes])
     health = Health.OK_ALERT if default.available else Health.EXCEPTIONAL
     by_line = tuple((line, _with_line_in_reason(line, status)) for line, status in lines)
-    return Status(health, default.available, reason, by_line)
+    return Status(health, default.available, reason, by_line, unsteady=default.unsteady)
 
 
 def _with_line_in_reason(line: str, status: Status) -> Status:

@@ -32,6 +32,8 @@ class Trouble(NamedTuple):
 
     down_at: int = 0
     """The number of locations that find it down."""
+    unsteady_at: int = 0
+    """The number of locations at which it often fails."""
     failures: int = 0
     is_open: bool = False
     """Whether a result is still to come."""

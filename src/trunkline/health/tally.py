@@ -6,10 +6,11 @@ failures in a row. `checks.reach` finds out whether a check says nothing because
 
 from __future__ import annotations
 
-from dataclasses import dataclass, replace
+from dataclasses import dataclass, field, replace
 from math import ceil, inf
 
 from trunkline.health.observation import Observation
+from trunkline.health.steadiness import LONG_ROW, UNMEASURED, Grade, Steadiness
 from trunkline.reasons.reason import Reason
 from trunkline.results.checks import TaskState
 
@@ -34,6 +35,8 @@ class Rules:
     """How long all checks must have succeeded before the task is up again."""
     max_gap: float = inf
     """If more time than this passes between two checks, the count of successes starts again."""
+    avoids_unsteady: bool = False
+    """Whether only a long row of failures takes the task down where failures are common."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -51,37 +54,42 @@ class Tally:
     successes: int = 0
     good_since: float = 0.0
     checked: float = 0.0
+    steadiness: Steadiness = field(default=UNMEASURED, compare=False)
 
-    def add(self, observation: Observation, rules: Rules, at: float) -> Tally:
-        """The tally after one more check.
+    def add(self, observation: Observation, rules: Rules, at: float, *, has_better: bool = True) -> Tally:
+        """The tally after one more check. `has_better` is false if the other servers fail as well from here.
 
         Only a task that is down has to wait for several successes. The first success of a new task counts at once.
         """
         if not observation.ok:
-            return self._after_failure(observation.reason, rules, at)
+            return self._after_failure(observation.reason, rules, at, has_better=has_better)
         successes, good_since = self._success_streak(rules, at)
         delay = _recovery_delay(successes, at - good_since, rules) if self.state is TaskState.ALERT else None
         state = TaskState.ALERT if delay else TaskState.OK
         since = self.since if state is self.state else at
-        reason = delay or observation.reason
-        return Tally(
-            state, failures=0, since=since, reason=reason, successes=successes, good_since=good_since, checked=at
-        )
+        steadiness = self.steadiness.after_pass(at, was_down=self.state is TaskState.ALERT)
+        return Tally(state, 0, since, delay or observation.reason, successes, good_since, at, steadiness)
 
     def interrupted(self, reason: Reason) -> Tally:
         """The tally after a check that says nothing. The state stays, and the counts begin again."""
-        return replace(self, failures=0, successes=0, reason=reason)
+        return replace(self, failures=0, successes=0, reason=reason, steadiness=self.steadiness.interrupted())
 
     def shifted(self, step: float) -> Tally:
         """The tally after the clock has jumped by `step` seconds."""
         checked = self.checked + step if self.checked else 0.0
-        return replace(self, since=self.since + step, good_since=self.good_since + step, checked=checked)
+        shifted = replace(self, since=self.since + step, good_since=self.good_since + step, checked=checked)
+        return replace(shifted, steadiness=self.steadiness.shifted(step))
 
-    def _after_failure(self, reason: Reason, rules: Rules, at: float) -> Tally:
+    def _after_failure(self, reason: Reason, rules: Rules, at: float, *, has_better: bool) -> Tally:
         failures = self.failures + 1
-        state = TaskState.ALERT if failures >= rules.evaluation_count else self.state
-        since = self.since if state is self.state else at
-        return Tally(state, failures, since, reason, checked=at)
+        grade = self.steadiness.grade
+        are_failures_common = grade is Grade.UNSTEADY or (grade is not Grade.STEADY and not has_better)
+        is_chance = rules.avoids_unsteady and are_failures_common and failures < LONG_ROW
+        state = TaskState.ALERT if failures >= rules.evaluation_count and not is_chance else self.state
+        goes_down = state is not self.state
+        may_relapse = goes_down and rules.avoids_unsteady  # for other monitors, that is flapping
+        steadiness = self.steadiness.after_failure(reason, at, goes_down=may_relapse, has_better=has_better)
+        return Tally(state, failures, at if goes_down else self.since, reason, checked=at, steadiness=steadiness)
 
     def _success_streak(self, rules: Rules, at: float) -> tuple[int, float]:
         """The number of successes in a row, including the new success, and the time of the first.

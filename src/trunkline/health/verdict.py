@@ -12,6 +12,7 @@ from typing import Literal
 from trunkline.health.by_line import ByLine, for_client
 from trunkline.health.counting import Deadlines, counting_reports
 from trunkline.health.observation import Report
+from trunkline.health.steadiness import Grade
 from trunkline.health.tally import NOT_CHECKED
 from trunkline.lines.catalogue import ancestors
 from trunkline.reasons.reason import Reason
@@ -28,13 +29,15 @@ Tie = Literal["down", "keep", "keep_without_references"]
 class Verdict:
     """Whether a task is up or down, and why. The verdict is `stale` if no location that made it still checks.
 
-    `lines` has the verdict of the locations on each line. It is empty if all lines agree with `state`.
+    `lines` has the verdict of the locations on each line. It is empty if all lines agree with `state`. An
+    `unsteady` task counts as down, except that clients get it if they have nothing better.
     """
 
     state: TaskState
     reason: Reason = NOT_CHECKED
     stale: bool = False
     lines: ByLine[Verdict] = ()
+    unsteady: bool = False
 
     def on(self, lines: Sequence[str]) -> Verdict:
         """The verdict for a client on these lines, the most specific first."""
@@ -65,6 +68,7 @@ class Voting:
     """The locations that decide for a line only if no other does: nodes that are on it only by their address."""
     stale_seconds: float = 0.0
     """For how long a silent line keeps a task down, counted from its last check."""
+    avoids_unsteady: bool = False
 
     def counting(self, reports: Collection[Report], now: float) -> list[Report]:
         """The reports on a task that count for the line `default`."""
@@ -77,7 +81,8 @@ class Voting:
             unable = [report for report in reports if report.unable]
             return Verdict(TaskState.NO_DATA, unable[0].reason) if unable else UNKNOWN
         overall = self._vote(voters, reports, now)
-        if not self.lines or all(report.state in (overall.state, TaskState.NO_DATA) for report in reports):
+        agreeing = (overall.state, TaskState.NO_DATA)
+        if not self.lines or all(report.state in agreeing and not self._is_unsteady(report) for report in reports):
             return overall
         lines = self._verdicts_of_lines(reports, {voter.place for voter in voters}, now)
         return overall if all(of_line.state is overall.state for _, of_line in lines) else replace(overall, lines=lines)
@@ -110,27 +115,50 @@ class Voting:
         verdict = self._vote(voters, reports, now)
         if verdict.state is TaskState.OK:
             return verdict if any(voter.place in heard for voter in voters) else None
-        failed = [voter for voter in voters if voter.state is TaskState.ALERT]
-        reason = Reason("at_locations", failing=len(failed), count=len(voters), cause=_first_reason(failed))
+        if not verdict.unsteady:
+            failed = [voter for voter in voters if voter.state is TaskState.ALERT]
+            reason = Reason("at_locations", failing=len(failed), count=len(voters), cause=_first_reason(failed))
+            verdict = replace(verdict, reason=reason)
         if not verdict.stale:
-            return Verdict(TaskState.ALERT, reason)
+            return verdict
         last_check = max(map(self.deadlines.checked_at, voters))
         if now - last_check >= self.stale_seconds:
             return None
-        return Verdict(TaskState.ALERT, Reason("stale_verdict", cause=reason, at=last_check), stale=True)
+        return replace(verdict, reason=Reason("stale_verdict", cause=verdict.reason, at=last_check))
 
     def _vote(self, voters: Sequence[Report], reports: Collection[Report], now: float) -> Verdict:
         """Down if at least one of the voters, and at least `failure_rate` per cent of them, find the task down."""
         failed = [voter for voter in voters if voter.state is TaskState.ALERT]
-        is_down = bool(failed) and len(failed) * 100 >= self.failure_rate * len(voters)
-        is_tie = self.failure_rate == HALF_IN_PER_CENT and len(failed) * 2 == len(voters)
-        if is_tie and self._keeps_tie(failed):
+        is_down = self._decides(failed, voters)
+        if is_down is None:
             is_down = self._was_down_before_tie(voters, reports)
+        is_fresh = any(voter.expires > now and not voter.unable and voter.place in self.places for voter in voters)
+        if not is_down and (cause := self._why_unsteady(voters)):
+            return Verdict(TaskState.ALERT, Reason("unsteady", cause=cause), stale=not is_fresh, unsteady=True)
         reason = _first_reason(failed or voters)
         if failed and len(voters) > 1:
             reason = Reason("failing_at", cause=reason, failing=len(failed), count=len(voters))
-        is_fresh = any(voter.expires > now and not voter.unable and voter.place in self.places for voter in voters)
         return Verdict(TaskState.ALERT if is_down else TaskState.OK, reason, stale=not is_fresh)
+
+    def _decides(self, against: Sequence[Report], voters: Sequence[Report]) -> bool | None:
+        """Whether these of the voters are enough to take a task out; None for a tie that changes nothing."""
+        if self.failure_rate == HALF_IN_PER_CENT and len(against) * 2 == len(voters) and self._keeps_tie(against):
+            return None
+        return bool(against) and len(against) * 100 >= self.failure_rate * len(voters)
+
+    def _why_unsteady(self, voters: Sequence[Report]) -> Reason | None:
+        """A failed check, if enough voters find the task unsteady. If one does, those that find it down or have several
+        strikes count too. Otherwise the verdict would turn with each of their short outages."""
+        unsteady = [voter for voter in voters if self._is_unsteady(voter)]
+        if not unsteady:
+            return None
+        against = [voter for voter in voters if voter.state is TaskState.ALERT or voter.steadiness.is_suspect]
+        if self._decides(against, voters):
+            return min(unsteady, key=lambda voter: voter.place).steadiness.cause or NOT_CHECKED
+        return None
+
+    def _is_unsteady(self, report: Report) -> bool:
+        return self.avoids_unsteady and report.steadiness.grade is Grade.UNSTEADY
 
     def _keeps_tie(self, failed: Sequence[Report]) -> bool:
         if self.tie == "keep_without_references":

@@ -25,12 +25,14 @@ class CheckedTask:
 class Check:
     """One check: its time, its latency, and the state of the task after it.
 
-    `at` is in seconds since the epoch. `latency` is in seconds, or None if there was no response.
+    `at` is in seconds since the epoch. `latency` is in seconds, or None if there was no response. `failed` says
+    whether this check failed; agents of earlier releases do not report that.
     """
 
     at: float
     latency: float | None
     state: TaskState
+    failed: bool = False
 
 
 class TaskState(StrEnum):

@@ -67,6 +67,9 @@ LOCATIONS_CUT_OFF = ProblemType("locations_cut_off", kinds.NOTICE, shared=True)
 LOCATIONS_DISAGREE = ProblemType("locations_disagree", kinds.NOTICE, shared=True)
 """Locations keep finding servers down that stay in the answers for their own lines."""
 
+CHECKS_OFTEN_FAIL = ProblemType("checks_often_fail", kinds.NOTICE, shared=True)
+"""Servers fail many of their checks, and stay in answers."""
+
 AGENT_RUNS_TWICE = ProblemType("agent_runs_twice", kinds.UNCHECKED, shared=True)
 """Two processes report as one location."""
 

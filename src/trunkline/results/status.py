@@ -31,6 +31,9 @@ class LocationReport:
 
     `counts` says whether the report is recent enough to count towards the overall result. `utilisation` is the load
     that the server has reported to this location; 1 means full. It is None if there is no recent, plausible figure.
+
+    `failed` of the last `checks` checks have failed; both are 0 for an agent of an earlier release. If the location
+    finds the server `unsteady` and its last check has passed, `returns_at` is when that can end at the earliest.
     """
 
     place: str
@@ -40,13 +43,22 @@ class LocationReport:
     since: float | None
     counts: bool
     utilisation: float | None = None
+    checks: int = 0
+    failed: int = 0
+    unsteady: bool = False
+    returns_at: float | None = None
 
     @property
     def result(self) -> Reason:
-        """The reason, followed by the utilisation if there is one."""
-        if self.utilisation is None:
-            return self.reason
-        return several([self.reason, utilisation_reason(self.utilisation)])
+        """The reason, followed by the failed checks and the utilisation if there are any."""
+        parts = [self.reason]
+        if self.failed:
+            parts.append(Reason("failed_checks", failed=self.failed, count=self.checks))
+        if self.unsteady:
+            parts.append(Reason("unsteady_until", at=self.returns_at))
+        if self.utilisation is not None:
+            parts.append(utilisation_reason(self.utilisation))
+        return several(parts)
 
 
 @dataclass(frozen=True)
@@ -202,6 +214,7 @@ class LineHealth:
     available: bool
     because: str
     reason: Reason
+    unsteady: bool = False
 
 
 @dataclass(frozen=True)
@@ -212,6 +225,9 @@ class AddressStatus:
 
     `lines` is empty unless the address is up for some lines and down for others. `available` then refers to the line
     `default`.
+
+    `unsteady` says that the address is unavailable because it fails many checks. Clients still get it if they have
+    nothing better.
 
     `unchecked` says that one of the address's checks is not run by any location now. `health` is then the last known
     health.
@@ -252,6 +268,7 @@ class AddressStatus:
     team: str | None = None
     check_warning: Reason | None = None
     failover: Reason | None = None
+    unsteady: bool = False
 
     @property
     def load_notes(self) -> tuple[Reason, ...]:
@@ -284,6 +301,7 @@ class PoolStatus:
     lines: tuple[LineHealth, ...] = ()
     sticky: bool = False
     team: str | None = None
+    unsteady: bool = False
 
 
 @dataclass(frozen=True)

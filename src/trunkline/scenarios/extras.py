@@ -10,7 +10,9 @@ OWN_REDIRECTS: Mapping[str, bool] = {"follow_redirects": True, "same_host_only":
 """Most sites redirect port 80 to HTTPS without asking the application. The response of another host, such as a sign-in
 service, says nothing about the checked server."""
 
-EXTRAS = frozenset({"same_host_only"})
+AVOID_UNSTEADY: Mapping[str, bool] = {"avoid_unsteady": True}
+
+EXTRAS = frozenset({"same_host_only", *AVOID_UNSTEADY})
 """These fields are left out while a node of an earlier release refuses them. The printed failover time still holds."""
 
 

@@ -25,7 +25,7 @@ from trunkline.documents.reading.read import read_document
 from trunkline.documents.reference import DEFAULT_POLICY, Judgement
 from trunkline.errors import DocumentError, Problem
 from trunkline.reasons.reason import Reason
-from trunkline.scenarios.extras import OWN_REDIRECTS
+from trunkline.scenarios.extras import AVOID_UNSTEADY, OWN_REDIRECTS
 from trunkline.scenarios.way_in import address_type
 from trunkline.scenarios.within import Within, timing_within
 
@@ -314,7 +314,7 @@ class ServerScenario(Scenario):
         return zip(names, plans, strict=True)
 
     def _monitor(self, name: str) -> Document:
-        fields = self._given("protocol", "port", "path") | self._timing()
+        fields = self._given("protocol", "port", "path") | self._timing() | dict(AVOID_UNSTEADY)
         if host := self._checked_host():
             fields["host"] = host
         if self.protocol in ("http", "https"):

@@ -30,6 +30,7 @@ FALLBACK_TO_OTHER_LINES = frozenset(("parent_line", "F1", "Q2", "Q3"))
 """The rules that apply when nothing is available on the client's own line, but other lines have an available member."""
 
 NOTHING_FOR_LINE = Reason("nothing_for_line")
+ONLY_UNSTEADY = Reason("only_unsteady")
 """The first step of the explanation if the client gets servers that are down for its line, but up for other lines."""
 
 Down = tuple[tuple[str, Reason], ...]
@@ -196,7 +197,7 @@ class Choice:
     @property
     def lacks_server(self) -> bool:
         """Whether nothing is available for the clients that get this choice."""
-        return self.rule in FALLBACK_RULES or NOTHING_FOR_LINE in self.steps
+        return self.rule in FALLBACK_RULES or NOTHING_FOR_LINE in self.steps or ONLY_UNSTEADY in self.steps
 
     @property
     def fallback_line(self) -> str | None:

@@ -32,13 +32,22 @@ from trunkline.steering.candidates import (
     pool_members,
     ranking_of,
 )
-from trunkline.steering.choice import FALLBACK_TO_OTHER_LINES, NOTHING_FOR_LINE, Choice, ChosenAddress, ChosenPool, Down
+from trunkline.steering.choice import (
+    FALLBACK_TO_OTHER_LINES,
+    NOTHING_FOR_LINE,
+    ONLY_UNSTEADY,
+    Choice,
+    ChosenAddress,
+    ChosenPool,
+    Down,
+)
 from trunkline.steering.fallback import (
     AS_IF_UP,
     NOTHING_AVAILABLE,
     all_up_availabilities,
     fallback_choice,
     last_good_availability,
+    with_unsteady,
 )
 
 Lines = Sequence[str]
@@ -126,11 +135,14 @@ def choose_for_each(
 def seen_by(lines: Lines, domain: AccessDomain, config: Config, availability: Availability) -> Availability:
     """The availability of the addresses and pools of an access domain for a client on these lines.
 
-    If no pool is available on the client's lines, the pools that are available on other lines count as available. The
-    fault may lie with the locations that check from the client's lines, not with the servers.
+    If no pool is available or unsteady on the client's lines, the pools that are available on other lines count as
+    available. The fault may lie with the locations that check from the client's lines, not with the servers.
     """
     availability = _for_type(domain, config, availability)
-    return _seen_on_own_lines(lines, domain, config, availability) or availability.anywhere
+    if on_own_lines := _seen_on_own_lines(lines, domain, config, availability):
+        return on_own_lines
+    seen = availability.seen_from(lines)
+    return seen if with_unsteady(domain, config, seen) else availability.anywhere
 
 
 def _for_type(domain: AccessDomain, config: Config, availability: Availability) -> Availability:
@@ -193,6 +205,8 @@ def _choose_by_line(
         if on_own_lines := _seen_on_own_lines(similar_views[0], domain, config, availability):
             members = pool_members(domain, config, on_own_lines.pools)
             choices |= _choose_available(domain, members, similar_views, config, on_own_lines, down)
+        elif half_working := with_unsteady(domain, config, availability.seen_from(similar_views[0])):
+            choices |= _choose_unsteady(domain, similar_views, config, half_working)
         else:
             anywhere = availability.anywhere
             members = pool_members(domain, config, anywhere.pools)
@@ -250,6 +264,13 @@ def _choose_available(
     return choices
 
 
+def _choose_unsteady(
+    domain: AccessDomain, views: Iterable[Lines], config: Config, half_working: Availability
+) -> Choices:
+    members = pool_members(domain, config, half_working.pools)
+    return _choose_available(domain, members, views, config, half_working, first_steps=(ONLY_UNSTEADY,))
+
+
 def _choose_fallback(
     domain: AccessDomain, members: Members, views: Iterable[Lines], config: Config, availability: Availability
 ) -> Choices:
@@ -257,6 +278,8 @@ def _choose_fallback(
     if domain.all_down == "as_if_up":
         choices = _choose_as_if_up(domain, views, config, availability)
         return _as_fallback(choices, "as_if_up", (NOTHING_AVAILABLE, AS_IF_UP))
+    if half_working := with_unsteady(domain, config, availability.anywhere):
+        return _choose_unsteady(domain, views, config, half_working)
     last_available = last_good_availability(domain, config) if domain.all_down == "last_good" else None
     if last_available is None:
         return dict.fromkeys(map(tuple, views), fallback_choice(domain, members, config))

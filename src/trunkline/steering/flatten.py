@@ -115,8 +115,8 @@ def _status(address: ChosenAddress, choice: Choice, availability: Availability) 
 def answered_ips(
     resolution: Resolution, result: HostResult, status: Status | None, client_lines: Sequence[str]
 ) -> tuple[str, ...]:
-    """The IP addresses of the client's `result` that are up. `status` is the status of the flattened address; None for
-    an ALIAS record.
+    """The IP addresses of the client's `result` that are up, or else those that are unsteady. `status` is the status of
+    the flattened address; None for an ALIAS record.
 
     An address can be chosen although it is down for the client, if nothing else is available. The client then gets the
     working IP addresses of another line. If no line has working IP addresses, the client gets the IP addresses of its
@@ -125,6 +125,7 @@ def answered_ips(
     if status is None:
         return result.ips if result.exists else ()
     down = {ip for ip, ip_status in status.down_ips if not ip_status.on(client_lines).available}
+    unsteady = {ip for ip, ip_status in status.down_ips if ip_status.on(client_lines).unsteady}
     is_up = status.on(client_lines).available
     if is_up:  # if the brake or an operator keeps the address up without records, its last IP addresses stay too
         own_ips = result.ips or result.former_ips
@@ -136,6 +137,6 @@ def answered_ips(
         return ()  # there is no record of this type for the line
     ips_of_all_lines = [other.ips for _, other in reversed(resolution.results) if other.exists]
     for candidates in (own_ips, *ips_of_all_lines):
-        if working := tuple([ip for ip in candidates if ip not in down]):
-            return working
+        if working := [ip for ip in candidates if ip not in down] or [ip for ip in candidates if ip in unsteady]:
+            return tuple(working)
     return own_ips

@@ -205,7 +205,8 @@ def _render_simulation(result: Simulation, *, list_all: bool) -> Output:
     for fallback in groups_of(result.fallen_back, list_all=list_all)[:max_rows]:
         answer = f"{', '.join(fallback.row.after) or 'nothing'} ({fallback.row.rule_name})"
         extent = " on some lines" if fallback.row.reason.codes & {"nothing_on_own_lines", "nothing_for_line"} else ""
-        text = f"would have nothing available{extent}, and answer {answer}"
+        left = "only unsteady servers" if "only_unsteady" in fallback.row.reason.codes else "nothing available"
+        text = f"would have {left}{extent}, and answer {answer}"
         yield Text(f"{first_names(fallback.access_domains)} {text}", "red")
     yield from render_loads(result.traffic)
     yield ""

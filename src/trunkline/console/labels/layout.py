@@ -13,7 +13,7 @@ from trunkline.documents.monitors.monitor import PROTOCOLS
 from trunkline.documents.monitors.tls import TLS_FIELDS
 from trunkline.policies import all_policies
 from trunkline.reasons.reason import JUDGEMENT
-from trunkline.scenarios.extras import OWN_REDIRECTS
+from trunkline.scenarios.extras import AVOID_UNSTEADY, OWN_REDIRECTS
 from trunkline.scenarios.within import TIMINGS, USUAL_CHOICE
 
 Values = Mapping[str, Json]
@@ -264,6 +264,7 @@ MONITOR = Layout(
     "",
     (),
     (
+        Field("avoid_unsteady", "Avoid unsteady servers", "those that fail many checks, but not enough in a row"),
         Field("recovery_count", "Successes in a row until it is up"),
         Field("fail_back_delay", "Delay before it is up again", unit="s"),
         Field("failure_rate", "Locations that must find it down", "0: one is enough", unit="%"),
@@ -336,6 +337,6 @@ NEW_LABELS = {
 
 DEFAULTS: Mapping[str, Values] = {
     "pool": {"type": "IPv4"},
-    "monitor": {"protocol": "http", **TIMINGS[USUAL_CHOICE].monitor_fields(), **OWN_REDIRECTS},
+    "monitor": {"protocol": "http", **TIMINGS[USUAL_CHOICE].monitor_fields(), **OWN_REDIRECTS, **AVOID_UNSTEADY},
 }
 """The initial values in the form of a new document, for fields whose own default is less useful."""

@@ -198,6 +198,8 @@ WORDS = {
     "from one check to the next": "两次检查之间的时间",
     "Timeout": "超时时间",
     "Failures in a row until it is down": "连续失败几次判为异常",
+    "Avoid unsteady servers": "避开不稳定的服务器",
+    "those that fail many checks, but not enough in a row": "即检查频繁失败、但连续失败次数不足的服务器",
     "Pause after a failed check": "失败后的重试间隔",
     "until it is down; empty: the usual interval": "判为异常之前使用；留空则按检查间隔",
     "Successes in a row until it is up": "连续成功几次判为恢复",

@@ -11,7 +11,7 @@ from trunkline.console.i18n import Translator
 from trunkline.console.parts.fields import Fields, read_number
 from trunkline.console.parts.widgets import Text, named
 from trunkline.documents.monitors.host import host_for
-from trunkline.scenarios.extras import OWN_REDIRECTS
+from trunkline.scenarios.extras import AVOID_UNSTEADY, OWN_REDIRECTS
 from trunkline.scenarios.notes import price
 from trunkline.scenarios.within import TIMINGS, USUAL_CHOICE, Timing
 
@@ -98,7 +98,7 @@ class CheckInputs:
         """The fields of the monitor; empty if the user wants no monitor."""
         if not self._protocol.value:
             return {}
-        values = {"protocol": self._protocol.value, **self.timing.monitor_fields()}
+        values = {"protocol": self._protocol.value, **self.timing.monitor_fields(), **AVOID_UNSTEADY}
         if self._port.visible:
             values["port"] = read_number(self._port.value)
         if self._path.visible:

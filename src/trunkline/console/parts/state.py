@@ -176,7 +176,7 @@ def line_state(row: LineStatus) -> State:
     The rule alone is not enough, because it stays the same when a policy skips members.
     """
     steps = [*_steps(row.reason)]
-    if row.rule_name in ALL_DOWN_RULES or "nothing_for_line" in steps:
+    if row.rule_name in ALL_DOWN_RULES or "nothing_for_line" in steps or "only_unsteady" in steps:
         return ALL_DOWN
     # A step that directly follows a skipping step selects the members that replace the skipped members.
     replacing_steps = {

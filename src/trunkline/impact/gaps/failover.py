@@ -24,7 +24,7 @@ from trunkline.impact.gaps.installation import (
 )
 from trunkline.impact.gaps.locations import ENOUGH_LOCATIONS
 from trunkline.reasons.reason import Reason
-from trunkline.scenarios.extras import OWN_REDIRECTS
+from trunkline.scenarios.extras import AVOID_UNSTEADY, OWN_REDIRECTS
 from trunkline.scenarios.within import TIMINGS, USUAL_CHOICE
 
 USUAL_TIMING = TIMINGS[USUAL_CHOICE]
@@ -47,11 +47,20 @@ def address_without_monitor(installation: Installation) -> Findings:
         monitor = _monitor_of_neighbours(address, config) or f"{host[:MAX_HOST_IN_NAME]} check"
         commands = []
         if monitor not in config.monitors:
-            fields = {**USUAL_TIMING.monitor_fields(), **OWN_REDIRECTS}
+            fields = {**USUAL_TIMING.monitor_fields(), **OWN_REDIRECTS, **AVOID_UNSTEADY}
             commands.append(apply_command("monitors", name=monitor, protocol="http", host=host, **fields))
         commands.append(set_command(Address.kind, address.name, monitors=[monitor]))
         summary = Reason("gap_address_without_monitor", name=address.name)
         yield Finding(address.name, summary, Reason("close_address_without_monitor"), commands)
+
+
+def unsteady_servers_kept(installation: Installation) -> Findings:
+    """Monitors in use that move users only after failures in a row."""
+    for name in sorted({reference.monitor for address in installation.addresses for reference in address.monitors}):
+        if not installation.config.monitors[name].avoid_unsteady:
+            summary = Reason("gap_unsteady_servers_kept", monitor=name)
+            command = set_command(Monitor.kind, name, avoid_unsteady=True)
+            yield Finding(name, summary, Reason("close_unsteady_servers_kept"), [command])
 
 
 def _first_domain(address: Address, config: Config) -> AccessDomain | None:

@@ -27,6 +27,7 @@ RULES: Mapping[str, Callable[[Installation], Findings]] = {
     "check_passes_4xx": failover.check_passes_4xx,
     "weak_point": failover.weak_point,
     "slow_failover": failover.slow_failover,
+    "unsteady_servers_kept": failover.unsteady_servers_kept,
     "too_many_checks": pace.too_many_checks,
     "carrier_without_location": locations.carrier_without_location,
     "location_on_other_carrier": locations.location_on_other_carrier,

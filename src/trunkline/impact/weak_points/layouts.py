@@ -43,9 +43,9 @@ Moves = Mapping[Positions, Sequence[float]]
 
 def steering_of(status: Status) -> Hashable:
     """A key that is equal for statuses that make an address available to the same clients."""
-    by_line = tuple((line, on_line.available) for line, on_line in status.lines) if status.is_split else ()
+    by_line = tuple((line, steering_of(on_line)) for line, on_line in status.lines) if status.is_split else ()
     by_type = tuple((type_, steering_of(of_type)) for type_, of_type in status.types)
-    return status.available, by_line, by_type
+    return status.available, status.unsteady, by_line, by_type
 
 
 @dataclass(eq=False)

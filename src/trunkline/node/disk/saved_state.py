@@ -18,6 +18,7 @@ from trunkline.health.demand import Demand, by_lines
 from trunkline.health.lookup import HostNews, Lookup, SerialOffset
 from trunkline.health.observation import Report, Task
 from trunkline.health.status import Health, Status
+from trunkline.health.steadiness import Grade, Steadiness
 from trunkline.health.tally import Tally
 from trunkline.line_tables.folder import EMBEDDED
 from trunkline.node.disk.journal import Row
@@ -116,9 +117,15 @@ def health_rows(tallies: Tallies, reports: Iterable[Report], held: Frozen | None
     """The rows that a change of health replaces."""
     yield "held", "", 0, _held(held) if held else None
     for (task, endpoint), tally in tallies.items():
-        yield _tally_row({**_fields(task), "endpoint": endpoint, **_fields(tally), "reason": tally.reason.as_json()})
+        yield _tally_row({**_fields(task), "endpoint": endpoint, **_result_fields(tally)})
     for report in reports:
-        yield _report_row({**_fields(report), "task": _fields(report.task), "reason": report.reason.as_json()})
+        yield _report_row({**_result_fields(report), "task": _fields(report.task)})
+
+
+def _result_fields(result: Tally | Report) -> dict[str, Any]:
+    steadiness = result.steadiness
+    saved_steadiness = {**_fields(steadiness), "cause": steadiness.cause.as_json() if steadiness.cause else None}
+    return {**_fields(result), "reason": result.reason.as_json(), "steadiness": saved_steadiness}
 
 
 def _tally_row(body: Mapping[str, Any]) -> Row:
@@ -158,7 +165,7 @@ def state_of(rows: Iterable[Row]) -> SavedState:
     )
 
 
-def _fields(value: Task | Tally | Report | TokenUse | HostNews) -> dict[str, Any]:
+def _fields(value: Task | Tally | Report | Steadiness | TokenUse | HostNews) -> dict[str, Any]:
     """The fields by name, ten times as fast as dataclasses.asdict: there may be 100,000 rows."""
     return {name: getattr(value, name) for name in value.__slots__}
 
@@ -175,6 +182,9 @@ def _read_report(row: Mapping[str, Any]) -> Report:
 def _fields_in(model: type[Tally] | type[Report], row: Mapping[str, Any]) -> dict[str, Any]:
     """The values in a row that are fields of the model. Rows of other releases may have fewer or more fields."""
     fields = {name: row[name] for name in model.__slots__ if name in row}
+    if saved := row.get("steadiness"):
+        cause = read_reason(saved["cause"], "") if saved["cause"] else None
+        fields["steadiness"] = Steadiness(**{**saved, "grade": Grade(saved["grade"]), "cause": cause})
     return {**fields, "state": TaskState(row["state"]), "reason": _reason(row)}
 
 
@@ -205,6 +215,8 @@ def status_json(status: Status) -> dict[str, Any]:
         "available": status.available,
         "reason": status.reason.as_json(),
     }
+    if status.unsteady:
+        body["unsteady"] = True
     if status.lines:
         body["lines"] = {line: status_json(on_line) for line, on_line in status.lines}
     if status.down_ips:
@@ -219,7 +231,8 @@ def read_status(row: Mapping[str, Any]) -> Status:
     lines = tuple((line, read_status(on_line)) for line, on_line in row.get("lines", {}).items())
     down_ips = tuple((ip, read_status(of_ip)) for ip, of_ip in row.get("down_ips", {}).items())
     types = tuple((type_, read_status(of_type)) for type_, of_type in row.get("types", {}).items())
-    return Status(Health(row["health"]), bool(row["available"]), _reason(row), lines, down_ips, types)
+    is_unsteady = row.get("unsteady", False)
+    return Status(Health(row["health"]), bool(row["available"]), _reason(row), lines, down_ips, types, is_unsteady)
 
 
 def _reason(row: Mapping[str, Any]) -> Reason:

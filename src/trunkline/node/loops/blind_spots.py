@@ -12,17 +12,20 @@ from trunkline.documents.pool import Address
 from trunkline.health.blind_spots import BlindSpots, Unchecked, find_blind_spots
 from trunkline.health.by_line import lines_of_location
 from trunkline.health.health_state import HealthState
-from trunkline.health.observation import Task
+from trunkline.health.observation import Report, Task
+from trunkline.health.steadiness import Grade
 from trunkline.health.verdict import UNKNOWN
 from trunkline.lines.catalogue import DEFAULT
 from trunkline.node.loops.check_problems import CLEAR_DELAY
 from trunkline.node.loops.loop import WATCH_CPU_SHARE, Loop, Now, Outcome
 from trunkline.node.problems import Finding
 from trunkline.reasons.reason import Reason
+from trunkline.reasons.shell import shell_arguments
 from trunkline.results.checks import TaskState
 from trunkline.results.problem_types import (
     AGENT_RUNS_TWICE,
     CANNOT_CHECK,
+    CHECKS_OFTEN_FAIL,
     LOCATIONS_CUT_OFF,
     LOCATIONS_DISAGREE,
     LOCATIONS_SILENT,
@@ -40,6 +43,9 @@ because the locations do not check at the same moment."""
 
 DISAGREEMENT_DELAY = 60.0
 """Seconds for which a location must be alone with a failure before that is a problem. Lost packets end sooner."""
+
+HALF_DEAD_DELAY = 30.0
+"""Seconds for which a location must find a server half dead before that is a problem. Others may soon agree."""
 
 FIRST_REPORT_TIMEOUT = 60.0
 """Seconds that a location has for its first report on a task. The checks of this node may also be late by this much."""
@@ -133,6 +139,7 @@ class BlindSpotWatch(Loop):
             self._skipped(spots, config, now.wall),
             self._cut_off(spots, config),
             self._disagreement(spots, config),
+            self._half_dead(spots, config),
             self._running_twice(config, now.wall),
         )
         return Outcome(findings=[finding for finding in findings if finding])
@@ -246,6 +253,29 @@ class BlindSpotWatch(Loop):
         reason = Reason(LOCATIONS_DISAGREE.code, places=tuple(sorted(locations)), addresses=named, more=more)
         return Finding(LOCATIONS_DISAGREE, reason, addresses, objects={Address.kind: addresses})
 
+    def _half_dead(self, spots: BlindSpots, config: Config) -> Finding | None:
+        """The finding for servers that often fail their checks, and are not taken out for that."""
+        reports = []
+        for report in spots.half_dead:
+            verdict = self._health.verdicts.get(report.task, UNKNOWN).on(lines_of_location(report.place, config))
+            if verdict.unsteady or report.task.address in config.silences:
+                continue
+            if self._durations.has_lasted((CHECKS_OFTEN_FAIL, report.task, report.place), HALF_DEAD_DELAY):
+                reports.append(report)
+        if not reports:
+            return None
+        addresses = {report.task.address for report in reports}
+        worst = max(reports, key=lambda report: (report.steadiness.failed_share, report.task, report.place))
+        reason = Reason(
+            CHECKS_OFTEN_FAIL.code,
+            addresses=tuple(sorted(addresses)[:MAX_NAMED_ADDRESSES]),
+            more=max(0, len(addresses) - MAX_NAMED_ADDRESSES) or None,
+            places=tuple(sorted({report.place for report in reports})),
+            per_cent=round(10 * (worst.steadiness.failed_share or 0.0)) * 10,
+            cause=_why_users_stay(worst, config),
+        )
+        return Finding(CHECKS_OFTEN_FAIL, reason, addresses, objects={Address.kind: addresses})
+
     def _running_twice(self, config: Config, now: float) -> Finding | None:
         """The finding for agents that two processes claim to be. Nodes notice their own clones by their status."""
         agents = [name for name in self._health.arrivals.running_twice(now) if name in self._agents(config)]
@@ -254,6 +284,15 @@ class BlindSpotWatch(Loop):
         addresses = tuple(address for agent in agents for address in self._addresses_of(agent))
         reason = Reason(AGENT_RUNS_TWICE.code, places=tuple(agents), addresses=addresses or None)
         return Finding(AGENT_RUNS_TWICE, reason, agents)
+
+
+def _why_users_stay(report: Report, config: Config) -> Reason:
+    monitor = config.monitors.get(report.task.monitor)
+    if report.steadiness.grade is Grade.ALIKE:
+        return Reason("all_servers_alike")
+    if monitor and not monitor.avoid_unsteady:
+        return Reason("unsteady_not_avoided", monitor=monitor.name, name=shell_arguments(monitor.name))
+    return Reason("unsteady_outvoted")
 
 
 def _lag_of_other_locations(tasks: Collection[Task], config: Config) -> float:

@@ -115,6 +115,13 @@ TEXTS = {
         "请增加服务器或容量，或取消强制状态；模拟结果会列出受影响的域名",
     ),
     "close_manual_mode": Text("let its health checks decide", "请改由健康检查决定是否使用该地址"),
+    "gap_unsteady_servers_kept": Text(
+        "the monitor {monitor} counts only failures in a row", "监控 {monitor} 只统计连续失败"
+    ),
+    "because_of_unsteady_servers_kept": Text(
+        "users stay with a server that fails every second request", "即使服务器每两个请求就失败一个，用户也不会被切换"
+    ),
+    "close_unsteady_servers_kept": Text("let users leave unsteady servers", "请让用户避开不稳定的服务器"),
     "gap_slow_failover": Text("a failover of {name} takes up to {seconds} s", "{name} 的故障切换最多需要 {seconds} 秒"),
     "because_of_slow_failover": Text("users keep a failed server for that long", "在此期间，用户仍会访问故障的服务器"),
     "close_slow_failover": Text(

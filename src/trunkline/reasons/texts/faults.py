@@ -20,6 +20,7 @@ TEXTS = {
     "fault_locations_disagree": Text(
         "locations disagree[ about {addresses:, }]", "各探测点的检查结果不一致[：{addresses:、}]"
     ),
+    "fault_checks_often_fail": Text("many checks fail[: {addresses:, }]", "检查频繁失败[：{addresses:、}]"),
     "fault_agent_runs_twice": Text("an agent runs twice[: {places:, }]", "同一个探测点运行了两份[：{places:、}]"),
     "fault_monitors_skipped": Text("agents skip monitors[: {places:, }]", "探测点跳过了部分监控[：{places:、}]"),
     "fault_unexpected_status": Text(

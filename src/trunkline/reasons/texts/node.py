@@ -111,6 +111,24 @@ TEXTS = {
         "探测点 {places:、} 对 {addresses:、}[ 及另外 {more} 个地址] 的检查持续失败，但结论由其他探测点决定，因此"
         "没有切换用户。同一路径上的用户可能无法访问：请用 `trunkline show address` 查看，并修复该路径或摘除该服务器",
     ),
+    "checks_often_fail": Text(
+        "up to about {per_cent} % of the checks of {addresses:, }[ and {more} more] fail from {places:, }, so requests "
+        "of users may fail too. Users stay, because {cause}",
+        "从 {places:、} 对 {addresses:、}[ 及另外 {more} 个地址] 的检查有多达约 {per_cent}% 失败，"
+        "用户的请求也可能失败。用户未被切换，因为{cause}",
+    ),
+    "all_servers_alike": Text(
+        "all servers fail alike from that location: examine its network, and what the servers share",
+        "从该探测点看，所有服务器都同样频繁失败：请检查其网络，以及各服务器共用的部分",
+    ),
+    "unsteady_not_avoided": Text(
+        "the monitor {monitor} counts only failures in a row: `trunkline set monitor {name} avoid_unsteady=true`",
+        "监控 {monitor} 只统计连续失败：`trunkline set monitor {name} avoid_unsteady=true`",
+    ),
+    "unsteady_outvoted": Text(
+        "other locations decide: repair the path, or drain the server",
+        "结论由其他探测点决定：请修复该路径，或摘除该服务器",
+    ),
     "agent_runs_twice": Text(
         "two agents report as {places:, }[, from {addresses:, }], perhaps a virtual machine and its clone. Only what "
         "both see changes answers: stop the wrong one, or invite it under a name of its own",

@@ -1,0 +1,111 @@
+"""A client gets the best grade that it has: up before unsteady before down."""
+
+from dataclasses import replace
+
+import pytest
+
+from tests.support import given
+from tests.support.sites import KEY, Sites, carrier_domain, choice_on, percent_on, sites
+from trunkline.documents.host import Host
+from trunkline.documents.settings import Settings
+from trunkline.health.availability import Availability, domain_status
+from trunkline.health.demand import Demand
+from trunkline.health.observation import Task
+from trunkline.health.resolution import HostResult, Resolution, Resolutions
+from trunkline.health.verdict import Verdict
+from trunkline.reasons.reason import Reason, text
+from trunkline.results.checks import TaskState
+from trunkline.snapshot.advance import advance_health
+from trunkline.steering.flatten import answered_ips
+
+CARRIERS = ("mobile", "telecom", "unicom")
+GRADES = {
+    "+": Verdict(TaskState.OK, text("connected")),
+    "~": Verdict(TaskState.ALERT, Reason("unsteady", cause=text("HTTP 502")), unsteady=True),
+    "-": Verdict(TaskState.ALERT, text("refused")),
+}
+
+
+def three_sites(*more, capacity=None, **fields):
+    return Sites.of(sites(dict.fromkeys(CARRIERS, capacity)), carrier_domain(**fields), more)
+
+
+def verdicts(grades, on_mobile=None):
+    """Each text has a grade for each server. `on_mobile` is what the agent of that carrier finds."""
+    result = {}
+    for server, grade, own in zip(CARRIERS, grades, on_mobile or grades, strict=True):
+        lines = (("mobile", GRADES[own]),) if own != grade else ()
+        result[Task(server, "web", 80)] = replace(GRADES[grade], lines=lines)
+    return result
+
+
+def servers(compiled, line):
+    return {address.name for pool in choice_on(compiled, line).pools for address in pool.addresses}
+
+
+@pytest.mark.parametrize("all_down", ["all_addresses", "last_good", "servfail", "as_if_up"])
+@pytest.mark.parametrize(
+    ("grades", "on_mobile", "expected"),
+    [
+        ("~++", None, "telecom"),
+        ("~--", None, "mobile"),
+        ("-~-", None, "telecom"),
+        ("~~~", None, "mobile"),
+        ("+++", "~++", "telecom"),
+        ("+++", "-~-", "telecom"),
+        ("+++", "~--", "mobile"),
+    ],
+)
+def test_the_server_of_mobiles_users(all_down, grades, on_mobile, expected):
+    installation = three_sites(Settings(by_line=True), all_down=all_down)
+    availability = Availability.of(installation.config, verdicts(grades, on_mobile))
+    assert servers(installation.compiler.compile(installation.config, availability), "mobile") == {expected}
+
+
+def test_the_last_unsteady_server_is_no_working_server_for_operators():
+    installation = three_sites()
+    config = installation.config
+    availability = Availability.of(config, verdicts("~--"))
+    choice = choice_on(installation.compiler.compile(config, availability), "unicom")
+    assert choice.lacks_server
+    assert str(choice.reason).startswith("only unsteady servers are left")
+    assert domain_status(config.access_domains[KEY], config, availability.pools).because == str(choice.steps[0])
+
+
+def test_a_drained_server_stays_out_although_it_is_the_last_that_works_at_all():
+    installation = three_sites(given.override("mobile", "drain"), all_down="servfail")
+    availability = Availability.of(installation.config, verdicts("~--"))
+    assert servers(installation.compiler.compile(installation.config, availability), "mobile") == set()
+
+
+def test_answers_follow_when_the_last_server_turns_from_dead_to_unsteady():
+    state = given.state(three_sites(all_down="servfail").config, CARRIERS)
+    state = advance_health(state, verdicts("--~"), CARRIERS, now=0, monotonic=0).state
+    assert servers(state.compiled, "mobile") == {"unicom"}
+
+
+def test_the_brake_holds_a_move_from_unsteady_servers():
+    state = given.state(three_sites(Settings.model_validate({"brake": {"per_cent": 10}})).config)
+    state = advance_health(state, verdicts("~~+"), CARRIERS, now=0, monotonic=0).state
+    assert (set(state.held.statuses), servers(state.compiled, "mobile")) == ({"mobile", "telecom"}, {"mobile"})
+
+
+def test_spill_over_sends_nobody_to_an_unsteady_server():
+    installation = three_sites(capacity=100)
+    demand = Demand(installation.rates({KEY: {"mobile": 150}}))
+    availability = Availability.of(installation.config, verdicts("+~+"))
+    shares = percent_on(installation.compiler.compile(installation.config, availability, demand), "mobile")
+    assert shares.keys() == {"mobile", "unicom"}
+
+
+@pytest.mark.parametrize(("grades", "expected", "is_unsteady"), [("~+-", [1], False), ("~~-", [0, 1], True)])
+def test_the_ip_addresses_of_a_flattened_host(grades, expected, is_unsteady):
+    ips = "192.0.2.1", "192.0.2.2", "192.0.2.3"
+    cdn = given.address("cdn", "cdn.example.net", flatten=True, monitors=["web"])
+    config = given.config(given.zone(), given.monitor(), cdn, given.pool("P", ["cdn"]), given.domain(pools=["P"]))
+    result = HostResult(ips, 60)
+    resolution = Resolution((("default", result),))
+    of_ips = {Task("cdn", "web", 80, ip): GRADES[grade] for ip, grade in zip(ips, grades, strict=True)}
+    status = Availability.of(config, of_ips, Resolutions({Host("cdn.example.net", "A"): resolution})).addresses["cdn"]
+    assert answered_ips(resolution, result, status, ()) == tuple(ips[position] for position in expected)
+    assert status.unsteady is is_unsteady
