@@ -7,6 +7,7 @@ connections is limited, because health checks need file descriptors too.
 from __future__ import annotations
 
 import asyncio
+import logging
 import resource
 import socket
 import ssl
@@ -58,6 +59,11 @@ class HttpSockets:
         return [listener for listener in (self.plain, self.secure, self.metrics) if listener]
 
 
+def _is_not_cancellation(record: logging.LogRecord) -> bool:
+    """uvicorn logs how many requests it cancels when it stops, and then a traceback for each, which adds nothing."""
+    return not (record.exc_info and isinstance(record.exc_info[1], asyncio.CancelledError))
+
+
 def _config(app: FastAPI, proxies: ProxyNetworks = ()) -> uvicorn.Config:
     return uvicorn.Config(
         app,
@@ -80,6 +86,7 @@ class HttpServer(uvicorn.Server):
         self, app: FastAPI, sockets: HttpSockets, stopping: asyncio.Event, proxies: ProxyNetworks = ()
     ) -> None:
         super().__init__(_config(app, proxies))
+        logging.getLogger("uvicorn.error").addFilter(_is_not_cancellation)
         self.stopping = stopping
         """Is set when the server stops."""
         self._sockets = sockets
