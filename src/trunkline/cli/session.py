@@ -94,18 +94,22 @@ class Session:
         """Prints `result` as JSON if the user gave `--json`. Otherwise prints `parts`, the same result for people.
 
         Parts that are plain strings bypass Rich: they may be long, and the terminal wraps them much faster than Rich.
-        Texts with `no_wrap` are not broken into lines either, so that a command in them can be copied.
+        Texts with `no_wrap` are not broken into lines either, so that a command in them can be copied. In a pipe, no
+        text is.
         """
         if self.as_json:
             print_json(result, self.client.json_of)
             return
+        from rich.text import Text
+
         from trunkline.cli.output import Escaped  # imported late, so that `trunkline serve` starts sooner
 
         for part in parts:
+            is_piped_text = isinstance(part, Text) and not self.terminal.is_terminal
             if isinstance(part, str):
                 print(escape(part), file=self.terminal.file)
             else:
-                self.terminal.print(Escaped(part), soft_wrap=getattr(part, "no_wrap", None))
+                self.terminal.print(Escaped(part), soft_wrap=is_piped_text or getattr(part, "no_wrap", None))
 
 
 Command = Callable[..., None]

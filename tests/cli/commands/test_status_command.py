@@ -6,9 +6,11 @@ import json
 
 import pytest
 from rich.console import Console
+from rich.text import Text
 
 from tests.cli.conftest import Run
 from tests.support.given import domain, override
+from trunkline.cli import session
 from trunkline.cli.commands.status import duration, render
 from trunkline.cli.output import Escaped
 from trunkline.client import Client
@@ -99,3 +101,11 @@ def test_only_check_fails_if_a_drain_causes_an_outage(run: Run, gtm: Client) -> 
     assert (checked.exit_code, json.loads(checked.stdout)["problem_list"]["kinds"]) == (11, {"outage": 1})
     assert run("status", "--check", "--watch").exit_code == 2
     assert run("show", "addresses").stdout.split("server-")[1].startswith("unicom")
+
+
+def test_a_piped_line_is_not_wrapped_so_that_a_command_in_it_can_be_copied(
+    gtm: Client, capsys: pytest.CaptureFixture[str]
+) -> None:
+    line = "a long problem " * 10 + "`trunkline set monitor web follow_redirects=true`"
+    session.Session(gtm, session.terminal(), as_json=False).print(None, [Text(line)])
+    assert capsys.readouterr().out.splitlines()[-1] == line
