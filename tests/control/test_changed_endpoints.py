@@ -9,7 +9,7 @@ from tests.support.changes import apply, plan
 from tests.support.in_process_node import DOWN, UP, NodeHarness
 from trunkline.control.documents import apply as applying
 from trunkline.control.documents import plan as planning
-from trunkline.control.roles import Role
+from trunkline.documents.role import Role
 
 pytestmark = pytest.mark.anyio
 

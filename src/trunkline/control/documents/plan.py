@@ -17,9 +17,10 @@ from trunkline.control.documents.record_changes import zone_changes
 from trunkline.control.documents.rename import rename
 from trunkline.control.documents.warnings import find_warnings, warn_of_other_ways, warn_of_unresolved_hosts
 from trunkline.control.present import read_present
-from trunkline.control.roles import Principal, Role
+from trunkline.control.roles import Principal
 from trunkline.documents.config import Key, affected_domains
 from trunkline.documents.pool import Address
+from trunkline.documents.role import Role
 from trunkline.documents.staged import staged_changes
 from trunkline.errors import Forbidden, Problem
 from trunkline.health.assignment import may_change_verdicts
