@@ -10,12 +10,13 @@ from trunkline.console.console_state import DocumentId
 from trunkline.console.drafts.draft import Change, Draft, parse_document
 from trunkline.console.new_domain.sharing import Offer, best_offer, with_offers
 from trunkline.documents.config import Config
+from trunkline.scenarios.extras import OWN_REDIRECTS
 from trunkline.scenarios.presets import read_scenario
 
 SHOP = {"name": "shop.example.com", "primary": ["127.1.1.1"], "standby": ["127.2.2.2"], "within": 30}
 NEW = Config.of(read_scenario("active_standby", SHOP).documents())
 DRAFT = Draft({DocumentId.of(document): Change(None, document) for document in NEW.documents.values()})
-SAME = {"name": "old", "protocol": "http", "host": "shop.example.com", "interval": 1, "timeout": 1}
+SAME = {"name": "old", "protocol": "http", "host": "shop.example.com", "interval": 1, "timeout": 1, **OWN_REDIRECTS}
 OTHER = {"name": "other", "protocol": "ping"}
 
 
@@ -34,6 +35,7 @@ def offer_of(monitor: dict[str, Any], address: dict[str, Any], *, may_change: bo
         ({}, {"monitors": ["other", "old"], "judgement": "all_ok"}, False),
         ({"host": "www.example.com"}, {}, True),
         ({"path": "/up"}, {}, True),
+        ({"follow_redirects": False}, {}, True),
         ({"interval": 60}, {}, True),
         ({}, {"monitors": [{"monitor": "old", "port": 8080}]}, True),
         ({}, {"monitors": [{"monitor": "old", "endpoint": "127.9.9.9"}]}, True),
