@@ -23,7 +23,7 @@ from open_console import log_in, start_browser, start_console
 from sizing import Size, apply_size, new_node, time_failover
 
 from trunkline.impact.history.failures import Failure
-from trunkline.impact.history.tracker import ID_FORMAT
+from trunkline.impact.history.grouping import ID_FORMAT
 from trunkline.node.events import incident_entries
 from trunkline.results.incidents import Bounds
 from trunkline.store.contract import INCIDENT, MOMENT, STATUS, LogEntry

@@ -248,7 +248,8 @@ async def test_a_lookup_that_arrives_with_the_verdict_does_not_hide_when_the_fai
         await harness.first_checks()
         monkeypatch.setattr(incidents, "advance", record_after_a_lookup)
         harness.prober.set_result(NEAR_NODE, DOWN)
-        ((failure,),) = await wait_until(lambda: list(incidents.tracker.incidents()))
+        (incident,) = await wait_until(lambda: list(incidents.open.values()))
+        (failure,) = incident.failures
     assert failure.began.low <= failure.detected - monitor_detection_time(web())
 
 

@@ -11,13 +11,14 @@ from fastapi import Depends, Query
 
 from trunkline.api.access import Caller, ThisNode
 from trunkline.api.router import Contains, Seconds, V1Router
-from trunkline.control.incidents import find_incident, list_incidents, name_availability
+from trunkline.control.incidents import find_incident, list_incidents, name_availability, record_extent
 from trunkline.control.logs import history, read_log, read_moments
 from trunkline.control.lookup import read_parameter
 from trunkline.control.roles import VIEWERS
 from trunkline.documents.dns_name import normalize_name
+from trunkline.impact.typed_names import name_behind
 from trunkline.results.documents import HistoryEntry
-from trunkline.results.incidents import LoggedIncident, NameAvailability
+from trunkline.results.incidents import LoggedIncident, NameAvailability, RecordExtent
 from trunkline.results.logs import (
     Logged,
     LoggedAlert,
@@ -96,9 +97,8 @@ async def read_logged_incidents(
 ) -> tuple[LoggedIncident, ...]:
     """The incident with the newest failure comes first. Each node has its own record of the time in which it ran."""
     normal_name = read_parameter("name", normalize_name, name) if name else None
-    return await asyncio.to_thread(
-        list_incidents, node.incidents, name=normal_name, since=since, until=until, limit=limit
-    )
+    steered = name_behind(normal_name, node.stored) if normal_name else None
+    return await asyncio.to_thread(list_incidents, node.incidents, name=steered, since=since, until=until, limit=limit)
 
 
 @router.add("GET /logs/incidents/{id}", VIEWERS, "One incident")
@@ -107,12 +107,23 @@ async def read_logged_incident(node: ThisNode, id: str) -> LoggedIncident:
     return await asyncio.to_thread(find_incident, node.incidents, id)
 
 
-@router.add("GET /availability", VIEWERS, "The availability of a name in the last 30 days, by line")
+@router.add("GET /incident-record", VIEWERS, "Since when this node has recorded incidents")
+async def read_incident_record(node: ThisNode) -> RecordExtent:
+    """A node that joined later has no earlier incidents. Ask one of `older_nodes` for them."""
+    return record_extent(node)
+
+
+@router.add("GET /availability", VIEWERS, "The availability of a name, by line")
 async def read_availability(
-    node: ThisNode, name: Annotated[str, Query(max_length=1000, description="the name of an access domain")]
+    node: ThisNode,
+    name: Annotated[
+        str, Query(max_length=1000, description="the name of an access domain, or the one that users type")
+    ],
+    since: Since = None,
+    until: Until = None,
 ) -> NameAvailability:
-    """It follows from the incidents of the name, with all its record types."""
-    return await name_availability(node, name)
+    """It follows from the incidents of the name, with all its record types. The default period is 30 days."""
+    return await name_availability(node, name, since, until)
 
 
 def _add_log(name: str, entry: type[Logged], summary: str) -> None:

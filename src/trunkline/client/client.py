@@ -284,9 +284,16 @@ class Client(DocumentClient, SignInClient, DoctorClient):
         """One incident, by its ID at this node or another one. Raises NotFound."""
         return self.read(results.incidents.LoggedIncident, "GET", f"/v1/logs/incidents/{segment(id)}")
 
-    def availability(self, name: str) -> results.incidents.NameAvailability:
-        """The availability of an access domain's name in the last 30 days, by line. Raises NotFound."""
-        return self.read(results.incidents.NameAvailability, "GET", "/v1/availability", {"name": name})
+    def incident_record(self) -> results.incidents.RecordExtent:
+        """Since when this node has recorded incidents, and which nodes may have earlier ones."""
+        return self.read(results.incidents.RecordExtent, "GET", "/v1/incident-record")
+
+    def availability(
+        self, name: str, *, since: float | None = None, until: float | None = None
+    ) -> results.incidents.NameAvailability:
+        """The availability of an access domain's name by line, by default in the last 30 days. Raises NotFound."""
+        query = {"name": name, "since": since, "until": until}
+        return self.read(results.incidents.NameAvailability, "GET", "/v1/availability", query)
 
     def brake(self) -> results.status.BrakeStatus:
         """The changes of answers that the brake holds."""

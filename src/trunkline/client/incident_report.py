@@ -8,15 +8,17 @@ from collections.abc import Iterator, Sequence
 from trunkline.reasons.durations import duration
 from trunkline.reasons.reason import Reason
 from trunkline.results.incidents import Bounds, LoggedIncident, Timeline
+from trunkline.results.incidents import length_of as length_of
 
 
 def report_of(incident: LoggedIncident) -> Reason:
     """The whole report, with one fact in each line."""
     more_names = incident.name_count - len(incident.names)
+    names = incident.typed_names or incident.names
     timelines = _distinct_timelines(incident.timelines)
     sentences = (
         Reason("report_title", id=incident.id, summary=incident.summary_reason),
-        Reason("report_names", names=tuple(incident.names), more=more_names or None),
+        Reason("report_names", names=tuple(names), more=more_names or None),
         *(Reason("report_users", users=users_of(line), length=length_of(line.seconds)) for line in timelines),
         *causes_of(incident),
         *course_of(incident),
@@ -26,12 +28,16 @@ def report_of(incident: LoggedIncident) -> Reason:
 
 
 def causes_of(incident: LoggedIncident) -> Iterator[Reason]:
-    """A sentence for each cause."""
+    """What the failures share, unless it is just one server, and a sentence for each of them."""
+    if incident.cause_reason and incident.cause_kind not in ("server", "configuration"):
+        yield Reason("report_shared_cause", cause=incident.cause_reason)
     for cause in incident.causes:
         kind = cause.kind.replace("_", " ")
         yield Reason("report_cause", kind=kind, name=cause.name, cause=cause.reason, beside=tuple(cause.beside) or None)
     if more := incident.cause_count - len(incident.causes):
         yield Reason("report_more_causes", count=more)
+    if incident.failed_percent:
+        yield Reason("report_failed_checks", percent=incident.failed_percent)
 
 
 def course_of(incident: LoggedIncident) -> Iterator[Reason]:
@@ -54,6 +60,9 @@ def course_of(incident: LoggedIncident) -> Iterator[Reason]:
             yield Reason("report_gap", location=gap.location, first=first, last=last)
         else:
             yield Reason("report_stop", first=first, last=last)
+    if abs(incident.clock_step) >= 1:
+        code = "report_clock_ahead" if incident.clock_step > 0 else "report_clock_back"
+        yield Reason(code, length=duration(abs(incident.clock_step)))
 
 
 def users_of(timeline: Timeline) -> Reason:
@@ -64,13 +73,6 @@ def users_of(timeline: Timeline) -> Reason:
     if timeline.line == "default":
         return Reason("some_other_users" if is_partial else "other_users")
     return Reason("some_users_on" if is_partial else "users_on", lines=(timeline.line,))
-
-
-def length_of(seconds: Bounds) -> Reason:
-    """Such as "3 s to 12 s". The bounds are rounded outwards."""
-    least = duration(math.floor(seconds.low))
-    most = duration(math.ceil(seconds.high))
-    return most if least == most else Reason("between_lengths", least=least, most=most)
 
 
 def percent_text(percent: float) -> str:

@@ -5,22 +5,27 @@ from __future__ import annotations
 import asyncio
 import math
 import time
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterator
 from contextlib import suppress
 from datetime import UTC, datetime
 from itertools import islice
 
 from trunkline.control.lookup import find_keys
 from trunkline.documents.access_domain import AccessDomain
-from trunkline.errors import NotFound, StoreUnreadable
-from trunkline.impact.history.availability import WINDOW, availability_of
-from trunkline.impact.history.failures import Failure
-from trunkline.impact.history.summary import incident_of
-from trunkline.impact.history.tracker import ID_FORMAT
+from trunkline.documents.monitors.host import normal_host_name
+from trunkline.errors import BadRequest, NotFound, StoreUnreadable
+from trunkline.impact.history.availability import WINDOW, UnknownTime, availability_of
+from trunkline.impact.history.grouping import ID_FORMAT
+from trunkline.impact.history.incident import Incident
+from trunkline.impact.history.summary import described
+from trunkline.impact.incidents import ANY
+from trunkline.impact.typed_names import name_behind
+from trunkline.node.events.gaps import watched_lines
 from trunkline.node.events.incidents import IncidentRecord
 from trunkline.node.node import Node
+from trunkline.reasons.durations import DAY
 from trunkline.reasons.reason import Reason
-from trunkline.results.incidents import LoggedIncident, NameAvailability
+from trunkline.results.incidents import LoggedIncident, NameAvailability, RecordExtent
 from trunkline.steering.choose import configured_lines
 
 MAX_SPREAD = 60.0
@@ -36,41 +41,66 @@ def list_incidents(
     """The incidents that lasted into the period; the one with the newest failure comes first. Call it in a thread."""
     now = time.time()
     gaps = record.gaps
+    naming = record.naming()
 
     def matching() -> Iterator[LoggedIncident]:
-        for failures in sorted(record.tracker.incidents(), key=lambda failures: -failures[-1].detected):
-            is_wanted = _overlaps(failures, since or 0.0, math.inf if until is None else until)
-            if is_wanted and (name is None or _concerns(failures, name)):
-                yield from filter(None, [incident_of(failures, gaps, now)])
+        for incident in sorted(record.tracker.incidents.all(), key=lambda incident: -incident.failures[-1].detected):
+            is_wanted = _overlaps(incident, since or 0.0, math.inf if until is None else until)
+            if is_wanted and (name is None or any(name in period.names for period in incident.interruptions)):
+                yield from filter(None, [described(incident, gaps, now, naming)])
 
     return tuple(islice(matching(), limit))
 
 
 def find_incident(record: IncidentRecord, id: str) -> LoggedIncident:
     """The incident with this ID, which may be that of another node. Raises NotFound. Call it in a thread."""
-    failures = record.tracker.failures_of(id) or _detected_nearest(record, id)
-    incident = incident_of(failures, record.gaps, time.time())
-    if incident is None:
-        raise NotFound(Reason("no_such_incident", id=id))
-    return incident
+    incident = record.find(id)
+    if incident is None or not incident.interruptions:
+        incident = _detected_nearest(record, id)
+    if incident and (found := record.describe(incident)):
+        return found
+    raise NotFound(Reason("no_such_incident", id=id))
 
 
-async def name_availability(node: Node, text: str) -> NameAvailability:
-    """The availability of the name of an access domain. Raises NotFound."""
+async def name_availability(
+    node: Node, text: str, since: float | None = None, until: float | None = None
+) -> NameAvailability:
+    """The availability of an access domain, by its name or the one that users type. Raises NotFound.
+
+    Without `since`, the period begins no earlier than the node's record. A chosen one can, and that time is unknown.
+    """
     now = time.time()
     record = node.incidents
     config = node.stored
-    keys = [key for key in find_keys(config, AccessDomain.kind, text) if key in config.access_domains]
-    domains = [config.access_domains[key] for key in keys]
+    keys = find_keys(config, AccessDomain.kind, name_behind(normal_host_name(text), config))
+    domains = [config.access_domains[key] for key in keys if key in config.access_domains]
     if not domains:
         raise NotFound(Reason("not_found", kind="access domain", name=text))
-    since = max(now - WINDOW, record.complete_since)
-    since = min([await _created_after(node, domain, since) for domain in domains])
+    end = now if until is None else min(until, now)
+    if since is not None and since >= end:
+        raise BadRequest(Reason("period_is_empty"))
+    if since is None:
+        recorded = record.complete_since(now)
+        since = max(end - WINDOW, recorded) if recorded <= end else end - WINDOW
+    created = min([await _created_after(node, domain, since) for domain in domains])
+    period = (created if created <= end else since), end
+    unknown = [*record.unknown_times(now), UnknownTime(ANY, -math.inf, created if created <= now else since)]
     lines = {line for domain in domains for line in configured_lines(domain, config)}
-    name = domains[0].name
+    incidents = record.tracker.incidents.all()
     return await asyncio.to_thread(
-        lambda: availability_of(name, lines, record.tracker.incidents(), record.gaps, since, now)
+        lambda: availability_of(domains[0].name, lines, incidents, unknown, period, now, watched_lines(config))
     )
+
+
+def record_extent(node: Node) -> RecordExtent:
+    """Since when this node has recorded incidents, and which nodes may have earlier ones."""
+    now = time.time()
+    config = node.stored
+    since = node.incidents.complete_since(now)
+    has_expired = since <= now - (config.settings.retention.switch_days - 1) * DAY
+    others = (other for other in config.nodes.values() if other.name != node.place)
+    older = sorted(other.name for other in others if other.joined <= since + MAX_SPREAD)
+    return RecordExtent(since, () if has_expired else tuple(older))
 
 
 async def _created_after(node: Node, domain: AccessDomain, since: float) -> float:
@@ -82,25 +112,19 @@ async def _created_after(node: Node, domain: AccessDomain, since: float) -> floa
     return since
 
 
-def _overlaps(failures: Sequence[Failure], since: float, until: float) -> bool:
-    return any(
-        failure.began.low <= until and (not failure.ended or failure.ended.high >= since) for failure in failures
-    )
+def _overlaps(incident: Incident, since: float, until: float) -> bool:
+    return any(one.began.low <= until and (not one.ended or one.ended.high >= since) for one in incident.failures)
 
 
-def _concerns(failures: Sequence[Failure], name: str) -> bool:
-    return any(name in period.names for failure in failures for period in failure.interruptions)
-
-
-def _detected_nearest(record: IncidentRecord, id: str) -> Sequence[Failure]:
-    """The failures of the incident that this node detected at about the time in the ID; empty if there is none."""
+def _detected_nearest(record: IncidentRecord, id: str) -> Incident | None:
+    """The incident that this node detected at about the time in the ID."""
     try:
         detected = datetime.strptime(id, ID_FORMAT).replace(tzinfo=UTC).timestamp()
     except ValueError:
-        return ()
+        return None
 
-    def distance(failures: Sequence[Failure]) -> float:
-        return abs(failures[0].detected - detected)
+    def distance(incident: Incident) -> float:
+        return abs(incident.detected - detected)
 
-    near = [failures for failures in record.tracker.incidents() if distance(failures) <= MAX_SPREAD]
-    return min(near, key=distance, default=())
+    near = [one for one in record.tracker.incidents.all() if distance(one) <= MAX_SPREAD and one.interruptions]
+    return min(near, key=distance, default=None)

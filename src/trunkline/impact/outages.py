@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator, Sequence
+from collections.abc import Collection, Iterable, Iterator, Sequence
 from dataclasses import dataclass, field
 from itertools import chain
 
@@ -36,8 +36,24 @@ class Outage:
 
 def find_outages(compiled: Compiled, availability: Availability, dead_ends: DeadEnds) -> list[Outage]:
     """The outages. No two of them have a cause in common."""
-    outages = chain(_without_server(compiled, availability), _without_answers(compiled), _leading_nowhere(dead_ends))
-    return _merged(outages)
+    failed_pools = [name for name, status in availability.pools.items() if status.lines or not status.available]
+    unanswered = [key for key, choices in compiled.choices.items() if not choices]
+    without_server = _without_server(keys_by_choices(compiled, failed_pools), compiled, availability)
+    return _merged(chain(without_server, _without_answers(unanswered, compiled), _leading_nowhere(dead_ends)))
+
+
+def outages_among(
+    groups: Collection[list[str]], compiled: Compiled, availability: Availability, dead_ends: DeadEnds
+) -> list[Outage]:
+    """The outages of some enabled access domains, and of the `dead_ends`. Those of a group have the same choices."""
+
+    def has_failed_pool(key: str) -> bool:
+        statuses = map(availability.pools.__getitem__, compiled.config.access_domains[key].settings.pool_names)
+        return any(status.lines or not status.available for status in statuses)
+
+    unanswered = [key for keys in groups if not compiled.choices[keys[0]] for key in keys]
+    without_server = _without_server((keys for keys in groups if has_failed_pool(keys[0])), compiled, availability)
+    return _merged(chain(without_server, _without_answers(unanswered, compiled), _leading_nowhere(dead_ends)))
 
 
 def names_of(keys: Iterable[str]) -> set[str]:
@@ -45,11 +61,10 @@ def names_of(keys: Iterable[str]) -> set[str]:
     return {key[: key.rindex("/")] for key in keys}
 
 
-def _without_server(compiled: Compiled, availability: Availability) -> Iterator[Outage]:
+def _without_server(groups: Iterable[list[str]], compiled: Compiled, availability: Availability) -> Iterator[Outage]:
     """The access domains whose clients get a fallback, or get servers that are down for their line."""
     config = compiled.config
-    failed_pools = [name for name, status in availability.pools.items() if status.lines or not status.available]
-    for keys in keys_by_choices(compiled, failed_pools):
+    for keys in groups:
         choices = compiled.choices[keys[0]]
         down_views = [view for view, choice in choices.items() if choice.lacks_server]
         if not down_views:
@@ -89,11 +104,11 @@ def _answered(choices: Choices, views: Sequence[tuple[str, ...]]) -> set[str]:
     return {address.name for pool in pools for address in pool.addresses if address.name}
 
 
-def _without_answers(compiled: Compiled) -> Iterator[Outage]:
+def _without_answers(unanswered: Iterable[str], compiled: Compiled) -> Iterator[Outage]:
     """The enabled access domains that have no enabled address."""
     config = compiled.config
     keys_by_pools: dict[tuple[str, ...], list[str]] = {}
-    for key in [key for key, choices in compiled.choices.items() if not choices]:
+    for key in unanswered:
         if pools := tuple(ref.pool for ref in config.access_domains[key].pools):
             keys_by_pools.setdefault(pools, []).append(key)
         else:

@@ -262,7 +262,7 @@ class Node:
         name = platform.node() if place == "here" else place
         situation = live_situation(self.publisher, self.checks, self.queries, self.overload)
         last_ran = last_written(saved, saved.with_name(SERIES))
-        self.incidents = IncidentRecord(self.checks.counted_reports, last_ran)
+        self.incidents = IncidentRecord(self.checks.counted_reports, last_ran, lambda: self.queries.read().counts)
         """Who had no service because of failures, and for how long."""
         self._event_log = EventLog(
             self._delivery,
@@ -309,7 +309,7 @@ class Node:
             SigningKeys(self.documents),
             self._serials,
             CookieRotation(self.documents),
-            Retention(self.documents),
+            Retention(self.documents, self.incidents.expiry_time),
             ExpiredSignIns(self.documents),
             check_problems,
             self.pace,
@@ -362,6 +362,7 @@ class Node:
         services: dict[str, Callable[[], Awaitable[None]]] = {
             "the loops that derive state": self.loops.run,
             "the delivery of alerts": self._delivery.run,
+            "the watch of the clocks": self._event_log.watch_clocks,
             "the lookups of hosts": self.hosts.scheduler.run,
             "the query log": partial(write_query_log, self.engine, self._sampling.examine),
             "the saving of the state": self._restart_state.file.save_loop,

@@ -5,15 +5,19 @@ All times are in seconds since the epoch.
 
 from __future__ import annotations
 
+import math
 from dataclasses import dataclass
 from typing import Literal
 
+from trunkline.reasons.durations import duration
 from trunkline.reasons.reason import Reason
 
 Level = Literal["down", "failing", "failover"]
 
 LEVELS: tuple[Level, ...] = ("down", "failing", "failover")
 """From the worst to the mildest."""
+
+CauseKind = Literal["server", "ip", "carrier", "site", "revision", "configuration"]
 
 
 @dataclass(frozen=True)
@@ -22,6 +26,13 @@ class Bounds:
 
     low: float
     high: float
+
+
+def length_of(seconds: Bounds) -> Reason:
+    """Such as "3 s to 12 s". The bounds are rounded outwards."""
+    least = duration(math.floor(seconds.low))
+    most = duration(math.ceil(seconds.high))
+    return most if least == most else Reason("between_lengths", least=least, most=most)
 
 
 @dataclass(frozen=True)
@@ -86,8 +97,16 @@ class LoggedIncident:
     `ended`           when the last cause was repaired; null while one lasts
     `down_seconds`    how long names had no working server, from the first failed check to the detected recovery
     `gaps`            the periods without reports within the incident
+    `typed_names`     what users type for each of `names`
+    `lines`           whose users were hurt
+    `down_lines`      whose users have no working server now
+    `present_level`   null once it has ended
+    `cause`           what the failures share: a server, an IP address, a carrier's view, a site, or a revision
+    `revision`        the one that changed a failed object just before
+    `failed_percent`  the share of failed checks, if only some have failed
+    `clock_step`      the seconds by which the node's clock was set meanwhile; all times follow the new clock
 
-    `names` and `causes` have the first few of `name_count` and `cause_count`.
+    `names` has the busiest few of `name_count`, and `causes` the first few of `cause_count`.
     """
 
     id: str
@@ -107,20 +126,37 @@ class LoggedIncident:
     down_seconds: float
     timelines: tuple[Timeline, ...]
     gaps: tuple[ReportGap, ...]
+    typed_names: tuple[str, ...] = ()
+    lines: tuple[str, ...] = ()
+    down_lines: tuple[str, ...] = ()
+    present_level: Level | None = None
+    cause_kind: CauseKind | None = None
+    cause: str = ""
+    cause_reason: Reason | None = None
+    revision: int | None = None
+    failed_percent: int | None = None
+    clock_step: float = 0.0
 
 
 @dataclass(frozen=True)
 class LineAvailability:
-    """For how many seconds the users on a line had no service, and the percentage of the time in which they had."""
+    """For how many seconds the users on a line had no service, and the percentage of the time in which they had.
+
+    In `unknown_seconds` the node had no evidence about them. `percent.low` does not count that time as available.
+    `interrupted` and `unknown` have the last of these times, each from `low` to `high`.
+    """
 
     line: str
     seconds: Bounds
     percent: Bounds
+    unknown_seconds: float = 0.0
+    interrupted: tuple[Bounds, ...] = ()
+    unknown: tuple[Bounds, ...] = ()
 
 
 @dataclass(frozen=True)
 class NameAvailability:
-    """The availability of a name in the last 30 days, or since it or the node's record began.
+    """The availability of a name in a period. By default that is the last 30 days, or since the node's record began.
 
     `unknown_seconds` is how long this node was not running meanwhile. Incidents of that time are missing.
     """
@@ -131,3 +167,11 @@ class NameAvailability:
     unknown_seconds: float
     incidents: int
     lines: tuple[LineAvailability, ...]
+
+
+@dataclass(frozen=True)
+class RecordExtent:
+    """Since when a node has recorded incidents, and the nodes that were members before, which may have earlier ones."""
+
+    since: float
+    older_nodes: tuple[str, ...]

@@ -324,7 +324,8 @@ class Store(Protocol):
         ...
 
     async def prune(self, log: str, before: float) -> None:
-        """Deletes entries from before that time.
+        """Deletes entries from before that time. One that was written after a younger entry stays as long as that one,
+        because its time is from a wrong clock.
 
         In the log STATUS, each subject keeps its last entry from before that time, so that `last_per_subject` remains
         correct for all later times.

@@ -2,11 +2,13 @@
 
 import pytest
 
-from tests.impact.history.simulated_site import CARRIERS, NAME, SimulatedSite, everywhere, outage
+from tests.impact.history.site import CARRIERS, NAME, ORDERS, Site, everywhere, outage
 from trunkline.client.incident_report import report_of
 from trunkline.impact.history.exposure import Audience
 from trunkline.impact.history.failures import Failure, Interruption
-from trunkline.impact.history.summary import incident_of
+from trunkline.impact.history.incident import Incident
+from trunkline.impact.history.summary import described
+from trunkline.impact.typed_names import Naming
 from trunkline.reasons.reason import text
 from trunkline.results.incidents import Bounds
 
@@ -16,9 +18,9 @@ def lines_of_report(incident):
     return [line.removeprefix("Without service, ") for line in sentences if line.startswith("Without service")]
 
 
-@pytest.mark.parametrize("seed", range(4))
-def test_the_bounds_for_all_users_contain_those_of_each_line(seed) -> None:
-    site = SimulatedSite(seed=seed)
+@pytest.mark.parametrize("order", ORDERS[::2], ids=" ".join)
+def test_the_bounds_for_all_users_contain_those_of_each_line(order) -> None:
+    site = Site(order=order)
     outage(site, everywhere(*CARRIERS))
     (incident,) = site.incidents()
     everyone, *lines = incident.timelines
@@ -31,11 +33,11 @@ def test_a_region_that_gets_a_server_a_moment_later_has_no_line_in_the_report() 
     everyone = Interruption(Audience("down", "any"), frozenset({NAME}), 5, Bounds(96, 100)).end(158, 160)
     region = Interruption(Audience("down", "oversea"), frozenset({NAME}), 5, Bounds(160.3, 160.3)).end(159, 161)
     failure = Failure("id", ("address", "a"), text("refused"), everyone.began, 101, (everyone, region))
-    assert lines_of_report(incident_of([failure], (), 200)) == ["all users: 57 s to 72 s"]
+    assert lines_of_report(described(Incident([failure]), (), 200, Naming())) == ["all users: 57 s to 72 s"]
 
 
 def test_a_line_that_was_down_for_longer_is_reported() -> None:
-    site = SimulatedSite()
+    site = Site()
     site.stop_servers(*CARRIERS)
     site.run(60)
     outage(site, {(server, "unicom") for server in CARRIERS}, seconds=30)

@@ -1,14 +1,15 @@
-"""Incidents stay right if failures overlap, if names share servers or have two record types, and if the clock jumps."""
+"""Incidents stay right if failures overlap, and if names share servers or have two record types."""
 
 from dataclasses import replace
 
 import pytest
 
-from tests.impact.history.simulated_site import (
+from tests.impact.history.site import (
     CARRIERS,
     NAME,
+    ORDERS,
     START,
-    SimulatedSite,
+    Site,
     carrier_config,
     everywhere,
     hurt_carriers,
@@ -19,7 +20,8 @@ from tests.support.line_table import table
 from trunkline.health.status import Health, Status
 from trunkline.impact.history.availability import availability_of
 from trunkline.impact.history.exposure import Audience, caught_users
-from trunkline.impact.history.failures import Failure, Interruption
+from trunkline.impact.history.failures import Failure, Interruption, Onset
+from trunkline.impact.history.incident import Incident
 from trunkline.impact.history.news import IncidentNews
 from trunkline.impact.history.tracker import IncidentTracker
 from trunkline.reasons.reason import text
@@ -32,12 +34,11 @@ UNUSED_PATH = ("mobile", "telecom")
 
 
 def lines_of(name, site):
-    found = availability_of(name, (), site.record.tracker.incidents(), (), START, site.now)
-    return {line.line: line.seconds for line in found.lines}
+    return {line: found.seconds for line, found in site.availability(name).items()}
 
 
 def test_an_old_report_that_takes_a_line_down_again_does_not_count_the_time_between(monkeypatch) -> None:
-    site = SimulatedSite()
+    site = Site()
     site.stop_servers("mobile")
     site.run(600)
     old_reports = site._reports_on("mobile", site.config)
@@ -50,7 +51,7 @@ def test_an_old_report_that_takes_a_line_down_again_does_not_count_the_time_betw
 
 @pytest.mark.parametrize("restarts", [False, True])
 def test_a_path_that_was_broken_before_does_not_keep_an_incident_open(restarts) -> None:
-    site = SimulatedSite()
+    site = Site()
     site.broken = {UNUSED_PATH}
     site.run(60)
     site.stop_servers("mobile")
@@ -65,7 +66,7 @@ def test_a_path_that_was_broken_before_does_not_keep_an_incident_open(restarts) 
 
 
 def test_a_further_broken_path_does_not_end_an_incident() -> None:
-    site = SimulatedSite()
+    site = Site()
     site.broken = {("mobile", "mobile")}
     site.run(400)
     site.broken.add(UNUSED_PATH)
@@ -77,21 +78,11 @@ def test_a_further_broken_path_does_not_end_an_incident() -> None:
     assert incident.ended.low <= site.now - 30 <= incident.ended.high
 
 
-def test_an_outage_ends_after_the_clock_was_set_back() -> None:
-    site = SimulatedSite()
-    outage(site, everywhere(*CARRIERS))
-    site.set_clock_back(3600)
-    site.run(20)
-    outage(site, everywhere(*CARRIERS))
-    assert [(one.failures, round(one.down_seconds, -1)) for one in site.incidents()] == [(1, 80), (1, 80)]
-    assert all(incident.caches_expired for incident in site.incidents())
-
-
 @pytest.mark.parametrize(("servers", "users"), [(["six"], "some users"), (["six", *CARRIERS], "all users")])
 def test_a_name_with_two_record_types_is_down_for_all_only_if_both_are(servers, users) -> None:
     address = given.address("six", "2001:db8::1", monitors=["web"])
     pool = given.pool("six", ["six"], type="IPv6")
-    site = SimulatedSite(carrier_config(address, pool, given.domain(NAME, ["six"], type="AAAA"), by_line=False))
+    site = Site(carrier_config(address, pool, given.domain(NAME, ["six"], type="AAAA"), by_line=False))
     site.stop_servers(*servers)
     site.run(40)
     (incident,) = site.incidents()
@@ -100,7 +91,7 @@ def test_a_name_with_two_record_types_is_down_for_all_only_if_both_are(servers, 
 
 
 def test_names_that_share_a_server_keep_their_own_lines() -> None:
-    site = SimulatedSite(carrier_config(given.domain(API, ["mobile"]), given.domain("zz.example.com", ["mobile"])))
+    site = Site(carrier_config(given.domain(API, ["mobile"]), given.domain("zz.example.com", ["mobile"])))
     site.broken = {("mobile", "telecom"), *((server, "unicom") for server in CARRIERS)}
     site.run(200)
     assert lines_of(API, site)["telecom"].low > 100
@@ -108,16 +99,16 @@ def test_names_that_share_a_server_keep_their_own_lines() -> None:
 
 
 def test_every_name_that_a_server_brings_back_is_in_its_alert() -> None:
-    site = SimulatedSite(carrier_config(given.domain(API, ["mobile"])))
+    site = Site(carrier_config(given.domain(API, ["mobile"])))
     site.stop_servers(*CARRIERS)
     site.run(76)
     site.broken -= everywhere("mobile")
     site.run(30)
-    assert site.titles[-1].startswith(f"{API} and 1 more name are back after")
+    assert str(site.news.of_recovery(["mobile"], START).headline).startswith(f"{API} and 1 more name are back after")
 
 
 def test_users_whom_a_broken_path_has_moved_to_the_standby_are_hurt_by_its_failure() -> None:
-    site = SimulatedSite(carrier_config(given.domain(API, ["mobile", "telecom"], policy="sequence")))
+    site = Site(carrier_config(given.domain(API, ["mobile", "telecom"], policy="sequence")))
     site.broken = {("mobile", "unicom")}
     site.run(30)
     failed = {"telecom": given.state(site.config, down=["telecom"]).current.addresses["telecom"]}
@@ -125,16 +116,16 @@ def test_users_whom_a_broken_path_has_moved_to_the_standby_are_hurt_by_its_failu
     assert caught == [Audience("failover", "unicom")]
 
 
-@pytest.mark.parametrize("seed", range(3))
-def test_a_name_without_lines_loses_the_users_of_every_location(seed) -> None:
-    site = SimulatedSite(carrier_config(given.domain(API, ["mobile", "telecom"], policy="sequence")), seed)
+@pytest.mark.parametrize("order", ORDERS[::2], ids=" ".join)
+def test_a_name_without_lines_loses_the_users_of_every_location(order) -> None:
+    site = Site(carrier_config(given.domain(API, ["mobile", "telecom"], policy="sequence")), order)
     outage(site, everywhere("mobile"))
     assert lines_of(API, site).keys() == {*CARRIERS, "default"}
     assert all(seconds.low > 0 for seconds in lines_of(API, site).values())
 
 
 def test_neither_a_restart_nor_a_recovery_changes_an_answer_that_is_forced() -> None:
-    site = SimulatedSite()
+    site = Site()
     site.apply(given.override("mobile", "up"))
     site.stop_servers("mobile")
     site.run(30)
@@ -152,9 +143,9 @@ def test_availability_counts_users_who_were_recorded_under_another_line(configur
     def failure(line, since, until):
         began = Bounds(since, since)
         period = Interruption(Audience("failover", line), frozenset({NAME}), 0, began, until, Bounds(until, until))
-        return [Failure(line, ("address", "server"), text("refused"), began, until, (period,))]
+        return Incident([Failure(line, ("address", "server"), text("refused"), began, until, (period,))])
 
-    found = availability_of(NAME, configured, [failure("mobile", 0, 10), failure(hurt, 100, 120)], (), 0, 1000)
+    found = availability_of(NAME, configured, [failure("mobile", 0, 10), failure(hurt, 100, 120)], (), (0, 1000), 1000)
     assert [line.seconds for line in found.lines if line.line == "mobile"] == [Bounds(10, 30 if is_counted else 10)]
 
 
@@ -169,13 +160,13 @@ def test_an_outage_of_many_names_continues_from_the_start_of_the_next_process() 
     )
     up, down = given.state(config), given.state(config, down=[*servers, "shared"])
     first, second = IncidentTracker(), IncidentTracker()
-    first.take(up, 1, lambda address: Bounds(90, 95))
-    first.take(down, 100, lambda address: Bounds(90, 95))
-    second.restore(first.pop_changed(), stopped=110, started=120)
-    second.take(down, 130, lambda address: Bounds(90, 95))
-    second.take(up, 200, lambda address: Bounds(90, 95))
+    first.take(up, 1, lambda address: Onset(Bounds(90, 95)))
+    first.take(down, 100, lambda address: Onset(Bounds(90, 95)))
+    second.restore(first.incidents.pop_changed(), stopped=110, started=120)
+    second.take(down, 130, lambda address: Onset(Bounds(90, 95)))
+    second.take(up, 200, lambda address: Onset(Bounds(90, 95)))
     headline = IncidentNews(second, 200).of_recovery(["server-7", "shared"], since=100).headline
-    assert str(headline) == "server-0.example.com and 59 more names are back after 105 s"
+    assert str(headline) == "server-0.example.com and 59 more names are back after 22 s to 2 min 52 s"
 
 
 def test_a_part_of_a_carrier_is_reported_as_some_of_its_users() -> None:

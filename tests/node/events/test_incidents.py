@@ -31,6 +31,6 @@ async def test_an_incident_survives_a_restart_and_ends_afterwards(tmp_path) -> N
         assert (ended.id, ended.began, ended.failures) == (lasting.id, lasting.began, 1)
         await second.first_checks()
         assert (await name_availability(second.node, "ONE.example.com")).incidents == 1
-        assert (await name_availability(second.node, "two.example.com")).lines[0].percent.low == 100
+        assert (await name_availability(second.node, "two.example.com")).lines[0].seconds.high == 0
         with pytest.raises(NotFound):
             await name_availability(second.node, "three.example.com")

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import math
 from collections.abc import Callable, Sequence
+from contextlib import suppress
 from enum import StrEnum
 from functools import partial
 from typing import TYPE_CHECKING, Annotated, Any
@@ -16,6 +17,7 @@ from trunkline.cli.errors import warn_of_unused
 from trunkline.cli.hints import hint
 from trunkline.cli.options import Limit, Since, Until, read_period
 from trunkline.cli.session import Session
+from trunkline.errors import NotFound
 from trunkline.reasons.chinese import chinese_language
 from trunkline.reasons.durations import duration
 from trunkline.reasons.reason import ENGLISH, Language
@@ -35,7 +37,7 @@ def incidents(
     session: Session,
     id: Annotated[str | None, typer.Argument(help="Print the report about this incident.")] = None,
     name: Annotated[
-        str | None, typer.Option("--name", help="Only of this access domain, and with its availability.")
+        str | None, typer.Option("--name", help="Only of this access domain, and with its availability in the period.")
     ] = None,
     since: Since = None,
     until: Until = None,
@@ -55,13 +57,19 @@ def incidents(
         incident = client.logged_incident(id)
         session.print(incident, write(report_of(incident)).split("\n"))
         return
-    availability = client.availability(name) if name else None
+    period = read_period(since, until)
+    availability = client.availability(name, **period) if name else None
     normal_name = availability.name if availability else None
-    listed = client.logged_incidents(name=normal_name, limit=limit, **read_period(since, until))
-    if availability:
-        session.print({"availability": availability, "incidents": listed}, _render(listed, write, availability))
-    else:
-        session.print(listed, _render(listed, write))
+    listed = client.logged_incidents(name=normal_name, limit=limit, **period)
+    shown = list(_render(listed, write, availability))
+    with suppress(NotFound):  # a node of an earlier release
+        record = client.incident_record()
+        if record.older_nodes and len(listed) < limit and (period["since"] or 0.0) < record.since:
+            began = output.format_time(record.since)
+            shown.append(
+                f"this node has recorded since {began}; for earlier incidents, ask {' or '.join(record.older_nodes)}"
+            )
+    session.print({"availability": availability, "incidents": listed} if availability else listed, shown)
 
 
 def _language(code: LanguageChoice) -> Language:
@@ -98,11 +106,15 @@ def _render(
 def _render_availability(availability: NameAvailability) -> output.Output:
     from trunkline.client.incident_report import length_of, percent_text  # slow to import
 
-    yield f"{availability.name} since {output.format_time(availability.since)}"
-    rows = output.table("line", "available at least", "without service")
+    since = output.format_time(availability.since)
+    yield f"{availability.name} since {since}, until {output.format_time(availability.until)}"
+    rows = output.table("line", "available at least", "without service", "unknown")
     for line in availability.lines:
-        rows.add_row(line.line, percent_text(line.percent.low), str(length_of(line.seconds)))
+        unknown = str(duration(math.ceil(line.unknown_seconds)))
+        rows.add_row(line.line, percent_text(line.percent.low), str(length_of(line.seconds)), unknown)
     yield rows
     if unknown_seconds := math.ceil(availability.unknown_seconds):
-        yield f"unknown for up to {duration(unknown_seconds)}, in which this node was not running"
+        yield f"unknown for up to {duration(unknown_seconds)}, in which this node was not running or kept no record"
+    if any(line.unknown_seconds > availability.unknown_seconds for line in availability.lines):
+        yield "a line is unknown while none of its locations reports; unknown time does not count as available"
     yield ""

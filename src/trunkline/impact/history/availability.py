@@ -3,56 +3,99 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Sequence
+from typing import NamedTuple
 
 from trunkline.health.by_line import category_of
-from trunkline.impact.history.failures import Failure, Interruption
-from trunkline.impact.history.summary import seconds_without_service
+from trunkline.impact.history.failures import Interruption
+from trunkline.impact.history.incident import Incident
+from trunkline.impact.history.summary import Span, possible_spans, seconds_without_service, total_length, within
 from trunkline.impact.incidents import ANY
 from trunkline.lines.catalogue import DEFAULT, ancestors
-from trunkline.results.incidents import Bounds, LineAvailability, NameAvailability, ReportGap
+from trunkline.results.incidents import Bounds, LineAvailability, NameAvailability
 
 WINDOW = 30 * 86_400.0
-"""Seconds over which availability is given."""
+"""Seconds over which availability is given by default."""
+
+MAX_SPANS = 500
+"""The number of interrupted and of unknown times that are listed for a line."""
+
+
+class UnknownTime(NamedTuple):
+    """A time without evidence about the users on a line, or on `any` line."""
+
+    line: str
+    since: float
+    until: float | None
+
+
+class _Window(NamedTuple):
+    since: float
+    until: float
+    now: float
 
 
 def availability_of(
     name: str,
     lines: Iterable[str],
-    incidents: Iterable[Sequence[Failure]],
-    gaps: Iterable[ReportGap],
-    since: float,
+    incidents: Iterable[Incident],
+    unknown: Iterable[UnknownTime],
+    period: Span,
     now: float,
+    watched: Iterable[str] = (),
 ) -> NameAvailability:
-    """The availability from `since` until now, for the `lines` of the name and all others that had no service."""
+    """The availability in a period: for the `lines` of the name, the `watched` ones, and all others whose users had no
+    service or may have had none."""
+    since, until = period
     interruptions: list[Interruption] = []
     incident_count = 0
-    for failures in incidents:
-        of_name = [period for failure in failures for period in failure.interruptions if name in period.names]
-        recent = [period for period in of_name if not period.ended or period.ended.high > since]
+    for incident in incidents:
+        of_name = (one for one in incident.interruptions if name in one.names and one.began.low <= until)
+        recent = [one for one in of_name if not one.ended or one.ended.high > since]
         interruptions += recent
         incident_count += bool(recent)
+    unknown = [time for time in unknown if time.since < until and since < (time.until or now)]
     configured = frozenset(lines)
-    named = sorted({*configured, *(period.audience.line for period in interruptions)} - {ANY, DEFAULT})
-    rows = [_of_line(line, configured, interruptions, since, now) for line in (*named, DEFAULT if named else ANY)]
-    stops = [gap for gap in gaps if not gap.location]
-    unknown = sum(max(0.0, (gap.until or now) - max(gap.since, since)) for gap in stops)
-    return NameAvailability(name, since, now, unknown, incident_count, tuple(rows))
+    recorded = {*(one.audience.line for one in interruptions), *(time.line for time in unknown)}
+    named = sorted({*configured, *watched, *recorded} - {ANY, DEFAULT})
+    window = _Window(since, until, now)
+    rows = [_of_line(line, configured, interruptions, unknown, window) for line in (*named, DEFAULT if named else ANY)]
+    stopped = total_length(_unknown_on({ANY}, unknown, window))
+    return NameAvailability(name, since, until, stopped, incident_count, tuple(rows))
 
 
 def _of_line(
-    line: str, configured: frozenset[str], interruptions: Sequence[Interruption], since: float, now: float
+    line: str,
+    configured: frozenset[str],
+    interruptions: Sequence[Interruption],
+    unknown: Sequence[UnknownTime],
+    window: _Window,
 ) -> LineAvailability:
     """What concerned only some users of the line counts towards the upper bound of the seconds, not the lower one."""
+    since, until, now = window
     wider_lines = {ANY, line, *(set(ancestors(line)) - {DEFAULT})}
     on_line = [period for period in interruptions if line == ANY or period.audience.line in wider_lines]
     other_lines = {period.audience.line for period in interruptions} - wider_lines
     overlapping = {other for other in other_lines if _may_share_users(line, other, configured)}
     of_some = [period for period in interruptions if period.audience.line in overlapping]
     of_all_users = [period for period in on_line if not period.audience.is_partial]
-    low = seconds_without_service(of_all_users, since, now, now).low
-    high = seconds_without_service([*on_line, *of_some], since, now, now).high
-    window = max(now - since, 1.0)
-    return LineAvailability(line, Bounds(low, high), Bounds(100 * (1 - high / window), 100 * (1 - low / window)))
+    low = seconds_without_service(of_all_users, since, until, now).low
+    interrupted = within(possible_spans([*on_line, *of_some], now), since, until)
+    unseen = _unknown_on(wider_lines, unknown, window)
+    in_doubt = total_length(within([*interrupted, *unseen], since, until))
+    length = (until - since) or 1.0
+    return LineAvailability(
+        line=line,
+        seconds=Bounds(low, total_length(interrupted)),
+        percent=Bounds(100 * (1 - in_doubt / length), 100 * (1 - low / length)),
+        unknown_seconds=total_length(unseen),
+        interrupted=tuple(Bounds(*span) for span in interrupted[-MAX_SPANS:]),
+        unknown=tuple(Bounds(*span) for span in unseen[-MAX_SPANS:]),
+    )
+
+
+def _unknown_on(lines: set[str], unknown: Iterable[UnknownTime], window: _Window) -> list[Span]:
+    spans = ((time.since, time.until or window.now) for time in unknown if time.line in lines)
+    return [(start, end) for start, end in within(spans, window.since, window.until) if start < end]
 
 
 def _may_share_users(line: str, other: str, configured: frozenset[str]) -> bool:

@@ -12,9 +12,9 @@ from trunkline.documents.kind_names import ACCESS_DOMAIN_TYPES
 from trunkline.documents.line_names import lines_in
 from trunkline.health.by_line import category_of, main_lines
 from trunkline.health.status import Health, Status
-from trunkline.impact.analyses import outages_of
+from trunkline.impact.dead_ends import DeadEnds
 from trunkline.impact.incidents import ANY, keys_by_choices, widest_lines
-from trunkline.impact.outages import Outage, names_of
+from trunkline.impact.outages import Outage, names_of, outages_among
 from trunkline.lines.catalogue import DEFAULT, Category, ancestors, chain
 from trunkline.results.incidents import Level
 from trunkline.snapshot.state import EngineState
@@ -61,11 +61,21 @@ class _Effect(NamedTuple):
     causes: frozenset[Key]
 
 
-def failing_addresses(state: EngineState) -> dict[str, Status]:
-    """The addresses in use that the checks find down, at least for one line, record type or IP address."""
-    statuses = state.current.addresses.items()
-    failing = {name: status for name, status in statuses if status.health is not Health.OK and _fails(status)}
-    return {name: status for name, status in failing.items() if _is_in_use(name, state.config)}
+def is_failing(name: str, state: EngineState) -> bool:
+    """Whether an address is in use, and the checks find it down at least for one line, record type or IP address."""
+    status = state.current.addresses.get(name)
+    return status is not None and status.health is not Health.OK and _fails(status) and _is_in_use(name, state.config)
+
+
+def is_kept(name: str, state: EngineState) -> bool:
+    """Whether the brake or an operator keeps a failing address in answers."""
+    is_held = state.held is not None and name in state.held.statuses
+    return is_held or _is_kept_by_operator(state.availability.addresses.get(name))
+
+
+def cut_lines(status: Status) -> tuple[str, ...]:
+    """The carriers or regions that cannot reach an address which others reach."""
+    return main_lines([line for line in status.down_lines if line != DEFAULT]) if status.is_split else ()
 
 
 def is_worse(before: Status | None, now: Status) -> bool:
@@ -91,18 +101,19 @@ def fails_in(status: Status, part: Part) -> bool:
 
 def caught_users(before: EngineState, failed: Statuses) -> list[Exposure]:
     """The users who were given one of these addresses until its failure became known."""
-    return _exposures(_given_failing(before, "failover", failed, known=before.current.addresses), before)
+    pools = {pool for name in failed for pool in before.config.pools_of_address.get(name, ())}
+    groups = keys_by_choices(before.compiled, pools)
+    return _exposures(_given_failing(groups, before, "failover", failed, known=before.current.addresses), before)
 
 
-def unserved_users(state: EngineState, failing: Statuses) -> list[Exposure]:
-    """The users who have no service although the node knows of the failures."""
-    used = state.availability.addresses
-    held = state.held.statuses if state.held else {}
-    answered = {
-        name: status for name, status in failing.items() if name in held or _is_kept_by_operator(used.get(name))
-    }
-    without_server = [effect for outage in outages_of(state) for effect in _without_server(outage, state)]
-    return _exposures([*without_server, *_given_failing(state, "failing", answered, known={})], state)
+def unserved_users(state: EngineState, keys: Iterable[str], kept: Statuses, dead_ends: DeadEnds) -> list[Exposure]:
+    """The users of these access domains who have no service although the node knows of the failures. `kept` has the
+    failing addresses that are still in answers."""
+    groups = list(_by_choices(keys, state))
+    outages = outages_among(groups, state.compiled, state.availability, dead_ends)
+    without_server = [effect for outage in outages for effect in _without_server(outage, state)]
+    given = _given_failing(groups, state, "failing", kept, known={}) if kept else []
+    return _exposures([*without_server, *given], state)
 
 
 def _fails(status: Status) -> bool:
@@ -181,12 +192,13 @@ def _exposures(effects: Sequence[_Effect], state: EngineState) -> list[Exposure]
     return exposures
 
 
-def _given_failing(state: EngineState, level: Level, failing: Statuses, known: Statuses) -> list[_Effect]:
+def _given_failing(
+    groups: Iterable[list[str]], state: EngineState, level: Level, failing: Statuses, known: Statuses
+) -> list[_Effect]:
     """The users whose answers have an address that is `failing` for them, but not according to `known`."""
     config = state.config
-    pools = {pool for name in failing for pool in config.pools_of_address.get(name, ())}
     keys_by_effect: defaultdict[tuple[str, Audience], list[str]] = defaultdict(list)
-    for keys in keys_by_choices(state.compiled, pools):
+    for keys in groups:
         domain = config.access_domains[keys[0]]
         choices = state.compiled.choices[domain.key].values()
         for name in {address.name for choice in choices for address in _addresses(choice) if address.name in failing}:
@@ -204,9 +216,7 @@ def _lines_that_get(
     choices = state.compiled.choices[domain.key]
     configured = configured_lines(domain, state.config)
     deciding = frozenset(line for view in choices for line in view)
-    answered_apart = {*main_lines(sorted(deciding)), DEFAULT}  # by other failures, or a flattened host
-    differing = {*answered_apart, *_main_lines_of(status, known)}
-    clients = state.compiler.views(configured | differing | set(filter(_is_whole_network, chain(*differing)))).distinct
+    clients = _clients(configured, deciding, status, known, state)
     is_whole_by_client: dict[View, bool] = {}
     for client in clients:
         choice = _choice_for(view_of(client, deciding), choices)
@@ -222,6 +232,25 @@ def _lines_that_get(
         yield line, not all(is_whole_by_client.get(client) for client in on_line)
 
 
+def _clients(
+    configured: frozenset[str], deciding: frozenset[str], status: Status, known: Status | None, state: EngineState
+) -> Sequence[View]:
+    """The groups of clients that may differ in their answers, or in whether an address fails for them.
+
+    The users of a carrier without a location follow their region, so the regions count for them. For users on no known
+    carrier, a region is left out beside a carrier, whose location it repeats, unless the address is down by default.
+    """
+    present = [one for one in (status, known) if one]
+    with_ips = [*present, *(of_ip for one in present for _, of_ip in one.down_ips)]
+    codes = sorted({code for one in with_ips for code, _ in one.lines} - {DEFAULT})
+    main_codes = codes if status.health is Health.EXCEPTIONAL else main_lines(codes)
+    main = configured.union(main_lines(sorted(deciding)), [DEFAULT], *map(lines_in, main_codes))
+    differing = main.union(deciding, *map(lines_in, codes))
+    views = state.compiler.views(differing.union(filter(_is_whole_network, chain(*(differing - configured))))).distinct
+    clients = (view_of(view, main) if _line_of(view, configured) == DEFAULT else view for view in views)
+    return tuple(dict.fromkeys(clients))
+
+
 def _choice_for(view: View, choices: Mapping[View, Choice]) -> Choice | None:
     """If all clients of a carrier are in a region that has answers of its own, no choice is for the carrier alone."""
     return choices.get(view) or next((choice for lines, choice in choices.items() if set(view) < set(lines)), None)
@@ -229,16 +258,6 @@ def _choice_for(view: View, choices: Mapping[View, Choice]) -> Choice | None:
 
 def _addresses(choice: Choice) -> Iterator[ChosenAddress]:
     return (address for pool in choice.pools for address in pool.addresses)
-
-
-def _main_lines_of(*statuses: Status | None) -> frozenset[str]:
-    """The lines by which these statuses differ. Regions are left out beside a carrier, whose location they repeat,
-    unless the first status is down for `default`: the users of the regions have then lost the server too."""
-    present = [status for status in statuses if status]
-    with_ips = [*present, *(of_ip for status in present for _, of_ip in status.down_ips)]
-    codes = sorted({code for status in with_ips for code, _ in status.lines} - {DEFAULT})
-    is_down_by_default = present[0].health is Health.EXCEPTIONAL
-    return frozenset(line for code in (codes if is_down_by_default else main_lines(codes)) for line in lines_in(code))
 
 
 def _line_of(client: View, configured: Collection[str]) -> str:

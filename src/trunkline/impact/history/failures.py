@@ -5,8 +5,9 @@ All times are in seconds since the epoch.
 
 from __future__ import annotations
 
-from collections.abc import Iterable
-from dataclasses import dataclass
+import math
+from collections.abc import Callable, Iterable
+from dataclasses import dataclass, replace
 from typing import NamedTuple
 
 from trunkline.documents.config import Config, Key
@@ -57,6 +58,12 @@ class Failure:
 
     `beside` names a few other causes, without which the users would have had a working server. If the address
     failed in part already, `parts` has what this failure added. It ends when these are repaired.
+
+    `lines`           those that cannot reach the address, if others can
+    `is_checked`      False if no check has found it, because an operator has taken the object out of service
+    `revision`        the one that changed the object just before; 0 if none did
+    `failed_percent`  the share of failed checks; 0 unless only some have failed
+    `clock_step`      the seconds by which the clock was set meanwhile. All times but `logged_at` have moved with it
     """
 
     incident: str
@@ -68,10 +75,45 @@ class Failure:
     beside: tuple[str, ...] = ()
     ended: Bounds | None = None
     parts: frozenset[Part] = frozenset()
+    endpoint: str = ""
+    lines: tuple[str, ...] = ()
+    is_checked: bool = True
+    revision: int = 0
+    failed_percent: int = 0
+    clock_step: float = 0.0
+    logged_at: float | None = None
 
     @property
     def id(self) -> FailureId:
-        return self.cause, self.detected
+        return self.cause, self.logged_at or self.detected
+
+    def shifted(self, step: float, since: float = -math.inf) -> Failure:
+        """The failure after the clock has jumped by `step` seconds. Times before `since` were right, and stay."""
+
+        def move(time: float) -> float:
+            return time + step if time >= since else time
+
+        def move_period(period: Interruption) -> Interruption:
+            cleared = period.cleared and move(period.cleared)
+            ended = period.ended and _moved(period.ended, move)
+            return replace(period, began=_moved(period.began, move), cleared=cleared, ended=ended)
+
+        return replace(
+            self,
+            began=_moved(self.began, move),
+            detected=move(self.detected),
+            interruptions=tuple(map(move_period, self.interruptions)),
+            ended=self.ended and _moved(self.ended, move),
+            clock_step=self.clock_step + step,
+            logged_at=self.logged_at or self.detected,
+        )
+
+
+class Onset(NamedTuple):
+    """When the failure of an address began. `failed_percent` is 0 unless only some checks have failed since."""
+
+    began: Bounds
+    failed_percent: int = 0
 
 
 class _Finding(NamedTuple):
@@ -79,7 +121,7 @@ class _Finding(NamedTuple):
     monitor: Monitor
 
 
-def failure_time(reports: Iterable[Report], gaps: Iterable[ReportGap], config: Config, now: float) -> Bounds:
+def onset_of(reports: Iterable[Report], gaps: Iterable[ReportGap], config: Config, now: float) -> Onset:
     """When the failure began that the reports on an address show.
 
     It had begun by the first failed check, and after the last one that would have found it earlier. If the reporting
@@ -92,15 +134,15 @@ def failure_time(reports: Iterable[Report], gaps: Iterable[ReportGap], config: C
         if report.task.monitor in config.monitors
     ]
     if not findings:
-        return Bounds(now, now)
+        return Onset(Bounds(now, now))
     newest = max(report.since for report, _ in findings)
     # A location that has found the address down for much longer has seen another failure.
     findings = [finding for finding in findings if newest - finding.report.since <= 2 * _detection_time(finding)]
     high = min(now, *map(_first_failed_check, findings))
-    low = min(high, *(finding.report.since - _detection_time(finding) for finding in findings))
+    low = min(high, *(finding.report.since - _detection_time(finding) - finding.report.late for finding in findings))
     locations = {"", *(report.place for report, _ in findings)}
     before = [gap.since for gap in gaps if gap.location in locations and gap.since < low <= (gap.until or now)]
-    return Bounds(min(before, default=low), high)
+    return Onset(Bounds(min(before, default=low), high))
 
 
 def recovery_time(cause: Key, config: Config) -> float:
@@ -109,6 +151,10 @@ def recovery_time(cause: Key, config: Config) -> float:
     address = config.addresses.get(name) if kind == "address" else None
     monitors = [config.monitors[reference.monitor] for reference in address.monitors] if address else []
     return max(map(_recovery_time, monitors), default=0.0)
+
+
+def _moved(bounds: Bounds, move: Callable[[float], float]) -> Bounds:
+    return Bounds(move(bounds.low), move(bounds.high))
 
 
 def _detection_time(finding: _Finding) -> float:

@@ -2,17 +2,16 @@
 
 from __future__ import annotations
 
-from collections import defaultdict
 from collections.abc import Collection, Iterable, Sequence
 from dataclasses import dataclass
-from functools import cache, cached_property
-from heapq import nsmallest
+from functools import cache
 
 from trunkline.documents.config import Key
 from trunkline.impact.history.exposure import Exposure
 from trunkline.impact.history.failures import Failure, Interruption
-from trunkline.impact.history.summary import incident_of, outage_spans, users_in_words, with_subject
+from trunkline.impact.history.summary import described, last_outage_length, users_in_words, with_subject
 from trunkline.impact.history.tracker import IncidentTracker
+from trunkline.impact.typed_names import Naming
 from trunkline.reasons.durations import duration
 from trunkline.reasons.reason import Reason
 from trunkline.results.incidents import LoggedIncident
@@ -35,19 +34,25 @@ class UserNews:
 class IncidentNews:
     """Reads a tracker for the alerts of one moment. What they have in common is computed once."""
 
-    def __init__(self, tracker: IncidentTracker, now: float) -> None:
+    def __init__(self, tracker: IncidentTracker, now: float, naming: Naming | None = None) -> None:
         self._tracker = tracker
+        self._naming = naming or Naming()
         self._now = now
-        self._united = cache(_united)
+        self._united = cache(self._unite)
         self._incident = cache(self._find_incident)
-        self._last_outage_seconds = cache(self._find_last_outage_seconds)
+        self._last_outage_length = cache(self._find_last_outage_length)
         self._incident_of_causes = cache(lambda causes: self._newest_incident(self._last_failures(causes)))
+
+    def incident_id(self, address: str) -> str | None:
+        """The incident of an address's newest failure, even if it has hurt nobody."""
+        incident = self._tracker.incidents.of_cause(("address", address))
+        return incident.id if incident else None
 
     def of_failure(self, addresses: Collection[str]) -> UserNews | None:
         """Who is affected by these failing addresses; None if no user is."""
         causes = [("address", name) for name in addresses]
         failures = [failure for failure in self._last_failures(causes) if not failure.ended]
-        unserved = [exposure for cause in causes for exposure in self._unserved.get(cause, ())]
+        unserved = [exposure for cause in causes for exposure in self._tracker.unserved_by(cause)]
         down = [exposure for exposure in unserved if exposure.audience.level == "down"]
         moved = [
             period for failure in failures for period in failure.interruptions if period.audience.level == "failover"
@@ -65,7 +70,7 @@ class IncidentNews:
         causes = [("address", name) for name in addresses]
         returns = [back for back in map(self._tracker.returns.get, causes) if back and back.at > since]
         if returns and (incident := self._incident(returns[0].incident)):
-            length = duration(self._last_outage_seconds(incident.id))
+            length = self._last_outage_length(incident.id)
             return UserNews(incident, self._about("back_after", [back.names for back in returns], length=length))
         failures = [
             failure for failure in self._last_failures(causes) if not failure.ended or failure.ended.high > since
@@ -77,36 +82,28 @@ class IncidentNews:
         is_one_failure = incident.failures == 1 and len(failures) == len(lengths) == 1
         return UserNews(incident, lasted=duration(lengths[0]) if is_one_failure else None)
 
-    @cached_property
-    def _unserved(self) -> dict[Key, list[Exposure]]:
-        by_cause: defaultdict[Key, list[Exposure]] = defaultdict(list)
-        for exposure in self._tracker.unserved:
-            for cause in exposure.causes:
-                by_cause[cause].append(exposure)
-        return by_cause
-
     def _about(self, code: str, groups: Sequence[frozenset[str]], **parameters: object) -> Reason:
         """A sentence whose subject are the names in these groups."""
         many, first = self._united(frozenset(group for group in groups if len(group) > MAX_SMALL_GROUP))
         few = {name for group in groups if len(group) <= MAX_SMALL_GROUP for name in group if name not in many}
-        return with_subject(code, min([*first, *few]), len(many) + len(few), **parameters)
+        (busiest,) = self._naming.busiest([*first, *few], 1)
+        return with_subject(code, self._naming.typed(busiest), len(many) + len(few), **parameters)
 
     def _last_failures(self, causes: Iterable[Key]) -> list[Failure]:
-        return [failure for failure in map(self._tracker.last_failure, causes) if failure]
+        return [failure for failure in map(self._tracker.incidents.last_failure, causes) if failure]
 
     def _newest_incident(self, failures: Sequence[Failure]) -> LoggedIncident | None:
         return self._incident(max(failures, key=lambda failure: failure.detected).incident) if failures else None
 
     def _find_incident(self, id: str) -> LoggedIncident | None:
-        return incident_of(self._tracker.failures_of(id), (), self._now)
+        incident = self._tracker.incidents.find(id)
+        return described(incident, (), self._now, self._naming) if incident else None
 
-    def _find_last_outage_seconds(self, incident: str) -> float:
-        interruptions = (period for failure in self._tracker.failures_of(incident) for period in failure.interruptions)
-        spans = outage_spans(interruptions, self._now)
-        return sum(end - start for start, end in spans[-1:])
+    def _find_last_outage_length(self, id: str) -> Reason:
+        incident = self._tracker.incidents.find(id)
+        return last_outage_length(incident.interruptions if incident else (), self._now)
 
-
-def _united(groups: Iterable[frozenset[str]]) -> tuple[frozenset[str], list[str]]:
-    """All names in these groups, and a list with the first one."""
-    names: frozenset[str] = frozenset().union(*groups)
-    return names, nsmallest(1, names)
+    def _unite(self, groups: Iterable[frozenset[str]]) -> tuple[frozenset[str], list[str]]:
+        """All names in these groups, and a list with the busiest one."""
+        names: frozenset[str] = frozenset().union(*groups)
+        return names, self._naming.busiest(names, 1)

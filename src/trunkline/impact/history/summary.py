@@ -7,19 +7,20 @@ from bisect import bisect_right
 from collections import Counter
 from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import replace
-from functools import lru_cache
 from heapq import nsmallest
 
 from trunkline.impact.history.exposure import Audience
 from trunkline.impact.history.failures import Failure, Interruption
+from trunkline.impact.history.incident import Incident, last_end
 from trunkline.impact.incidents import ANY
+from trunkline.impact.typed_names import Naming
 from trunkline.lines.catalogue import DEFAULT
 from trunkline.reasons.durations import duration
 from trunkline.reasons.reason import Reason
-from trunkline.results.incidents import LEVELS, Bounds, Cause, LoggedIncident, Period, ReportGap, Timeline
+from trunkline.results.incidents import LEVELS, Bounds, Cause, LoggedIncident, Period, ReportGap, Timeline, length_of
 
 MAX_LISTED = 20
-"""The number of names, causes and gaps that are listed for an incident."""
+"""The number of causes and gaps that are listed for an incident."""
 
 MAX_PERIODS = 200
 """The number of periods that are listed for a line."""
@@ -32,37 +33,49 @@ TOTAL_OUTAGE = Audience("down", ANY)
 Span = tuple[float, float]
 
 
-def incident_of(failures: Sequence[Failure], gaps: Iterable[ReportGap], now: float) -> LoggedIncident | None:
-    """The incident that consists of these failures, oldest first. None if no user had to do without service."""
-    interruptions = [period for failure in failures for period in failure.interruptions]
+def described(incident: Incident, gaps: Iterable[ReportGap], now: float, naming: Naming) -> LoggedIncident | None:
+    """The incident as the API returns it. None if no user had to do without service."""
+    failures = incident.failures
+    interruptions = incident.interruptions
     if not interruptions:
         return None
-    began = Bounds(min(failure.began.low for failure in failures), min(failure.began.high for failure in failures))
-    ended = _last_end([failure.ended for failure in failures])
-    served_again = _last_end([period.ended for period in interruptions])
-    counts = Counter(failure.cause for failure in failures)
-    names, name_count = first_names(frozenset(period.names for period in interruptions))
-    summary = _summary(interruptions, max(counts.values()), now)
-    until = ended.high if ended else now
-    overlapping = [gap for gap in gaps if gap.since < until and began.low < (gap.until or now)]
+    served_again = last_end([period.ended for period in interruptions])
+    repeats = max(Counter(failure.cause for failure in failures).values())
+    shown = naming.shown(frozenset(period.names for period in interruptions))
+    timelines = _timelines(interruptions, now)
+    summary = _summary(interruptions, timelines, now, naming)
+    if repeats > 1:
+        summary = Reason("in_failures", summary=summary, count=repeats)
+    until = incident.ended.high if incident.ended else now
+    overlapping = [gap for gap in gaps if gap.since < until and incident.began.low < (gap.until or now)]
     return LoggedIncident(
-        id=failures[0].incident,
+        id=incident.id,
         level=min((period.audience.level for period in interruptions), key=LEVELS.index),
         summary=str(summary),
         summary_reason=summary,
-        names=names,
-        name_count=name_count,
+        names=shown.names,
+        name_count=shown.total,
         causes=_causes(failures),
-        cause_count=len(counts),
-        failures=max(counts.values()),
-        began=began,
-        detected=failures[0].detected,
+        cause_count=len(incident.objects),
+        failures=repeats,
+        began=incident.began,
+        detected=incident.detected,
         answer_changed=min((time for failure in failures for time in _moves(failure)), default=None),
         caches_expired=served_again.high if served_again else None,
-        ended=ended,
-        down_seconds=_length(outage_spans(interruptions, now)),
-        timelines=_timelines(interruptions, now),
+        ended=incident.ended,
+        down_seconds=total_length(outage_spans(interruptions, now)),
+        timelines=timelines,
         gaps=tuple(overlapping[-MAX_LISTED:]),
+        typed_names=shown.typed,
+        lines=incident.lines,
+        down_lines=incident.down_lines,
+        present_level=None if incident.ended else incident.level,
+        cause_kind=incident.cause.kind,
+        cause=str(incident.cause.reason),
+        cause_reason=incident.cause.reason,
+        revision=incident.revision,
+        failed_percent=incident.failed_percent,
+        clock_step=max((failure.clock_step for failure in failures), key=abs),
     )
 
 
@@ -75,26 +88,31 @@ def outage_spans(interruptions: Iterable[Interruption], now: float) -> list[Span
 
 def seconds_without_service(interruptions: Sequence[Interruption], since: float, until: float, now: float) -> Bounds:
     """How long these interruptions lasted between two times. Time in which several overlap counts once."""
-
-    def length(spans: Iterable[Span]) -> float:
-        return _length(_joined((max(start, since), min(end, until)) for start, end in spans))
-
-    certain = length((period.began.high, period.ended.low if period.ended else now) for period in interruptions)
-    possible = length((period.began.low, period.ended.high if period.ended else now) for period in interruptions)
-    return Bounds(certain, possible)
+    certain = ((period.began.high, period.ended.low if period.ended else now) for period in interruptions)
+    possible = possible_spans(interruptions, now)
+    return Bounds(total_length(within(certain, since, until)), total_length(within(possible, since, until)))
 
 
-@lru_cache(64)
-def first_names(groups: frozenset[frozenset[str]]) -> tuple[tuple[str, ...], int]:
-    """The first of the names in these groups, and the number of all."""
-    names: frozenset[str] = frozenset().union(*groups)
-    return tuple(nsmallest(MAX_LISTED, names)), len(names)
+def possible_spans(interruptions: Iterable[Interruption], now: float) -> list[Span]:
+    """When users may have had no service."""
+    return [(period.began.low, period.ended.high if period.ended else now) for period in interruptions]
 
 
-def about_names(code: str, groups: Iterable[frozenset[str]], **parameters: object) -> Reason:
-    """A sentence whose subject are the names in these groups. Its template gets the parameters `name` or `names`."""
-    (name, *_), count = first_names(frozenset(groups))
-    return with_subject(code, name, count, **parameters)
+def within(spans: Iterable[Span], since: float, until: float) -> list[Span]:
+    """The parts of the spans between two times, joined and sorted."""
+    return _joined((max(start, since), min(end, until)) for start, end in spans)
+
+
+def total_length(spans: Iterable[Span]) -> float:
+    """The seconds in spans that do not overlap."""
+    return sum(end - start for start, end in spans)
+
+
+def last_outage_length(interruptions: Sequence[Interruption], now: float) -> Reason:
+    """For how long users had no service in the last time without a working server."""
+    since = max((start for start, _ in outage_spans(interruptions, now)), default=now)
+    last = [period for period in interruptions if period.audience.level == "down" and period.began.high >= since]
+    return length_of(seconds_without_service(last, 0.0, math.inf, now))
 
 
 def with_subject(code: str, name: str, count: int, **parameters: object) -> Reason:
@@ -132,27 +150,33 @@ def _moves(failure: Failure) -> Iterator[float]:
             yield period.cleared
 
 
-def _summary(interruptions: Sequence[Interruption], failures: int, now: float) -> Reason:
-    """One sentence about the worst that has happened. What still lasts comes before what is over."""
+def _summary(
+    interruptions: Sequence[Interruption], timelines: Sequence[Timeline], now: float, naming: Naming
+) -> Reason:
+    """One sentence about the worst that has happened. What still lasts comes before what is over.
+
+    Every length in it is the time without service, with both its bounds.
+    """
 
     def rank(period: Interruption) -> tuple[bool, int]:
         return bool(period.ended), LEVELS.index(period.audience.level)
 
+    def about(code: str, periods: Sequence[Interruption], **parameters: object) -> Reason:
+        shown = naming.shown(frozenset(period.names for period in periods))
+        users = users_in_words(period.audience for period in periods)
+        return with_subject(code, shown.typed[0], shown.total, users=users, **parameters)
+
     worst_rank = min(map(rank, interruptions))
     worst = [period for period in interruptions if rank(period) == worst_rank]
-    names = [period.names for period in worst]
-    users = users_in_words(period.audience for period in worst)
     is_down = worst[0].audience.level == "down"
     if not worst[0].ended:
-        sentence = about_names("down_for_users" if is_down else "users_get_failing_server", names, users=users)
-    elif is_down:
-        sentence = about_names("was_down", names, users=users, length=duration(_length(outage_spans(worst, now))))
-    else:
-        longest = max(timeline.seconds.high for timeline in _timelines(interruptions, now))
-        names = [period.names for period in interruptions]
-        users = users_in_words(period.audience for period in interruptions)
-        sentence = about_names("had_no_service", names, users=users, length=duration(math.ceil(longest)))
-    return Reason("in_failures", summary=sentence, count=failures) if failures > 1 else sentence
+        return about("down_for_users" if is_down else "users_get_failing_server", worst)
+    if is_down:
+        return about("was_down", worst, length=length_of(seconds_without_service(worst, 0.0, math.inf, now)))
+    longest = max((timeline.seconds for timeline in timelines), key=lambda seconds: seconds.high)
+    if longest.low < 1:
+        return about("had_no_service", interruptions, length=duration(math.ceil(longest.high)))
+    return about("had_no_service_for", interruptions, length=length_of(longest))
 
 
 def _timelines(interruptions: Sequence[Interruption], now: float) -> tuple[Timeline, ...]:
@@ -211,7 +235,7 @@ def _periods(interruptions: Iterable[Interruption]) -> tuple[Period, ...]:
         last = periods[index] if index is not None else None
         if index is not None and last and (last.ended is None or period.began.high <= last.ended.low):
             began = Bounds(min(last.began.low, period.began.low), last.began.high)
-            periods[index] = Period(level, is_partial, began, _last_end([last.ended, period.ended]))
+            periods[index] = Period(level, is_partial, began, last_end([last.ended, period.ended]))
         else:
             last_index[level, is_partial] = len(periods)
             periods.append(Period(level, is_partial, period.began, period.ended))
@@ -229,14 +253,6 @@ def _causes(failures: Sequence[Failure]) -> tuple[Cause, ...]:
     return tuple(causes)
 
 
-def _last_end(ends: Sequence[Bounds | None]) -> Bounds | None:
-    """When the last of several things ended; None if one of them has not."""
-    known = [end for end in ends if end]
-    if len(known) < len(ends):
-        return None
-    return Bounds(max(end.low for end in known), max(end.high for end in known))
-
-
 def _joined(spans: Iterable[Span]) -> list[Span]:
     """Joins the spans that overlap, and sorts them."""
     joined: list[Span] = []
@@ -246,7 +262,3 @@ def _joined(spans: Iterable[Span]) -> list[Span]:
         else:
             joined.append((start, end))
     return joined
-
-
-def _length(spans: Iterable[Span]) -> float:
-    return sum(end - start for start, end in spans)

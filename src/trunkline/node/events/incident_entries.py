@@ -4,7 +4,9 @@ The kinds of entries:
 
     failure  one failure, with its interruptions; their names are given as the key of an entry of the kind `names`
     names    a set of names, which may be large and is shared by many failures
-    gap      a period without reports
+    gap      a period without reports from a location
+    unknown  a period without evidence about the users on a line
+    clock    what the `ExpiryClock` showed
     day      written daily, so that the oldest entry shows since when the log is complete
 """
 
@@ -12,11 +14,12 @@ from __future__ import annotations
 
 import hashlib
 from collections.abc import Callable, Mapping, Sequence
-from dataclasses import asdict, astuple
+from dataclasses import asdict
 from typing import Any
 
 from trunkline.impact.history.exposure import Audience, Part
 from trunkline.impact.history.failures import Failure, Interruption
+from trunkline.reasons import durations
 from trunkline.reasons.reason import read_reason
 from trunkline.results.incidents import Bounds, ReportGap
 from trunkline.store.contract import INCIDENT, LogEntry
@@ -24,12 +27,17 @@ from trunkline.store.contract import INCIDENT, LogEntry
 FAILURE = "failure"
 NAMES = "names"
 GAP = "gap"
+UNKNOWN = "unknown"
+CLOCK = "clock"
 DAY = "day"
+
+OPTIONAL_FIELDS = ("endpoint", "is_checked", "revision", "failed_percent", "clock_step", "logged_at")
+"""Fields of a failure that are logged as they are. Entries of earlier releases lack them."""
 
 
 def failure_entry(at: float, failure: Failure, key_of: Callable[[frozenset[str]], str]) -> LogEntry:
     """The entry for a failure. `key_of` gives the key of the entry that has these names."""
-    kind, name = failure.cause
+    (kind, name), logged_at = failure.id
     body = {
         "incident": failure.incident,
         "cause": [kind, name],
@@ -41,8 +49,10 @@ def failure_entry(at: float, failure: Failure, key_of: Callable[[frozenset[str]]
         "beside": list(failure.beside),
         "parts": [list(part) for part in sorted(failure.parts)],
         "interruptions": [_interruption_json(period, key_of(period.names)) for period in failure.interruptions],
+        "lines": list(failure.lines),
+        **{field: getattr(failure, field) for field in OPTIONAL_FIELDS},
     }
-    return LogEntry(INCIDENT, at, FAILURE, f"{failure.detected!r} {kind} {name}", body)
+    return LogEntry(INCIDENT, at, FAILURE, f"{logged_at!r} {kind} {name}", body)
 
 
 def names_entry(at: float, names: frozenset[str]) -> LogEntry:
@@ -52,14 +62,28 @@ def names_entry(at: float, names: frozenset[str]) -> LogEntry:
     return LogEntry(INCIDENT, at, NAMES, key, {"names": text})
 
 
-def gap_entry(at: float, gap: ReportGap) -> LogEntry:
-    """The entry for a period without reports."""
-    return LogEntry(INCIDENT, at, GAP, f"{gap.since!r} {gap.location}", asdict(gap))
+def gap_entry(kind: str, at: float, gap: ReportGap) -> LogEntry:
+    """The entry of the kind `gap` or `unknown`."""
+    return LogEntry(INCIDENT, at, kind, f"{gap.since!r} {gap.location}", asdict(gap))
 
 
 def day_entry(at: float) -> LogEntry:
     """The entry that says that incidents were recorded at this time."""
     return LogEntry(INCIDENT, at, DAY, f"{at:.0f}", {})
+
+
+def clock_entry(at: float, expiry_time: float) -> LogEntry:
+    """The entry for what the `ExpiryClock` shows at this time of day."""
+    return LogEntry(INCIDENT, at, CLOCK, "expiry", {"time": expiry_time})
+
+
+def expiry_time_at(last_ran: float, logged: Sequence[LogEntry]) -> float:
+    """What the `ExpiryClock` showed when the previous process last ran. That process has logged it daily."""
+    entry = next((entry for entry in logged if entry.kind == CLOCK), None)
+    if entry is None:
+        return last_ran
+    since_then = last_ran - entry.at
+    return float(entry.body["time"]) + (since_then if 0 < since_then <= durations.DAY else 0.0)
 
 
 def names_of(entry: LogEntry) -> frozenset[str]:
@@ -68,7 +92,7 @@ def names_of(entry: LogEntry) -> frozenset[str]:
 
 
 def gap_of(entry: LogEntry) -> ReportGap:
-    """The gap in an entry of the kind `gap`."""
+    """The gap in an entry of the kind `gap` or `unknown`."""
     return ReportGap(entry.body["location"], entry.body["since"], entry.body["until"])
 
 
@@ -88,6 +112,8 @@ def failure_of(entry: LogEntry, names: Mapping[str, frozenset[str]]) -> Failure 
         beside=tuple(body["beside"]),
         ended=_bounds_of(body["ended"]),
         parts=frozenset(Part(*part) for part in body.get("parts", ())),
+        lines=tuple(body.get("lines", ())),
+        **{field: body[field] for field in OPTIONAL_FIELDS if field in body},
     )
 
 
@@ -109,7 +135,7 @@ def _interruption_of(body: Mapping[str, Any], names: frozenset[str]) -> Interrup
 
 
 def _json_of(bounds: Bounds | None) -> list[float] | None:
-    return list(astuple(bounds)) if bounds else None
+    return [bounds.low, bounds.high] if bounds else None
 
 
 def _bounds_of(pair: Sequence[float] | None) -> Bounds | None:

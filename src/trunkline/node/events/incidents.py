@@ -2,63 +2,128 @@
 
 from __future__ import annotations
 
+import math
 import time
 from collections.abc import Callable, Collection, Iterable, Mapping, Sequence
 from dataclasses import replace
 from functools import cache
-from itertools import islice
+from typing import NamedTuple
 
-from trunkline.documents.config import Config
+from trunkline.documents.config import Config, Key
+from trunkline.health.demand import Counts
 from trunkline.health.observation import Report
-from trunkline.impact.history.failures import failure_time
+from trunkline.impact.history.availability import UnknownTime
+from trunkline.impact.history.failures import Onset, onset_of
+from trunkline.impact.history.incident import Incident
+from trunkline.impact.history.summary import described
 from trunkline.impact.history.tracker import IncidentTracker
+from trunkline.impact.incidents import ANY
+from trunkline.impact.typed_names import Naming, ShownNames
 from trunkline.node.events import incident_entries as entries
+from trunkline.node.events.expiry_clock import LARGE_STEP, ExpiryClock
+from trunkline.node.events.gaps import Gaps, silent_lines
 from trunkline.reasons.durations import DAY
-from trunkline.results.incidents import Bounds, ReportGap
+from trunkline.results.incidents import Bounds, LoggedIncident, ReportGap
 from trunkline.snapshot.state import EngineState
 from trunkline.store.contract import LogEntry
 
-MAX_GAPS = 1000
-"""The number of periods without reports that are kept for each location."""
-
 MIN_GAP = 5.0
-"""Seconds for which a location must be silent after the start of this node until that is a gap."""
+"""Seconds for which this node must stand still, or a location be silent after the node's start, until that is a gap."""
 
 ReportsOn = Callable[[str, Config], Iterable[Report]]
 """Returns the reports that count for an address. It is called in a thread."""
 
 
-class IncidentRecord:
-    """`advance` and `restore` may run in a thread, one at a time. `note_silent` belongs to the event loop's thread.
+class ClockStep(NamedTuple):
+    """The clock has jumped by these seconds. Times before `since` were right already."""
 
-    All three return the entries to log. `last_ran` is a time at which the previous process still ran, if there was one.
+    seconds: float
+    since: float
+
+
+class IncidentRecord:
+    """`advance`, `shift` and `restore` may run in a thread, one at a time. The methods `note_…` belong to the event
+    loop's thread. They return the entries to log. Any thread may read.
+
+    `last_ran` is a time at which the previous process still ran, if there was one. `queries` are those of the last
+    minute.
     """
 
-    def __init__(self, reports_on: ReportsOn = lambda address, config: (), last_ran: float | None = None) -> None:
+    def __init__(
+        self,
+        reports_on: ReportsOn = lambda address, config: (),
+        last_ran: float | None = None,
+        queries: Callable[[], Counts] = dict,
+    ) -> None:
         self.tracker = IncidentTracker()
         self.is_restored = False
         """Whether the log was read. Until then no failure is logged, because it may continue one in the log."""
         self._reports_on = reports_on
+        self._queries = queries
+        self._config = Config()
         self._started = time.time()
-        self._last_ran = min(last_ran or self._started, self._started)
+        self._last_ran = last_ran
+        self._clock_set = -math.inf
+        self._expiry_clock = ExpiryClock(self._started)
         self._oldest_entry = self._started
         self._renewed = 0.0
-        self._gaps: dict[tuple[str, float], ReportGap] = {}
-        self._open_gaps: dict[str, ReportGap] = {}
+        self._silences = Gaps(entries.GAP)
+        """By location. The empty one is this node, which was not running."""
+        self._unknown = Gaps(entries.UNKNOWN)
+        """By line. `any` has the times that the clock has skipped."""
+        self._skipped = Bounds(0.0, 0.0)
+        """From where to where the last steps of the clock have led together."""
+        self._stop = ReportGap("", min(last_ran or self._started, self._started), self._started)
+        self._pause: Bounds | None = None
         self._logged_names: dict[frozenset[str], str] = {}
         """The keys of the sets of names that were logged since the last renewal."""
-        if self._last_ran < self._started:
-            self._keep(ReportGap("", self._last_ran, self._started))
+        if self._stop.since < self._started:
+            self._silences.keep([self._stop], self._started)
+
+    @property
+    def open(self) -> Mapping[str, Incident]:
+        """The incidents that last, by ID, also those that hurt nobody. An unchanged one stays the same object."""
+        return self.tracker.incidents.open
+
+    def find(self, id: str) -> Incident | None:
+        """The incident that has this ID, or that the one with this ID has turned out to continue."""
+        return self.tracker.incidents.find(id)
+
+    def incident_of(self, cause: Key) -> Incident | None:
+        """The incident of an object's newest failure, even if it has ended."""
+        return self.tracker.incidents.of_cause(cause)
+
+    def naming(self) -> Naming:
+        """Orders names by their present queries. Use it in a thread."""
+        return Naming(self._config, self._queries)
+
+    def shown_names(self, names: Iterable[str]) -> ShownNames:
+        """The busiest of these names. Call it in a thread."""
+        return self.naming().shown(frozenset({frozenset(names)}))
+
+    def describe(self, incident: Incident) -> LoggedIncident | None:
+        """The incident as the API returns it; None if it has hurt nobody. Call it in a thread."""
+        return described(incident, self.gaps, time.time(), self.naming())
 
     @property
     def gaps(self) -> Sequence[ReportGap]:
-        """The periods without reports, oldest first. Any thread may read them."""
-        return sorted(self._gaps.values(), key=lambda gap: gap.since)
+        """The periods without reports, oldest first."""
+        return [gap for gap in self._silences.all() if gap.since != gap.until]
 
-    @property
-    def complete_since(self) -> float:
+    def unknown_times(self, now: float) -> list[UnknownTime]:
+        """The times without evidence, including all before the record began."""
+        stops = (UnknownTime(ANY, gap.since, gap.until) for gap in self.gaps if not gap.location)
+        of_lines = (UnknownTime(gap.location, gap.since, gap.until) for gap in self._unknown.all())
+        return [UnknownTime(ANY, -math.inf, self.complete_since(now)), *stops, *of_lines]
+
+    def complete_since(self, now: float) -> float:
         """The time since which this node has a record of all incidents that it has seen."""
-        return max(self._oldest_entry, self.tracker.complete_since)
+        since = max(self._oldest_entry, self.tracker.complete_since)
+        return since if since <= now else min(self._started, now)
+
+    def expiry_time(self, now: float) -> float | None:
+        """The time from which the age of logs and history is counted; None until the log was read."""
+        return min(now, self._expiry_clock.read(now)) if self.is_restored else None
 
     def is_renewal_due(self, now: float) -> bool:
         """Whether `advance` must be called even without a new state."""
@@ -73,59 +138,95 @@ class IncidentRecord:
         renewed = self._renew(config, at) if self.is_renewal_due(at) else []
         return [*renewed, *self._changed_entries(at)]
 
+    def shift(self, step: ClockStep) -> list[LogEntry]:
+        """Moves the lasting incidents with the clock. The next `advance` returns their entries."""
+        self.tracker.shift(*step)
+        return []
+
     def restore(self, logged: Sequence[LogEntry], config: Config, now: float) -> list[LogEntry]:
         """Takes the last entry of each subject in the log."""
-        own_gaps = self.gaps
+        logged = sorted(logged, key=lambda entry: entry.number)
+        started = self._started
+        last_ran = max(self._last_ran or 0.0, logged[-1].at if logged else 0.0) or started
+        stopped = max([min(last_ran, started), *(entry.at for entry in logged if entry.at <= started)])
+        if self._stop.since + LARGE_STEP <= stopped:  # the previous process ended with its clock behind
+            self._silences.forget([self._stop])
+            self._stop = replace(self._stop, since=stopped)
+            self._silences.keep([self._stop], now)
+        set_back = started - last_ran if last_ran - started >= LARGE_STEP else 0.0
+        self._expiry_clock.resume(entries.expiry_time_at(last_ran, logged))
         names = {entry.key: entries.names_of(entry) for entry in logged if entry.kind == entries.NAMES}
         failures = [(entry, entries.failure_of(entry, names)) for entry in logged if entry.kind == entries.FAILURE]
         unreadable = [entry.at for entry, failure in failures if failure is None]
-        self._oldest_entry = max([min([self._started, *(entry.at for entry in logged)]), *unreadable])
-        stopped = min(self._started, max([self._last_ran, *(entry.at for entry in logged)]))
-        gaps = [entries.gap_of(entry) for entry in logged if entry.kind == entries.GAP]
-        unfinished = [replace(gap, until=stopped) for gap in gaps if gap.until is None]
-        for gap in (*gaps, *unfinished):
-            self._keep(gap)
-        self.tracker.restore((failure for _, failure in failures if failure), stopped, self._started)
+        first_entry = next((entry.at for entry in logged if entry.at <= started or set_back), started)
+        self._oldest_entry = max([first_entry, *unreadable])
+        gaps = [*self._silences.restore(logged, stopped, started), *self._unknown.restore(logged, stopped, started)]
+        self.tracker.restore([failure for _, failure in failures if failure], stopped, started, set_back)
         self.is_restored = True
-        return [*(entries.gap_entry(now, gap) for gap in (*unfinished, *own_gaps)), *self.advance(None, config, now)]
+        return [*gaps, *self.advance(None, config, now)]
 
     def note_silent(self, last_contacts: Mapping[str, float], now: float) -> list[LogEntry]:
         """Takes the locations that send no reports now, each with the time at which it was last heard."""
-        changed = []
-        for location in self._open_gaps.keys() - last_contacts.keys():
-            changed.append(replace(self._open_gaps.pop(location), until=now))
-        for location in last_contacts.keys() - self._open_gaps.keys():
-            gap = ReportGap(location, max(last_contacts[location], self._started), None)
-            if now - self._started >= MIN_GAP:
-                self._open_gaps[location] = gap
-                changed.append(gap)
-                self._limit_gaps(location)
-        for gap in changed:
-            self._keep(gap)
-        return [entries.gap_entry(now, gap) for gap in changed]
+        if now - self._started < MIN_GAP:
+            return []
+        since = {name: max(heard, self._started, self._clock_set) for name, heard in last_contacts.items()}
+        return [*self._silences.follow(since, now), *self._unknown.follow(silent_lines(since, self._config), now)]
+
+    def note_pause(self, since: float, now: float) -> list[LogEntry]:
+        """Notes that this process has stood still, as in a paused virtual machine."""
+        self._pause = Bounds(since, now)
+        return self._silences.keep([ReportGap("", since, now)], now)
+
+    def note_clock_step(self, seconds: float, now: float) -> tuple[ClockStep, list[LogEntry]]:
+        """Notes that the clock has jumped to `now`. Pass the step to `shift`, after the states from before it."""
+        before = now - seconds
+        logged = [*self._silences.follow({}, before), *self._unknown.follow({}, before)]
+        self._started += seconds
+        self._renewed += seconds
+        self._clock_set = now
+        self._expiry_clock.note_step(seconds, now)
+        if self.is_restored:
+            logged.append(entries.clock_entry(now, self._expiry_clock.read(now)))
+        if seconds <= -LARGE_STEP and self._last_ran and self._stop.since <= self._started < (self._stop.until or 0.0):
+            self._stop = replace(self._stop, until=self._started)  # the clock was ahead at the start
+            return ClockStep(seconds, self._started - seconds / 2), [*logged, *self._silences.keep([self._stop], now)]
+        return ClockStep(seconds, -math.inf), [*logged, *self._note_skipped(before, now)]
+
+    def _note_skipped(self, before: float, now: float) -> list[LogEntry]:
+        """Nothing is known about the time that the clock has skipped, unless it is set back again."""
+        if abs(self._skipped.high - self._skipped.low) < MIN_GAP:
+            self._skipped = Bounds(before, before)
+        self._skipped = Bounds(self._skipped.low, self._skipped.high + now - before)
+        since = max(self._skipped.low, self._last_ran or 0.0)
+        until = self._skipped.high if self._skipped.high - since >= MIN_GAP else since
+        return self._unknown.keep([ReportGap(ANY, since, until)], now) if abs(now - before) >= MIN_GAP else []
 
     def _take(self, state: EngineState, at: float) -> None:
         @cache
         def last_gaps() -> Collection[ReportGap]:
-            return {gap.location: gap for gap in self.gaps}.values()
+            return {gap.location: gap for gap in self.gaps if gap.since <= at}.values()
 
-        def began_of(address: str) -> Bounds:
-            return failure_time(self._reports_on(address, state.config), last_gaps(), state.config, at)
+        def onset(address: str) -> Onset:
+            return onset_of(self._reports_on(address, state.config), last_gaps(), state.config, at)
 
-        self.tracker.take(state, at, began_of)
+        self._config = state.config
+        if self._pause and self._pause.high <= at:
+            self.tracker.note_stop(self._pause)
+            self._pause = None
+        self.tracker.take(state, at, onset)
 
     def _renew(self, config: Config, now: float) -> list[LogEntry]:
         """Forgets what the log no longer keeps, and logs again what still lasts, so that the log keeps it."""
-        expiry = now - config.settings.retention.switch_days * DAY
+        clock = self._expiry_clock.read(now)
+        expiry = min(now, clock) - config.settings.retention.switch_days * DAY
         self._renewed = now
         self._oldest_entry = max(self._oldest_entry, expiry)
         self._logged_names = {}
-        self.tracker.forget(before=expiry)
-        self.tracker.mark_open_as_changed()
-        for gap in self.gaps:
-            if gap.until and gap.until < expiry:
-                self._gaps.pop((gap.location, gap.since), None)
-        return [entries.day_entry(now), *(entries.gap_entry(now, gap) for gap in self.gaps if gap.until is None)]
+        self.tracker.forget(expiry, now)
+        for failure in self.tracker.incidents.lasting():
+            self.tracker.incidents.mark_as_changed(failure)
+        gaps = [*self._silences.renew(expiry, now), *self._unknown.renew(expiry, now)]
+        return [entries.day_entry(now), entries.clock_entry(now, clock), *gaps]
 
     def _changed_entries(self, at: float) -> list[LogEntry]:
         new_names: list[LogEntry] = []
@@ -136,13 +237,5 @@ class IncidentRecord:
                 self._logged_names[names] = new_names[-1].key
             return self._logged_names[names]
 
-        failures = [entries.failure_entry(at, failure, key_of) for failure in self.tracker.pop_changed()]
+        failures = [entries.failure_entry(at, failure, key_of) for failure in self.tracker.incidents.pop_changed()]
         return [*new_names, *failures]
-
-    def _keep(self, gap: ReportGap) -> None:
-        self._gaps[gap.location, gap.since] = gap
-
-    def _limit_gaps(self, location: str) -> None:
-        newest_first = (gap for gap in reversed(self.gaps) if gap.location == location)
-        for gap in islice(newest_first, MAX_GAPS - 1, None):
-            self._gaps.pop((gap.location, gap.since), None)

@@ -30,13 +30,14 @@ from trunkline.node.events.entries import (
     entries_of,
     statuses_of,
 )
-from trunkline.node.events.incidents import IncidentRecord
+from trunkline.node.events.incidents import MIN_GAP, ClockStep, IncidentRecord
 from trunkline.node.events.status_tracker import Statuses, StatusTracker, log_answers
 from trunkline.node.problems import PRIMARY_GONE, NodeProblem, Problems
 from trunkline.reasons.flapping import Flaps
 from trunkline.reasons.reason import Reason
 from trunkline.results.logs import DeliveryResult
 from trunkline.results.problem_types import LOG_NOT_WRITABLE
+from trunkline.runtime.clock_steps import ClockSteps
 from trunkline.runtime.logs import log
 from trunkline.runtime.supervise import uninterrupted
 from trunkline.runtime.threads import in_background, off_loop
@@ -49,6 +50,9 @@ RETRY_DELAY = 5.0
 PROBLEM_DELAY = 5.0
 """Seconds for which a problem must last before an alert is sent."""
 
+WATCH_INTERVAL = 1.0
+"""Seconds between two looks at the clocks."""
+
 
 class _Publication(NamedTuple):
     """What the alerts and incidents of one moment are made from. `state` is None if the answers have not changed."""
@@ -57,6 +61,7 @@ class _Publication(NamedTuple):
     changes: Sequence[StatusChange]
     situation: Situation
     state: EngineState | None
+    clock_step: ClockStep | None = None
 
 
 class EventLog:
@@ -82,6 +87,9 @@ class EventLog:
         self._incidents = incidents or IncidentRecord()
         self._incident_entries: dict[tuple[str, str], LogEntry] = {}
         """The entries about incidents that wait for the store; only the last one of each subject is needed."""
+        self._clock_steps = ClockSteps()
+        self._last_awake: float | None = None
+        """When the clocks were last looked at, on the monotonic one. None unless `watch_clocks` runs."""
         self._config = config
         self._problems = problems or Problems()
         self._node = node
@@ -109,6 +117,7 @@ class EventLog:
 
     def take(self, update: EngineUpdate) -> None:
         """Called after each update of the engine: sends alerts and logs the changes."""
+        self._look_at_clocks()
         statuses, changes = self._statuses.take(update)
         self._situation = replace(self._situation, config=update.config, availability=update.current)
         log_answers(update.changes, update.left_out)
@@ -118,9 +127,36 @@ class EventLog:
 
     def locations_silent(self, last_contacts: Mapping[str, float], now: float) -> None:
         """Called regularly with the locations that send no reports, and when each was last heard."""
+        if self._look_at_clocks():  # the times are from before the step
+            return
         self._log_incidents(self._incidents.note_silent(last_contacts, now))
         if self._incidents.is_renewal_due(now) and not self._without_alerts:
             self._queue(PendingEvents(now))
+
+    async def watch_clocks(self) -> None:
+        """Notices when the clock is set, or the process has stood still. Runs until cancelled."""
+        self._last_awake = time.monotonic()
+        try:
+            while True:
+                await asyncio.sleep(WATCH_INTERVAL)
+                self._look_at_clocks()
+        finally:
+            self._last_awake = None
+
+    def _look_at_clocks(self) -> bool:
+        """Returns whether the clock has been set."""
+        now = time.time()
+        if seconds := self._clock_steps.take():
+            step, entries = self._incidents.note_clock_step(seconds, now)
+            self._log_incidents(entries)
+            self._queue(PendingEvents(now), clock_step=step)
+        if self._last_awake is not None:
+            pause = time.monotonic() - self._last_awake
+            self._last_awake += pause
+            if pause >= MIN_GAP:
+                log.warning(f"this process has stood still for {pause:.0f} s, so failures in that time are unknown")
+                self._log_incidents(self._incidents.note_pause(now - pause, now))
+        return bool(seconds)
 
     @property
     def alerts(self) -> AlertSender:
@@ -186,16 +222,24 @@ class EventLog:
             self._due.set()
 
     def _queue(
-        self, events: PendingEvents, changes: Sequence[StatusChange] = (), state: EngineState | None = None
+        self,
+        events: PendingEvents,
+        changes: Sequence[StatusChange] = (),
+        state: EngineState | None = None,
+        clock_step: ClockStep | None = None,
     ) -> None:
-        self._without_alerts.append(_Publication(events, changes, self._situation, state))
+        self._without_alerts.append(_Publication(events, changes, self._situation, state, clock_step))
         if self._creating_alerts is None or self._creating_alerts.done():
             self._creating_alerts = asyncio.create_task(self._create_alerts())
 
     async def _create_alerts(self) -> None:
         """Creates the alerts of each publication, in order. Uses a thread, because many addresses may fail at once."""
         while self._without_alerts:
-            events, changes, situation, state = self._without_alerts[0]
+            events, changes, situation, state, clock_step = self._without_alerts[0]
+            if clock_step:
+                await self._record_incidents(
+                    partial(self._incidents.shift, clock_step), len(situation.config.documents)
+                )
             record = partial(self._incidents.advance, state, situation.config, events.at)
             await self._record_incidents(record, len(situation.config.documents))
             alerts = await self._alerts_for(changes, situation, events.at)
@@ -207,7 +251,7 @@ class EventLog:
         async with self._using_gate:
             if not changes and (self._gate.is_empty or not situation.config.documents):
                 return []
-            situation = replace(situation, news=IncidentNews(self._incidents.tracker, now))
+            situation = replace(situation, news=IncidentNews(self._incidents.tracker, now, self._incidents.naming()))
             alerts = await asyncio.to_thread(alerts_for, changes, situation, self._gate, now)
             self._note_flapping(self._gate.flapping_addresses)
             if self._gate_timer:

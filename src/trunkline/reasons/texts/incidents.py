@@ -31,6 +31,26 @@ TEXTS = {
         "[{name}][{names}]: {users} had no service for up to {length}",
         "[{name}][{names}]：{users}的服务中断不超过 {length}",
     ),
+    "had_no_service_for": Text(
+        "[{name}][{names}]: {users} had no service for {length}",
+        "[{name}][{names}]：{users}的服务中断 {length}",
+    ),
+    "cause_server": Text("failure of {name}", "{name} 故障"),
+    "cause_ip": Text(
+        "failure of {endpoint}, which {count:,} addresses share", "{count:,} 个地址共用的 {endpoint} 故障"
+    ),
+    "cause_carrier": Text(
+        "no connection from {lines:, } to {servers:, }[ and {more:,} more]",
+        "{lines:、}无法连接 {servers:、}[ 及另外 {more:,} 个地址]",
+    ),
+    "cause_site": Text(
+        "failure of {servers:, }[ and {more:,} more] at the same time",
+        "{servers:、}[ 及另外 {more:,} 个地址] 同时故障",
+    ),
+    "cause_out_of_service": Text(
+        "{servers:, }[ and {more:,} more] out of service", "{servers:、}[ 及另外 {more:,} 个] 不可用"
+    ),
+    "after_revision": Text("{cause}, just after revision {revision}", "{cause}，紧随配置版本 {revision} 之后"),
     "in_failures": Text("{summary}, in {count} failures", "{summary}，共故障 {count} 次"),
     "users_first": Text("{headline} ({title})", "{headline}（{title}）"),
     "recovered_after": Text("{title} after {length}", "{title}，历时 {length}"),
@@ -47,6 +67,22 @@ TEXTS = {
     "report_cause": Text(
         "Cause: {kind} {name}: {cause}[; out of service already: {beside:, }]",
         "原因：{kind} {name}：{cause}[；此前已不可用：{beside:、}]",
+    ),
+    "report_shared_cause": Text("In short: {cause}", "概述：{cause}"),
+    "report_failed_checks": Text(
+        "Failed checks: {percent} %, so only some requests failed", "检查失败率：{percent}%，因此只有部分请求失败"
+    ),
+    "report_clock_ahead": Text(
+        "The clock of this node was set ahead by {length} meanwhile. All times follow the new clock",
+        "期间本节点的时钟被调快了 {length}。所有时间均按新时钟给出",
+    ),
+    "report_clock_back": Text(
+        "The clock of this node was set back by {length} meanwhile. All times follow the new clock",
+        "期间本节点的时钟被调慢了 {length}。所有时间均按新时钟给出",
+    ),
+    "period_is_empty": Text(
+        "nothing can be recorded in this period | choose a period that begins before now, and before its end",
+        "该时间段内不可能有记录 | 请选择一个开始时间早于现在、也早于结束时间的时间段",
     ),
     "report_more_causes": Text("Further causes: {count:,}", "其他原因：{count:,} 个"),
     "report_began": Text("Began: {time}", "开始：{time}"),

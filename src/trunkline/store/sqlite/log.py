@@ -83,6 +83,15 @@ def last_per_subject(connection: sqlite3.Connection, log: str, until: float | No
     return tuple(last_entries[subject] for subject in sorted(last_entries))
 
 
+def first_number(connection: sqlite3.Connection, log: str, since: float, until: float) -> int | None:
+    """The number of the first entry whose time is in this period; None if there is none."""
+    numbers = []
+    for table in ("entries", "entry_groups"):
+        query = f"SELECT number FROM {table} WHERE log = ? AND at BETWEEN ? AND ? ORDER BY number LIMIT 1"
+        numbers += [number for (number,) in connection.execute(query, (log, since, until))]
+    return min(numbers, default=None)
+
+
 def prune(connection: sqlite3.Connection, log: str, expiry: Expiry, after: int, limit: int) -> int | None:
     """Deletes up to `limit` expired entries with numbers above `after`, except entries in groups.
 

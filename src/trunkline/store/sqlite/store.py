@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import asyncio
 import sqlite3
+import time
 from collections.abc import AsyncIterator, Callable, Sequence
 from functools import partial
 from io import TextIOWrapper
@@ -355,7 +356,9 @@ class SqliteStore:
 
     async def prune(self, log: str, before: float) -> None:
         """See Store.prune."""
-        await self._prune_log(log, Expiry("at < ?", before))
+        first_kept = await self._run(lambda: sqlite_log.first_number(self._connection, log, before, time.time()))
+        condition = "at < ?" if first_kept is None else f"at < ? AND number < {first_kept}"
+        await self._prune_log(log, Expiry(condition, before))
 
     async def limit_logs(self, max_bytes: int) -> None:
         """See Store.limit_logs."""

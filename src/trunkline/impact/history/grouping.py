@@ -1,0 +1,284 @@
+"""Keeps the failures, and decides which of them are one incident.
+
+Failures that may have begun at the same moment are an *episode*. An episode is an incident of its own, unless it
+continues a recent one:
+
+- that incident still lasts, and has all servers of the episode. The failure has spread or returned; or
+- the same users have lost the same servers in it.
+
+Locations report one after the other, so this is decided again whenever an episode grows.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Mapping, Sequence
+from dataclasses import dataclass, field, replace
+from datetime import UTC, datetime
+from itertools import count, islice
+
+from trunkline.documents.config import Key
+from trunkline.health.by_line import main_lines
+from trunkline.impact.history.failures import Failure, FailureId
+from trunkline.impact.history.incident import Incident
+from trunkline.impact.incidents import ANY
+from trunkline.lines.catalogue import DEFAULT
+from trunkline.results.incidents import Bounds
+
+ID_FORMAT = "%Y%m%d-%H%M%S"
+"""The ID of an incident is the time of its detection in UTC, or the next second that is free."""
+
+MAX_COMPARED = 10
+"""The number of recent episodes that a new failure is compared with."""
+
+
+@dataclass(eq=False, slots=True)
+class _Episode:
+    """`earlier` has the episodes that it may continue, each with whether its incident lasted when this one began."""
+
+    id: str
+    incident: str
+    earlier: Sequence[tuple[_Episode, bool]] = ()
+    failures: dict[FailureId, Failure] = field(default_factory=dict)
+    causes: set[Key] = field(default_factory=set)
+    lines: set[str] = field(default_factory=set)
+    """The lines whose users were hurt."""
+    lasting: int = 0
+    """The number of failures that have not ended."""
+
+    def continues(self, earlier: _Episode, has_lasted: bool) -> bool:
+        if not (self.lines and earlier.lines and earlier.failures):
+            return False
+        if has_lasted:
+            return self.causes <= earlier.causes
+        return self.causes == earlier.causes and _are_same_users(self.lines, earlier.lines)
+
+
+class Incidents:
+    """Only one thread at a time may change it. Any thread may use `open`, `all`, `find`, `of_cause` and `last_failure`.
+
+    An incident that has hurt nobody is never among the changed failures, which are logged.
+    """
+
+    def __init__(self) -> None:
+        self.open: Mapping[str, Incident] = {}
+        """The incidents that last, as of the last `publish`. The mapping is replaced, never modified."""
+        self.lasting_count = 0
+        """The number of failures that have not ended."""
+        self._published: dict[str, Incident] = {}
+        self._episodes: dict[str, _Episode] = {}
+        self._lasting_episodes: dict[str, _Episode] = {}
+        self._of_incident: dict[str, list[_Episode]] = {}
+        self._episode_of: dict[FailureId, _Episode] = {}
+        self._of_cause: dict[Key, dict[FailureId, None]] = {}
+        self._last: dict[Key, Failure] = {}
+        self._lasting: dict[Key, dict[FailureId, Failure]] = {}
+        self._grown: dict[_Episode, None] = {}
+        self._unpublished: dict[str, None] = {}
+        self._changed: dict[FailureId, Failure] = {}
+
+    def __len__(self) -> int:
+        """The number of failures."""
+        return len(self._episode_of)
+
+    def __getitem__(self, id: FailureId) -> Failure:
+        return self._episode_of[id].failures[id]
+
+    def all(self) -> Sequence[Incident]:
+        """The incidents in the order in which they were recorded."""
+        return tuple(self._published.values())
+
+    def find(self, id: str) -> Incident | None:
+        """The incident that has this ID, or that the one with this ID has turned out to continue."""
+        episode = self._episodes.get(id)
+        return self._published.get(episode.incident if episode else id)
+
+    def of_cause(self, cause: Key) -> Incident | None:
+        """The incident of an object's newest failure. One that lasts and has hurt users comes first."""
+        harmful = (failure for failure in reversed(self.lasting_of(cause)) if self.has_hurt(failure))
+        failure = next(harmful, None) or self._last.get(cause)
+        return self._published.get(failure.incident) if failure else None
+
+    def last_failure(self, cause: Key) -> Failure | None:
+        """The newest failure of a cause."""
+        return self._last.get(cause)
+
+    def lasting_of(self, cause: Key) -> Sequence[Failure]:
+        """The failures of a cause that have not ended, oldest first."""
+        return tuple(self._lasting.get(cause, {}).values())
+
+    def lasting(self) -> Sequence[Failure]:
+        """All failures that have not ended."""
+        return [failure for failures in self._lasting.values() for failure in failures.values()]
+
+    def has_hurt(self, failure: Failure) -> bool:
+        """Whether the failure, or one that began with it, has hurt users."""
+        episode = self._episode_of.get(failure.id)
+        return bool(episode and episode.lines)
+
+    def add(self, failure: Failure, recent_seconds: float) -> Failure:
+        """Adds a new failure, and gives it its incident. It may continue one that has changed that recently."""
+        episode = self._episode_at(failure.began) or self._new_episode(failure, recent_seconds)
+        if failure.revision:
+            episode.earlier = ()
+        return self._join(episode, failure)
+
+    def expect(self, ids: Iterable[str]) -> None:
+        """Sets the order of the incidents that `add_to` is about to get."""
+        self._unpublished |= dict.fromkeys(ids)
+
+    def add_to(self, incident: str, failure: Failure) -> Failure:
+        """Adds a failure whose incident is known."""
+        return self._join(self._episodes.get(incident) or self._begin(_Episode(incident, incident)), failure)
+
+    def store(self, failure: Failure) -> Failure:
+        """Replaces a failure with a changed one."""
+        id = failure.id
+        episode = self._episode_of[id]
+        before = episode.failures.get(id)
+        episode.failures[id] = failure
+        if self._last[failure.cause].id == id:
+            self._last[failure.cause] = failure
+        self._note_lasting(episode, failure, was_lasting=bool(before and not before.ended))
+        if not before or before.interruptions is not failure.interruptions:
+            self._note_users(episode, failure)
+        self.mark_as_changed(failure)
+        self._unpublished[episode.incident] = None
+        return failure
+
+    def remove(self, failures: Iterable[Failure]) -> None:
+        """Forgets failures."""
+        for failure in failures:
+            id = failure.id
+            cause = failure.cause
+            episode = self._episode_of.pop(id)
+            del episode.failures[id], self._of_cause[cause][id]
+            if not failure.ended:
+                self._note_end(episode, failure)
+            if self._of_cause[cause]:
+                self._last[cause] = self[next(reversed(self._of_cause[cause]))]
+            else:
+                del self._of_cause[cause], self._last[cause]
+            self._unpublished[episode.incident] = None
+            if not episode.failures:
+                episode.earlier = ()
+                self._leave(episode)
+                del self._episodes[episode.id]
+
+    def mark_as_changed(self, failure: Failure) -> None:
+        """Makes `pop_changed` return the failure, unless it has hurt nobody."""
+        if self.has_hurt(failure):
+            self._changed[failure.id] = failure
+
+    def pop_changed(self) -> list[Failure]:
+        """The failures that have changed since the last call."""
+        changed = list(self._changed.values())
+        self._changed = {}
+        return changed
+
+    def publish(self) -> None:
+        """Decides what the episodes that have grown continue, and shows all changes to the readers."""
+        for episode in self._grown:
+            if episode.failures:
+                self._place(episode)
+        self._grown = {}
+        if not self._unpublished:
+            return
+        lasting = dict(self.open)
+        for id in self._unpublished:
+            episodes = self._of_incident.get(id, ())
+            if episodes:
+                self._published[id] = Incident([failure for one in episodes for failure in one.failures.values()])
+            else:
+                self._published.pop(id, None)
+            if self._lasts(id):
+                lasting[id] = self._published[id]
+            else:
+                lasting.pop(id, None)
+        self._unpublished = {}
+        self.open = lasting
+
+    def _lasts(self, incident: str) -> bool:
+        return any(episode.lasting for episode in reversed(self._of_incident.get(incident, ())))
+
+    def _episode_at(self, began: Bounds) -> _Episode | None:
+        """A lasting episode that may have begun at the same moment."""
+        for episode in islice(reversed(self._lasting_episodes.values()), MAX_COMPARED):
+            first = next(iter(episode.failures.values())).began
+            if first.low <= began.high and began.low <= first.high:
+                return episode
+        return None
+
+    def _new_episode(self, failure: Failure, recent_seconds: float) -> _Episode:
+        former = (self[id] for id in islice(reversed(self._of_cause.get(failure.cause, {})), MAX_COMPARED))
+        recent = (one for one in former if not one.ended or abs(failure.detected - one.ended.high) < recent_seconds)
+        earlier = [(self._episode_of[one.id], self._lasts(one.incident)) for one in recent]
+        times = (datetime.fromtimestamp(failure.detected + seconds, UTC) for seconds in count())
+        ids = (time.strftime(ID_FORMAT) for time in times)
+        id = next(id for id in ids if id not in self._episodes and id not in self._of_incident)
+        return self._begin(_Episode(id, id, earlier))
+
+    def _begin(self, episode: _Episode) -> _Episode:
+        self._episodes[episode.id] = episode
+        self._of_incident.setdefault(episode.incident, []).append(episode)
+        return episode
+
+    def _join(self, episode: _Episode, failure: Failure) -> Failure:
+        if failure.incident != episode.incident:
+            failure = replace(failure, incident=episode.incident)
+        self._episode_of[failure.id] = episode
+        self._of_cause.setdefault(failure.cause, {})[failure.id] = None
+        self._last[failure.cause] = failure
+        episode.causes.add(failure.cause)
+        self._grown[episode] = None
+        return self.store(failure)
+
+    def _note_lasting(self, episode: _Episode, failure: Failure, *, was_lasting: bool) -> None:
+        if not failure.ended:
+            self._lasting.setdefault(failure.cause, {})[failure.id] = failure
+            self._lasting_episodes[episode.id] = episode
+            episode.lasting += not was_lasting
+            self.lasting_count += not was_lasting
+        elif was_lasting:
+            self._note_end(episode, failure)
+
+    def _note_end(self, episode: _Episode, failure: Failure) -> None:
+        del self._lasting[failure.cause][failure.id]
+        if not self._lasting[failure.cause]:
+            del self._lasting[failure.cause]
+        episode.lasting -= 1
+        self.lasting_count -= 1
+        if not episode.lasting:
+            del self._lasting_episodes[episode.id]
+
+    def _note_users(self, episode: _Episode, failure: Failure) -> None:
+        if further := {period.audience.line for period in failure.interruptions} - episode.lines:
+            if not episode.lines:
+                self._changed |= episode.failures
+            episode.lines |= further
+            self._grown[episode] = None
+
+    def _place(self, episode: _Episode) -> None:
+        continued = (earlier for earlier, has_lasted in episode.earlier if episode.continues(earlier, has_lasted))
+        id = next((earlier.incident for earlier in continued), episode.id)
+        if id == episode.incident:
+            return
+        self._leave(episode)
+        episode.incident = id
+        self._begin(episode)
+        for failure in list(episode.failures.values()):
+            self.store(replace(failure, incident=id))
+
+    def _leave(self, episode: _Episode) -> None:
+        self._unpublished[episode.incident] = None
+        self._of_incident[episode.incident].remove(episode)
+        if not self._of_incident[episode.incident]:
+            del self._of_incident[episode.incident]
+
+
+def _are_same_users(lines: set[str], other_lines: set[str]) -> bool:
+    """Whether both are the same carriers, or both go beyond carriers. Which further lines are recorded then depends on
+    the order in which the locations report."""
+    everyone = {ANY, DEFAULT}
+    if lines & everyone and other_lines & everyone:
+        return True
+    return main_lines(sorted(lines - everyone)) == main_lines(sorted(other_lines - everyone))

@@ -1,0 +1,144 @@
+"""One incident at one moment: who is hurt, and what its failures share."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Sequence
+from functools import cached_property
+from typing import NamedTuple
+
+from trunkline.documents.config import Key
+from trunkline.impact.history.failures import Failure, Interruption
+from trunkline.impact.incidents import ANY, MAX_IN_SENTENCE, widest_lines
+from trunkline.reasons.reason import Reason
+from trunkline.results.incidents import LEVELS, Bounds, CauseKind, Level
+
+
+class SharedCause(NamedTuple):
+    """What the failures of an incident have in common."""
+
+    kind: CauseKind
+    reason: Reason
+
+
+class Incident:
+    """Failures, oldest first. It never changes, and each attribute is computed when it is first read."""
+
+    def __init__(self, failures: Sequence[Failure]) -> None:
+        self.failures = failures
+        self.id = failures[0].incident
+        self.detected = failures[0].detected
+
+    @cached_property
+    def began(self) -> Bounds:
+        """When the first failure began."""
+        beginnings = [failure.began for failure in self.failures]
+        return Bounds(min(began.low for began in beginnings), min(began.high for began in beginnings))
+
+    @cached_property
+    def ended(self) -> Bounds | None:
+        """When the last failure ended; None while one lasts."""
+        return last_end([failure.ended for failure in self.failures])
+
+    @cached_property
+    def objects(self) -> frozenset[Key]:
+        """The addresses, pools and access domains that have failed."""
+        return frozenset(failure.cause for failure in self.failures)
+
+    @cached_property
+    def failing(self) -> frozenset[Key]:
+        """Those that still fail."""
+        return frozenset(failure.cause for failure in self.failures if not failure.ended)
+
+    @cached_property
+    def servers(self) -> tuple[str, ...]:
+        """The names of the addresses that have failed, in the order of their detection."""
+        causes = (failure.cause for failure in self.failures)
+        return tuple(dict.fromkeys(name for kind, name in causes if kind == "address"))
+
+    @cached_property
+    def interruptions(self) -> Sequence[Interruption]:
+        """Empty if no user was hurt."""
+        return [period for failure in self.failures for period in failure.interruptions]
+
+    @cached_property
+    def names(self) -> frozenset[str]:
+        """The names whose users were hurt."""
+        return _names_in(self.interruptions)
+
+    @cached_property
+    def lines(self) -> tuple[str, ...]:
+        """The lines whose users were hurt."""
+        return _lines_in(self.interruptions)
+
+    @cached_property
+    def down_names(self) -> frozenset[str]:
+        """The names that have no working server for some users now."""
+        return _names_in(self._outages)
+
+    @cached_property
+    def down_lines(self) -> tuple[str, ...]:
+        """The lines whose users have no working server now."""
+        return _lines_in(self._outages)
+
+    @cached_property
+    def level(self) -> Level | None:
+        """The present level, or the worst one after the end. None if no user was hurt."""
+        if not self.interruptions:
+            return None
+        counted = (period for period in self.interruptions if self.ended or not period.ended)
+        return min((period.audience.level for period in counted), key=LEVELS.index, default="failover")
+
+    @cached_property
+    def revision(self) -> int | None:
+        """The revision that changed a failed object just before its failure."""
+        return max(failure.revision for failure in self.failures) or None
+
+    @cached_property
+    def failed_percent(self) -> int | None:
+        """The highest share of failed checks, if all servers have failed only some of their checks."""
+        shares = [failure.failed_percent for failure in self.failures]
+        return max(shares) if all(shares) else None
+
+    @cached_property
+    def cause(self) -> SharedCause:
+        """What the failures share."""
+        shared = self._shared_by_servers()
+        if self.revision is None:
+            return shared
+        return SharedCause("revision", Reason("after_revision", cause=shared.reason, revision=self.revision))
+
+    @cached_property
+    def _outages(self) -> Sequence[Interruption]:
+        return [period for period in self.interruptions if period.audience.level == "down" and not period.ended]
+
+    def _shared_by_servers(self) -> SharedCause:
+        names = self.servers or sorted(name for _, name in self.objects)
+        listed = {"servers": tuple(names[:MAX_IN_SENTENCE]), "more": len(names[MAX_IN_SENTENCE:]) or None}
+        if all(not failure.is_checked for failure in self.failures):
+            return SharedCause("configuration", Reason("cause_out_of_service", **listed))
+        if all(failure.lines for failure in self.failures):
+            lines = widest_lines(line for failure in self.failures for line in failure.lines)
+            return SharedCause("carrier", Reason("cause_carrier", lines=lines, **listed))
+        if len(names) == 1:
+            return SharedCause("server", Reason("cause_server", name=names[0]))
+        endpoint, *others = {failure.endpoint for failure in self.failures}
+        if endpoint and not others:
+            return SharedCause("ip", Reason("cause_ip", endpoint=endpoint, count=len(names)))
+        return SharedCause("site", Reason("cause_site", **listed))
+
+
+def last_end(ends: Sequence[Bounds | None]) -> Bounds | None:
+    """When the last of several things ended; None if one of them has not."""
+    known = [end for end in ends if end]
+    if len(known) < len(ends):
+        return None
+    return Bounds(max(end.low for end in known), max(end.high for end in known))
+
+
+def _names_in(interruptions: Iterable[Interruption]) -> frozenset[str]:
+    return frozenset().union(*{period.names for period in interruptions})
+
+
+def _lines_in(interruptions: Iterable[Interruption]) -> tuple[str, ...]:
+    lines = {period.audience.line for period in interruptions}
+    return (ANY,) if ANY in lines else widest_lines(lines)
