@@ -13,8 +13,13 @@ from tests.console.translated_steps import in_english
 from tests.support.waiting import eventually
 
 TEXTS = {
-    "laptop": (r"gtm\.example\.com was down for \d+ s, for all users", "All users", "Report as text", "Other lines"),
-    "phone": (r"gtm\.example\.com 曾对所有用户不可用，历时 \d+ 秒", "所有用户", "文字报告", "其他线路"),
+    "laptop": (
+        r"gtm\.example\.com was down for \d+ s to \d+ s, for all users",
+        "All users",
+        "Report as text",
+        "Other lines",
+    ),
+    "phone": (r"gtm\.example\.com 曾对所有用户不可用，历时 \d+ 秒至 \d+ 秒", "所有用户", "文字报告", "其他线路"),
 }
 
 

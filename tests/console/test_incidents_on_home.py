@@ -27,7 +27,7 @@ def test_a_dead_server_is_one_problem_and_can_be_drained(open_page: Open, consol
     )
     expect(problems).to_contain_text("201 access domains affected: clients on China Unicom now get server-mobile")
     expect(page.locator(".incident-list li").first).to_contain_text(
-        "gtm.example.com and 200 more names: users on China Unicom had no service for up to"
+        "gtm.example.com and 200 more names: users on China Unicom had no service for"
     )
     assert serious(page) == []
 

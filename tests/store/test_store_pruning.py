@@ -28,6 +28,13 @@ async def test_a_log_is_pruned_in_steps(store: SqliteStore, log: str, left: set[
     assert {entry.at for entry in await store.read_log(log)} == left
 
 
+async def test_what_was_logged_while_the_clock_was_wrong_neither_expires_early_nor_keeps_others(store) -> None:
+    ahead, expired, kept, behind = 1e12, 10, 30, 5
+    await store.record([LogEntry(DELIVERY, at, "address", "a", {}) for at in (ahead, expired, kept, behind)])
+    await store.prune(DELIVERY, 20)
+    assert {entry.at for entry in await store.read_log(DELIVERY)} == {ahead, kept, behind}
+
+
 async def test_history_is_pruned_in_steps_even_with_a_large_write(store: SqliteStore) -> None:
     for at in range(12):
         edits = [Edit("pool", f"p{number}", {"at": at}) for number in range(5 if at == 4 else 2)]
@@ -40,6 +47,8 @@ async def test_history_is_pruned_in_steps_even_with_a_large_write(store: SqliteS
 async def test_other_operations_run_between_the_steps(store: SqliteStore) -> None:
     await store.record([LogEntry(DELIVERY, at, "address", "a", {}) for at in range(100)])
     forgetting = asyncio.create_task(store.prune(DELIVERY, 1e9))
+    await asyncio.sleep(0)
+    await store.read_log(DELIVERY)  # the first step only finds where to stop
     await asyncio.sleep(0)
     assert 0 < len(await store.read_log(DELIVERY)) < 100
     await forgetting

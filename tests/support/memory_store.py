@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import time
 from collections.abc import AsyncIterator, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 from itertools import count, islice, takewhile
@@ -313,7 +314,9 @@ class MemoryLog:
 
     def prune(self, log: str, before: float) -> None:
         """See Store.prune."""
-        self._drop(log, [number for number, one in self._kept.items() if one.log == log and one.at < before])
+        entries = (item for item in self._kept.items() if item[1].log == log)
+        oldest = takewhile(lambda item: not before <= item[1].at <= time.time(), entries)
+        self._drop(log, [number for number, one in oldest if one.at < before])
 
     def limit(self, most: int) -> None:
         """See Store.limit_logs."""

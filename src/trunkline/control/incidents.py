@@ -57,8 +57,8 @@ def find_incident(record: IncidentRecord, id: str) -> LoggedIncident:
     incident = record.find(id)
     if incident is None or not incident.interruptions:
         incident = _detected_nearest(record, id)
-    if incident and (found := record.describe(incident)):
-        return found
+    if incident and (logged := record.describe(incident)):
+        return logged
     raise NotFound(Reason("no_such_incident", id=id))
 
 
@@ -113,7 +113,10 @@ async def _created_after(node: Node, domain: AccessDomain, since: float) -> floa
 
 
 def _overlaps(incident: Incident, since: float, until: float) -> bool:
-    return any(one.began.low <= until and (not one.ended or one.ended.high >= since) for one in incident.failures)
+    return any(
+        failure.began.low <= until and (not failure.ended or failure.ended.high >= since)
+        for failure in incident.failures
+    )
 
 
 def _detected_nearest(record: IncidentRecord, id: str) -> Incident | None:
@@ -126,5 +129,5 @@ def _detected_nearest(record: IncidentRecord, id: str) -> Incident | None:
     def distance(incident: Incident) -> float:
         return abs(incident.detected - detected)
 
-    near = [one for one in record.tracker.incidents.all() if distance(one) <= MAX_SPREAD and one.interruptions]
+    near = [other for other in record.tracker.incidents.all() if distance(other) <= MAX_SPREAD and other.interruptions]
     return min(near, key=distance, default=None)

@@ -49,13 +49,13 @@ def availability_of(
     interruptions: list[Interruption] = []
     incident_count = 0
     for incident in incidents:
-        of_name = (one for one in incident.interruptions if name in one.names and one.began.low <= until)
-        recent = [one for one in of_name if not one.ended or one.ended.high > since]
+        of_name = (part for part in incident.interruptions if name in part.names and part.began.low <= until)
+        recent = [part for part in of_name if not part.ended or part.ended.high > since]
         interruptions += recent
         incident_count += bool(recent)
     unknown = [time for time in unknown if time.since < until and since < (time.until or now)]
     configured = frozenset(lines)
-    recorded = {*(one.audience.line for one in interruptions), *(time.line for time in unknown)}
+    recorded = {*(part.audience.line for part in interruptions), *(time.line for time in unknown)}
     named = sorted({*configured, *watched, *recorded} - {ANY, DEFAULT})
     window = _Window(since, until, now)
     rows = [_of_line(line, configured, interruptions, unknown, window) for line in (*named, DEFAULT if named else ANY)]

@@ -106,13 +106,13 @@ def caught_users(before: EngineState, failed: Statuses) -> list[Exposure]:
     return _exposures(_given_failing(groups, before, "failover", failed, known=before.current.addresses), before)
 
 
-def unserved_users(state: EngineState, keys: Iterable[str], kept: Statuses, dead_ends: DeadEnds) -> list[Exposure]:
-    """The users of these access domains who have no service although the node knows of the failures. `kept` has the
+def unserved_users(state: EngineState, keys: Iterable[str], answered: Statuses, dead_ends: DeadEnds) -> list[Exposure]:
+    """The users of these access domains who have no service although the node knows of the failures. `answered` has the
     failing addresses that are still in answers."""
     groups = list(_by_choices(keys, state))
     outages = outages_among(groups, state.compiled, state.availability, dead_ends)
     without_server = [effect for outage in outages for effect in _without_server(outage, state)]
-    given = _given_failing(groups, state, "failing", kept, known={}) if kept else []
+    given = _given_failing(groups, state, "failing", answered, known={}) if answered else []
     return _exposures([*without_server, *given], state)
 
 
@@ -240,9 +240,9 @@ def _clients(
     The users of a carrier without a location follow their region, so the regions count for them. For users on no known
     carrier, a region is left out beside a carrier, whose location it repeats, unless the address is down by default.
     """
-    present = [one for one in (status, known) if one]
-    with_ips = [*present, *(of_ip for one in present for _, of_ip in one.down_ips)]
-    codes = sorted({code for one in with_ips for code, _ in one.lines} - {DEFAULT})
+    present = [seen for seen in (status, known) if seen]
+    with_ips = [*present, *(of_ip for seen in present for _, of_ip in seen.down_ips)]
+    codes = sorted({code for seen in with_ips for code, _ in seen.lines} - {DEFAULT})
     main_codes = codes if status.health is Health.EXCEPTIONAL else main_lines(codes)
     main = configured.union(main_lines(sorted(deciding)), [DEFAULT], *map(lines_in, main_codes))
     differing = main.union(deciding, *map(lines_in, codes))

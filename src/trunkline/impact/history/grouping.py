@@ -187,7 +187,9 @@ class Incidents:
         for id in self._unpublished:
             episodes = self._of_incident.get(id, ())
             if episodes:
-                self._published[id] = Incident([failure for one in episodes for failure in one.failures.values()])
+                self._published[id] = Incident(
+                    [failure for episode in episodes for failure in episode.failures.values()]
+                )
             else:
                 self._published.pop(id, None)
             if self._lasts(id):
@@ -210,8 +212,8 @@ class Incidents:
 
     def _new_episode(self, failure: Failure, recent_seconds: float) -> _Episode:
         former = (self[id] for id in islice(reversed(self._of_cause.get(failure.cause, {})), MAX_COMPARED))
-        recent = (one for one in former if not one.ended or abs(failure.detected - one.ended.high) < recent_seconds)
-        earlier = [(self._episode_of[one.id], self._lasts(one.incident)) for one in recent]
+        recent = (past for past in former if not past.ended or abs(failure.detected - past.ended.high) < recent_seconds)
+        earlier = [(self._episode_of[past.id], self._lasts(past.incident)) for past in recent]
         times = (datetime.fromtimestamp(failure.detected + seconds, UTC) for seconds in count())
         ids = (time.strftime(ID_FORMAT) for time in times)
         id = next(id for id in ids if id not in self._episodes and id not in self._of_incident)

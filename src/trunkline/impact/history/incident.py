@@ -46,7 +46,7 @@ class Incident:
 
     @cached_property
     def failing(self) -> frozenset[Key]:
-        """Those that still fail."""
+        """The objects that still fail."""
         return frozenset(failure.cause for failure in self.failures if not failure.ended)
 
     @cached_property
@@ -113,18 +113,19 @@ class Incident:
 
     def _shared_by_servers(self) -> SharedCause:
         names = self.servers or sorted(name for _, name in self.objects)
-        listed = {"servers": tuple(names[:MAX_IN_SENTENCE]), "more": len(names[MAX_IN_SENTENCE:]) or None}
+        listed = tuple(names[:MAX_IN_SENTENCE])
+        more = len(names) - len(listed) or None
         if all(not failure.is_checked for failure in self.failures):
-            return SharedCause("configuration", Reason("cause_out_of_service", **listed))
+            return SharedCause("configuration", Reason("cause_out_of_service", servers=listed, more=more))
         if all(failure.lines for failure in self.failures):
             lines = widest_lines(line for failure in self.failures for line in failure.lines)
-            return SharedCause("carrier", Reason("cause_carrier", lines=lines, **listed))
+            return SharedCause("carrier", Reason("cause_carrier", lines=lines, servers=listed, more=more))
         if len(names) == 1:
             return SharedCause("server", Reason("cause_server", name=names[0]))
         endpoint, *others = {failure.endpoint for failure in self.failures}
         if endpoint and not others:
             return SharedCause("ip", Reason("cause_ip", endpoint=endpoint, count=len(names)))
-        return SharedCause("site", Reason("cause_site", **listed))
+        return SharedCause("site", Reason("cause_site", servers=listed, more=more))
 
 
 def last_end(ends: Sequence[Bounds | None]) -> Bounds | None:

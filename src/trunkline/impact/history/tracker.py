@@ -74,7 +74,7 @@ class _Step:
 
     @cached_property
     def names_down(self) -> frozenset[str]:
-        """Those of `names` that have no working server for some users."""
+        """The names of the step that have no working server for some users."""
         return frozenset().union(*(exposure.names for exposure in self.unserved if exposure.audience.level == "down"))
 
     def changed_servers_of(self, names: Iterable[str]) -> set[Key]:

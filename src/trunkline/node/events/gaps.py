@@ -46,12 +46,12 @@ class Gaps:
 
     def restore(self, logged: Iterable[LogEntry], stopped: float, started: float) -> list[LogEntry]:
         """Adds the gaps of earlier processes, none of which lasts into this one. Returns the entries to log."""
-        own = self.all()
+        unlogged = self.all()
         gaps = [gap_of(entry) for entry in logged if entry.kind == self._kind]
         self.keep(gaps, started)
         unfinished = [replace(gap, until=max(gap.since, stopped)) for gap in gaps if gap.until is None]
         too_long = [replace(gap, until=started) for gap in gaps if gap.since <= started < (gap.until or 0.0)]
-        return self.keep([*unfinished, *too_long, *own], started)
+        return self.keep([*unfinished, *too_long, *unlogged], started)
 
     def renew(self, expiry: float, now: float) -> list[LogEntry]:
         """Forgets the gaps that ended before `expiry`. Returns entries for those that last."""

@@ -28,7 +28,7 @@ from trunkline.snapshot.state import EngineState
 from trunkline.store.contract import LogEntry
 
 MIN_GAP = 5.0
-"""Seconds for which this node must stand still, or a location be silent after the node's start, until that is a gap."""
+"""Seconds for which this node must be paused, or a location be silent after the node's start, until that is a gap."""
 
 ReportsOn = Callable[[str, Config], Iterable[Report]]
 """Returns the reports that count for an address. It is called in a thread."""
@@ -173,7 +173,7 @@ class IncidentRecord:
         return [*self._silences.follow(since, now), *self._unknown.follow(silent_lines(since, self._config), now)]
 
     def note_pause(self, since: float, now: float) -> list[LogEntry]:
-        """Notes that this process has stood still, as in a paused virtual machine."""
+        """Notes that this process was paused, as in a paused virtual machine."""
         self._pause = Bounds(since, now)
         return self._silences.keep([ReportGap("", since, now)], now)
 

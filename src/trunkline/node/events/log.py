@@ -134,7 +134,7 @@ class EventLog:
             self._queue(PendingEvents(now))
 
     async def watch_clocks(self) -> None:
-        """Notices when the clock is set, or the process has stood still. Runs until cancelled."""
+        """Notices when the clock is set, or the process was paused. Runs until cancelled."""
         self._last_awake = time.monotonic()
         try:
             while True:
@@ -154,7 +154,7 @@ class EventLog:
             pause = time.monotonic() - self._last_awake
             self._last_awake += pause
             if pause >= MIN_GAP:
-                log.warning(f"this process has stood still for {pause:.0f} s, so failures in that time are unknown")
+                log.warning(f"this process was paused for {pause:.0f} s, so failures in that time are unknown")
                 self._log_incidents(self._incidents.note_pause(now - pause, now))
         return bool(seconds)
 
