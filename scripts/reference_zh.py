@@ -77,6 +77,7 @@ TEXTS = {
     "seconds; a later reply counts as a failure": "超时秒数；晚于此时间的回复算作失败",
     "consecutive failures after which a server is down": "连续失败多少次后，服务器判为异常",
     "seconds from a failed check to the next, until the server is down. Default: the usual interval": "检查失败后到下一次检查的秒数，在服务器判为异常之前使用。默认：与平时的检查间隔相同",
+    "users also leave a server that fails many checks, but not enough in a row": "服务器的检查频繁失败但连续失败次数不足时，也切走用户",
     "consecutive successes after which it is up again": "连续成功多少次后，服务器恢复正常",
     "seconds of successful checks before it is up again": "检查须持续成功多少秒，服务器才恢复正常",
     "percentage of locations that must find it down; 0: one is enough": "须有百分之多少的探测点判为异常；0：一个即可",
