@@ -83,6 +83,12 @@ def test_a_failure_from_the_time_without_contact_counts_once_a_new_check_confirm
     assert health.add_reports([down("ns2", 137.5, since=110)], 137.5) == {"a"}
 
 
+def test_a_report_that_was_stuck_on_the_network_confirms_nothing():
+    health = two_nodes(tie="down")
+    health.add_reports([up("ns1", 130), down("ns2", 129, since=110, sequence=8)], 131)
+    assert health.add_reports([down("ns2", 134, since=115, sequence=7)], 134) == set()
+
+
 def test_a_location_that_waits_for_a_recovery_from_its_own_outage_moves_nobody():
     health = two_nodes(tie="down")
     for now in (131, 136, 141):

@@ -26,9 +26,11 @@ class _Span(NamedTuple):
     until: float
     seconds: float = 0.0
     """For how long reports have shown it."""
+    report: Report | None = None
+    """The last report that has shown it."""
 
     def shifted(self, step: float) -> _Span:
-        return _Span(self.since + step, self.until + step, self.seconds)
+        return self._replace(since=self.since + step, until=self.until + step)
 
 
 class Arrivals:
@@ -52,7 +54,9 @@ class Arrivals:
     ) -> Mapping[str, Report] | None:
         """The `known` reports on a task after one more has arrived; None if that changes nothing."""
         last = known.get(report.place)
-        if last and is_outdated(report, last, now):
+        back = self._returns.get(report.task, {}).get(report.place)
+        is_overtaken = back and back.report and (sequence_gap(back.report, report) or 0) > 0  # its age is wrong then
+        if is_overtaken or (last and is_outdated(report, last, now)):
             return None
         if last and last.state is not TaskState.NO_DATA:
             if report.state is TaskState.NO_DATA and not report.unable:
@@ -122,7 +126,9 @@ class Arrivals:
         since = back.since if back and is_in_time else now
         if report.checked > since + deadlines.timeout and report.reason.code not in RECOVERING:
             return False
-        self._returns.setdefault(report.task, {})[report.place] = _Span(since, now + deadlines.report_gap)
+        self._returns.setdefault(report.task, {})[report.place] = _Span(
+            since, now + deadlines.report_gap, report=report
+        )
         return report.state is TaskState.ALERT
 
 
