@@ -287,6 +287,7 @@ class Assignments(Message):
     ip_tasks: tuple[AssignedIpCheck, ...] = Field(
         (), description="the tasks that have an `ip`; in `tasks`, earlier releases would run them on the host name"
     )
+    ip_reports: tuple[CheckReport, ...] = Field((), description="more `reports`: the `ip_tasks` that are not down")
     load_headers: Mapping[Name, str] = Field(
         {}, description="the `load_header` of monitors, by name; earlier releases would skip a monitor with that field"
     )
@@ -324,7 +325,7 @@ class Reports(Message):
 def previous_tallies(message: Mapping[str, Any], now: float) -> dict[tuple[Task, str], Tally]:
     """The tallies that follow from the last reports in a message with assignments."""
     tallies = {}
-    for fields in message.get("reports", ()):
+    for fields in (*message.get("reports", ()), *message.get("ip_reports", ())):
         report = CheckReport.model_validate(fields)
         since = now - report.ago
         tally = Tally(TaskState(report.state), 0, since, text(report.detail), steadiness=report.steadiness(now))

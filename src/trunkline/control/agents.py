@@ -47,16 +47,17 @@ def assignments_watch(node: Node) -> Callable[[], bool]:
 def with_reports(node: Node, assignments: Assignments) -> Assignments:
     """Adds the location's last reports to its assignments, so that an agent that restarts continues from them.
 
-    An "up" of a host's IP address is left out. It may be inherited, and an older agent, which does not count failures
-    across IP addresses, would repeat it for ever.
+    An "up" of a host's IP address has a field of its own. It may be inherited, and an older agent, which does not count
+    failures across IP addresses, would repeat it for ever.
     """
     now = time.time()
-    reports = []
+    reports: dict[str, list[CheckReport]] = {"reports": [], "ip_reports": []}
     for assignment in (*assignments.tasks, *assignments.ip_tasks):
         last_report = node.health.reports.get(assignment.task, {}).get(assignments.place)
-        if last_report and (not assignment.ip or last_report.state is TaskState.ALERT):
-            reports.append(CheckReport.of(last_report, assignment.endpoint, now))
-    return assignments.model_copy(update={"reports": tuple(reports)})
+        if last_report:
+            field = "ip_reports" if assignment.ip and last_report.state is not TaskState.ALERT else "reports"
+            reports[field].append(CheckReport.of(last_report, assignment.endpoint, now))
+    return assignments.model_copy(update={field: tuple(of_field) for field, of_field in reports.items()})
 
 
 def accept_reports(node: Node, message: Reports) -> AcceptedReports:
