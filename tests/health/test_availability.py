@@ -240,16 +240,16 @@ def test_access_domains_with_the_same_settings_have_the_same_status(situation: S
     assert sum((Counter({str(one): count}) for one, count in statuses.counted()), Counter()) == counts
 
 
-@pytest.mark.parametrize("lazy", [list, iter], ids=["list", "iterator"])
-def test_a_partial_update_gives_the_same_as_a_full_one(lazy: Any) -> None:
+def test_a_partial_update_gives_the_same_as_a_full_one() -> None:
     members = addresses("a", "b", "c", monitors=["web"])
     found = config(
         monitor("web"), members, pool("P", ["a", "b"], judgement="all_ok"), pool("Q", ["c"]), pool("R", ["b"])
     )
     before = availability(found, ["c"])
     after = availability(found, ["b", "c"])
-    assert before.with_new_verdicts(found, verdicts(found, ["b", "c"]), lazy(["b"])) == after
-    assert after.with_new_verdicts(found, verdicts(found, ["c"]), lazy(["b"])) == before
+    keys = [("address", "b"), ("pool", "P"), ("pool", "R")]
+    assert before.with_new_documents(found, verdicts(found, ["b", "c"]), keys) == after
+    assert after.with_new_documents(found, verdicts(found, ["c"]), keys) == before
 
 
 def test_a_pool_with_ten_thousand_addresses_has_a_status() -> None:

@@ -224,7 +224,8 @@ def test_updates_after_health_changes_equal_a_full_compilation(
         flipped = {name for name in now ^ down if situation.config.addresses[name].monitors}
         reached = situation.config.dependents(("address", name) for name in flipped)
         failing = {name for name in now if situation.config.addresses[name].monitors}
-        availability = availability.with_new_verdicts(situation.config, verdicts(situation.config, failing), flipped)
+        changed = [*(("address", name) for name in flipped), *reached]
+        availability = availability.with_new_documents(situation.config, verdicts(situation.config, failing), changed)
         before = compiled.snapshot
         keys = {key for kind, key in reached if kind == "access_domain"}
         compiled = compiler.recompile(compiled, situation.config, availability, keys)

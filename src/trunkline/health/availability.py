@@ -7,7 +7,7 @@ With `by_line` in the settings, an address or a pool can be up for the clients o
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Callable, Collection, Container, Iterable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Collection, Container, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from functools import cache, cached_property
 
@@ -79,11 +79,6 @@ class Availability:
 
     def _view(self, select: Callable[[Status], Status]) -> Availability:
         return Availability(_StatusView(self.addresses, select), _StatusView(self.pools, select), self.resolutions)
-
-    def with_new_verdicts(self, config: Config, verdicts: Verdicts, names: Iterable[str]) -> Availability:
-        """Updates these addresses, and the pools that contain them, after their verdicts changed."""
-        changed = {name: address_status(config.addresses[name], config, verdicts, self.resolutions) for name in names}
-        return self.with_statuses(config, changed)
 
     def with_new_documents(self, config: Config, verdicts: Verdicts, keys: Collection[Key]) -> Availability:
         """Updates or removes the addresses and pools among `keys` after a change of the configuration.
