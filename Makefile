@@ -130,8 +130,12 @@ SHORT_OUTAGES := --within 10s --rows 502 site-primary path-primary --networks 3 
 outages: install ## measure users' seconds without service in each kind of failure, behind real resolvers; WITHIN=10s, SEEDS="1 2 3", ROWS=, PROGRAM=gdnsd; SHORT=1: three rows
 	@PYTHONPATH=examples/carriers:bench $(BIN)/python -m tests.outages $(if $(SHORT),$(SHORT_OUTAGES)) $(OUTAGES_OPTIONS)
 
-simulation: install ## play 2,000 random stories of failures on a virtual clock, and judge who gets which server; STORIES=, FIRST=; SEED=: one story, with its logs
+simulation: install ## play 2,000 random stories of failures on a virtual clock, and judge who gets which server; STORIES=, FIRST=; SEED=: one story, with its logs; HALF_DEAD=1: partial failures instead
+ifdef HALF_DEAD
+	@$(BIN)/python -m tests.simulation.half_dead $(OPTIONS)
+else
 	@$(BIN)/python -m tests.simulation $(if $(STORIES),--stories $(STORIES)) $(if $(FIRST),--first $(FIRST)) $(if $(filter-out 0,$(SEED)),--seed $(SEED))
+endif
 
 SHORT ?=
 faults: install ## test a node with failures of the disk, store, clock, network and others (needs root); SHORT=1: for two minutes

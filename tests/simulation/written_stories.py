@@ -1,5 +1,6 @@
 """Stories that show the rule. Each is judged like a random one, and `users_get` states what it is about."""
 
+from dataclasses import replace
 from typing import NamedTuple
 
 from tests.simulation.installation import CARRIERS, Installation, beside, on
@@ -9,10 +10,12 @@ from tests.simulation.story import (
     clock_is_wrong,
     freezes,
     is_cloned,
+    link_loses,
     loses_power,
     loses_uplink,
     packets_are_lost,
     path_breaks,
+    refuses_some,
     site_loses_power,
     stops,
 )
@@ -23,6 +26,7 @@ AGENTS = tuple(on(carrier, carrier) for carrier in CARRIERS)
 TWO_NODES = on("", "ns1"), on("", "ns2")
 NODES_BESIDE_SERVERS = beside("telecom", "ns1"), beside("unicom", "ns2")
 GOING_LIVE = Installation(NODES_BESIDE_SERVERS, AGENTS, by_line=True)
+ONE_NODE = Installation((on("", "ns1"),), avoid_unsteady=True)
 
 
 class Expected(NamedTuple):
@@ -39,10 +43,10 @@ class Written(NamedTuple):
     users_get: tuple[Expected, ...]
 
 
-def story(installation, *faults, users_get, seconds=0):
+def story(installation, *faults, users_get, seconds=0, seed=0):
     """`users_get` has a carrier, a server and two times, or a list of these."""
     expected = tuple(Expected(*row) for row in (users_get if isinstance(users_get, list) else [users_get]))
-    return Written(Story(installation, faults, seconds or max(row.ends for row in expected)), expected)
+    return Written(Story(installation, faults, seconds or max(row.ends for row in expected), seed), expected)
 
 
 def stay(until):
@@ -99,7 +103,36 @@ STORIES = {
         loses_power(MOBILE).at(15, 60),
         users_get=("mobile", TELECOM, 35, 75),
     ),
+    "a server refuses half of its connections": story(
+        ONE_NODE,
+        refuses_some(MOBILE, 0.5).at(10, 120),
+        users_get=[("mobile", TELECOM, 85, 230), ("mobile", MOBILE, 290, 300)],
+    ),
+    "a server is dead and well in turn": story(
+        ONE_NODE,
+        stops(MOBILE).at(10, 20).repeated(3, pause=40),
+        users_get=("mobile", TELECOM, 85, 160),
+    ),
+    "the only server that is not dead refuses half of its connections": story(
+        ONE_NODE,
+        refuses_some(MOBILE, 0.5).at(10, 200),
+        stops(TELECOM).at(80, 130),
+        stops(UNICOM).at(80, 130),
+        users_get=("unicom", MOBILE, 95, 210),
+    ),
+    "the link of an agent loses packets": story(
+        replace(ONE_NODE, agents=AGENTS[:1], by_line=True, within=10),
+        link_loses("mobile", 0.3).at(5, 55),
+        users_get=("mobile", MOBILE, 1, 60),
+        seed=6,
+    ),
     # Which reports count
+    "a node starts again after a server has died": story(
+        Installation((on("", "ns1"),), within=90),
+        stops("ns1").at(15, 40),
+        stops(MOBILE).at(20, 50),
+        users_get=("mobile", TELECOM, 60, 70),
+    ),
     "a site is lost with its agent": story(
         Installation(TWO_NODES, (beside("mobile", "mobile"),), by_line=True),
         site_loses_power(MOBILE).at(45, 45),
@@ -153,7 +186,20 @@ STORIES = {
         path_breaks("ns2", MOBILE).at(10, 70),
         users_get=stay(80),
     ),
+    "an agent starts again during a tie about a flattened host": story(
+        Installation(TWO_NODES, AGENTS[:2], ip_lifetime=600),
+        path_breaks("ns1", MOBILE).at(10, 60),
+        path_breaks("ns2", MOBILE).at(10, 60),
+        stops("mobile").at(40, 1),
+        users_get=stay(70),
+    ),
     # Who decides
+    "a server refuses half of its connections, and five locations vote": story(
+        replace(GOING_LIVE, by_line=False, avoid_unsteady=True),
+        refuses_some(MOBILE, 0.5).at(10, 70),
+        users_get=("mobile", TELECOM, 30, 80),
+        seed=4,
+    ),
     "a carrier loses a server that a node beside it still reaches": story(
         GOING_LIVE,
         carrier_loses("telecom", TELECOM).at(45, 45),

@@ -1,0 +1,196 @@
+"""The exceptions of the rule for who is down, each with an edit that removes it and with what then fails."""
+
+import inspect
+from textwrap import dedent
+
+from trunkline.checks import reach
+from trunkline.checks.agent_protocol import CheckReport, previous_tallies
+from trunkline.checks.check_state import CheckState
+from trunkline.checks.reach import Reach, ReferenceTests
+from trunkline.checks.scheduler import CheckScheduler
+from trunkline.health import arrivals, counting, report_order
+from trunkline.health.arrivals import Arrivals
+from trunkline.health.steadiness import Steadiness
+from trunkline.health.tally import Tally
+from trunkline.health.verdict import Voting
+from trunkline.node.reference_nodes import ReferenceNodes
+
+EXCEPTIONS = {
+    "reference addresses show that a location is cut off": (
+        (Reach._is_connected, "if self._references:", "if False:"),
+        "a node with reference addresses loses its uplink",
+    ),
+    "a reference address that cannot be tested shows nothing": (
+        (ReferenceTests._responds, "return None", "return True"),
+        "a node that may not ping its reference addresses loses its uplink",
+    ),
+    "other nodes stand in for reference addresses": (
+        (Reach._is_connected, "self.node_urls()", "()"),
+        "a node without them loses its uplink, long before its next check of another monitor",
+    ),
+    "so do servers that have responded": (
+        (Reach._is_connected, "*self._servers_as_references(silent_server)", ""),
+        "a site is lost with the only other node",
+    ),
+    "a check that overlaps a time without network says nothing": (
+        (Reach.note_silence, "began < self._back_since", "not is_connected"),
+        "an uplink returns during a check, and one failure is enough",
+    ),
+    "that time ends when a silent server responds again": (
+        (Reach.note_response, "checked not in responding", "False"),
+        "a server dies long after an agent has lost its uplink",
+    ),
+    "counts begin again after such a time": (
+        (Tally.interrupted, "failures=0, ", ""),
+        "two checks are lost, one before and one after a loss of the uplink",
+    ),
+    "an old up is not reported while checks fail": (
+        (CheckState.report, "self._has_old_up", "False"),
+        "an agent starts again after a server has died",
+    ),
+    "tallies follow the clock": (
+        (CheckScheduler._now, "state.tally.shifted(step)", "state.tally"),
+        "an agent's clock is set back during a tie",
+    ),
+    "checks follow quickly while a server may be unsteady": (
+        (Steadiness.is_in_doubt, "return self.strikes > 0", "return False"),
+        "a server refuses half of its connections, and five locations vote",
+    ),
+    "a second outage makes a server unsteady": (
+        (Steadiness.after_failure, "if goes_down and", "if False and"),
+        "a server is dead and well in turn",
+    ),
+    "an unsteady server is down only after a long row": (
+        (Tally._after_failure, "grade is Grade.UNSTEADY or ", ""),
+        "the only server that is not dead refuses half of its connections",
+    ),
+    "and so is one among servers that fail alike": (
+        (Tally._after_failure, "and not has_better", "and False"),
+        "the link of an agent loses packets",
+    ),
+    "which does not become unsteady either": (
+        (Steadiness.after_failure, "if has_better", "if True"),
+        "the link of an agent loses packets",
+    ),
+    "an agent continues with its ups of a flattened host": (
+        (previous_tallies, '"ip_reports"', '""'),
+        "an agent starts again during a tie about a flattened host",
+    ),
+    "the up of a lost location does not count": (
+        (counting.with_lost_ups_expired, "if not failures", "if True"),
+        "a site is lost with its agent",
+    ),
+    "unless that location has seen the failure, and disagreed": (
+        (counting.with_lost_ups_expired, "failure.since + deadlines.lag", "inf"),
+        "a node that has long been alone in reaching a server pauses",
+    ),
+    "or the location with the failure is lost too": (
+        (counting.with_lost_ups_expired, "now < deadlines.overdue_at(failure)", "True"),
+        "a node that is alone in failing to reach a server restarts",
+    ),
+    "a failure from a time without contact must be repeated": (
+        (Arrivals._must_be_repeated, "return report.state is TaskState.ALERT", "return False"),
+        "a site with an agent loses its uplink and gets it back",
+    ),
+    "but not if this node has found it": (
+        (Arrivals._must_be_repeated, "report.place == self._location or ", ""),
+        "a node starts again after a server has died",
+    ),
+    "waiting for a recovery does not repeat it": (
+        (Arrivals._must_be_repeated, "in RECOVERING", "in ()"),
+        "the same, and a recovery takes three checks",
+    ),
+    "the first report after a silence of all does not decide alone": (
+        (arrivals._after_silence_of_all, "return renewed", "return known"),
+        "the same, and the agents need a moment to reach it again",
+    ),
+    "of two processes, the older state stands": (
+        (Arrivals._of_two_processes, "rival.since < report.since", "False"),
+        "an agent's machine is cloned, and the clone cannot reach a server",
+    ),
+    "an agent outranks a node": (
+        (Voting._verdicts_of_lines, "self.stand_ins", "frozenset()"),
+        "a carrier loses a server that a node beside it still reaches",
+    ),
+    "a node decides where there is nothing better": (
+        (Voting._verdicts_of_lines, "on_line & self.stand_ins", "frozenset()"),
+        "the agent of a carrier stops, and the node on that carrier decides",
+    ),
+    "a silent line keeps its down": (
+        (Voting._of_line, "self.stale_seconds", "0"),
+        "a carrier loses a server, and then the nodes",
+    ),
+    "but not its up": (
+        (Voting._of_line, "voter.place in heard", "True"),
+        "a site is lost with its agent",
+    ),
+    "locations with some strikes count with one that finds a server unsteady": (
+        (Voting._why_unsteady, "voter.steadiness.is_suspect", "self._is_unsteady(voter)"),
+        "a server refuses half of its connections, and five locations vote",
+    ),
+    "a tie keeps the state": (
+        (Voting._decides, "self._keeps_tie(against)", "False"),
+        "one of two nodes loses a server",
+    ),
+    "also when it comes from the loss of a location": (
+        (Voting._was_down_before_tie, "in reports:", "in ():"),
+        "two of three nodes lose a server, and then one of the two stops",
+    ),
+    "reference addresses break a tie": (
+        (Voting._keeps_tie, "report.has_references", "False"),
+        "the same, but that node has reference addresses",
+    ),
+}
+"""For each exception: the edit of a function that removes it, and the story that needs it."""
+
+BEYOND_STORIES = {
+    "nodes do not stand in if a proxy is the way to them": (
+        (reach._as_references, "return []", "pass"),
+        "tests/checks/test_references.py",
+    ),
+    "nor if users could be moved to a standby that this node does not check": (
+        (ReferenceNodes.urls, " and _checks_all_servers(config, self._location)", ""),
+        "tests/node/test_reference_nodes.py",
+    ),
+    "a route that has disappeared is a failure of the server": (
+        (Reach.has_lost_route, "if checked not in self._routed", "if True"),
+        "tests/checks/test_lost_route.py",
+    ),
+    "former locations count until a new one reports": (
+        (counting.counting_reports, " or results", ""),
+        "tests/health/test_verdict.py",
+    ),
+    "a location whose checks are late has not lost contact": (
+        (Arrivals._must_be_repeated, " + report.late", ""),
+        "tests/health/test_lost_locations.py",
+    ),
+    "a report that a later one has overtaken confirms no failure": (
+        (Arrivals.merged, "if is_overtaken or ", "if "),
+        "tests/health/test_lost_locations.py",
+    ),
+    "an up that an older node has withdrawn is no result": (
+        (CheckReport.report, "state = TaskState.NO_DATA", "pass"),
+        "tests/health/test_lost_locations.py",
+    ),
+    "times order the reports of older releases": (
+        (report_order.is_outdated, "return not known.expires", "return False and not known.expires"),
+        "tests/health/test_health_state.py",
+    ),
+}
+"""Stories have no proxies, routes, changes of the configuration, lack of CPU time or older releases, and cannot choose
+the order of messages. So these exceptions name a file of tests."""
+
+
+def code_without(function, text, replacement):
+    """The code of a function after an edit of its source."""
+    source = dedent(inspect.getsource(function))
+    assert text in source, "the function has changed: edit the table of exceptions"
+    edited = {}
+    exec(f"from __future__ import annotations\n{source.replace(text, replacement)}", function.__globals__, edited)
+    return edited[function.__name__].__code__
+
+
+def remove(exception):
+    """Removes an exception in BEYOND_STORIES for the rest of this process."""
+    (function, *edit), _ = BEYOND_STORIES[exception]
+    function.__code__ = code_without(function, *edit)
