@@ -68,9 +68,13 @@ def is_failing(name: str, state: EngineState) -> bool:
 
 
 def is_kept(name: str, state: EngineState) -> bool:
-    """Whether the brake or an operator keeps a failing address in answers."""
+    """Whether a failing address may be in answers: the brake or an operator keeps it, or it is only unsteady."""
     is_held = state.held is not None and name in state.held.statuses
-    return is_held or _is_kept_by_operator(state.availability.addresses.get(name))
+    return (
+        is_held
+        or state.current.addresses[name].is_unsteady_somewhere
+        or _is_kept_by_operator(state.availability.addresses.get(name))
+    )
 
 
 def cut_lines(status: Status) -> tuple[str, ...]:
@@ -223,7 +227,7 @@ def _lines_that_get(
         if choice and (addresses := [address for address in _addresses(choice) if address.name == name]):
             failed = _failed_records(addresses, status, domain.type, client)
             if failed - _failed_records(addresses, known, domain.type, client):
-                is_whole_by_client[client] = failed.issuperset(choice.endpoints)
+                is_whole_by_client[client] = failed.issuperset(choice.endpoints) and not status.on(client).unsteady
     if len(is_whole_by_client) == len(clients):
         yield ANY, not all(is_whole_by_client.values())
         return

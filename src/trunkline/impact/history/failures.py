@@ -15,13 +15,17 @@ from trunkline.documents.failover_time import JITTER, monitor_detection_time
 from trunkline.documents.monitors.monitor import Monitor
 from trunkline.health.counting import DELIVERY_TIME
 from trunkline.health.observation import Report
-from trunkline.impact.history.exposure import Audience, Part
+from trunkline.impact.history.exposure import Audience, Part, Statuses
+from trunkline.impact.history.partial import partial_failure
 from trunkline.reasons.reason import Reason
 from trunkline.results.checks import TaskState
 from trunkline.results.incidents import Bounds, ReportGap
 
 CACHE_ROUNDING = 1.0
 """Seconds by which a resolver may keep an answer beyond its TTL, because it counts in whole seconds."""
+
+LONGEST_HOLD = 300.0
+"""Seconds for which an unsteady server may stay out after its repair."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -108,6 +112,18 @@ class Failure:
             logged_at=self.logged_at or self.detected,
         )
 
+    def as_partial(self, onset: Onset) -> Failure:
+        """The failure once it is known that only some checks find it. It may have hurt users for longer."""
+
+        def widened(period: Interruption) -> Interruption:
+            if period.audience.level != "failover":
+                return period
+            return replace(period, began=Bounds(min(period.began.low, onset.began.low), period.began.high))
+
+        began = Bounds(min(self.began.low, onset.began.low), self.began.high)
+        interruptions = tuple(map(widened, self.interruptions))
+        return replace(self, began=began, interruptions=interruptions, failed_percent=onset.failed_percent)
+
 
 class Onset(NamedTuple):
     """When the failure of an address began. `failed_percent` is 0 unless only some checks have failed since."""
@@ -122,19 +138,24 @@ class _Finding(NamedTuple):
 
 
 def onset_of(reports: Iterable[Report], gaps: Iterable[ReportGap], config: Config, now: float) -> Onset:
-    """When the failure began that the reports on an address show.
+    """When the failure began that the reports on an address show, and whether only some checks find it."""
+    counted = [report for report in reports if report.task.monitor in config.monitors]
+    began = _failure_time(counted, gaps, config, now)
+    if partial := partial_failure(counted, config):
+        began = Bounds(min(began.low, partial.earliest), min(began.high, partial.first_failed))
+    return Onset(began, partial.failed_percent if partial else 0)
 
-    It had begun by the first failed check, and after the last one that would have found it earlier. If the reporting
-    location or this node was silent just before, it may have begun at any time in that gap.
+
+def _failure_time(reports: Iterable[Report], gaps: Iterable[ReportGap], config: Config, now: float) -> Bounds:
+    """When the failures in a row began.
+
+    That was by the first failed check, and after the last one that would have found it earlier. If the reporting
+    location or this node was silent just before, they may have begun at any time in that gap.
     """
     failed = (report for report in reports if report.state is TaskState.ALERT)
-    findings = [
-        _Finding(report, config.monitors[report.task.monitor])
-        for report in failed
-        if report.task.monitor in config.monitors
-    ]
+    findings = [_Finding(report, config.monitors[report.task.monitor]) for report in failed]
     if not findings:
-        return Onset(Bounds(now, now))
+        return Bounds(now, now)
     newest = max(report.since for report, _ in findings)
     # A location that has found the address down for much longer has seen another failure.
     findings = [finding for finding in findings if newest - finding.report.since <= 2 * _detection_time(finding)]
@@ -142,15 +163,16 @@ def onset_of(reports: Iterable[Report], gaps: Iterable[ReportGap], config: Confi
     low = min(high, *(finding.report.since - _detection_time(finding) - finding.report.late for finding in findings))
     locations = {"", *(report.place for report, _ in findings)}
     before = [gap.since for gap in gaps if gap.location in locations and gap.since < low <= (gap.until or now)]
-    return Onset(Bounds(min(before, default=low), high))
+    return Bounds(min(before, default=low), high)
 
 
-def recovery_time(cause: Key, config: Config) -> float:
-    """The seconds that the checks may need to find an address up again."""
+def recovery_time(cause: Key, config: Config, known: Statuses) -> float:
+    """The seconds that the checks may need to find an address up again. `known` has its status until then."""
     kind, name = cause
     address = config.addresses.get(name) if kind == "address" else None
     monitors = [config.monitors[reference.monitor] for reference in address.monitors] if address else []
-    return max(map(_recovery_time, monitors), default=0.0)
+    was_held = address and name in known and known[name].is_unsteady_somewhere
+    return max(map(_recovery_time, monitors), default=0.0) + (LONGEST_HOLD if was_held else 0.0)
 
 
 def _moved(bounds: Bounds, move: Callable[[float], float]) -> Bounds:

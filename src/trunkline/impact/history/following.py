@@ -46,7 +46,7 @@ class Follower:
         self.state: EngineState | None = None
         self.failing: dict[str, Status] = {}
         self._kept: dict[str, Status] = {}
-        """The failing addresses that the brake or an operator keeps in answers."""
+        """The failing addresses that may still be in answers."""
         self._dead_ends = DeadEnds()
         self._of_name: dict[str, list[_Unserved]] = {}
         self._of_cause: dict[Key, dict[_Unserved, None]] = {}

@@ -117,7 +117,8 @@ class Incidents:
 
     def add(self, failure: Failure, recent_seconds: float) -> Failure:
         """Adds a new failure, and gives it its incident. It may continue one that has changed that recently."""
-        episode = self._episode_at(failure.began) or self._new_episode(failure, recent_seconds)
+        episode = self._episode_within(failure) or self._episode_at(failure.began)
+        episode = episode or self._new_episode(failure, recent_seconds)
         if failure.revision:
             episode.earlier = ()
         return self._join(episode, failure)
@@ -201,6 +202,13 @@ class Incidents:
 
     def _lasts(self, incident: str) -> bool:
         return any(episode.lasting for episode in reversed(self._of_incident.get(incident, ())))
+
+    def _episode_within(self, failure: Failure) -> _Episode | None:
+        """The episode of a server's last failure, if its checks have kept failing now and then ever since."""
+        last = self._last.get(failure.cause)
+        if last and failure.failed_percent and failure.began.low <= last.detected <= failure.detected:
+            return self._episode_of[last.id]
+        return None
 
     def _episode_at(self, began: Bounds) -> _Episode | None:
         """A lasting episode that may have begun at the same moment."""

@@ -96,8 +96,8 @@ class Incident:
     @cached_property
     def failed_percent(self) -> int | None:
         """The highest share of failed checks, if all servers have failed only some of their checks."""
-        shares = [failure.failed_percent for failure in self.failures]
-        return max(shares) if all(shares) else None
+        shares = {failure.cause: failure.failed_percent for failure in self.failures if failure.failed_percent}
+        return max(shares.values()) if len(shares) == len(self.objects) else None
 
     @cached_property
     def cause(self) -> SharedCause:

@@ -127,13 +127,16 @@ class IncidentTracker:
         for cause, onset in step.began.items():
             self.returns.pop(cause, None)
             self._note_failure(cause, onset, step)
+        for name in changed.keys() - worse.keys():
+            if changed[name].is_unsteady_somewhere:
+                self._note_share(("address", name), onset_of(name))
         if before and worse:
             self._add_failovers(caught_users(before, worse), step)
         self._begin_interruptions(self._end_interruptions(step), step)
         self._note_returns(step)
         self._note_lines_up_again(step)
         causes = [*(("address", name) for name in step.addresses), *(cause for cause, _ in step.reviewed)]
-        self._end_failures(dict.fromkeys(causes), state.config, at)
+        self._end_failures(dict.fromkeys(causes), state.config, at, known)
         self.incidents.publish()
         if len(self.incidents) - self.incidents.lasting_count > MAX_FAILURES:
             self.forget(before=0.0, now=at)
@@ -184,7 +187,7 @@ class IncidentTracker:
             for period in failure.interruptions:
                 self._note_suffering(() if period.ended else period.names, failure)
         if state := self._follower.state:
-            self._end_failures({failure.cause for failure in incidents.lasting()}, state.config, started)
+            self._end_failures({failure.cause for failure in incidents.lasting()}, state.config, started, {})
             incidents.publish()
 
     def forget(self, before: float, now: float) -> None:
@@ -217,7 +220,7 @@ class IncidentTracker:
             moved = names.difference(unserved.get(ANY, ())).difference(unserved.get(audience.line, ()))
             if failure and moved:
                 _, address = cause
-                began = _after(step.began[cause].began, self._up_since.get(address, {}).get(audience.line, 0.0))
+                began = _onset_after(step.began[cause], self._up_since.get(address, {}).get(audience.line, 0.0))
                 interruption = Interruption(audience, self._shared(moved), ttl, began)
                 self._add(failure, interruption.end(step.at, step.at))
                 step.reviewed[failure.id] = None
@@ -260,7 +263,7 @@ class IncidentTracker:
     def _ended(self, interruption: Interruption, served: frozenset[str], incident: str, step: _Step) -> Interruption:
         """The interruption as it has ended for the `served` names. Their servers may have been up for a while."""
         recovered = step.changed_servers_of(served)
-        delay = max((recovery_time(cause, step.state.config) for cause in recovered), default=0.0)
+        delay = max((recovery_time(cause, step.state.config, step.known) for cause in recovered), default=0.0)
         if interruption.audience.level == "down" and (back := served - step.names_down):
             shared = self._shared(back)
             for cause in recovered:
@@ -277,7 +280,7 @@ class IncidentTracker:
         union = cache(lambda groups: frozenset().union(*groups))
         for (cause, incident), groups in step.returned.items():
             earlier = self.returns.get(cause)
-            if earlier and earlier.incident == incident and step.at - earlier.at <= recovery_time(cause, config):
+            if earlier and earlier.incident == incident and step.at - earlier.at <= recovery_time(cause, config, {}):
                 groups.add(earlier.names)
             self.returns[cause] = Return(step.at, union(frozenset(groups)), incident)
 
@@ -328,13 +331,13 @@ class IncidentTracker:
             return max(map(self.incidents.__getitem__, present), key=lambda failure: (failure.detected, failure.cause))
         return self._note_failure(max(causes & changed or causes), Onset(Bounds(step.at, step.at)), step)
 
-    def _end_failures(self, causes: Iterable[Key], config: Config, at: float) -> None:
+    def _end_failures(self, causes: Iterable[Key], config: Config, at: float, known: Statuses) -> None:
         """Ends the failures that are repaired, or that a newer failure of the same cause has replaced."""
         for failure in [failure for cause in causes for failure in self.incidents.lasting_of(cause)]:
             if self._still_fails(failure) or not all(period.ended for period in failure.interruptions):
                 continue
             if self.incidents.has_hurt(failure):
-                earliest = self._earliest(at - recovery_time(failure.cause, config))
+                earliest = self._earliest(at - recovery_time(failure.cause, config, known))
                 self.incidents.store(replace(failure, ended=_after(Bounds(earliest, at), failure.began.high)))
             else:
                 self.incidents.remove([failure])
@@ -359,14 +362,13 @@ class IncidentTracker:
         parts = further_parts(step.known.get(name), status) if status and is_checked else frozenset()
         reason = status.reason if status else NO_ENABLED_ADDRESS
         lines = cut_lines(status) if status else ()
-        percent = onset.failed_percent
         last = self.incidents.last_failure(cause)
         if last and not last.ended and began.low <= last.detected:
             parts = last.parts and last.parts | parts
-            percent = last.failed_percent or percent
-            return self.incidents.store(replace(last, reason=reason, parts=parts, lines=lines, failed_percent=percent))
+            last = last.as_partial(onset) if onset.failed_percent else last
+            return self.incidents.store(replace(last, reason=reason, parts=parts, lines=lines))
         if last and last.ended and last.ended.low <= step.at:  # otherwise the clock was set back
-            began = _after(began, last.ended.low)
+            began = _onset_after(onset, last.ended.low)
         failure = Failure(
             incident="",
             cause=cause,
@@ -378,9 +380,14 @@ class IncidentTracker:
             lines=lines,
             is_checked=is_checked,
             revision=self._revision_before(cause, began, config, is_checked=is_checked),
-            failed_percent=percent,
+            failed_percent=onset.failed_percent,
         )
         return self.incidents.add(failure, config.settings.alerts.flapping_seconds)
+
+    def _note_share(self, cause: Key, onset: Onset) -> None:
+        """A server that was found down has turned out to be unsteady."""
+        for failure in self.incidents.lasting_of(cause) if onset.failed_percent else ():
+            self.incidents.store(failure.as_partial(onset))
 
     def _revision_before(self, cause: Key, began: Bounds, config: Config, *, is_checked: bool) -> int:
         """The revision that may have caused a failure; 0 if there is none. What checks find, only a change of the
@@ -425,6 +432,12 @@ def _names_by(exposures: Iterable[Exposure], key: Callable[[Audience], object]) 
 
 def _after(bounds: Bounds, time: float) -> Bounds:
     return Bounds(max(bounds.low, time), max(bounds.high, time))
+
+
+def _onset_after(onset: Onset, time: float) -> Bounds:
+    """The beginning of a failure whose server was found up at this time. A partial one may have lasted all the same."""
+    began = _after(onset.began, time)
+    return Bounds(onset.began.low, began.high) if onset.failed_percent else began
 
 
 def _not_before(interruption: Interruption, time: float) -> Interruption:
