@@ -21,6 +21,7 @@ from tests.simulation.story import CLONE
 from tests.support.in_process_node import FragileStore
 from trunkline.control.incidents import list_incidents
 from trunkline.engine import Engine
+from trunkline.results.incidents import LoggedIncident
 from trunkline.store.document_codec import edit_of
 from trunkline.store.watch import Notifier
 
@@ -58,10 +59,11 @@ class Period(NamedTuple):
 
 
 class Display(NamedTuple):
-    """What an operator sees at a node: the codes of its problems, and the periods of its incidents."""
+    """What an operator sees at a node: the codes of its problems, and its incidents with their periods."""
 
     problems: frozenset[str]
     periods: list[Period]
+    incidents: tuple[LoggedIncident, ...]
 
 
 @dataclass
@@ -183,8 +185,9 @@ class _Stage:
                 process = self._network.processes[name]
                 self._timeline.enter(process)
                 problems = frozenset(problem.code for problem in process.node.problems.present)
-                periods = list(_periods(process.node, FIRST_DAY + process.clock_error))
-                self._record.displays[name, self._timeline.now] = Display(problems, periods)
+                incidents = list_incidents(process.node.incidents, name=NAME, since=None, until=None, limit=100)
+                periods = list(_periods(incidents, FIRST_DAY + process.clock_error))
+                self._record.displays[name, self._timeline.now] = Display(problems, periods, incidents)
 
     def _note_alert(self, alert):
         if self._is_recording:
@@ -241,8 +244,8 @@ class _Stage:
             yield
 
 
-def _periods(node, first_day):
-    for incident in list_incidents(node.incidents, name=NAME, since=None, until=None, limit=100):
+def _periods(incidents, first_day):
+    for incident in incidents:
         for timeline in incident.timelines:
             for period in timeline.periods:
                 ended = period.ended.high - first_day if period.ended else None

@@ -118,11 +118,13 @@ class Failure:
         def widened(period: Interruption) -> Interruption:
             if period.audience.level != "failover":
                 return period
-            return replace(period, began=Bounds(min(period.began.low, onset.began.low), period.began.high))
+            began = Bounds(min(period.began.low, onset.began.low), period.began.high)
+            return replace(period, audience=period.audience._replace(is_partial=True), began=began)
 
         began = Bounds(min(self.began.low, onset.began.low), self.began.high)
         interruptions = tuple(map(widened, self.interruptions))
-        return replace(self, began=began, interruptions=interruptions, failed_percent=onset.failed_percent)
+        lines = () if onset.is_widespread else self.lines
+        return replace(self, began=began, interruptions=interruptions, lines=lines, failed_percent=onset.failed_percent)
 
 
 class Onset(NamedTuple):
@@ -130,6 +132,8 @@ class Onset(NamedTuple):
 
     began: Bounds
     failed_percent: int = 0
+    is_widespread: bool = False
+    """Whether most locations see the partial failure, so that no carrier is its cause."""
 
 
 class _Finding(NamedTuple):
@@ -143,7 +147,8 @@ def onset_of(reports: Iterable[Report], gaps: Iterable[ReportGap], config: Confi
     began = _failure_time(counted, gaps, config, now)
     if partial := partial_failure(counted, config):
         began = Bounds(min(began.low, partial.earliest), min(began.high, partial.first_failed))
-    return Onset(began, partial.failed_percent if partial else 0)
+        return Onset(began, partial.failed_percent, partial.is_widespread)
+    return Onset(began)
 
 
 def _failure_time(reports: Iterable[Report], gaps: Iterable[ReportGap], config: Config, now: float) -> Bounds:

@@ -28,6 +28,8 @@ class PartialFailure(NamedTuple):
     earliest: float
     first_failed: float
     failed_percent: int
+    is_widespread: bool
+    """Whether most locations have found failed checks."""
 
 
 class _Trouble(NamedTuple):
@@ -67,7 +69,9 @@ def partial_failure(reports: Sequence[Report], config: Config) -> PartialFailure
     unnoticed = math.ceil(missed_checks / len(troubles)) * (1 + JITTER) * monitor.interval + monitor.timeout
     first_failed = first.steadiness.first_failed
     certain = (trouble.report.steadiness.first_failed for trouble in troubles if trouble.is_certain)
-    return PartialFailure(first_failed - unnoticed, min(certain, default=math.inf), min(99, max(1, round(100 * share))))
+    percent = min(99, max(1, round(100 * share)))
+    is_widespread = 2 * len(troubles) > len(reports)
+    return PartialFailure(first_failed - unnoticed, min(certain, default=math.inf), percent, is_widespread)
 
 
 def _trouble_in(report: Report) -> _Trouble:

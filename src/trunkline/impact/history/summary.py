@@ -44,7 +44,9 @@ def described(incident: Incident, gaps: Iterable[ReportGap], now: float, naming:
     shown = naming.shown(frozenset(period.names for period in interruptions))
     timelines = _timelines(interruptions, now)
     summary = _summary(interruptions, timelines, now, naming)
-    if repeats > 1:
+    if incident.failed_percent:
+        summary = Reason("with_failed_checks", summary=summary, percent=incident.failed_percent)
+    elif repeats > 1:
         summary = Reason("in_failures", summary=summary, count=repeats)
     until = incident.ended.high if incident.ended else now
     overlapping = [gap for gap in gaps if gap.since < until and incident.began.low < (gap.until or now)]

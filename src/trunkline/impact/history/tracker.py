@@ -221,7 +221,8 @@ class IncidentTracker:
             if failure and moved:
                 _, address = cause
                 began = _onset_after(step.began[cause], self._up_since.get(address, {}).get(audience.line, 0.0))
-                interruption = Interruption(audience, self._shared(moved), ttl, began)
+                users = audience._replace(is_partial=True) if failure.failed_percent else audience
+                interruption = Interruption(users, self._shared(moved), ttl, began)
                 self._add(failure, interruption.end(step.at, step.at))
                 step.reviewed[failure.id] = None
 
@@ -361,7 +362,7 @@ class IncidentTracker:
         is_checked = cause in step.began
         parts = further_parts(step.known.get(name), status) if status and is_checked else frozenset()
         reason = status.reason if status else NO_ENABLED_ADDRESS
-        lines = cut_lines(status) if status else ()
+        lines = cut_lines(status) if status and not onset.is_widespread else ()
         last = self.incidents.last_failure(cause)
         if last and not last.ended and began.low <= last.detected:
             parts = last.parts and last.parts | parts

@@ -51,6 +51,7 @@ TEXTS = {
         "{servers:, }[ and {more:,} more] out of service", "{servers:、}[ 及另外 {more:,} 个] 不可用"
     ),
     "after_revision": Text("{cause}, just after revision {revision}", "{cause}，紧随配置版本 {revision} 之后"),
+    "with_failed_checks": Text("{summary}, with {percent} % failed checks", "{summary}，检查失败率 {percent}%"),
     "in_failures": Text("{summary}, in {count} failures", "{summary}，共故障 {count} 次"),
     "users_first": Text("{headline} ({title})", "{headline}（{title}）"),
     "recovered_after": Text("{title} after {length}", "{title}，历时 {length}"),
