@@ -49,7 +49,7 @@ def run(tmp_path: Path) -> Run:
         environment = {"PATH": f"{tmp_path}:{os.environ['PATH']}", "FAILING": failing, "OSV": osv}
         done = subprocess.run([SCRIPT, *stages], env=environment, capture_output=True, text=True)
         log, _, summary = done.stdout.partition("==== times")
-        results = dict(re.findall(r"^(\S+) +\d+:\d\d  (\w+)$", summary, re.MULTILINE))
+        results = dict(re.findall(r"^(\S+) +\d+:\d\d +\d+:\d\d  (\w+)$", summary, re.MULTILINE))
         targets = " ".join(re.findall(r"^make (.*)", log, re.MULTILINE)).split()
         repeated = log.partition("==== end of the failed stage ")[2]
         return Result(done.returncode, results, set(targets), repeated)

@@ -1,13 +1,14 @@
 """`pytest --cpu-time folder`: prints the CPU time of each folder, file or test, with that of the processes it started.
 
-On a busy machine this says more than the duration. What a shared fixture costs counts for the first test that uses it.
+On a busy machine this says more than the duration, which is printed beside it.
+What a shared fixture costs counts for the first test that uses it.
 """
 
 from __future__ import annotations
 
 import os
 from collections import Counter
-from collections.abc import Callable, Generator
+from collections.abc import Callable, Generator, Iterator
 from pathlib import Path
 
 import pytest
@@ -20,6 +21,9 @@ GROUPS: dict[str, Callable[[str], str]] = {
 """For each value of the option, the row of the table that a test belongs to."""
 
 START = "(start and collection)"
+
+MAX_ROWS = 200
+"""The cheaper rows of a table are added up in one."""
 
 
 def cpu_seconds(pid: int) -> float:
@@ -51,6 +55,7 @@ class CpuTime:
         self._counted = 0.0
         self._unreported: dict[str, float] = {}
         self._seconds: Counter[str] = Counter()
+        self._durations: Counter[str] = Counter()
 
     def pytest_collection_finish(self) -> None:
         self._unreported[START] = self._newly_used()
@@ -75,13 +80,36 @@ class CpuTime:
 
     def pytest_runtest_logreport(self, report: pytest.TestReport) -> None:
         self._seconds.update(getattr(report, "cpu_seconds", {}))
+        self._durations[self._row_of(report.nodeid)] += report.duration
 
     def pytest_terminal_summary(self, terminalreporter: pytest.TerminalReporter) -> None:
-        terminalreporter.section("CPU time")
-        for row, seconds in [*self._seconds.most_common(), ("total", self._seconds.total())]:
-            terminalreporter.write_line(f"{seconds:8.2f} s  {row}")
+        """Prints the chosen rows, and then their sums by folder."""
+        for row_of in dict.fromkeys([self._row_of, GROUPS["folder"]]):
+            terminalreporter.section("CPU time and duration")
+            for line in _table(_summed(self._seconds, row_of), _summed(self._durations, row_of)):
+                terminalreporter.write_line(line)
 
     def _newly_used(self) -> float:
+        """The sum falls when a browser ends, because nothing waits for its last processes. That counts as no time."""
         before = self._counted
         self._counted = cpu_seconds(os.getpid())
-        return self._counted - before
+        return max(self._counted - before, 0.0)
+
+
+def _summed(seconds: Counter[str], row_of: Callable[[str], str]) -> Counter[str]:
+    sums: Counter[str] = Counter()
+    for row, value in seconds.items():
+        sums[row_of(row)] += value
+    return sums
+
+
+def _table(seconds: Counter[str], durations: Counter[str]) -> Iterator[str]:
+    def line(name: str, rows: list[str]) -> str:
+        return f"{sum(seconds[row] for row in rows):8.1f} s {sum(durations[row] for row in rows):8.1f} s  {name}"
+
+    rows = [row for row, _ in seconds.most_common()]
+    for row in rows[:MAX_ROWS]:
+        yield line(row, [row])
+    if cheap_rows := rows[MAX_ROWS:]:
+        yield line(f"({len(cheap_rows)} others)", cheap_rows)
+    yield line("total", rows)
