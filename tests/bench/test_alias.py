@@ -11,6 +11,7 @@ from compare.run import Scale
 from figures import recorded
 
 
+@pytest.mark.repeated
 def test_only_trunkline_gives_clients_without_a_subnet_their_own_answer(
     tmp_path: Path, load: Path, figures_file: Path
 ) -> None:

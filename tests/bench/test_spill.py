@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from pathlib import Path
 
+import pytest
 from compare.run import Scale
 from compare.spill import measure_spill_over
 from figures import recorded
@@ -11,6 +12,7 @@ from figures import recorded
 from tests.support import given
 
 
+@pytest.mark.repeated
 def test_clients_are_moved_only_in_the_cases_that_spill(tmp_path: Path, load: Path, figures_file: Path) -> None:
     scale = Scale(names=5, rounds=1, seconds=0.4, networks=200, questions=500, sample=500)
     results = measure_spill_over(scale, 3, given.carriers(), tmp_path, count=False)

@@ -12,6 +12,7 @@ from hypothesis import settings
 from hypothesis import strategies as st
 
 from tests.support.given import address, domain, pool, records, zone
+from tests.support.marks import LONG_RUN
 from trunkline.control.documents.change import Draft
 from trunkline.control.documents.prepare import PreparedChange, with_serials
 from trunkline.documents.config import Config, Key
@@ -231,9 +232,17 @@ PROMOTION = st.integers(0, 3)
 
 
 @pytest.mark.slow
-@settings(max_examples=1000, deadline=None)
-@given_any(st.lists(st.one_of(st.tuples(CHANGES, WRITTEN_BY), PROMOTION), min_size=2, max_size=12))
-def test_a_secondary_server_gets_every_change(changes: list[tuple[Document | Key, str] | int]) -> None:
+@pytest.mark.parametrize("examples", [200, pytest.param(1000, marks=LONG_RUN)])
+def test_a_secondary_server_gets_every_change(examples: int) -> None:
+    @settings(max_examples=examples)
+    @given_any(st.lists(st.one_of(st.tuples(CHANGES, WRITTEN_BY), PROMOTION), min_size=2, max_size=12))
+    def check(changes: list[tuple[Document | Key, str] | int]) -> None:
+        _copy_to_a_secondary(changes)
+
+    check()
+
+
+def _copy_to_a_secondary(changes: list[tuple[Document | Key, str] | int]) -> None:
     configs = [Config.of([*OTHERS, with_serial(None, **COPIED)], START)]
     secondary = Secondary()
     secondary.see(configs[-1])

@@ -13,7 +13,7 @@ from manual.pages import hand_written_pages
 
 from trunkline.api.app import create_bare_app
 
-pytestmark = pytest.mark.slow
+pytestmark = [pytest.mark.slow, pytest.mark.repeated]  # `make check` runs them too
 
 ROOT = Path(__file__).parents[2]
 
