@@ -78,13 +78,16 @@ class _Judge:
         return [(max(begins, one.since), one) for one in history[first:] if max(begins, one.since) < ends]
 
     def _is_single_failure(self, position, node, server):
-        """Whether all was quiet before this state, and nobody had doubts about the server. Packets may be lost only
-        if the promise is for 30 s or more."""
+        """Whether all was quiet before this state, nobody had doubts about the server, and no location has just
+        come back. Packets may be lost only if the promise is for 30 s or more."""
         known = self._known
         earlier = known.recent(position)[:-1]
         is_quiet = len(earlier) == 1 and earlier[0] == position - 1 and self._worlds[position - 1].runs(node)
         is_quiet = is_quiet and self._worlds[position - 1].begins + known.settling <= self._worlds[position].begins
-        return is_quiet and not known.doubters(earlier, node, server)
+        if not is_quiet or known.doubters(earlier, node, server):
+            return False
+        has_returned = known.views(position, node, server).keys() - known.views(position - 1, node, server).keys()
+        return not has_returned
 
     def _late_moves(self, position, node, users):
         known = self._known
