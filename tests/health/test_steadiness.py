@@ -49,7 +49,7 @@ def report_of(checks, place="here", **options):
         (HALF_DEAD + "-" * 16, "alert", "unsteady"),
         (HALF_DEAD + "+" * 119, "ok", "unsteady"),
         (HALF_DEAD + "+" * 120, "ok", "steady"),
-        (HALF_DEAD + "+" * 60 + "-" + "+" * 59, "ok", "steady"),
+        (HALF_DEAD + "+" * 10 + "-" + "+" * 109, "ok", "steady"),
     ],
 )
 def test_the_grade_follows_from_the_checks(checks, state, grade):
@@ -61,9 +61,10 @@ def test_the_grade_follows_from_the_checks(checks, state, grade):
     ("checks", "state", "grade"),
     [
         ("+---", "alert", "steady"),
-        ("+-+---", "ok", "shaky"),
+        ("+-+---", "alert", "shaky"),
+        ("+-+-+---", "ok", "shaky"),
         (HALF_DEAD, "ok", "alike"),
-        ("+-+" + "-" * 16, "alert", "shaky"),
+        ("+-+-+" + "-" * 16, "alert", "shaky"),
     ],
 )
 def test_among_equally_bad_servers_only_a_clean_death_is_quick(checks, state, grade):
@@ -116,6 +117,19 @@ def test_locations_vote_on_it(locations, verdict):
     assert {("ok", False): "up", ("alert", True): "unsteady", ("alert", False): "down"}[
         result.state, result.unsteady
     ] == verdict
+
+
+def test_a_server_that_is_dead_for_one_line_and_unsteady_for_the_other_is_a_last_resort():
+    lines = tuple((line, frozenset([line])) for line in ("mobile", "telecom"))
+    voting = given.voting("mobile", "telecom", lines=lines, avoids_unsteady=True)
+    assert voting.verdict([report_of("---", "mobile"), report_of(HALF_DEAD, "telecom")], 1200).unsteady
+
+
+def test_a_clock_that_was_set_back_does_not_prolong_the_hold():
+    tally = after(HALF_DEAD).shifted(3600)
+    for at in range(1020, 1141):
+        tally = tally.add(Observation(True, text("+")), AVOIDING, at)
+    assert tally.steadiness.grade is Grade.STEADY
 
 
 def test_it_outlasts_messages_and_restarts():

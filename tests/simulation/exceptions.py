@@ -61,7 +61,7 @@ EXCEPTIONS = {
         "a server is dead and well in turn",
     ),
     "an unsteady server is down only after a long row": (
-        (Tally._after_failure, "grade is Grade.UNSTEADY or ", ""),
+        (Tally._after_failure, "self.steadiness.grade is Grade.UNSTEADY or ", ""),
         "the only server that is not dead refuses half of its connections",
     ),
     "and so is one among servers that fail alike": (

@@ -108,6 +108,12 @@ STORIES = {
         refuses_some(MOBILE, 0.5).at(10, 120),
         users_get=[("mobile", TELECOM, 85, 230), ("mobile", MOBILE, 290, 300)],
     ),
+    "the same, and the node restarts": story(
+        ONE_NODE,
+        link_loses(MOBILE, 0.5).at(10, 110),
+        stops("ns1").at(100, 5),
+        users_get=("mobile", TELECOM, 85, 120),
+    ),
     "a server is dead and well in turn": story(
         ONE_NODE,
         stops(MOBILE).at(10, 20).repeated(3, pause=40),

@@ -163,7 +163,7 @@ class CheckScheduler:
             if tally := check.state.tally:
                 expires = tally.checked + lasts(check.assignment.monitor)
                 fields = task, self._location, tally.state, tally.reason, tally.since, expires
-                reports.append(Report(*fields, checked=tally.checked))
+                reports.append(Report(*fields, checked=tally.checked, steadiness=tally.steadiness))
         return reports
 
     @asynccontextmanager

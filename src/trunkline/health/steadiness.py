@@ -83,8 +83,7 @@ class Steadiness:
     @property
     def is_half_dead(self) -> bool:
         """Whether the server fails often, and the last checks show neither its death nor its repair."""
-        last_results = self.results % (1 << min(self.checks, KEPT_RESULTS // 2))
-        return self.fails_often and last_results > 0 and not self.has_failed_in_a_row(LONG_ROW)
+        return self.fails_often and self._failed_among(KEPT_RESULTS // 2) > 0 and not self.has_failed_in_a_row(LONG_ROW)
 
     @property
     def returns_at(self) -> float | None:
@@ -92,8 +91,7 @@ class Steadiness:
         return self.calm_since + HOLD if self.grade is Grade.UNSTEADY and not self.last_failed else None
 
     def has_failed_in_a_row(self, count: int) -> bool:
-        row = (1 << count) - 1
-        return self.checks >= count and self.results & row == row
+        return self._failed_among(count) == count
 
     def is_in_doubt(self, now: float) -> bool:
         """Whether a few more checks would decide the grade: after a failure, in a row, and at the end of the hold."""
@@ -104,8 +102,9 @@ class Steadiness:
     def after_pass(self, at: float, *, was_down: bool) -> Steadiness:
         if self.results == _ALL_PASSED and not self.first_failed:
             return self
-        ends_trouble = self.last_failed and (was_down or self.strikes >= STRIKES_PER_ROW)
-        calm_since = at if ends_trouble else self.calm_since
+        is_run = self.strikes >= STRIKES_PER_ROW and self._failed_among(PASSES_PER_STRIKE) > 1
+        ends_trouble = self.last_failed and (was_down or is_run)
+        calm_since = at if ends_trouble else min(self.calm_since, at)  # the clock may have been set back
         strikes = max(0.0, self.strikes - 1 / PASSES_PER_STRIKE)
         results = self._with_result(failed=False)
         if strikes or (self.fails_often and at < calm_since + HOLD):
@@ -133,6 +132,10 @@ class Steadiness:
         """After the clock has jumped by `step` seconds."""
         first_failed = self.first_failed and self.first_failed + step
         return replace(self, first_failed=first_failed, calm_since=self.calm_since and self.calm_since + step)
+
+    def _failed_among(self, count: int) -> int:
+        """How many of the last so many checks have failed."""
+        return (self.results % (1 << min(count, self.checks))).bit_count()
 
     def _with_result(self, *, failed: bool) -> int:
         results = self.results << 1 | failed

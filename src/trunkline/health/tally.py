@@ -10,7 +10,7 @@ from dataclasses import dataclass, field, replace
 from math import ceil, inf
 
 from trunkline.health.observation import Observation
-from trunkline.health.steadiness import LONG_ROW, UNMEASURED, Grade, Steadiness
+from trunkline.health.steadiness import LONG_ROW, STRIKES_PER_ROW, UNMEASURED, Grade, Steadiness
 from trunkline.reasons.reason import Reason
 from trunkline.results.checks import TaskState
 
@@ -82,8 +82,8 @@ class Tally:
 
     def _after_failure(self, reason: Reason, rules: Rules, at: float, *, has_better: bool) -> Tally:
         failures = self.failures + 1
-        grade = self.steadiness.grade
-        are_failures_common = grade is Grade.UNSTEADY or (grade is not Grade.STEADY and not has_better)
+        earlier_strikes = self.steadiness.strikes - min(self.failures, STRIKES_PER_ROW)
+        are_failures_common = self.steadiness.grade is Grade.UNSTEADY or (earlier_strikes > 1 and not has_better)
         is_chance = rules.avoids_unsteady and are_failures_common and failures < LONG_ROW
         state = TaskState.ALERT if failures >= rules.evaluation_count and not is_chance else self.state
         goes_down = state is not self.state

@@ -85,7 +85,9 @@ class Voting:
         if not self.lines or all(report.state in agreeing and not self._is_unsteady(report) for report in reports):
             return overall
         lines = self._verdicts_of_lines(reports, {voter.place for voter in voters}, now)
-        return overall if all(of_line.state is overall.state for _, of_line in lines) else replace(overall, lines=lines)
+        if any(of_line.state is not overall.state for _, of_line in lines):
+            return replace(overall, lines=lines)
+        return next((of_line for _, of_line in lines if of_line.unsteady), overall)  # it beats `all_down`
 
     def _verdicts_of_lines(self, reports: Collection[Report], heard: set[str], now: float) -> ByLine[Verdict]:
         """A node is on a carrier because its data centre is, often beside the servers, so it knows little of the paths
