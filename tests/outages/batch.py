@@ -65,6 +65,7 @@ def run_batch(runs, subject, setup_turn, results):
                         world = World(Path(folder), stack, layout.node_count, **features)
                         installation = _install(world, layout, run.within, subject)
                     wait_until(installation.is_settled, "the first checks")
+                installation.forget_failures()
                 _measure(run, world, installation, outcome)
             except (NotReadyError, OSError, subprocess.SubprocessError) as error:
                 outcome.problems.append(str(error))

@@ -4,6 +4,7 @@ import os
 import re
 import subprocess
 import sys
+import time
 from contextlib import suppress
 from dataclasses import dataclass
 from ipaddress import ip_network
@@ -32,6 +33,9 @@ from trunkline.scenarios.within import timing_within
 
 THIS_PROGRAM = str(Path(sys.executable).with_name("trunkline"))
 HANGING_SERVERS = 600
+ASSIGNMENT_SECONDS = 2
+"""The time in which all locations usually learn what they have to check."""
+
 INVITATION = re.compile(r"trunkline join (\S+)")
 
 
@@ -106,6 +110,23 @@ class Installation:
     def is_settled(self):
         """Whether each node knows that all locations find all servers up, and answers accordingly."""
         return self._world.steers_all_users_home() and all(map(self._knows_all_up, self._world.nodes))
+
+    def forget_failures(self):
+        """Takes the monitors from the servers that have failed checks, and gives them back. Otherwise the next row's
+        failure would count as a relapse, and be treated differently from a first one."""
+        if monitors := self._monitors_with_failures():
+            for address in monitors:
+                self.command("ns1", "set", "address", address, "monitors=[]")
+            time.sleep(ASSIGNMENT_SECONDS)
+            for address, monitor in monitors.items():
+                self.command("ns1", "set", "address", address, f"monitors=[{monitor}]")
+            wait_until(lambda: self.is_settled() and not self._monitors_with_failures(), "checks without failures")
+
+    def _monitors_with_failures(self):
+        """The monitor of each address of which a location remembers a failed check."""
+        addresses = self._get("ns1", f"/v1/status/addresses?limit={len(SERVERS)}")
+        tasks = [(address["name"], task) for address in addresses for task in address["tasks"]]
+        return {name: task["monitor"] for name, task in tasks if any(row.get("failed") for row in task["places"])}
 
     def incidents(self, node):
         """What the node has recorded, newest first."""

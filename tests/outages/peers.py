@@ -3,6 +3,8 @@
 Neither follows a redirect, so they are told to check an HTTPS site directly.
 """
 
+from math import ceil
+
 from network import NAME, SERVERS, USERS
 
 from tests.outages.world import NODES, STEERED_NAME, ZONE
@@ -51,6 +53,9 @@ class Peer:
     def is_settled(self):
         return self._world.steers_all_users_home()
 
+    def forget_failures(self):
+        """A server that is back has no failures that count."""
+
 
 def _preferred(carrier):
     """The servers in the order in which the users of a carrier should get them."""
@@ -58,22 +63,24 @@ def _preferred(carrier):
 
 
 class Gdnsd(Peer):
-    """It needs whole seconds, and a timeout below the interval, so it cannot check more often than every 2 s. It also
-    gets the same count of failures, instead of its ten. It keeps its defaults against flapping: ten passes in a row
-    clear the count, and twenty bring a server back. It lowers the TTL by itself while checks fail."""
+    """It needs whole seconds, and a timeout below the interval, so it cannot check more often than every 2 s. It gets
+    the same count of failures instead of its ten, or a lower one if it checks less often. It keeps its defaults
+    against flapping: ten passes in a row clear the count, and twenty bring a server back. It lowers the TTL by itself
+    while checks fail."""
 
     packages = ("gdnsd", "curl")
 
     def prepare(self, folder, address):
         timing = self._timing
+        interval = int(max(timing.interval, timing.timeout + 1))
         networks = (f"{users}/32 => [{', '.join(_preferred(carrier))}]" for carrier, users in USERS.items())
         configuration = GDNSD.format(
             address=address,
             folder=folder,
             check=GDNSD_HTTPS if self._world.has_redirect else GDNSD_HTTP,
-            interval=int(max(timing.interval, timing.timeout + 1)),
+            interval=interval,
             timeout=int(timing.timeout),
-            count=timing.evaluation_count,
+            count=ceil(timing.evaluation_count * timing.interval / interval),
             carriers=", ".join(SERVERS),
             networks=", ".join(networks),
             servers=", ".join(f"{carrier} => {server}" for carrier, server in SERVERS.items()),
