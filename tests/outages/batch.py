@@ -11,13 +11,15 @@ from dataclasses import dataclass
 from pathlib import Path
 from tempfile import TemporaryDirectory
 
+from network import NAME
+
 from tests.outages.incidents import alert_problems, are_all_resolved, incident_problems
 from tests.outages.installation import Installation
 from tests.outages.judge import Outcome, judge
 from tests.outages.peers import PEERS
 from tests.outages.rows import HALF_DEAD_SECONDS, ROWS
 from tests.outages.users import start_users
-from tests.outages.world import STEERED_NAME, NotReadyError, World, wait_until
+from tests.outages.world import NotReadyError, World, wait_until
 
 LOGS = Path("build/outages")
 """The logs of the programs are copied there after a row with problems."""
@@ -141,7 +143,7 @@ def _incident_problems(world, installation, nodes, failures, since):
     if failures:
         with suppress(NotReadyError):
             wait_until(lambda: are_all_resolved(world.alerts), "the alerts about the recovery")
-        problems += alert_problems(world.alerts, STEERED_NAME)
+        problems += alert_problems(world.alerts, NAME)
     return problems
 
 
