@@ -8,7 +8,7 @@ from hypothesis import strategies as st
 
 from tests.alerts.sent_alerts import alert
 from trunkline.alerts.limits import TextLimit, characters, json_bytes, sms_size, utf8_bytes
-from trunkline.alerts.text import Alert, message_of_all
+from trunkline.alerts.text import Alert, IncidentTitle, message_of_all
 from trunkline.documents.contact_group import Event, LanguageCode
 from trunkline.health.events import AlertReasons
 from trunkline.reasons.reason import Reason
@@ -64,20 +64,42 @@ def about(number: int, event: Event, key: str) -> Alert:
     return Alert(number, 1767323045.0 + number, event, kind, key, f"{kind} {key} {event}", "why", ("ops",))
 
 
-def test_problems_come_before_recoveries_and_outdated_alerts() -> None:
+def test_problems_come_before_recoveries_and_only_programs_get_what_no_longer_holds() -> None:
     alerts = [
         about(1, Event.ADDR_ALERT, "back"),
         about(2, Event.ADDR_RESUME, "back"),
         about(3, Event.ADDR_ALERT, "a"),
         about(4, Event.ADDR_POOL_UNAVAILABLE, "p"),
     ]
-    titles = [block.split("\n")[0] for block in message_of_all(alerts, ROOMY).body.split("\n\n")]
+    message = message_of_all(alerts, ROOMY)
+    assert [fields["event"] for fields in message.alerts] == [alert.event for alert in alerts]
+    titles = [block.split("\n")[0] for block in message.body.split("\n\n")]
     assert titles == [
         "pool p addr_pool_unavailable",
         "address a addr_alert",
         "address back addr_resume",
-        "address back addr_alert",
     ]
+
+
+@pytest.mark.parametrize(
+    ("language", "title"),
+    [
+        ("en", "www.example.com is down for all users (a0, a1, a2 and 97 more fail)"),
+        ("zh", "www.example.com 对所有用户不可用（a0、a1、a2 及另外 97 台服务器异常）"),
+    ],
+)
+def test_the_servers_of_an_incident_have_one_title_and_a_line_each(language: LanguageCode, title: str) -> None:
+    headline = Reason("down_for_users", name="www.example.com", users=Reason("all_users"))
+    alerts = []
+    for number in range(100):
+        fault = Reason("address_fails", address=f"a{number}")
+        reasons = AlertReasons(Reason("users_first", headline=headline, title=fault), Reason("unused"))
+        alerts.append(replace(alert(number), reasons=reasons, incident=IncidentTitle("1", headline)))
+    message = message_of_all(alerts, ROOMY, language)
+    first, others = message.body.split("\n\n")
+    assert message.title == f"trunkline: {title}"
+    assert (len(first.splitlines()), len(others.splitlines()), len(message.alerts)) == (3, 99 + 1, 100)
+    assert "www" not in message.body
 
 
 def test_an_sms_has_the_event_its_reason_and_the_number_of_omitted_lines() -> None:

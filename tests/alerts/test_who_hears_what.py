@@ -11,7 +11,7 @@ import pytest
 
 from tests.support import given
 from trunkline.alerts.compose import Situation, alerts_for
-from trunkline.alerts.gate import Gate
+from trunkline.alerts.gate import MAX_WAIT, Gate
 from trunkline.alerts.limits import TextLimit
 from trunkline.alerts.text import Alert, message_of_all
 from trunkline.documents.access_domain import AccessDomain
@@ -70,7 +70,7 @@ class Site:
     def step(self, state: str) -> list[Alert]:
         """After a second, or `+seconds`: `a` is down, `a/http` fails one monitor, `~a` is drained, `!a` with alerts,
         `a@mobile` is down for that line, `-a` is disabled, `?a` is silenced, `*a` is in a drill.
-        `restart`: a new process takes over before."""
+        `restart`: a new process takes over before. Failures get the time to wait for others, except with `briefly`."""
         words = state.split()
         if "restart" in words:
             self.gate = Gate()
@@ -101,6 +101,9 @@ class Site:
         _, changes = self.tracker.take(EngineUpdate(self.now, config, availability, (), (), (), config.documents))
         situation = Situation(config, availability, critical_addresses=lambda: _critical(config, availability))
         alerts = alerts_for(changes, situation, self.gate, self.now)
+        if self.gate.holds_failures and "briefly" not in words:
+            self.now += MAX_WAIT
+            alerts += alerts_for((), situation, self.gate, self.now)
         self.logged += (alert_of(alert_entry(alert)) for alert in alerts)
         return alerts
 
@@ -132,6 +135,9 @@ STORIES = {
     "the last server": ("a,a b", ["a is down", f"b is down{NONE}"]),
     "two at once": ("a b", [f"a is down{NONE} (+1 more)"]),
     "one of two monitors": ("a/http,a/http +60,", ["a is degraded", "a is up again"]),
+    "two within the wait": ("a briefly,a b", [f"a is down{NONE} (+1 more)"]),
+    "locations notice one after the other": ("a@mobile briefly,a", ["a is down"]),
+    "a failure that ends within the wait": ("a briefly,", ["a is up again"]),
     "monitors notice one after the other": ("a/http,a,a/http,,+60", ["a is down", "a is up again"]),
     "one monitor fails briefly": ("a/http,,+60", []),
     "only one monitor recovers": (
@@ -184,7 +190,9 @@ def test_people_get_one_message_for_each_thing_that_they_must_know(states: str, 
     assert Site().titles(states) == titles
 
 
-@pytest.mark.parametrize("states", [states for states, _ in STORIES.values() if "-" not in states])
+@pytest.mark.parametrize(
+    "states", [states for states, _ in STORIES.values() if "-" not in states and "briefly" not in states]
+)
 @pytest.mark.parametrize("channel", [MAIL, SMS], ids=["mail", "sms"])
 def test_restarts_change_no_message(states: str, channel: Channel) -> None:
     assert Site().titles(states.replace(",", ",restart "), channel) == Site().titles(states, channel)
@@ -198,37 +206,35 @@ def test_every_change_is_sent_if_flapping_is_turned_off() -> None:
     assert Site(flapping_seconds=0).titles("a,,a,") == ["a is down", "a is up again"] * 2
 
 
+def test_a_failure_that_waits_is_sent_by_the_next_process() -> None:
+    assert Site().titles("a briefly,restart a") == ["a is down"]
+    assert Site().titles("a@mobile,a briefly,restart a") == ["a is down for China Mobile", "a is down"]
+
+
+def test_a_clock_that_is_set_back_does_not_prolong_the_wait() -> None:
+    assert Site().titles("a briefly,+-28800 a briefly") == ["a is down"]
+
+
 FLAPPING = "a is flapping for China Mobile"
-
-SHORT_FAILURES = {
-    "one is only logged": ("a@mobile, , +400", []),
-    "two far apart": ("a@mobile, , +400 a@mobile, , +400", []),
-    "six": ("a@mobile, , " * 6 + "+200", [FLAPPING]),
-    "stable again": ("a@mobile, , " * 3 + "+250 a@mobile, , +250, +100", [FLAPPING, STABLE]),
-    "then for good": (
-        "a@mobile, , " * 2 + "a@mobile, +30 a@mobile, +400 a@mobile",
-        [FLAPPING, "a is down for China Mobile"],
-    ),
-    "one, and then an outage": ("a@mobile, , a", ["a is down"]),
-    "while another line is down": (
-        "a@unicom, +30 a@unicom, " + "a@unicom a@mobile, a@unicom, " * 3 + "a@unicom",
-        ["a is down for China Unicom", FLAPPING],
-    ),
-}
+ONLY_UNICOM = "a is now down only for China Unicom"
 
 
-@pytest.mark.parametrize(("states", "titles"), SHORT_FAILURES.values(), ids=SHORT_FAILURES)
-def test_repeated_short_failures_on_one_line_are_flapping(states: str, titles: list[str]) -> None:
+@pytest.mark.parametrize(
+    ("states", "titles"),
+    [
+        ("a@mobile briefly, , " * 6 + "+200, +200", ["a is up again", FLAPPING, STABLE]),
+        ("a@unicom, a@unicom a@mobile briefly, a@unicom", ["a is down for China Unicom", ONLY_UNICOM]),
+    ],
+)
+def test_short_failures_on_one_line(states: str, titles: list[str]) -> None:
     assert Site().titles(states) == titles
 
 
-def test_without_flapping_a_short_failure_on_one_line_is_sent_with_its_end() -> None:
-    site = Site(flapping_seconds=0)
-    site.step("a@mobile")
-    assert [alert.title for alert in site.step("") if alert.kind == "address"] == [
-        "a is down for China Mobile",
-        "a is up again",
-    ]
+def test_a_short_failure_is_logged_with_its_end() -> None:
+    site = Site()
+    site.step("a@mobile briefly")
+    titles = [alert.title for alert in site.step("") if alert.kind == "address"]
+    assert titles == ["a is down for China Mobile", "a is up again"]
 
 
 def test_a_channel_gets_only_its_severity_or_events() -> None:
@@ -304,7 +310,7 @@ def test_a_message_ends_with_severity_local_time_and_link() -> None:
     site.step("a")
     place = {"console_url": "https://gtm.example.com", "time_zone": ZoneInfo("Asia/Shanghai")}
     body = message_of_all([replace(alert, **place) for alert in site.step("a b")], ROOMY).body
-    assert body.splitlines()[-2:] == ["Critical, 1970-01-01 08:00:03 UTC+08:00", "https://gtm.example.com/addresses/b"]
+    assert body.splitlines()[-2:] == ["Critical, 1970-01-01 08:00:11 UTC+08:00", "https://gtm.example.com/addresses/b"]
 
 
 def test_unused_fields_are_not_written_because_earlier_versions_refuse_them() -> None:

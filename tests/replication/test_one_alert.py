@@ -4,9 +4,11 @@ from __future__ import annotations
 
 import time
 
+from trunkline.alerts.gate import Gate
 from trunkline.alerts.text import Alert
 from trunkline.documents.config import Config
 from trunkline.documents.contact_group import Channel, ContactGroup, Event
+from trunkline.documents.settings import AlertSettings, Settings
 from trunkline.node.events.alert_sender import AlertSender
 
 GROUP = ContactGroup(name="ops", channels=(Channel(url="json://127.0.0.1:9"),))
@@ -23,13 +25,13 @@ class Delivered(list[str]):
         self.append(alert.key)
 
 
-def alert(key: str, at: float, kind: str = "address") -> Alert:
-    return Alert(-1, START + at, next(iter(Event)), kind, key, "", "", (GROUP.name,))
+def alert(key: str, at: float, kind: str = "address", event: Event = Event.ADDR_ALERT) -> Alert:
+    return Alert(-1, START + at, event, kind, key, "", "", (GROUP.name,))
 
 
 def sender(delivered: Delivered) -> AlertSender:
-    config = Config().changed([GROUP], [], 1)
-    return AlertSender(delivered, lambda: config, lambda: delivered.is_sender, console_url="")
+    config = Config().changed([GROUP, Settings(alerts=AlertSettings(flapping_seconds=0))], [], 1)
+    return AlertSender(delivered, lambda: config, lambda: delivered.is_sender, console_url="", gate=Gate())
 
 
 def test_other_nodes_send_only_alerts_about_themselves() -> None:
@@ -58,3 +60,13 @@ def test_next_sender_sends_the_alerts_that_the_previous_one_did_not() -> None:
     next_one.release(after=START + 1)
     assert delivered == ["not sent"]
     assert next_one.last == START + 2
+
+
+def test_a_node_that_has_sent_a_failure_sends_its_end_although_the_former_sender_is_back() -> None:
+    delivered = Delivered()
+    stand_in = sender(delivered)
+    delivered.is_sender = True
+    stand_in.send([alert("web", 0)])
+    delivered.is_sender = False
+    stand_in.send([alert(key, 1, event=Event.ADDR_RESUME) for key in ("web", "other")])
+    assert delivered == ["web", "web"]

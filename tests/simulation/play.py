@@ -5,6 +5,7 @@ import socket
 from collections import defaultdict
 from contextlib import ExitStack, contextmanager
 from dataclasses import dataclass, field
+from functools import partial
 from pathlib import Path
 from tempfile import TemporaryDirectory
 from typing import NamedTuple
@@ -19,6 +20,9 @@ from tests.simulation.network import Network
 from tests.simulation.processes import FIRST_DAY, Process, Timeline
 from tests.simulation.story import CLONE
 from tests.support.in_process_node import FragileStore
+from trunkline.alerts.delivery import Delivery
+from trunkline.alerts.grouping import Grouping
+from trunkline.alerts.limits import TextLimit
 from trunkline.control.incidents import list_incidents
 from trunkline.engine import Engine
 from trunkline.results.incidents import LoggedIncident
@@ -49,6 +53,17 @@ class Alert(NamedTuple):
     title: str
 
 
+class Message(NamedTuple):
+    """What a channel gets. `alerts` are the entries for programs."""
+
+    at: float
+    node: str
+    title: str
+    body: str
+    type: str
+    alerts: list[dict]
+
+
 class Period(NamedTuple):
     """A time without service, as an incident states it: its earliest and latest beginning, and its latest end."""
 
@@ -72,6 +87,7 @@ class Record:
 
     answers: dict[str, list[Answers]] = field(default_factory=lambda: defaultdict(list))
     alerts: list[Alert] = field(default_factory=list)
+    messages: list[Message] = field(default_factory=list)
     displays: dict[tuple[str, float], Display] = field(default_factory=dict)
     errors: list[str] = field(default_factory=list)
 
@@ -189,10 +205,26 @@ class _Stage:
                 periods = list(_periods(incidents, FIRST_DAY + process.clock_error))
                 self._record.displays[name, self._timeline.now] = Display(problems, periods, incidents)
 
-    def _note_alert(self, alert):
+    def _note_node_alert(self, alert):
+        """It is judged when it arises, even if it waits for a later message."""
+        if self._is_recording and alert.kind == "node":
+            self._record.alerts.append(Alert(self._timeline.now, self._timeline.current.machine, "", alert.title))
+
+    def _send(self, send, url, write, message_type):
+        """Replaces the thread that sends a message. A node reaches its channel even without an uplink."""
         if self._is_recording:
-            subject = "" if alert.kind == "node" else alert.key
-            self._record.alerts.append(Alert(self._timeline.now, self._timeline.current.machine, subject, alert.title))
+            now, node = self._timeline.now, self._timeline.current.machine
+            message = write(TextLimit(250, 32_768))
+            title = message.title.removeprefix("trunkline: ")
+            self._record.messages.append(Message(now, node, title, message.body, message_type, message.alerts))
+            self._record.alerts += (
+                Alert(now, node, one["key"], title) for one in message.alerts if one["kind"] != "node"
+            )
+            if self._log:
+                self._log(f"{now:7.2f} {node} sends: {title}")
+        sent = self._timeline.current.create_future()
+        sent.set_result(None)
+        return sent
 
     def _note_log(self, logger, level, entry):
         if self._is_recording:
@@ -216,6 +248,12 @@ class _Stage:
             engine_updated(node, update)
             self._note_answers(node)
 
+        add_alert = Grouping.add
+
+        def note_alert(grouping, addressed, now):
+            add_alert(grouping, addressed, now)
+            self._note_node_alert(addressed.alert)
+
         replacements = {
             "trunkline.checks.transports.connect": network.connect,
             "trunkline.checks.reach.connect": network.connect,
@@ -224,7 +262,9 @@ class _Stage:
             "trunkline.checks.prober.monotonic": clock,
             "trunkline.checks.prober.require_route": lambda address: None,
             "trunkline.agents.agent.in_daemon_thread": lambda call, *arguments, **options: call(*arguments, **options),
-            "trunkline.alerts.delivery.Delivery.take": lambda delivery, alert, groups: self._note_alert(alert),
+            "trunkline.alerts.delivery.begin": self._send,
+            "trunkline.alerts.grouping.Grouping.add": note_alert,
+            "trunkline.node.node.Delivery": partial(Delivery, monotonic=clock),
             "trunkline.node.node.write_query_log": for_ever,
             "trunkline.node.node.last_written": lambda *paths: self._last_ran.get(self._timeline.current.machine),
             "trunkline.node.store_session.CHECK_INTERVAL": 3600.0,

@@ -8,7 +8,7 @@ import pytest
 
 from tests.support import given
 from trunkline.alerts.compose import Situation, alerts_for
-from trunkline.alerts.gate import Gate
+from trunkline.alerts.gate import MAX_WAIT, Gate
 from trunkline.control.documents.plan import _warn_of_fallbacks
 from trunkline.documents.config import Config
 from trunkline.documents.document import Document
@@ -125,7 +125,8 @@ def test_alerts_are_critical_only_for_the_servers_of_a_line_that_has_none() -> N
         now = hour * 3600.0
         availability = given.availability(config, down.split())
         _, changes = tracker.take(EngineUpdate(now, config, availability, (), (), (), config.documents))
-        for alert in alerts_for(changes, Situation(config, availability), gate, now):
+        situation = Situation(config, availability)
+        for alert in alerts_for(changes, situation, gate, now) + alerts_for((), situation, gate, now + MAX_WAIT):
             if alert.kind == "address":
                 reported.append((alert.title, str(alert.severity), "works again for 1 access" in alert.body))
     assert reported == [

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Collection, Iterable, Mapping, Sequence, Set
+from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence, Set
 from dataclasses import dataclass, field, replace
 from functools import cache, cached_property, partial
 from heapq import nsmallest
@@ -10,7 +10,7 @@ from itertools import count
 
 from trunkline.alerts.gate import Gate
 from trunkline.alerts.recipients import DNS_NAME, node_recipients, recipients
-from trunkline.alerts.text import AffectedUsers, Alert
+from trunkline.alerts.text import AffectedUsers, Alert, IncidentTitle
 from trunkline.documents.access_domain import SteeringSettings
 from trunkline.documents.config import Config, Key
 from trunkline.documents.contact_group import BAD, Event, Severity
@@ -35,8 +35,8 @@ from trunkline.health.utilisation import Overload
 from trunkline.impact.history.news import IncidentNews, UserNews
 from trunkline.impact.moved_load import MovedLoad
 from trunkline.lines.catalogue import DEFAULT, chain
-from trunkline.reasons.reason import Reason
-from trunkline.results.problem_types import ProblemType
+from trunkline.reasons.reason import Reason, reasons_among
+from trunkline.results.problem_types import LOCATIONS_SILENT, ProblemType
 from trunkline.runtime.logs import log
 
 NODE = "node"
@@ -61,6 +61,8 @@ class Situation:
     """Returns the loads of the addresses that are above their capacity."""
     is_reached: Callable[[str, str], bool] = lambda address, line: True
     """Whether a location on that line has a current, successful check result for that address."""
+    is_in_doubt: Callable[[str], bool] = lambda address: False
+    """Whether the last check of that address has failed somewhere, although it still counts as up."""
     moved_load: Callable[[Collection[str]], MovedLoad] = lambda failed: MovedLoad()
     """Returns the loads with and without the failure of these addresses."""
     critical_addresses: Callable[[], Set[str]] = frozenset
@@ -73,13 +75,17 @@ class Situation:
         """The result of `overloads`, computed once for all simultaneous alerts."""
         return self.overloads()
 
+    def incident_of(self, address: str) -> str:
+        """The ID of the incident of the newest failure of an address; empty if there is none."""
+        return self.news.incident_id(address) if self.news else ""
+
 
 def alerts_for(changes: Iterable[StatusChange], situation: Situation, gate: Gate, now: float) -> list[Alert]:
     """The alerts for these changes, and for earlier changes that the `gate` has delayed until now.
 
     An internal error in one alert does not prevent the others.
     """
-    ready_changes = gate.ready(changes, situation.config, situation.availability, now)
+    ready_changes = gate.ready(changes, situation.config, situation.availability, now, situation.incident_of)
     impacts = _Impacts(ready_changes, situation)
     # The "users" of pools are the access domains that refer to them. Cached, because many addresses of a pool may fail
     # at once.
@@ -95,10 +101,18 @@ def alerts_for(changes: Iterable[StatusChange], situation: Situation, gate: Gate
 
 
 def node_alert(
-    event: Event, node: str, key: str, problem_type: ProblemType, reason: Reason, config: Config, at: float
+    event: Event,
+    node: str,
+    key: str,
+    problem_type: ProblemType,
+    reason: Reason,
+    config: Config,
+    at: float,
+    *,
+    was_critical: bool = False,
 ) -> Alert:
-    """The alert that a problem of a node has begun or ended."""
-    severity = Severity(problem_type.kind.severity)
+    """The alert that a problem of a node has begun or ended. `was_critical` is about the last alert of this problem."""
+    severity = Severity.CRITICAL if was_critical else _severity_of(problem_type, reason)
     groups = _subscribed_groups(node_recipients(event, config), event, severity, config)
     message = node_message(event, node, problem_type, reason)
     alert = Alert.of(next(_temporary_numbers), at, event, NODE, key, message, groups, severity)
@@ -136,6 +150,15 @@ def team_alert(
     return replace(alert, problem=f"{_problem_id(problem_type, reason)}/{news.team}")
 
 
+def _severity_of(problem_type: ProblemType, reason: Reason) -> Severity:
+    """A silent location wakes nobody as long as others would notice a dead server."""
+    if reason.code != LOCATIONS_SILENT.code:
+        return Severity(problem_type.kind.severity)
+    unnoticed = dict(reason.parameters).get("effect")
+    is_unchecked = unnoticed is not None and "lines" not in dict(unnoticed.parameters)
+    return Severity.CRITICAL if is_unchecked else Severity.WARNING
+
+
 def _problem_id(problem_type: ProblemType, reason: Reason) -> str:
     """Each zone has its own problems of the delegation."""
     zone = dict(reason.parameters).get("zone") if problem_type.code.startswith("delegation_") else None
@@ -163,6 +186,9 @@ def _alert(change: StatusChange, users: Users, impacts: _Impacts, config: Config
     announces_flapping = decision.is_flapping and not decision.not_sent
     message = alert_message(change, config, users, impact, flapping_window if announces_flapping else None)
     news = impacts.news(change)
+    if doubtful := impacts.doubtful_replacements(change):
+        doubt = Reason("replacement_in_doubt", names=doubtful)
+        message = replace(message, body=Reason("message", sentences=(doubt, message.body)))
     if news:
         message = _users_first(message, news, change)
     if change.is_drill:
@@ -171,11 +197,18 @@ def _alert(change: StatusChange, users: Users, impacts: _Impacts, config: Config
     groups = _subscribed_groups(recipient_groups, event, decision.severity, config)
     alert = Alert.of(next(_temporary_numbers), change.status.at, event, kind, key, message, groups, decision.severity)
     causes = _causing_addresses(change, impacts.events, config)
+    incident = impacts.incident_title([key] if kind == "address" else causes, news)
     not_sent = decision.not_sent
     if not_sent and change.is_planned and not config.silences.keys().isdisjoint(_addresses(change, config)):
         not_sent = Reason("unsent_while_silenced")
-    alert = replace(alert, not_sent=not_sent, caused_by_addresses=causes, is_flapping=decision.is_flapping)
-    return replace(alert, users=AffectedUsers.of(news.incident)) if news else alert
+    return replace(
+        alert,
+        not_sent=not_sent,
+        caused_by_addresses=causes,
+        is_flapping=decision.is_flapping,
+        users=AffectedUsers.of(news.incident) if news else None,
+        incident=incident,
+    )
 
 
 def _users_first(message: AlertReasons, news: UserNews, change: StatusChange) -> AlertReasons:
@@ -231,6 +264,7 @@ class _Impacts:
         self._changes = changes
         self._situation = situation
         self._missed_pools = cache(self._find_missed_pools)
+        self._is_in_doubt = cache(situation.is_in_doubt)
 
     def of(self, change: StatusChange, users: Users) -> Impact:
         """What a change means for the clients of the access domains in `users`."""
@@ -262,8 +296,35 @@ class _Impacts:
             return None
         addresses = _addresses(change, self._situation.config)
         if change.event in BAD:
-            return news.of_failure(addresses)
+            return news.of_failure(addresses, is_in_doubt=self._is_incident_in_doubt)
         return news.of_recovery(addresses, since=change.before.at if change.before else 0.0)
+
+    def incident_title(self, addresses: Sequence[str], news: UserNews | None) -> IncidentTitle:
+        """The incident of an alert about these addresses."""
+        if news:
+            return IncidentTitle(news.incident.id, news.headline, news.cause)
+        return IncidentTitle(self._situation.incident_of(addresses[0]) if addresses else "")
+
+    def doubtful_replacements(self, change: StatusChange) -> tuple[str, ...]:
+        """The servers that clients get in place of a failed address, and whose last check has failed too."""
+        kind, name = change.subject
+        return self._doubtful.get(name, ()) if kind == "address" and change.event in BAD else ()
+
+    def _is_incident_in_doubt(self, incident: str) -> bool:
+        return incident in self._incidents_in_doubt
+
+    @cached_property
+    def _incidents_in_doubt(self) -> Set[str]:
+        return set(map(self._situation.incident_of, self._doubtful))
+
+    @cached_property
+    def _doubtful(self) -> Mapping[str, tuple[str, ...]]:
+        doubtful = {}
+        for name, effect in self._effects.items():
+            replacements = dict.fromkeys(server for server in _servers_in(effect) if server not in self._effects)
+            if servers := tuple(filter(self._is_in_doubt, replacements)):
+                doubtful[name] = servers
+        return doubtful
 
     def reaches_users(self, change: StatusChange) -> bool:
         """Whether users still get a server although it has failed.
@@ -328,6 +389,13 @@ class _Impacts:
             return frozenset()
         missed_before = missed_pools(settings, config, available - recovered)
         return missed_before if recovered == available else missed_before & recovered
+
+
+def _servers_in(effect: Reason) -> Iterator[str]:
+    """The servers that clients get according to an effect of `impact.incidents`."""
+    for change in reasons_among([dict(effect.parameters).get("changes")]):
+        for server in dict(change.parameters).get("after", ()):
+            yield dict(server.parameters)["name"] if isinstance(server, Reason) else server
 
 
 def _overloads(users: Users, situation: Situation) -> tuple[Reason, ...]:

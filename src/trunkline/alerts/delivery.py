@@ -17,7 +17,7 @@ from typing import NamedTuple
 from trunkline.alerts.attempt import TIMEOUT, MessageType, Send, begin, error_within, send
 from trunkline.alerts.channels import destination_of, missing_url, title_of, url_of
 from trunkline.alerts.pace import Pace
-from trunkline.alerts.text import Alert, FinalError, PartialError, message_of_all
+from trunkline.alerts.text import Alert, FinalError, PartialError, message_of_all, still_true
 from trunkline.documents.contact_group import BAD, Channel, ContactGroup, LanguageCode, Severity
 from trunkline.results.logs import DeliveryResult
 from trunkline.runtime.logs import log
@@ -32,9 +32,9 @@ HEAD_START = 0.05
 """Seconds that a running attempt gets before the next may start. Many attempts at once would slow down the event
 loop."""
 
-MAX_WAITING = 500
+MAX_WAITING = 2000
 """Maximum number of alerts that wait for one URL. Above this, the oldest alert that is not critical is dropped. If all
-are critical, the oldest is dropped."""
+are critical, the oldest is dropped. The JSON for so many alerts has about 1 MB, which most web servers just accept."""
 
 
 class Delivery:
@@ -142,7 +142,7 @@ class Delivery:
         for pending in batch:
             pending.tries += 1
         finished_alerts = [pending for pending in batch if error is None or self._gives_up(pending, error)]
-        to_retry = [pending for pending in batch if pending not in finished_alerts]
+        to_retry = [pending for pending in batch if error is not None and not self._gives_up(pending, error)]
         if to_retry and not future.done():
             outbox.attempt = Attempt(future, to_retry)
         else:
@@ -159,7 +159,7 @@ class Delivery:
         """Starts to send these alerts in one message, in the language of the newest."""
         alerts = [pending.alert for pending in batch]
         write = partial(message_of_all, alerts, language_code=batch[-1].language)
-        future = begin(self._send, url, write, _message_type(alerts))
+        future = begin(self._send, url, write, _message_type(still_true(alerts)))
         return Attempt(future, batch)
 
     async def _report_all(self, finished: Sequence[PendingAlert], error: str | None) -> None:
@@ -229,7 +229,8 @@ class Outbox:
         pending.receivers.setdefault(group, title_of(channel))
         if pending.alert.is_critical:
             self.critical_added.set()
-        self._drop_excess()
+        if len(self._waiting) > 2 * MAX_WAITING:  # a search for each of thousands of alerts would take seconds
+            self._drop_excess()
 
     def put_back(self, failed: Iterable[PendingAlert]) -> None:
         """Adds alerts that could not be sent, in front of the alerts that came meanwhile."""
@@ -238,6 +239,7 @@ class Outbox:
 
     def take_all(self) -> list[PendingAlert]:
         """Removes and returns all alerts that wait."""
+        self._drop_excess()
         pending = list(self._waiting.values())
         self._waiting = {}
         return pending
@@ -258,9 +260,8 @@ class Outbox:
         return not (self._waiting or self._dropped or self.attempt)
 
     def _drop_excess(self) -> None:
-        while len(self._waiting) > MAX_WAITING:
-            oldest_number = next(iter(self._waiting))
-            uncritical_numbers = (number for number, pending in self._waiting.items() if not pending.alert.is_critical)
-            number_to_drop = next(uncritical_numbers, oldest_number)
-            self._dropped.append(self._waiting.pop(number_to_drop))
+        excess = len(self._waiting) - MAX_WAITING
+        if excess > 0:
+            uncritical_first = sorted(self._waiting, key=lambda number: self._waiting[number].alert.is_critical)
+            self._dropped += map(self._waiting.pop, uncritical_first[:excess])
             del self._dropped[:-MAX_WAITING]  # this list is limited too; it keeps the newest entries

@@ -1,4 +1,5 @@
-"""Decides which changes of status are sent as alerts: none for planned work, and only some for a flapping server.
+"""Decides which changes of status become alerts, and when: the failures of one incident together, none for planned
+work, and only some for a flapping server.
 
 The *subject* of a change is the address or pool whose status has changed.
 
@@ -8,21 +9,40 @@ This module has no clock: times are arguments, in seconds since the epoch.
 from __future__ import annotations
 
 import math
-from collections.abc import Iterable, Iterator, Mapping
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
-from typing import NamedTuple
+from typing import NamedTuple, cast
 
 from trunkline.alerts.text import Alert
 from trunkline.documents.config import Config
 from trunkline.documents.contact_group import BAD, Event, Severity
-from trunkline.documents.failover_time import detection_time
+from trunkline.documents.failover_time import detection_time, monitor_detection_time
+from trunkline.documents.monitors.monitor import Monitor
 from trunkline.health.availability import Availability
-from trunkline.health.events import StatusChange, StatusRecord, SubjectKey, alert_event, in_maintenance, is_degraded
+from trunkline.health.events import (
+    StatusChange,
+    StatusRecord,
+    Subject,
+    SubjectKey,
+    alert_event,
+    in_maintenance,
+    is_degraded,
+)
 from trunkline.health.status import Health
 from trunkline.reasons.flapping import Flaps
 from trunkline.reasons.reason import Reason
 
+MAX_WAIT = 8.0
+"""Seconds for which the first failure of an incident waits for others at most. The message is then out within 10 s."""
+
+MAX_LATER_WAIT = 60.0
+"""Seconds for which failures wait at most if the beginning of their incident has just been reported."""
+
+IncidentOf = Callable[[str], str]
+"""Returns the ID of the incident of a failed address; empty if it has none."""
+
 _RECOVERIES = {"address": Event.ADDR_RESUME, "pool": Event.ADDR_POOL_AVAILABLE}
+_PARTIAL_TITLES = frozenset({"fails_for", "address_degraded"})
 
 
 @dataclass(frozen=True, slots=True)
@@ -57,10 +77,26 @@ class _Sent:
         return worst
 
 
-class _Delayed(NamedTuple):
-    """The last change of a subject, and the time at which it becomes an alert unless another change comes first."""
+@dataclass(slots=True)
+class _Wait:
+    """A time for which changes are held back. The failures of one incident share one."""
 
+    since: float
     due: float
+    is_first: bool = True
+    """False if the beginning of the incident has been reported."""
+    round_ends: float = -math.inf
+    """When every location has checked the incident's servers once since its first failure."""
+
+    def is_over(self, now: float) -> bool:
+        """A clock that is set back must not prolong the wait."""
+        return not self.since - 1 <= now < self.due
+
+
+class _Delayed(NamedTuple):
+    """The last change of a subject. It becomes an alert after the wait, unless another change comes first."""
+
+    wait: _Wait
     change: StatusChange
 
 
@@ -73,16 +109,18 @@ class Gate:
 
     def __init__(self) -> None:
         self._sent: dict[SubjectKey, _Sent] = {}
-        self._degraded: dict[SubjectKey, _Delayed] = {}
-        """Changes that wait because the subject is degraded, or down on only some lines. It may soon be down
-        entirely."""
+        self._delayed: dict[SubjectKey, _Delayed] = {}
+        """The changes that wait until other checks have had time to notice them."""
+        self._waits: dict[str, _Wait] = {}
+        """The latest wait of each recent incident."""
         self._flapping: dict[SubjectKey, _Delayed] = {}
         """The last change of each flapping subject. It is sent when the subject has become stable."""
-        self._short_failures: dict[SubjectKey, float] = {}
-        """When each subject last recovered from a failure on some lines that was too short for an alert."""
         self._flaps: dict[SubjectKey, Flaps] = {}
         """Each subject's latest series of changes. A series ends after a whole flapping window without a change."""
         self._last_events: dict[SubjectKey, Event] = {}
+        self._config: Config | None = None
+        self.holds_failures = False
+        """Whether any failure waits. Any thread may read it."""
 
     @property
     def flapping_addresses(self) -> dict[str, Flaps]:
@@ -93,59 +131,75 @@ class Gate:
     @property
     def is_empty(self) -> bool:
         """Whether the gate remembers nothing."""
-        return not (self._sent or self._degraded)
+        return not (self._sent or self._delayed)
 
     @property
     def next_due(self) -> float | None:
         """The time at which the next delayed change is due, so that `ready` returns it; None if no change is
         delayed."""
-        delayed_changes = [*self._degraded.values(), *self._flapping.values()]
-        return min((delayed.due for delayed in delayed_changes), default=None)
+        delayed_changes = [*self._delayed.values(), *self._flapping.values()]
+        return min((delayed.wait.due for delayed in delayed_changes), default=None)
+
+    def holds_failure(self, kind: str, name: str) -> bool:
+        """Whether this address or pool has failed, and its alert still waits. Any thread may ask."""
+        delayed = self._delayed.get((cast(Subject, kind), name))
+        return delayed is not None and _is_failure(delayed.change)
 
     def ready(
-        self, changes: Iterable[StatusChange], config: Config, availability: Availability, now: float
+        self,
+        changes: Iterable[StatusChange],
+        config: Config,
+        availability: Availability,
+        now: float,
+        incident_of: IncidentOf = lambda address: "",
     ) -> list[StatusChange]:
         """The changes that become alerts now.
 
-        The monitors of a server do not notice a failure or recovery at the same time, so the server looks degraded for
-        a moment. It is therefore reported as degraded only after all monitors have had time to notice. Locations do not
-        notice a failure at the same time either, so the alert for a server that is down on only some lines is delayed
-        just as long.
+        Locations and monitors do not notice a failure or a recovery at the same time. If three servers die together,
+        one is down for China Mobile first, and its users are moved to another that is just as dead. So a failure waits
+        for the others of its incident, and a server that is degraded or up again for only some lines waits for its
+        other checks.
         """
         self._forget_disabled(config)
+        self._waits = {incident: wait for incident, wait in self._waits.items() if _is_recent(wait, now)}
         if not config.settings.alerts.flapping_seconds:  # the detection of flapping is off
-            self._flapping = {subject: delayed._replace(due=now) for subject, delayed in self._flapping.items()}
+            for delayed in self._flapping.values():
+                delayed.wait.due = now
             for sent in self._sent.values():
                 sent.recovered = -math.inf
         ready_changes = []
         for change in changes:
-            kind, _ = change.subject
             self._count(change.subject, change.event, change.status.at, config)
-            if delayed := self._degraded.pop(change.subject, None):
-                # The delayed change was never reported, so the event is derived from the status before that change.
-                before = delayed.change.before
-                event = alert_event(kind, before, change.status)
-                if event is None:  # the subject is back in that status
-                    ready_changes += self._short_failure(
-                        delayed.change, change, config.settings.alerts.flapping_seconds
-                    )
-                    continue
-                change = replace(change, event=event, before=before)
-            if change.status.lines:  # the status differs between lines
-                self._delay(change, now, config)
-                continue
-            is_now_degraded = is_degraded(kind, change.status)
-            is_degradation = is_now_degraded and change.event in BAD
-            if not is_degradation:
-                ready_changes.append(change)
-            if is_now_degraded:  # also after a partial recovery, which is reported first
-                healthy_status = replace(change.status, health=Health.OK)
-                self._delay(replace(change, event=Event.ADDR_ALERT, before=healthy_status), now, config)
+            ready_changes += self._take(change, config, now, incident_of)
         ready_subjects = {change.subject for change in ready_changes}
-        due_changes = [
-            change for change in self._due(config, availability, now) if change.subject not in ready_subjects
-        ]
-        return ready_changes + due_changes
+        due_changes = list(self._due(config, availability, now, incident_of))
+        self.holds_failures = not all(wait.is_over(now) for wait in self._waits.values())
+        return ready_changes + [change for change in due_changes if change.subject not in ready_subjects]
+
+    def _take(self, change: StatusChange, config: Config, now: float, incident_of: IncidentOf) -> list[StatusChange]:
+        """Delays a change, or returns it. A failure that ends while it waits is returned with its end."""
+        kind, _ = change.subject
+        short_failure = []
+        if delayed := self._delayed.pop(change.subject, None):
+            # The delayed change was never reported, so the event is derived from the status before that change.
+            before = delayed.change.before
+            event = alert_event(kind, before, change.status)
+            has_ended = change.event not in BAD and not (event and change.status.lines)
+            if has_ended and _is_failure(delayed.change):
+                short_failure = [delayed.change]
+            elif event:
+                change = replace(change, event=event, before=before)
+            else:  # the subject is back in that status
+                return []
+        if _is_failure(change):
+            return [] if self._hold_failure(change, config, now, incident_of) else [change]
+        if change.status.lines and not short_failure:
+            self._delay(change, now, config)
+            return []
+        if is_degraded(kind, change.status):  # also after a partial recovery, which is reported first
+            healthy_status = replace(change.status, health=Health.OK)
+            self._delay(replace(change, event=Event.ADDR_ALERT, before=healthy_status), now, config)
+        return [] if change.event in BAD else [*short_failure, change]
 
     def _count(self, subject: SubjectKey, event: Event, at: float, config: Config) -> None:
         """Adds a change to the subject's series of changes, or begins a new series after a quiet time.
@@ -163,51 +217,89 @@ class Gate:
 
     def _delay(self, change: StatusChange, since: float, config: Config) -> None:
         """Holds a change back until all monitors have had time to notice it."""
-        due = since + _detection_time(change.subject, config)
-        self._degraded[change.subject] = _Delayed(due, change)
+        monitors = _monitors_of(change.subject, config)
+        times = (detection_time(monitor.interval, monitor.timeout, monitor.evaluation_count) for monitor in monitors)
+        self._delayed[change.subject] = _Delayed(_Wait(since, since + max(times, default=0.0)), change)
 
-    def _short_failure(self, failure: StatusChange, recovery: StatusChange, window: float) -> list[StatusChange]:
-        """The changes to report for a failure that ended while its alert was delayed.
+    def _hold_failure(self, change: StatusChange, config: Config, now: float, incident_of: IncidentOf) -> bool:
+        """Lets a failure wait with the others of its incident. Returns False for a pool that an operator has taken
+        out, because no check has more to say about that."""
+        kind, name = change.subject
+        if kind == "address":
+            wait = self._wait_of(incident_of(name), _monitors_of(change.subject, config), now)
+        elif member := self._failed_member(change.subject, config):
+            wait = self._delayed["address", member].wait
+        else:
+            return False
+        self._delayed[change.subject] = _Delayed(wait, change)
+        if flapping := self._flapping.get(change.subject):  # it must not be called stable meanwhile
+            flapping.wait.due = max(flapping.wait.due, now + 2 * MAX_LATER_WAIT)
+        return True
 
-        A subject that was only degraded is not reported. A failure on some lines matters more, because it has changed
-        answers. If `window` is 0, every such failure is reported. Otherwise the first such failure appears only in the
-        event log. A second one within `window` seconds shows that the subject is flapping, and is reported.
+    def _failed_member(self, pool: SubjectKey, config: Config) -> str | None:
+        """An address of the pool whose failure waits."""
+        return next((name for name in _addresses_of(pool, config) if self.holds_failure("address", name)), None)
+
+    def _wait_of(self, incident: str, monitors: list[Monitor], now: float) -> _Wait:
+        """The wait for a new failure in this incident.
+
+        The first failure waits for the time that checks need to decide, but at most MAX_WAIT. With slow monitors,
+        further failures follow after that. They wait until all locations have checked, and no more failures come.
         """
-        if not failure.status.lines or failure.event not in BAD:
-            return []
-        if not window:
-            return [failure, recovery]
-        now = recovery.status.at
-        sent = self._sent.get(failure.subject, _Sent())
-        last_recovery = max(sent.recovered, self._short_failures.get(failure.subject, -math.inf))
-        self._short_failures[failure.subject] = now
-        if not sent.is_flapping and now - last_recovery >= window:
-            return []
-        status = replace(failure.status, at=now)
-        return [replace(failure, status=status, recovery=recovery)]
+        seconds = min(MAX_WAIT, max(map(monitor_detection_time, monitors), default=0))
+        wait = self._waits.get(incident)
+        if wait is None:
+            one_round = max((detection_time(monitor.interval, monitor.timeout, 1) for monitor in monitors), default=0)
+            wait = _Wait(now, now + seconds, round_ends=now + one_round)
+        elif wait.is_over(now):
+            wait = _Wait(now, now, is_first=False, round_ends=wait.round_ends)
+        if not wait.is_first:
+            wait.due = min(max(now + seconds, wait.round_ends), wait.since + MAX_LATER_WAIT)
+        self._waits[incident] = wait
+        return wait
 
     def _forget_disabled(self, config: Config) -> None:
         """Forgets subjects that are disabled or deleted. No event reports their recovery, so the gate would
         otherwise remember them forever."""
-        memories = (self._sent, self._degraded, self._flapping, self._short_failures, self._flaps, self._last_events)
-        for by_subject in memories:
+        if config is self._config:
+            return
+        self._config = config
+        for by_subject in (self._sent, self._delayed, self._flapping, self._flaps, self._last_events):
             for subject in list(by_subject):
                 document = config.documents.get(subject)
                 if not getattr(document, "enabled", False):
                     del by_subject[subject]
 
-    def _due(self, config: Config, availability: Availability, now: float) -> Iterator[StatusChange]:
+    def _due(
+        self, config: Config, availability: Availability, now: float, incident_of: IncidentOf
+    ) -> Iterator[StatusChange]:
         """The delayed changes that are due, one for each subject.
 
         A subject can be due twice: it has stopped flapping, and its delay as a degraded subject is over. The degraded
         state is then the newer one, and is used. `planned` is determined again, because a drain may have begun during
         the delay.
         """
+        self._join_waits(now, incident_of)
         stable_changes = _take_due(self._flapping, now)
-        degraded_changes = _take_due(self._degraded, now)
-        for subject, change in (stable_changes | degraded_changes).items():
-            status = replace(change.status, at=now, planned=in_maintenance(*subject, config, availability))
-            yield replace(change, status=status, is_stable=subject in stable_changes)
+        for subject, change in (stable_changes | _take_due(self._delayed, now)).items():
+            is_stable = subject in stable_changes
+            at = change.status.at if _is_failure(change) and not is_stable else now
+            status = replace(change.status, at=at, planned=in_maintenance(*subject, config, availability))
+            yield replace(change, status=status, is_stable=is_stable)
+
+    def _join_waits(self, now: float, incident_of: IncidentOf) -> None:
+        """Ends the waits of failures that have turned out to belong to an incident whose wait is over."""
+        if not any(wait.is_over(now) for wait in self._waits.values()):
+            return
+        waiting = [
+            (incident_of(name), wait)
+            for (kind, name), (wait, change) in self._delayed.items()
+            if kind == "address" and _is_failure(change)
+        ]
+        due_incidents = {incident for incident, wait in waiting if incident and wait.is_over(now)}
+        for incident, wait in waiting:
+            if incident in due_incidents:
+                wait.due = min(wait.due, now)
 
     def decide(self, change: StatusChange, severity: Severity, window: float) -> Decision:
         """Decides whether a change is sent, and with which severity.
@@ -231,10 +323,10 @@ class Gate:
         was_flapping = sent.is_flapping
         is_new_failure = is_problem and sent.severity is None and not _remains_degraded(change, sent.recovered)
         is_relapse = is_new_failure and at - sent.recovered < window and not change.is_drill
-        if is_relapse or change.recovery is not None:  # `_short_failure` sets `recovery` for a flapping subject
+        if is_relapse:
             sent.is_flapping = True
         if sent.is_flapping:
-            self._flapping[change.subject] = _Delayed(at + window, change.recovery or change)
+            self._flapping[change.subject] = _Delayed(_Wait(at, at + window), change)
         has_become_critical = is_problem and is_critical and sent.severity is not Severity.CRITICAL
         if was_flapping and not has_become_critical:
             return Decision(severity, Reason("unsent_while_flapping"), is_flapping=True)
@@ -260,9 +352,10 @@ class Gate:
         for subject, status in statuses.items():
             kind, _ = subject
             logged_alerts = alerts_by_subject.get(subject, ())
-            is_known = subject in self._sent or subject in self._degraded
-            may_be_delayed = bool(status.lines) or is_degraded(kind, status)
-            if is_known or not (logged_alerts or may_be_delayed):
+            is_known = subject in self._sent or subject in self._delayed
+            healthy_status = replace(status, health=Health.OK, available=True, lines=())
+            problem_event = alert_event(kind, healthy_status, status)
+            if is_known or not (logged_alerts or problem_event):
                 continue
             sent = _Sent()
             for alert in logged_alerts:
@@ -272,23 +365,47 @@ class Gate:
                 self._count(subject, alert.event, alert.at, config)
                 if not alert.not_sent:
                     sent.note(alert.event in BAD, alert.severity, -math.inf if is_stable else alert.at)
-            healthy_status = replace(status, health=Health.OK, available=True, lines=())
-            problem_event = alert_event(kind, healthy_status, status)
             last_alert_at = logged_alerts[-1].at if logged_alerts else since
+            change = StatusChange(problem_event or _RECOVERIES[kind], subject, status, healthy_status)
             if sent.is_flapping:
-                change = StatusChange(problem_event or _RECOVERIES[kind], subject, status)
-                self._flapping[subject] = _Delayed(last_alert_at + config.settings.alerts.flapping_seconds, change)
-            elif problem_event and may_be_delayed and not sent.severity and last_alert_at <= status.at:
-                # The problem was still being delayed when the earlier process ended.
-                self._delay(StatusChange(problem_event, subject, status, healthy_status), status.at, config)
+                wait = _Wait(last_alert_at, last_alert_at + config.settings.alerts.flapping_seconds)
+                self._flapping[subject] = _Delayed(wait, replace(change, before=None))
+            elif problem_event and _was_delayed(change, logged_alerts, since):
+                self._delay(change, status.at, config)
+                if _is_failure(change):
+                    self._delayed[subject].wait.due = status.at
+        self._config = None  # the log may have subjects that are disabled by now
+
+
+def _was_delayed(problem: StatusChange, logged_alerts: Sequence[Alert], since: float) -> bool:
+    """Whether the last status that an earlier process has recorded was still waiting for its alert."""
+    status = problem.status
+    if not logged_alerts:
+        return since <= status.at
+    last = logged_alerts[-1]
+    if last.event not in BAD:
+        return last.at <= status.at
+    was_partial = last.reasons is not None and not last.reasons.title.codes.isdisjoint(_PARTIAL_TITLES)
+    return was_partial and _is_failure(problem) and last.at < status.at
 
 
 def _take_due(waiting: dict[SubjectKey, _Delayed], now: float) -> dict[SubjectKey, StatusChange]:
     """Removes and returns the changes that are due."""
-    due_changes = {subject: delayed.change for subject, delayed in waiting.items() if delayed.due <= now}
+    due_changes = {subject: delayed.change for subject, delayed in waiting.items() if delayed.wait.is_over(now)}
     for subject in due_changes:
         del waiting[subject]
     return due_changes
+
+
+def _is_recent(wait: _Wait, now: float) -> bool:
+    """Whether further failures may still follow that began with those of this wait."""
+    return wait.since - 1 <= now < max(wait.round_ends, wait.due + MAX_WAIT)
+
+
+def _is_failure(change: StatusChange) -> bool:
+    """Whether the subject has gone down, at least for further lines."""
+    kind, _ = change.subject
+    return change.event in BAD and not is_degraded(kind, change.status)
 
 
 def _remains_degraded(change: StatusChange, recovered_at: float) -> bool:
@@ -297,12 +414,13 @@ def _remains_degraded(change: StatusChange, recovered_at: float) -> bool:
     return is_degraded(kind, change.status) and change.before is not None and change.before.at == recovered_at
 
 
-def _detection_time(subject: SubjectKey, config: Config) -> float:
-    """Seconds in which all monitors of an address, or of the addresses in a pool, notice a failure."""
+def _addresses_of(subject: SubjectKey, config: Config) -> list[str]:
+    """The address itself, or the addresses of a pool."""
     kind, key = subject
     is_pool = kind == "pool" and key in config.pools
-    address_names = [ref.address for ref in config.pools[key].addresses] if is_pool else [key]
-    addresses = (config.addresses[name] for name in address_names if name in config.addresses)
-    monitors = (config.monitors[ref.monitor] for address in addresses for ref in address.monitors)
-    times = (detection_time(monitor.interval, monitor.timeout, monitor.evaluation_count) for monitor in monitors)
-    return max(times, default=0.0)
+    return [ref.address for ref in config.pools[key].addresses] if is_pool else [key]
+
+
+def _monitors_of(subject: SubjectKey, config: Config) -> list[Monitor]:
+    addresses = (config.addresses[name] for name in _addresses_of(subject, config) if name in config.addresses)
+    return [config.monitors[ref.monitor] for address in addresses for ref in address.monitors]

@@ -38,6 +38,14 @@ class AffectedUsers(NamedTuple):
         return cls(incident.id, list(incident.names), lines, incident.began.high)
 
 
+class IncidentTitle(NamedTuple):
+    """For the title of a message about several servers: what it means for users, and what the failures share."""
+
+    id: str
+    headline: Reason | None = None
+    cause: Reason | None = None
+
+
 @dataclass(frozen=True, slots=True)
 class Alert:
     """A change of status or a problem of a node, to be sent to contact groups."""
@@ -69,6 +77,10 @@ class Alert:
     """For the alert of a node: which of its problems has begun or ended."""
     users: AffectedUsers | None = None
     """None if no user is known to be affected."""
+    incident: IncidentTitle | None = None
+    """The incident of a server or pool, also if it has hurt no user. It is not logged."""
+    delay: float = 0.0
+    """The seconds for which a node problem had lasted at the time `at`. It is not logged."""
     console_url: str = ""
     """The URL of the console, for the link at the end of a message; empty if there is no link."""
     time_zone: ZoneInfo | None = None
@@ -98,11 +110,23 @@ class Alert:
         failure."""
         return self.event in BAD and self.severity is Severity.CRITICAL
 
+    @property
+    def id(self) -> str:
+        """A failure and its end have the same ID."""
+        return "/".join(filter(None, (self.kind, self.key, self.problem)))
+
+    @property
+    def incident_id(self) -> str:
+        """Empty for a node problem, and for a server that no name uses."""
+        if self.incident:
+            return self.incident.id
+        return self.users.incident if self.users else ""
+
     def as_fields(self) -> dict[str, object]:
-        """The alert for programs. A failure and its end have the same `id`."""
+        """The alert for programs."""
         users = self.users._asdict() if self.users else {"incident": None, "names": [], "lines": [], "start": None}
         return {
-            "id": "/".join(filter(None, (self.kind, self.key, self.problem))),
+            "id": self.id,
             "state": "failing" if self.event in BAD else "resolved",
             "event": str(self.event),
             "severity": str(self.severity),
@@ -151,10 +175,12 @@ _RANK = {
     Event.ADDR_RESUME: 3,
 }
 """The order of alerts in one message: lower ranks come first."""
-_OUTDATED_RANK = 4
-"""The rank of an alert that is followed by a newer alert about the same subject."""
-_NODE_EVENTS = frozenset({Event.NODE_PROBLEM, Event.NODE_RECOVERED})
-"""A node may have several problems at once, so an alert with one of these events does not outdate an earlier alert."""
+
+MAX_IN_FULL = 3
+"""If more servers of an incident have failed, a message has the details of only the first."""
+
+MAX_IN_TITLE = 3
+"""The number of servers that a title names."""
 
 TITLE_PREFIX = "trunkline: "
 """The start of every title."""
@@ -172,21 +198,31 @@ Fits = Callable[[str], bool]
 def message_of_all(alerts: Sequence[Alert], limit: TextLimit, language_code: LanguageCode = "en") -> Message:
     """One message for one or more alerts. Several alerts appear in full if they fit, and otherwise only as titles.
 
-    The alert of a pool is left out if the message has the alert of an address that caused it. The word trunkline is
-    always included, because chat robots may be set to accept only messages with a keyword.
+    Programs get all alerts. The text leaves out those that no longer hold, and the alert of a pool if it has the alert
+    of an address that caused it. The word trunkline is always included, because chat robots may be set to accept only
+    messages with a keyword.
     """
     message = _text_of_all(alerts, limit, language_code)
     return replace(message, alerts=[alert.as_fields() for alert in alerts])
 
 
+def still_true(alerts: Sequence[Alert]) -> list[Alert]:
+    """The last alert about each subject, in their order."""
+    last_by_id = {alert.id: alert for alert in alerts}
+    return [alert for alert in alerts if last_by_id[alert.id] is alert]
+
+
 def _text_of_all(alerts: Sequence[Alert], limit: TextLimit, language_code: LanguageCode) -> Message:
-    address_alerts = {(alert.key, alert.at) for alert in alerts if alert.kind == "address"}
-
-    def follows_from_address(alert: Alert) -> bool:
-        return any((address, alert.at) in address_alerts for address in alert.caused_by_addresses)
-
-    alerts = _by_importance([alert for alert in alerts if not follows_from_address(alert)])
+    alerts = _by_importance(_without_consequences(still_true(alerts)))
     language = alert_language(language_code, alerts[0].time_zone)
+    servers = _servers_of_first_incident(alerts)
+    others = alerts[1:]
+    title = alerts[0].written_in(language).title
+    if len(servers) > 1:
+        title = language(_title_of_servers(servers))
+        server_ids = {alert.id for alert in servers}
+        others = [alert for alert in alerts if alert.id not in server_ids]
+        alerts = [*_as_details(servers), *others]
     alerts = [alert.written_in(language) for alert in alerts]
     footer = _footer(alerts, language)
     if len(alerts) == 1:
@@ -197,8 +233,60 @@ def _text_of_all(alerts: Sequence[Alert], limit: TextLimit, language_code: Langu
         lines = [reason, severity_and_time, *details]  # by importance, in case the last lines must be cut
         compose_body = partial(_fit_lines, full_text, lines, language)
         return fit_message(alert.title, limit, compose_body, footer)
-    title = language(Reason("title_of_several", title=alerts[0].title, count=len(alerts) - 1))
+    if others:
+        title = language(Reason("title_of_several", title=title, count=len(others)))
     return fit_message(title, limit, partial(_fit_alerts, alerts, language), footer)
+
+
+def _without_consequences(alerts: Sequence[Alert]) -> list[Alert]:
+    """Leaves out the alerts of pools that have failed or recovered with one of these addresses, or in its incident."""
+    addresses = {(alert.key, alert.event in BAD) for alert in alerts if alert.kind == "address"}
+    incidents = {(alert.incident_id, alert.event in BAD) for alert in alerts if alert.kind == "address"}
+
+    def follows_from_address(alert: Alert) -> bool:
+        if alert.kind == "pool" and alert.incident_id and (alert.incident_id, alert.event in BAD) in incidents:
+            return True
+        return any((address, alert.event in BAD) in addresses for address in alert.caused_by_addresses)
+
+    return [alert for alert in alerts if not follows_from_address(alert)]
+
+
+def _servers_of_first_incident(alerts: Sequence[Alert]) -> list[Alert]:
+    """The alerts of the servers that have failed, or recovered, in the same incident as the first one."""
+    first = alerts[0]
+    if first.kind != "address" or first.incident is None:
+        return []
+    return [alert for alert in alerts if alert.event is first.event and alert.incident_id == first.incident_id]
+
+
+def _title_of_servers(servers: Sequence[Alert]) -> Reason:
+    """Such as "www.example.com is down for all users (a, b and c fail together)"."""
+    newest_first = sorted(servers, key=lambda alert: -alert.at)
+    incidents = [alert.incident for alert in newest_first if alert.incident]
+    headline = next((incident.headline for incident in incidents if incident.headline), None)
+    names = [alert.key for alert in servers]
+    code = "servers_fail" if servers[0].event in BAD else "servers_pass"
+    listed = Reason(code, names=tuple(names[:MAX_IN_TITLE]), more=len(names[MAX_IN_TITLE:]) or None)
+    title = incidents[0].cause or listed
+    return Reason("users_first", headline=headline, title=title) if headline else title
+
+
+def _as_details(servers: Sequence[Alert]) -> list[Alert]:
+    """The alerts below a common title. Of several recoveries, only the newest knows how the incident has ended."""
+    is_failure = servers[0].event in BAD
+    ordered = servers if is_failure else sorted(servers, key=lambda alert: -alert.at)
+    in_full = len(servers) if is_failure and len(servers) <= MAX_IN_FULL else 1
+    return [_as_detail(alert, has_body=position < in_full) for position, alert in enumerate(ordered)]
+
+
+def _as_detail(alert: Alert, *, has_body: bool) -> Alert:
+    if alert.reasons is None:
+        return alert
+    title = alert.reasons.title
+    if title.code == "users_first":
+        title = dict(title.parameters)["title"]
+    body = alert.reasons.body if has_body else Reason("message", sentences=())
+    return replace(alert, reasons=AlertReasons(title, body))
 
 
 def _footer(alerts: Sequence[Alert], language: Language) -> str:
@@ -279,7 +367,9 @@ def _fit_alerts(alerts: Sequence[Alert], language: Language, fits: Fits) -> str:
         return "\n".join([*lines[:line_count], language(left_out)])
 
     lines = [_without_middle(f"{_severity_and_time(alert, language)} {alert.title}", _fits_title) for alert in alerts]
-    full_text = "\n\n".join(f"{alert.title}\n{alert.body}\n{_severity_and_time(alert, language)}" for alert in alerts)
+    blocks = [f"{alert.title}\n{alert.body}\n{_severity_and_time(alert, language)}" for alert in alerts if alert.body]
+    short_lines = [line for alert, line in zip(alerts, lines, strict=True) if not alert.body]
+    full_text = "\n\n".join(filter(None, [*blocks, "\n".join(short_lines)]))
     for text in (full_text, "\n".join(lines)):
         if fits(text):
             return text
@@ -288,16 +378,12 @@ def _fit_alerts(alerts: Sequence[Alert], language: Language, fits: Fits) -> str:
 
 
 def _by_importance(alerts: Sequence[Alert]) -> list[Alert]:
-    """Sorts alerts: critical problems, other problems, recoveries, and at the end the alerts that are outdated by a
-    later alert about the same subject. Among equals, an alert that names the users comes first."""
-    last_by_subject = {(alert.kind, alert.key): alert for alert in alerts}
+    """Sorts alerts: critical problems, other problems, and recoveries. Among equals, users come first."""
 
-    def rank(alert: Alert) -> tuple[bool, bool, bool, int]:
-        is_outdated = alert is not last_by_subject[alert.kind, alert.key] and alert.event not in _NODE_EVENTS
-        is_urgent = not is_outdated and alert.is_critical
-        event_rank = _OUTDATED_RANK if is_outdated else _RANK[alert.event]
-        leads_with_users = not is_outdated and alert.reasons is not None and alert.reasons.title.code == "users_first"
-        return not is_urgent, is_outdated or alert.event not in BAD, not leads_with_users, event_rank  # False is first
+    def rank(alert: Alert) -> tuple[bool, bool, bool, bool, int]:
+        leads_with_users = alert.reasons is not None and alert.reasons.title.code == "users_first"
+        is_recovery = alert.event not in BAD
+        return not alert.is_critical, is_recovery, not leads_with_users, alert.users is None, _RANK[alert.event]
 
     return sorted(alerts, key=rank)
 

@@ -83,8 +83,6 @@ class StatusChange:
     before: StatusRecord | None = None
     is_stable: bool = False
     """Whether the subject was flapping, and has been stable since this change."""
-    recovery: StatusChange | None = None
-    """For a short failure that keeps recurring and is already over: the change that ended it."""
 
     @property
     def is_planned(self) -> bool:

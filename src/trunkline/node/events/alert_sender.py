@@ -1,18 +1,24 @@
-"""Passes each alert to the delivery once. After a restart, sends the alerts that were not delivered."""
+"""Passes each alert to the delivery once, with the others of its cause. After a restart, sends the alerts that were not
+delivered."""
 
 from __future__ import annotations
 
+import asyncio
 import time
 from collections import deque
 from collections.abc import AsyncIterator, Callable, Iterable, Mapping, Sequence
 from dataclasses import replace
+from functools import cache
+from itertools import islice
 from typing import Protocol
 
 from trunkline.alerts.channels import title_of, url_of
 from trunkline.alerts.compose import NODE
+from trunkline.alerts.gate import Gate
+from trunkline.alerts.grouping import Addressed, Grouping
 from trunkline.alerts.text import Alert
 from trunkline.documents.config import Config
-from trunkline.documents.contact_group import ContactGroup
+from trunkline.documents.contact_group import BAD, ContactGroup
 from trunkline.node.events.entries import alert_of
 from trunkline.store.contract import ALERT, DELIVERY, LogEntry, Store
 
@@ -22,8 +28,8 @@ RESEND_WINDOW = 3600.0
 MAX_REMEMBERED_ALERTS = 100_000
 """The maximum number of sent alerts that are remembered, so that they are not sent twice."""
 
-HOLD_TIME = 60.0
-"""Seconds for which a node keeps alerts that another node should send."""
+HOLD_TIME = 90.0
+"""Seconds for which a node keeps alerts that another node should send. That node may keep a recovery for a minute."""
 
 MAX_HELD_ALERTS = 10_000
 """Maximum number of alerts that a node keeps for another node."""
@@ -51,19 +57,27 @@ class AlertSender:
     """Passes each alert to the delivery once. `config` returns the newest documents.
 
     If there are several nodes, only the node where `is_sender()` is True sends alerts about addresses and pools. The
-    other nodes keep these alerts for HOLD_TIME, so that the next sender can send what a failed sender has missed.
+    other nodes keep these alerts for HOLD_TIME, so that the next sender can send what a failed sender has missed. A
+    node that has sent a failure also sends its end, because the next sender may never have seen the failure.
 
     `last` is the time of the last event that this node sent an alert for. `console_url` is the URL of this node's
     console, if it has one.
     """
 
     def __init__(
-        self, delivery: AlertDelivery, config: Callable[[], Config], is_sender: Callable[[], bool], console_url: str
+        self,
+        delivery: AlertDelivery,
+        config: Callable[[], Config],
+        is_sender: Callable[[], bool],
+        console_url: str,
+        gate: Gate,
     ) -> None:
+        self._grouping = Grouping(gate)
+        self._timer: asyncio.TimerHandle | None = None
         self._delivery = delivery
         self._config = config
         self._sent: dict[AlertId, None] = {}
-        self._held: deque[tuple[Alert, Sequence[ContactGroup]]] = deque(maxlen=MAX_HELD_ALERTS)
+        self._held: deque[Addressed] = deque(maxlen=MAX_HELD_ALERTS)
         self._is_sender = is_sender
         self._console_url = console_url
         self.last = 0.0
@@ -71,8 +85,7 @@ class AlertSender:
     def send(self, alerts: Iterable[Alert]) -> None:
         """Sends alerts to their contact groups."""
         groups = self._config().contact_groups
-        for alert in alerts:
-            self._hand_over(alert, [groups[name] for name in alert.groups if name in groups])
+        self._hand_over(Addressed(alert, [groups[name] for name in alert.groups if name in groups]) for alert in alerts)
 
     async def resend(self, store: Store, logged: Iterable[Alert], since: float) -> None:
         """Sends the `logged` alerts that an earlier process did not deliver to all channels."""
@@ -81,9 +94,8 @@ class AlertSender:
         async for entry in _entries_since(store, DELIVERY, since):
             body = entry.body
             delivered.setdefault((body["alert"], body["group"]), set()).add(body["channel"])
-        for alert in logged:
-            if _id(alert) not in self._sent:
-                self._hand_over(alert, _not_reached(alert, delivered, groups))
+        unsent = [alert for alert in logged if _id(alert) not in self._sent]
+        self._hand_over(Addressed(alert, _not_reached(alert, delivered, groups)) for alert in unsent)
 
     def release(self, after: float) -> None:
         """Called when this node becomes the sender. Sends the kept alerts for events later than `after`, which is the
@@ -91,24 +103,44 @@ class AlertSender:
         since = max(after, time.time() - HOLD_TIME)
         held = list(self._held)
         self._held = deque(maxlen=MAX_HELD_ALERTS)
-        for alert, groups in held:
-            margin = SHARED_PROBLEM_SPREAD if alert.key == ALL_NODES else 0.0
-            if alert.at > since + margin:
-                self._hand_over(alert, groups)
+        self._hand_over(addressed for addressed in held if addressed.alert.at > since + _margin(addressed.alert))
 
-    def _hand_over(self, alert: Alert, groups: Sequence[ContactGroup]) -> None:
-        self._sent[_id(alert)] = None
-        if len(self._sent) > MAX_REMEMBERED_ALERTS:
-            oldest = next(iter(self._sent))
+    def _hand_over(self, alerts: Iterable[Addressed]) -> None:
+        is_sender = cache(self._is_sender)
+        now = time.monotonic()
+        has_added = False
+        for addressed in alerts:
+            alert = addressed.alert
+            self._sent[_id(alert)] = None
+            is_for_all_nodes = alert.kind != NODE or alert.key == ALL_NODES
+            ends_own_message = alert.event not in BAD and self._grouping.is_failing(alert)
+            if is_for_all_nodes and not (ends_own_message or is_sender()):
+                self._held.append(addressed)
+            elif addressed.groups:
+                self._grouping.add(addressed, now)
+                has_added = True
+        for oldest in list(islice(self._sent, max(0, len(self._sent) - MAX_REMEMBERED_ALERTS))):
             del self._sent[oldest]
-        is_for_all_nodes = alert.kind != NODE or alert.key == ALL_NODES
-        if is_for_all_nodes and not self._is_sender():
-            self._held.append((alert, groups))
-        elif groups:
+        if has_added:
+            self._deliver_due()
+
+    def _deliver_due(self) -> None:
+        """Delivers the messages that are due, and sets a timer for the next."""
+        settings = self._config().settings
+        console = settings.alerts.console_url or next(iter(settings.sign_in.console_urls), self._console_url)
+        time_zone = settings.alerts.zone
+        now = time.monotonic()
+        for alert, groups in self._grouping.take_due(now, settings.alerts.flapping_seconds):
             self.last = max(self.last, alert.at)
-            settings = self._config().settings
-            console = settings.alerts.console_url or next(iter(settings.sign_in.console_urls), self._console_url)
-            self._delivery.take(replace(alert, time_zone=settings.alerts.zone, console_url=console), groups)
+            self._delivery.take(replace(alert, time_zone=time_zone, console_url=console), groups)
+        if self._timer:
+            self._timer.cancel()
+        due = self._grouping.next_due
+        self._timer = None if due is None else asyncio.get_running_loop().call_later(due - now, self._deliver_due)
+
+
+def _margin(alert: Alert) -> float:
+    return SHARED_PROBLEM_SPREAD if alert.key == ALL_NODES else 0.0
 
 
 async def logged_alerts(store: Store, since: float) -> Sequence[Alert]:

@@ -2,10 +2,12 @@
 
 from __future__ import annotations
 
+import time
 from collections.abc import Collection, Mapping, Set
 
 from trunkline.alerts.compose import Situation
 from trunkline.health.by_line import lines_of_location
+from trunkline.health.observation import Report
 from trunkline.impact.analyses import incidents_of, outages_of
 from trunkline.impact.incidents import find_effects
 from trunkline.impact.moved_load import MovedLoad, moved_load
@@ -16,6 +18,9 @@ from trunkline.node.publisher import Publisher
 from trunkline.node.traffic.query_sum import QuerySum
 from trunkline.reasons.reason import Reason
 from trunkline.results.checks import TaskState
+
+VOTE_TIME = 60.0
+"""Seconds for which a location that finds a server down may just be the first. After that, it has been outvoted."""
 
 
 def live_situation(publisher: Publisher, checks: HealthChecks, queries: QuerySum, overload: OverloadWatch) -> Situation:
@@ -43,10 +48,27 @@ def live_situation(publisher: Publisher, checks: HealthChecks, queries: QuerySum
         successes = (report for report in checks.counted_reports(name, config) if report.state is TaskState.OK)
         return any(line in lines_of_location(report.place, config) for report in successes)
 
+    def is_in_doubt(name: str) -> bool:
+        config = publisher.compiled.config
+        if name not in config.addresses:
+            return False
+        is_decided_by_line = publisher.current.addresses[name].is_split
+        reports = checks.counted_reports(name, config)
+        return any(_is_undecided(report) or (_is_new_failure(report) and not is_decided_by_line) for report in reports)
+
     return Situation(
         effects=effects,
         overloads=overload.overloads,
         is_reached=is_reached,
+        is_in_doubt=is_in_doubt,
         moved_load=find_moved_load,
         critical_addresses=find_critical_addresses,
     )
+
+
+def _is_undecided(report: Report) -> bool:
+    return report.state is TaskState.OK and bool(report.checked) and report.latency is None
+
+
+def _is_new_failure(report: Report) -> bool:
+    return report.state is TaskState.ALERT and time.time() - report.since < VOTE_TIME

@@ -93,14 +93,15 @@ class EventLog:
         self._config = config
         self._problems = problems or Problems()
         self._node = node
-        self._alerts = AlertSender(delivery, config, is_sender, console_url)
+        self._gate = Gate()
+        self._alerts = AlertSender(delivery, config, is_sender, console_url, self._gate)
         self._statuses = StatusTracker()
         self._left_out: set[str] = set()
         """The codes of problems for which no alert was sent."""
+        self._critical_problems: set[str] = set()
         self._node_alerts = NodeAlerts(self._alert_of_node, problem_delay)
         self._without_alerts: deque[_Publication] = deque()
         """The publications whose alerts have not been created yet, oldest first."""
-        self._gate = Gate()
         self.flapping: Mapping[str, Flaps] = {}
         """The addresses that are flapping, by name. It is replaced as a whole, so any thread may read it."""
         self.on_flapping: Callable[[Set[str]], None] = lambda names: None
@@ -274,7 +275,7 @@ class EventLog:
         self._pending.append(events)
         self._due.set()
 
-    def _alert_of_node(self, event: Event, problem: NodeProblem) -> None:
+    def _alert_of_node(self, event: Event, problem: NodeProblem, delay: float) -> None:
         config = self._config()
         now = time.time()
         same_code = (current for current in self._problems.present if current.code == problem.code)
@@ -282,8 +283,13 @@ class EventLog:
         if self._is_left_out(event, newest):
             return
         key = ALL_NODES if newest.type.shared else self._node
-        alert = node_alert(event, self._node, key, newest.type, newest.reason, config, now)
-        self._send(PendingEvents(now, alerts=[alert]))
+        was_critical = problem.code in self._critical_problems
+        alert = node_alert(event, self._node, key, newest.type, newest.reason, config, now, was_critical=was_critical)
+        if alert.is_critical:
+            self._critical_problems.add(problem.code)
+        else:
+            self._critical_problems.discard(problem.code)
+        self._send(PendingEvents(now, alerts=[replace(alert, delay=delay)]))
 
     def _is_left_out(self, event: Event, problem: NodeProblem) -> bool:
         """Whether to leave out the alert for this event, because another node sends an alert about its cause.
@@ -360,9 +366,10 @@ class EventLog:
 
 
 class NodeAlerts:
-    """Calls `alert` when a problem has lasted for `delay` seconds, and again when it has ended."""
+    """Calls `alert` when a problem has lasted for `delay` seconds, and again when it has ended. Its last argument is
+    the time for which the alert was delayed."""
 
-    def __init__(self, alert: Callable[[Event, NodeProblem], None], delay: float) -> None:
+    def __init__(self, alert: Callable[[Event, NodeProblem, float], None], delay: float) -> None:
         self._alert = alert
         self._delay = delay
         self._new: dict[str, asyncio.TimerHandle] = {}
@@ -378,15 +385,15 @@ class NodeAlerts:
             if code not in self._new:
                 own_delay = problem.type.alert_delay
                 delay = self._delay if own_delay is None else own_delay
-                self._new[code] = asyncio.get_running_loop().call_later(delay, self._lasts, problem)
+                self._new[code] = asyncio.get_running_loop().call_later(delay, self._lasts, problem, delay)
             return
         if timer := self._new.pop(code, None):
             timer.cancel()
         if code in self._alerted:
             self._alerted.remove(code)
-            self._alert(Event.NODE_RECOVERED, problem)
+            self._alert(Event.NODE_RECOVERED, problem, 0.0)
 
-    def _lasts(self, problem: NodeProblem) -> None:
+    def _lasts(self, problem: NodeProblem, delay: float) -> None:
         del self._new[problem.code]
         self._alerted.add(problem.code)
-        self._alert(Event.NODE_PROBLEM, problem)
+        self._alert(Event.NODE_PROBLEM, problem, delay)

@@ -5,6 +5,16 @@ from trunkline.reasons.texts import Text
 TEXTS = {
     "address_fails": Text("{address}[ ({endpoint})] is down", "{address}[（{endpoint}）] 异常"),
     "address_passes": Text("{address}[ ({endpoint})] is up again", "{address}[（{endpoint}）] 已恢复"),
+    "servers_fail": Text("{names:, }[ and {more:,} more] fail", "{names:、} [及另外 {more:,} 台服务器]异常"),
+    "servers_pass": Text("{names:, }[ and {more:,} more] are up again", "{names:、} [及另外 {more:,} 台服务器]已恢复"),
+    "users_lost_server": Text(
+        "[{name}][{names}]: {users} have lost their server",
+        "[{name}][{names}]：{users}无法访问原来的服务器",
+    ),
+    "replacement_in_doubt": Text(
+        "The last check of {names:, } has failed too, so these users may have no working server",
+        "{names:、} 的最近一次检查也未通过，这些用户可能没有可用的服务器",
+    ),
     "address_degraded": Text("{address} is degraded", "{address} 部分异常"),
     "fails_for": Text("[{address}][pool {pool}] is down for {lines:, }", "[{address}][地址池 {pool}] 对{lines:、}异常"),
     "still_fails_for": Text(

@@ -1,0 +1,244 @@
+"""Makes messages of the alerts that share a cause: one when it begins, one if it gets worse, and one when it ends.
+
+A site has a server and a node, and loses its power. The first message says that the server is down, and that the node
+cannot be reached. That the node sends no reports either adds nothing, so that alert is kept. The second message has it,
+with the three recoveries.
+
+This module has no clock: `now` is in seconds of a monotonic clock.
+"""
+
+from __future__ import annotations
+
+import math
+from collections.abc import Iterable, Sequence
+from dataclasses import dataclass, field
+from typing import NamedTuple
+
+from trunkline.alerts.gate import MAX_WAIT, Gate
+from trunkline.alerts.text import Alert
+from trunkline.documents.contact_group import BAD, ContactGroup, Severity
+from trunkline.reasons.durations import DAY
+from trunkline.results import problem_types
+
+SYMPTOMS = frozenset(
+    problem_type.code
+    for problem_type in (
+        problem_types.NETWORK_DOWN,
+        problem_types.RESOLVER_DOWN,
+        problem_types.CANNOT_CHECK,
+        problem_types.HOSTS_UNRESOLVED,
+        problem_types.LOCATIONS_SILENT,
+        problem_types.LOCATIONS_CUT_OFF,
+        problem_types.LOCATIONS_DISAGREE,
+        problem_types.AGENTS_WITH_ONE_NODE,
+        problem_types.UNREACHABLE,
+        problem_types.URL_FAILS,
+        problem_types.OWN_URL_FAILS,
+        problem_types.DIFFERS,
+        problem_types.LAGS,
+        problem_types.DEMAND_INCOMPLETE,
+    )
+)
+"""The node problems that a lost machine or link causes, often several at once. Each other one is a cause of its own."""
+
+SYMPTOM_SPREAD = 60.0
+"""Seconds between the beginnings of a symptom and of another failure, up to which they have one cause."""
+
+END_WAIT = 30.0
+"""Seconds for which servers must stay up before the end is sent, unless `flapping_seconds` is shorter."""
+
+PARTIAL_END_WAIT = 60.0
+"""Seconds for which recoveries wait for the others of their cause."""
+
+RETRY_WAIT = 1.0
+"""Seconds until an end is considered again, if one of its servers has failed anew."""
+
+MAX_KEPT = 100_000
+"""The maximum number of alerts that wait for the next message about one cause."""
+
+
+class Addressed(NamedTuple):
+    """An alert with the contact groups that get it."""
+
+    alert: Alert
+    groups: Sequence[ContactGroup]
+
+
+@dataclass(eq=False)
+class _Cause:
+    """What contacts know about one cause, and what they have yet to learn."""
+
+    has_servers: bool = False
+    last_failure: float = -math.inf
+    """When the newest failure began, in seconds since the epoch."""
+    last_change: float = -math.inf
+    failing: set[str] = field(default_factory=set)
+    """The IDs of the alerts that have not been resolved."""
+    symptoms: set[str] = field(default_factory=set)
+    """The titles of the symptoms so far."""
+    told_of_symptom: set[tuple[str, Severity]] = field(default_factory=set)
+    """The contact groups that have been sent a symptom, each with its severity."""
+    kept: list[Addressed] = field(default_factory=list)
+    news: dict[str, float] = field(default_factory=dict)
+    """The kept failures that need a message, by ID, each with the time at which it is due."""
+    recoveries: dict[str, Alert] = field(default_factory=dict)
+    """The kept recoveries that still hold, by ID."""
+
+
+class Grouping:
+    """Pass all alerts to `add`. Then call `take_due`, and call it again at the time `next_due`.
+
+    The `gate` knows of the failures that have no alert yet.
+    """
+
+    def __init__(self, gate: Gate) -> None:
+        self._gate = gate
+        self._causes: list[_Cause] = []
+        self._by_incident: dict[str, _Cause] = {}
+        self._by_id: dict[str, _Cause] = {}
+        self.next_due: float | None = None
+
+    def is_failing(self, alert: Alert) -> bool:
+        """Whether a failure with the ID of this alert was added, and its end was not."""
+        cause = self._by_id.get(alert.id)
+        return cause is not None and alert.id in cause.failing
+
+    def add(self, addressed: Addressed, now: float) -> None:
+        """Keeps an alert until its message is due."""
+        alert = addressed.alert
+        cause = self._cause_of(alert)
+        self._move(alert.id, cause)
+        cause.last_change = now
+        if alert.event in BAD:
+            may_follow_server = _is_symptom(alert) and self._gate.holds_failures
+            _note_failure(cause, addressed, due=now + MAX_WAIT if may_follow_server else now)
+        else:
+            _note_recovery(cause, alert, now)
+        cause.kept.append(addressed)
+
+    def take_due(self, now: float, flapping_seconds: float) -> list[Addressed]:
+        """Removes and returns the alerts of the messages that are due."""
+        due_alerts = []
+        due_times = []
+        for cause in self._causes:
+            due = self._due_time(cause, now, flapping_seconds)
+            if due <= now:
+                due_alerts += cause.kept
+                cause.kept = []
+                cause.news = {}
+                cause.recoveries = {}
+            elif due < math.inf:
+                due_times.append(due)
+            del cause.kept[:-MAX_KEPT]
+        self.next_due = min(due_times, default=None)
+        self._forget(now)
+        return due_alerts
+
+    def _due_time(self, cause: _Cause, now: float, flapping_seconds: float) -> float:
+        due = min(cause.news.values(), default=math.inf)
+        if cause.recoveries:
+            end = cause.last_change + _end_wait(cause, flapping_seconds)
+            is_doubtful = end <= now and any(map(self._has_failed_again, cause.recoveries.values()))
+            due = min(due, now + RETRY_WAIT if is_doubtful else end)
+        return due
+
+    def _has_failed_again(self, recovery: Alert) -> bool:
+        return self._gate.holds_failure(recovery.kind, recovery.key)
+
+    def _cause_of(self, alert: Alert) -> _Cause:
+        known = self._by_id.get(alert.id)
+        if alert.event not in BAD:
+            cause = known or self._by_incident.get(alert.incident_id)
+        elif _is_symptom(alert):
+            has_returned = known and alert.title in known.symptoms and alert.id not in known.failing
+            cause = known if has_returned else _nearest(self._causes, alert)
+        elif alert.problem:
+            cause = known
+        else:
+            cause = self._by_incident.get(alert.incident_id) or known or self._symptoms_before(alert)
+        if cause is None:
+            cause = _Cause()
+            self._causes.append(cause)
+        if not alert.problem:
+            cause.has_servers = True
+            self._by_incident[alert.incident_id] = cause
+        return cause
+
+    def _symptoms_before(self, alert: Alert) -> _Cause | None:
+        return _nearest((cause for cause in self._causes if not cause.has_servers), alert)
+
+    def _move(self, id: str, cause: _Cause) -> None:
+        """Keeps the alerts of one subject in order. Otherwise an old recovery could follow a new failure."""
+        former = self._by_id.get(id, cause)
+        self._by_id[id] = cause
+        if former is cause:
+            return
+        former.failing.discard(id)
+        former.news.pop(id, None)
+        former.recoveries.pop(id, None)
+        cause.kept += [addressed for addressed in former.kept if addressed.alert.id == id]
+        former.kept = [addressed for addressed in former.kept if addressed.alert.id != id]
+
+    def _forget(self, now: float) -> None:
+        """A failure that lasts is forgotten too, because a server that is deleted never recovers."""
+        over = {
+            cause for cause in self._causes if not cause.kept and (not cause.failing or now - cause.last_change > DAY)
+        }
+        if over:
+            self._causes = [cause for cause in self._causes if cause not in over]
+            self._by_incident = {id: cause for id, cause in self._by_incident.items() if cause not in over}
+            self._by_id = {id: cause for id, cause in self._by_id.items() if cause not in over}
+
+
+def _note_failure(cause: _Cause, addressed: Addressed, due: float) -> None:
+    """Each failure of a server needs a message. Of the symptoms only the first does, and the first critical one."""
+    alert = addressed.alert
+    cause.failing.add(alert.id)
+    cause.recoveries.pop(alert.id, None)
+    if _is_symptom(alert):
+        cause.symptoms.add(alert.title)
+        told = {(group.name, severity) for group in addressed.groups for severity in (alert.severity, Severity.WARNING)}
+        is_news = not told <= cause.told_of_symptom
+        cause.told_of_symptom |= told
+    else:
+        is_news = True
+    if is_news:
+        cause.news[alert.id] = due
+    if _is_symptom(alert) or not alert.problem:
+        cause.last_failure = alert.at - alert.delay
+
+
+def _note_recovery(cause: _Cause, alert: Alert, now: float) -> None:
+    """A failure that is over before its message waits for the others of its incident, as it would if it lasted."""
+    cause.failing.discard(alert.id)
+    cause.recoveries[alert.id] = alert
+    if alert.id in cause.news and not alert.problem:
+        lasted = max(0.0, alert.at - cause.last_failure)
+        cause.news[alert.id] = now + MAX_WAIT - lasted
+
+
+def _end_wait(cause: _Cause, flapping_seconds: float) -> float:
+    """The seconds without a change after which recoveries are sent. A link that comes and goes is one failure."""
+    if cause.symptoms and not _has_server_recovered(cause):
+        return max(PARTIAL_END_WAIT if cause.failing else END_WAIT, flapping_seconds)
+    if cause.failing:
+        return PARTIAL_END_WAIT
+    return min(END_WAIT, flapping_seconds) if cause.has_servers else 0.0
+
+
+def _has_server_recovered(cause: _Cause) -> bool:
+    return any(not recovery.problem for recovery in cause.recoveries.values())
+
+
+def _nearest(causes: Iterable[_Cause], alert: Alert) -> _Cause | None:
+    """The cause whose newest failure began at about the same time as that of this alert."""
+
+    def distance(cause: _Cause) -> float:
+        return abs(alert.at - alert.delay - cause.last_failure)
+
+    return min((cause for cause in causes if distance(cause) <= SYMPTOM_SPREAD), key=distance, default=None)
+
+
+def _is_symptom(alert: Alert) -> bool:
+    code, _, _ = alert.problem.partition("/")
+    return code in SYMPTOMS

@@ -1,0 +1,141 @@
+"""What the person on call gets: at most three messages for a cause, soon, and each of them true when it is sent."""
+
+import asyncio
+from collections import Counter
+from dataclasses import replace
+from unittest.mock import patch
+
+import pytest
+
+from tests.simulation import configuration, members
+from tests.simulation.configuration import NAME
+from tests.simulation.installation import Installation, beside, on
+from tests.simulation.play import play
+from tests.simulation.story import Story, carrier_loses, loses_power, loses_uplink, site_loses_power, stops
+from tests.simulation.written_stories import AGENTS, GOING_LIVE, MOBILE, SERVERS, TELECOM, TWO_NODES, UNICOM
+from trunkline.documents.access_domain import AccessDomain
+from trunkline.documents.settings import Settings
+from trunkline.replication.cluster_watch import ClusterWatch
+
+NAMES = 100
+PROMISE = 10
+"""Seconds from the first changed answer to the first message."""
+
+
+def documents_of(installation, addresses):
+    """With many names, and the default of `flapping_seconds`."""
+    for document in configuration.documents_of(installation, addresses):
+        if isinstance(document, Settings):
+            document = Settings(by_line=document.by_line, alert_groups=document.alert_groups)
+        if isinstance(document, AccessDomain):
+            fields = document.model_dump(exclude_defaults=True)
+            copies = (fields | {"name": f"www{number}.example.com"} for number in range(1, NAMES))
+            yield from map(AccessDomain.model_validate, copies)
+        yield document
+
+
+async def run_node(*arguments):
+    """With the watch that finds other nodes unreachable, and takes over their alerts."""
+    process = asyncio.get_running_loop()
+    async with asyncio.TaskGroup() as group:
+        group.create_task(members.run_node(*arguments))
+        await asyncio.sleep(1)
+        await ClusterWatch(process.node, process.members)._check_nodes()
+
+
+def messages_of(installation, *faults, seconds, seed=0, log=None):
+    """Plays a story, and checks what holds for all of them."""
+    story = Story(installation, faults, seconds, seed)
+    with patch("tests.simulation.play.documents_of", documents_of), patch("tests.simulation.play.run_node", run_node):
+        record = play(story, log)
+    assert record.errors == []
+    assert list(_false_messages(story, record)) == []
+    states = {(message.node, one["id"]): one["state"] for message in record.messages for one in message.alerts}
+    assert set(states.values()) == {"resolved"}, "programs learn of each end"
+    first_fault = min(fault.spans[0][0] for fault in faults)
+    changes = [
+        answers.since for history in record.answers.values() for answers in history if answers.since > first_fault
+    ]
+    if changes:
+        assert record.messages[0].at <= min(changes) + PROMISE
+    return record.messages
+
+
+def _false_messages(story, record):
+    for message in record.messages:
+        (world,) = [world for world in story.worlds if world.begins <= message.at < world.ends]
+        *_, answers = (answers for answers in record.answers[message.node] if answers.since <= message.at)
+        unserved = [
+            users for users, given in answers.servers.items() if not any(world.serves(one, users) for one in given)
+        ]
+        text = f"{message.title}\n{message.body}"
+        if unserved and ("are moved" in text or "back after" in text):
+            yield f"{message.title}, but {unserved[0]} have no service"
+        if not unserved and " down for " in message.title.partition("(")[0] and "(" in message.title:
+            yield f"{message.title}, but all users have service"
+
+
+def types_of(messages):
+    return [message.type for message in messages]
+
+
+def servers_in(message, state="failing"):
+    return {one["key"] for one in message.alerts if one["kind"] == "address" and one["state"] == state}
+
+
+def test_a_dead_server_is_two_messages():
+    begin, end = messages_of(GOING_LIVE, loses_power(MOBILE).at(10, 30), seconds=80)
+    assert begin.title.startswith(f"{NAME} and 99 more names: users on China Mobile")
+    assert begin.title.endswith(f" are moved ({MOBILE} is down)")
+    assert end.title.startswith(f"{MOBILE} is up again after ")
+    assert types_of([begin, end]) == ["warning", "success"]
+
+
+@pytest.mark.parametrize(("within", "fault"), [(30, stops), (90, loses_power)])
+def test_all_servers_die_together(within, fault):
+    faults = (fault(server).at(25, 50) for server in SERVERS)
+    begin, *worse, end = messages_of(replace(GOING_LIVE, within=within), *faults, seconds=120)
+    assert len(worse) <= (within > 30)
+    assert f"{NAME} and 99 more names are down for all users (" in [begin, *worse][-1].title
+    assert end.title.startswith(f"{NAME} and 99 more names are back after ")
+    assert set().union(*map(servers_in, [begin, *worse])) == servers_in(end, "resolved") == set(SERVERS)
+
+
+def test_a_carrier_reaches_no_server():
+    messages = messages_of(GOING_LIVE, carrier_loses("mobile", *SERVERS).at(10, 45), seconds=110)
+    assert "are down for users on China Mobile" in messages[0].title
+    assert len(messages) <= 3
+    assert messages[-1].type == "success"
+
+
+@pytest.mark.parametrize("server", [TELECOM, UNICOM], ids=["with the node that sends", "with the other node"])
+def test_a_site_is_lost(server):
+    messages = messages_of(GOING_LIVE, site_loses_power(server).at(10, 90), seconds=160)
+    assert servers_in(messages[0]) == {server}
+    assert "cannot be reached" in messages[0].body
+    assert types_of(messages) == ["failure", "success"]
+
+
+def test_two_unrelated_failures_stay_two():
+    faults = stops(MOBILE).at(10, 50), stops(UNICOM).at(30, 50)
+    messages = messages_of(GOING_LIVE, *faults, seconds=120)
+    assert [servers_in(message) for message in messages] == [{MOBILE}, {UNICOM}, set(), set()]
+    assert [servers_in(message, "resolved") for message in messages[2:]] == [{MOBILE}, {UNICOM}]
+    assert len({message.alerts[0]["incident"] for message in messages}) == 2
+
+
+def test_a_server_that_flaps_is_three_messages():
+    installation = Installation((on("", "ns1"),), within=30)
+    messages = messages_of(installation, stops(MOBILE).at(10, 20).repeated(4, pause=20), seconds=620)
+    assert len(messages) <= 3
+
+
+def test_a_silent_agent_is_one_calm_message_and_its_end():
+    installation = Installation((beside("telecom", "ns1"),), AGENTS[:1], by_line=True, within=90)
+    assert types_of(messages_of(installation, stops("mobile").at(15, 120), seconds=460)) == ["warning", "success"]
+
+
+def test_an_uplink_that_comes_and_goes_ten_times():
+    installation = Installation(TWO_NODES, within=90)
+    messages = messages_of(installation, loses_uplink("ns1").at(15, 35).repeated(10, pause=30), seconds=1000)
+    assert Counter(message.node for message in messages) == {"ns1": 2, "ns2": 2}
