@@ -75,7 +75,7 @@ class Site:
         if "restart" in words:
             self.gate = Gate()
             self.gate.restore(self.logged, self.tracker.newest, 0.0, self.config)
-        self.now += next((float(word) for word in words if word[0] == "+"), 1)
+        self.now += next((float(word[1:]) for word in words if word[0] == "+"), 1)
         drains = [
             Override(name=word[1:], state="drain", reason="disks", alert=word[0] == "!")
             for word in words

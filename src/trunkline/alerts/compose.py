@@ -170,8 +170,8 @@ def _title_of(key: Key) -> Reason:
     return Reason("dns_name", name=name) if kind == DNS_NAME else Reason("document", kind=kind, name=name)
 
 
-Events = Mapping[SubjectKey, Event]
-"""Simultaneous events, by the kind and name of their subject."""
+Events = Set[tuple[SubjectKey, Event]]
+"""Simultaneous events, each with its subject. A subject has two if its failure was short."""
 
 
 def _alert(change: StatusChange, users: Users, impacts: _Impacts, config: Config, gate: Gate) -> Alert:
@@ -234,9 +234,8 @@ def _title_with_users(title: Reason, news: UserNews) -> Reason:
 
 def _causing_addresses(change: StatusChange, events: Events, config: Config) -> tuple[str, ...]:
     """For the change of a pool: the pool's addresses that failed together with it, or recovered together with it."""
-    is_problem = change.event in BAD
-    changed_members = [name for name in _members(change, config) if ("address", name) in events]
-    return tuple(name for name in changed_members if (events["address", name] in BAD) == is_problem)
+    event = Event.ADDR_ALERT if change.event in BAD else Event.ADDR_RESUME
+    return tuple(name for name in _members(change, config) if (("address", name), event) in events)
 
 
 def _members(change: StatusChange, config: Config) -> list[str]:
@@ -260,7 +259,7 @@ class _Impacts:
     """
 
     def __init__(self, changes: Sequence[StatusChange], situation: Situation) -> None:
-        self.events: Events = {change.subject: change.event for change in changes}
+        self.events: Events = {(change.subject, change.event) for change in changes}
         self._changes = changes
         self._situation = situation
         self._missed_pools = cache(self._find_missed_pools)
@@ -384,7 +383,7 @@ class _Impacts:
         available = {name for name in names if statuses[name].anywhere.available}
         if is_problem:
             return missed_pools(settings, config, available)
-        recovered = {name for name in available if self.events.get(("pool", name)) is Event.ADDR_POOL_AVAILABLE}
+        recovered = {name for name in available if (("pool", name), Event.ADDR_POOL_AVAILABLE) in self.events}
         if not recovered:
             return frozenset()
         missed_before = missed_pools(settings, config, available - recovered)

@@ -254,7 +254,7 @@ def _without_consequences(alerts: Sequence[Alert]) -> list[Alert]:
 def _servers_of_first_incident(alerts: Sequence[Alert]) -> list[Alert]:
     """The alerts of the servers that have failed, or recovered, in the same incident as the first one."""
     first = alerts[0]
-    if first.kind != "address" or first.incident is None:
+    if first.kind != "address" or not (first.incident and first.incident.id):
         return []
     return [alert for alert in alerts if alert.event is first.event and alert.incident_id == first.incident_id]
 
@@ -378,12 +378,12 @@ def _fit_alerts(alerts: Sequence[Alert], language: Language, fits: Fits) -> str:
 
 
 def _by_importance(alerts: Sequence[Alert]) -> list[Alert]:
-    """Sorts alerts: critical problems, other problems, and recoveries. Among equals, users come first."""
+    """Sorts alerts: critical problems, other problems, and recoveries. What hurts users comes before node problems."""
 
     def rank(alert: Alert) -> tuple[bool, bool, bool, bool, int]:
         leads_with_users = alert.reasons is not None and alert.reasons.title.code == "users_first"
         is_recovery = alert.event not in BAD
-        return not alert.is_critical, is_recovery, not leads_with_users, alert.users is None, _RANK[alert.event]
+        return is_recovery, alert.users is None, not alert.is_critical, not leads_with_users, _RANK[alert.event]
 
     return sorted(alerts, key=rank)
 

@@ -16,7 +16,7 @@ from tests.support.memory_store import MemoryStore
 from tests.support.waiting import wait_until
 from trunkline.alerts.text import Alert
 from trunkline.documents.contact_group import Channel, ContactGroup
-from trunkline.documents.settings import Settings
+from trunkline.documents.settings import AlertSettings, Settings
 from trunkline.errors import StoreUnreadable
 from trunkline.health.availability import Availability
 from trunkline.node.engine_update import EngineUpdate
@@ -33,7 +33,7 @@ pytestmark = pytest.mark.anyio
 
 OPS = ContactGroup(name="ops", channels=(Channel(title="chat", url="json://127.0.0.1"),))
 CONFIG = given.config(
-    OPS, Settings(alert_groups=("ops",)), given.monitor(), given.address("a", monitors=["web"]), given.address("b")
+    OPS, Settings(alert_groups=("ops",), alerts=AlertSettings(flapping_seconds=0)), given.monitor(), given.address("a", monitors=["web"]), given.address("b")
 )
 
 
