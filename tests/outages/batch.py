@@ -16,6 +16,7 @@ from network import NAME
 from tests.outages.incidents import alert_problems, are_all_resolved, incident_problems
 from tests.outages.installation import Installation
 from tests.outages.judge import Outcome, judge
+from tests.outages.messages import count_problems, messages_since
 from tests.outages.peers import PEERS
 from tests.outages.rows import HALF_DEAD_SECONDS, ROWS
 from tests.outages.users import start_users
@@ -119,10 +120,18 @@ def _measure(run, world, installation, outcome):
         wait_until(lambda: all(user.is_at_home(since=settled) for user in users), "the users' return")
     if not run.judges_incidents:
         return
+    running = [node for node, process in processes.items() if process.poll() is None]
+    failures = [*filter(None, failures)]
+    incidents = {node: [one for one in installation.incidents(node) if one["detected"] >= began] for node in running}
+    with suppress(NotReadyError):
+        wait_until(lambda: are_all_resolved(world.alerts), "the alerts about the recovery")
+    messages = messages_since(world.alerts, began)
+    outcome.alerts = [message["title"].removeprefix("trunkline: ") for message in messages]
+    outcome.incidents = max(map(len, incidents.values()), default=0)
+    outcome.problems += count_problems(messages, max(1, len(failures)), len(world.nodes))
     if all(step.is_promised for step in row.steps):
-        running = [node for node, process in processes.items() if process.poll() is None]
-        outcome.problems += _incident_problems(world, installation, running, [*filter(None, failures)], began)
-    elif not outcome.alerts:
+        outcome.problems += _incident_problems(incidents, failures, messages)
+    elif not messages:
         outcome.problems.append("there is no alert")
 
 
@@ -134,16 +143,13 @@ def _note_failed_requests(visits, by_carrier):
                 by_carrier[carrier].append(request.start + clock_offset)
 
 
-def _incident_problems(world, installation, nodes, failures, since):
+def _incident_problems(incidents_by_node, failures, messages):
     """What is wrong with the incidents at the nodes that ran all the time, and with their alerts."""
     problems = []
-    for node in nodes:
-        incidents = [one for one in installation.incidents(node) if one["detected"] >= since]
+    for node, incidents in incidents_by_node.items():
         problems += [f"{node}: {problem}" for problem in incident_problems(failures, incidents[::-1])]
     if failures:
-        with suppress(NotReadyError):
-            wait_until(lambda: are_all_resolved(world.alerts), "the alerts about the recovery")
-        problems += alert_problems(world.alerts, NAME)
+        problems += alert_problems(messages, NAME)
     return problems
 
 

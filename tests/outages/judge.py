@@ -29,6 +29,7 @@ class Outcome:
     needless: int = 0
     problems: list[str] = field(default_factory=list)
     alerts: list[str] = field(default_factory=list)
+    incidents: int = 0
     delay: float = 0.0
     slowest_lookup: float = 0.0
     failed: list[bool] = field(default_factory=list)
@@ -50,6 +51,7 @@ class Outcome:
         self.needless += other.needless
         self.problems = list(dict.fromkeys(self.problems + other.problems))
         self.alerts += other.alerts
+        self.incidents += other.incidents
         self.delay = max(self.delay, other.delay)
         self.slowest_lookup = max(self.slowest_lookup, other.slowest_lookup)
         self.failed += other.failed

@@ -9,7 +9,7 @@ from performance import runs
 from tests.outages.judge import SETTLING_TIME, Outcome
 from tests.outages.rows import ROWS
 
-COLUMNS = "{:17}{:54}{:>8}{:>9}{:>8}{:>8}{:>10}{:>8}  {}"
+COLUMNS = "{:17}{:54}{:>8}{:>9}{:>8}{:>8}{:>10}{:>10}{:>11}  {}"
 SHARE_COLUMNS = "{:17}{:54}{:>16}{:>13}"
 PACKAGES = {"unbound": "unbound", "powerdns": "pdns-server"}
 
@@ -21,12 +21,14 @@ def progress_line(run, outcome):
 
 
 def print_table(results):
-    """A line for each row and promise. Times are over all seeds; needless moves and alerts are their sums."""
-    print("\n" + COLUMNS.format("row", "failure", "promise", "longest", "median", "lookup", "needless", "alerts", ""))
+    """A line for each row and promise. Times are over all seeds; the counts are their sums."""
+    headings = "promise", "longest", "median", "lookup", "needless", "messages", "incidents"
+    print("\n" + COLUMNS.format("row", "failure", *headings, ""))
     for (row, within), outcome in _by_row(results).items():
         middle = f"{median(outcome.seconds):.1f} s" if outcome.seconds else "-"
         lookup = f"{outcome.slowest_lookup:.1f} s"
-        figures = (f"{within} s", _longest(outcome), middle, lookup, outcome.needless, len(outcome.alerts))
+        counts = outcome.needless, len(outcome.alerts), outcome.incidents
+        figures = f"{within} s", _longest(outcome), middle, lookup, *counts
         print(COLUMNS.format(row, ROWS[row].description, *figures, _verdict(outcome)))
     if half_dead := [(row, outcome) for (row, _), outcome in _by_row(results).items() if outcome.failed]:
         _print_shares(half_dead)

@@ -33,7 +33,11 @@ pytestmark = pytest.mark.anyio
 
 OPS = ContactGroup(name="ops", channels=(Channel(title="chat", url="json://127.0.0.1"),))
 CONFIG = given.config(
-    OPS, Settings(alert_groups=("ops",), alerts=AlertSettings(flapping_seconds=0)), given.monitor(), given.address("a", monitors=["web"]), given.address("b")
+    OPS,
+    Settings(alert_groups=("ops",), alerts=AlertSettings(flapping_seconds=0)),
+    given.monitor(),
+    given.address("a", monitors=["web"]),
+    given.address("b"),
 )
 
 

@@ -1,0 +1,78 @@
+"""Which alerts share a message, and when it is sent."""
+
+from dataclasses import replace
+from types import SimpleNamespace
+
+import pytest
+
+from tests.alerts.sent_alerts import alert, group
+from trunkline.alerts.grouping import Addressed, Grouping
+from trunkline.alerts.text import IncidentTitle
+from trunkline.documents.contact_group import Event, Severity
+
+PROBLEMS = {"lost": "node_unreachable", "silent": "locations_silent", "disk": "state_file"}
+
+
+def addressed(word, at):
+    """`a1` is server a in incident 1, and `lost:ns2` a node problem. `+` marks an end, `@` another contact group."""
+    word, _, team = word.partition("@")
+    name = word.removeprefix("+")
+    problem = PROBLEMS.get(name.partition(":")[0])
+    if problem:
+        event = Event.NODE_PROBLEM if name == word else Event.NODE_RECOVERED
+        severity = Severity.WARNING if problem == "locations_silent" else Severity.CRITICAL
+        fields = {"kind": "node", "key": "all", "problem": f"{problem}/{team}", "severity": severity}
+    else:
+        event = Event.ADDR_ALERT if name == word else Event.ADDR_RESUME
+        fields = {"key": name[0], "incident": IncidentTitle(name[1])}
+    return Addressed(replace(alert(event=event, title=word), at=at, **fields), [group("json://a", name=team or "ops")])
+
+
+def messages(story, flapping_seconds=300):
+    """`story` has the alerts by second. `?a` says that a failure of that server waits, until its alert."""
+    waiting = set()
+    gate = SimpleNamespace(holds_failure=lambda kind, name: name in waiting, holds_failures=False)
+    grouping = Grouping(gate)
+    sent = {}
+    for now in range(1000):
+        for word in story.get(now, "").split():
+            if word[0] == "?":
+                waiting.add(word[1])
+            else:
+                waiting.discard(word[0])
+                grouping.add(addressed(word, now), now)
+            gate.holds_failures = bool(waiting)
+        if now in story or now == grouping.next_due:
+            sent[now] = " ".join(one.alert.title for one in grouping.take_due(now, flapping_seconds))
+    return {now: titles for now, titles in sent.items() if titles}
+
+
+STORIES = {
+    "servers return one after the other": ({0: "a1 b1", 50: "+a1", 90: "+b1"}, {0: "a1 b1", 120: "+a1 +b1"}),
+    "one of them stays down": ({0: "a1 b1", 50: "+a1"}, {0: "a1 b1", 110: "+a1"}),
+    "a failure is over before its message": ({0: "a1 +a1", 5: "b1"}, {5: "a1 +a1 b1"}),
+    "an end that no longer holds": ({0: "a1", 10: "+a1", 35: "?a", 43: "a1"}, {0: "a1", 43: "+a1 a1"}),
+    "a server fails again in another incident": ({0: "a1", 10: "+a1", 20: "a2"}, {0: "a1", 20: "+a1 a2"}),
+    "a site with a node": (
+        {0: "?a", 3: "lost:ns2", 8: "a1", 60: "silent:ns2", 200: "+lost:ns2 +silent:ns2", 205: "+a1"},
+        {8: "lost:ns2 a1", 235: "silent:ns2 +lost:ns2 +silent:ns2 +a1"},
+    ),
+    "a critical symptom after a warning": ({0: "silent:m", 9: "lost:ns2"}, {0: "silent:m", 9: "lost:ns2"}),
+    "a team gets its own first symptom": ({0: "lost:ns2", 9: "silent:m@shop"}, {0: "lost:ns2", 9: "silent:m"}),
+    "a later symptom is another cause": ({0: "lost:ns2", 100: "silent:m"}, {0: "lost:ns2", 100: "silent:m"}),
+    "a symptom spreads later": ({0: "silent:m", 100: "silent:m,t"}, {0: "silent:m", 100: "silent:m,t"}),
+    "another node is lost after the first is back": (
+        {0: "lost:ns2", 20: "+lost:ns2", 100: "lost:ns3"},
+        {0: "lost:ns2", 100: "+lost:ns2 lost:ns3"},
+    ),
+    "other node problems wait for nothing": ({0: "a1", 1: "disk", 2: "+disk"}, {0: "a1", 1: "disk", 2: "+disk"}),
+}
+
+
+@pytest.mark.parametrize(("story", "expected"), STORIES.values(), ids=STORIES)
+def test_a_message_has_the_alerts_of_one_cause(story, expected):
+    assert messages(story) == expected
+
+
+def test_the_end_of_a_server_does_not_wait_if_flapping_is_turned_off():
+    assert messages({0: "a1", 10: "+a1"}, flapping_seconds=0) == {0: "a1", 10: "+a1"}
