@@ -9,7 +9,7 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from tests.alerts.sent_alerts import Clock, Results, alert, group, running
-from trunkline.alerts.delivery import MAX_WAITING, RETRY_DELAYS, Delivery
+from trunkline.alerts.delivery import RETRY_DELAYS, Delivery
 from trunkline.alerts.limits import TextLimit
 from trunkline.alerts.pace import BURST, INTERVAL, Pace
 from trunkline.alerts.text import Alert, ComposeMessage
@@ -21,6 +21,7 @@ pytestmark = pytest.mark.anyio
 
 ROOMY = TextLimit(250, 32_768)
 HOOK = "json://127.0.0.1/hook"
+MAX_WAITING = 5
 OPS = group(HOOK)
 
 
@@ -241,6 +242,25 @@ async def test_a_missing_environment_variable_is_reported_at_once() -> None:
     assert outcome == DeliveryResult(1, "ops", "TRUNKLINE_TEST_UNSET", False, 0, detail)
 
 
+@pytest.fixture
+def small_limit(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr("trunkline.alerts.delivery.MAX_WAITING", MAX_WAITING)
+
+
+async def test_a_webhook_gets_very_many_alerts_in_several_messages(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr("trunkline.alerts.delivery.MAX_FOR_WEBHOOK", 2)
+    results = Results()
+    post = Post()
+    delivery = Delivery(results, send=post)
+    async with running(delivery):
+        for number in range(3):
+            delivery.take(alert(number), [group("json://a", "wecombot://key")])
+        await results.next(6)
+    sizes = sorted((url, len(message.alerts)) for url, message, _ in post.sent)
+    assert sizes == [("json://a", 1), ("json://a", 2), ("wecombot://key", 3)]
+
+
+@pytest.mark.usefixtures("small_limit")
 async def test_above_the_limit_the_oldest_alerts_are_given_up() -> None:
     results = Results()
     post = Post(1)
@@ -315,6 +335,7 @@ async def test_after_a_burst_warnings_wait_for_one_message_but_a_critical_alert_
     assert post.titles[BURST:] == ["alert 11 (+1 more)" if is_last_critical else "alert 10 (+1 more)"]
 
 
+@pytest.mark.usefixtures("small_limit")
 async def test_above_the_limit_a_critical_alert_outlasts_newer_warnings() -> None:
     results = Results()
     delivery = Delivery(results, send=Post())

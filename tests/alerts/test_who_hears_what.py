@@ -211,6 +211,12 @@ def test_a_failure_that_waits_is_sent_by_the_next_process() -> None:
     assert Site().titles("a@mobile,a briefly,restart a") == ["a is down for China Mobile", "a is down"]
 
 
+def test_the_first_message_does_not_wait_for_the_alerts_of_very_many_servers(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr("trunkline.alerts.gate.MAX_IN_FIRST_MESSAGE", 1)
+    site = Site()
+    assert [[alert.key for alert in site.step("a b")] for _ in range(2)] == [["a"], ["b", "A", "B"]]
+
+
 def test_a_clock_that_is_set_back_does_not_prolong_the_wait() -> None:
     assert Site().titles("a briefly,+-28800 a briefly") == ["a is down"]
 

@@ -189,6 +189,9 @@ def _alert(change: StatusChange, users: Users, impacts: _Impacts, config: Config
     if doubtful := impacts.doubtful_replacements(change):
         doubt = Reason("replacement_in_doubt", names=doubtful)
         message = replace(message, body=Reason("message", sentences=(doubt, message.body)))
+    if news and event in BAD and news.incident.revision and news.incident.cause_reason:
+        cause = Reason("cause_is", cause=news.incident.cause_reason)
+        message = replace(message, body=Reason("message", sentences=(message.body, cause)))
     if news:
         message = _users_first(message, news, change)
     if change.is_drill:
@@ -197,7 +200,7 @@ def _alert(change: StatusChange, users: Users, impacts: _Impacts, config: Config
     groups = _subscribed_groups(recipient_groups, event, decision.severity, config)
     alert = Alert.of(next(_temporary_numbers), change.status.at, event, kind, key, message, groups, decision.severity)
     causes = _causing_addresses(change, impacts.events, config)
-    incident = impacts.incident_title([key] if kind == "address" else causes, news)
+    incident = impacts.incident_title(event, [key] if kind == "address" else causes, news)
     not_sent = decision.not_sent
     if not_sent and change.is_planned and not config.silences.keys().isdisjoint(_addresses(change, config)):
         not_sent = Reason("unsent_while_silenced")
@@ -263,6 +266,7 @@ class _Impacts:
         self._changes = changes
         self._situation = situation
         self._missed_pools = cache(self._find_missed_pools)
+        self._headlines = cache(self._find_headline)
         self._is_in_doubt = cache(situation.is_in_doubt)
 
     def of(self, change: StatusChange, users: Users) -> Impact:
@@ -298,11 +302,18 @@ class _Impacts:
             return news.of_failure(addresses, is_in_doubt=self._is_incident_in_doubt)
         return news.of_recovery(addresses, since=change.before.at if change.before else 0.0)
 
-    def incident_title(self, addresses: Sequence[str], news: UserNews | None) -> IncidentTitle:
+    def incident_title(self, event: Event, addresses: Sequence[str], news: UserNews | None) -> IncidentTitle:
         """The incident of an alert about these addresses."""
-        if news:
-            return IncidentTitle(news.incident.id, news.headline, news.cause)
-        return IncidentTitle(self._situation.incident_of(addresses[0]) if addresses else "")
+        if news is None:
+            return IncidentTitle(self._situation.incident_of(addresses[0]) if addresses else "")
+        incident = news.incident
+        if event not in BAD:
+            return IncidentTitle(incident.id, news.headline)
+        return IncidentTitle(incident.id, self._headlines(incident.id) or news.headline, incident.cause_reason)
+
+    def _find_headline(self, incident: str) -> Reason | None:
+        news = self._situation.news
+        return news.headline_of(incident, is_in_doubt=self._is_incident_in_doubt(incident)) if news else None
 
     def doubtful_replacements(self, change: StatusChange) -> tuple[str, ...]:
         """The servers that clients get in place of a failed address, and whose last check has failed too."""

@@ -32,9 +32,12 @@ HEAD_START = 0.05
 """Seconds that a running attempt gets before the next may start. Many attempts at once would slow down the event
 loop."""
 
-MAX_WAITING = 2000
+MAX_WAITING = 50_000
 """Maximum number of alerts that wait for one URL. Above this, the oldest alert that is not critical is dropped. If all
-are critical, the oldest is dropped. The JSON for so many alerts has about 1 MB, which most web servers just accept."""
+are critical, the oldest is dropped."""
+
+MAX_FOR_WEBHOOK = 1000
+"""Maximum number of alerts in one message to a webhook. Their JSON stays below the 1 MB that web servers accept."""
 
 
 class Delivery:
@@ -135,7 +138,7 @@ class Delivery:
         if outbox.attempt is None:
             async with self._start_lock:
                 self._pace.count_message(outbox.url, self._monotonic())
-                outbox.attempt = self._begin(outbox.url, outbox.take_all())
+                outbox.attempt = self._begin(outbox.url, outbox.take_message())
                 await asyncio.wait({outbox.attempt.future}, timeout=HEAD_START)
         future, batch = outbox.attempt
         error = await error_within(self._timeout, future)
@@ -242,6 +245,14 @@ class Outbox:
         self._drop_excess()
         pending = list(self._waiting.values())
         self._waiting = {}
+        return pending
+
+    def take_message(self) -> list[PendingAlert]:
+        """Removes and returns the alerts for the next message."""
+        pending = self.take_all()
+        if self.url and self.url.startswith(("json://", "jsons://")):
+            self.put_back(pending[MAX_FOR_WEBHOOK:])
+            return pending[:MAX_FOR_WEBHOOK]
         return pending
 
     def take_dropped(self) -> list[PendingAlert]:

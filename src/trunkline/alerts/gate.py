@@ -9,6 +9,7 @@ This module has no clock: times are arguments, in seconds since the epoch.
 from __future__ import annotations
 
 import math
+from collections import Counter
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 from typing import NamedTuple, cast
@@ -37,6 +38,9 @@ MAX_WAIT = 8.0
 
 MAX_LATER_WAIT = 60.0
 """Seconds for which failures wait at most if the beginning of their incident has just been reported."""
+
+MAX_IN_FIRST_MESSAGE = 500
+"""If more objects fail together, the others follow in a second message. Writing their alerts takes seconds."""
 
 IncidentOf = Callable[[str], str]
 """Returns the ID of the incident of a failed address; empty if it has none."""
@@ -77,7 +81,7 @@ class _Sent:
         return worst
 
 
-@dataclass(slots=True)
+@dataclass(slots=True, eq=False)
 class _Wait:
     """A time for which changes are held back. The failures of one incident share one."""
 
@@ -280,12 +284,30 @@ class Gate:
         the delay.
         """
         self._join_waits(now, incident_of)
-        stable_changes = _take_due(self._flapping, now)
-        for subject, change in (stable_changes | _take_due(self._delayed, now)).items():
+        stable_changes = {subject: change for subject, (wait, change) in self._flapping.items() if wait.is_over(now)}
+        for subject in stable_changes:
+            del self._flapping[subject]
+        for subject, change in (stable_changes | self._take_delayed(now)).items():
             is_stable = subject in stable_changes
             at = change.status.at if _is_failure(change) and not is_stable else now
             status = replace(change.status, at=at, planned=in_maintenance(*subject, config, availability))
             yield replace(change, status=status, is_stable=is_stable)
+
+    def _take_delayed(self, now: float) -> dict[SubjectKey, StatusChange]:
+        """Removes and returns the delayed changes that are due, but only as many as a first message may have."""
+        counts: Counter[_Wait] = Counter()
+        due_changes = {}
+        for subject, (wait, change) in self._delayed.items():
+            if wait.is_over(now):
+                counts[wait] += 1
+                if counts[wait] <= MAX_IN_FIRST_MESSAGE or not wait.is_first:
+                    due_changes[subject] = change
+        for subject in due_changes:
+            del self._delayed[subject]
+        for wait, count in counts.items():
+            if wait.is_first and count > MAX_IN_FIRST_MESSAGE:
+                wait.since, wait.due, wait.is_first = now, now + MAX_WAIT, False
+        return due_changes
 
     def _join_waits(self, now: float, incident_of: IncidentOf) -> None:
         """Ends the waits of failures that have turned out to belong to an incident whose wait is over."""
@@ -298,8 +320,8 @@ class Gate:
         ]
         due_incidents = {incident for incident, wait in waiting if incident and wait.is_over(now)}
         for incident, wait in waiting:
-            if incident in due_incidents:
-                wait.due = min(wait.due, now)
+            if incident in due_incidents and not wait.is_over(now):
+                wait.due, wait.is_first = now, True
 
     def decide(self, change: StatusChange, severity: Severity, window: float) -> Decision:
         """Decides whether a change is sent, and with which severity.
@@ -387,14 +409,6 @@ def _was_delayed(problem: StatusChange, logged_alerts: Sequence[Alert], since: f
         return last.at <= status.at
     was_partial = last.reasons is not None and not last.reasons.title.codes.isdisjoint(_PARTIAL_TITLES)
     return was_partial and _is_failure(problem) and last.at < status.at
-
-
-def _take_due(waiting: dict[SubjectKey, _Delayed], now: float) -> dict[SubjectKey, StatusChange]:
-    """Removes and returns the changes that are due."""
-    due_changes = {subject: delayed.change for subject, delayed in waiting.items() if delayed.wait.is_over(now)}
-    for subject in due_changes:
-        del waiting[subject]
-    return due_changes
 
 
 def _is_recent(wait: _Wait, now: float) -> bool:

@@ -260,14 +260,14 @@ def _servers_of_first_incident(alerts: Sequence[Alert]) -> list[Alert]:
 
 
 def _title_of_servers(servers: Sequence[Alert]) -> Reason:
-    """Such as "www.example.com is down for all users (a, b and c fail together)"."""
+    """Such as "www.example.com is down for all users (failure of a, b, c at the same time)"."""
     newest_first = sorted(servers, key=lambda alert: -alert.at)
     incidents = [alert.incident for alert in newest_first if alert.incident]
     headline = next((incident.headline for incident in incidents if incident.headline), None)
     names = [alert.key for alert in servers]
     code = "servers_fail" if servers[0].event in BAD else "servers_pass"
     listed = Reason(code, names=tuple(names[:MAX_IN_TITLE]), more=len(names[MAX_IN_TITLE:]) or None)
-    title = incidents[0].cause or listed
+    title = next((incident.cause for incident in incidents if incident.cause), listed)
     return Reason("users_first", headline=headline, title=title) if headline else title
 
 

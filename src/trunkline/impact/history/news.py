@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection, Iterable, Sequence
+from collections.abc import Callable, Collection, Iterable, Sequence
 from dataclasses import dataclass
 from functools import cache
 
@@ -14,7 +14,7 @@ from trunkline.impact.history.tracker import IncidentTracker
 from trunkline.impact.typed_names import Naming
 from trunkline.reasons.durations import duration
 from trunkline.reasons.reason import Reason
-from trunkline.results.incidents import LoggedIncident
+from trunkline.results.incidents import LEVELS, LoggedIncident
 
 MAX_SMALL_GROUP = 50
 """Larger groups of names are united only once, because thousands of alerts may have them in common."""
@@ -43,13 +43,26 @@ class IncidentNews:
         self._last_outage_length = cache(self._find_last_outage_length)
         self._incident_of_causes = cache(lambda causes: self._newest_incident(self._last_failures(causes)))
 
-    def incident_id(self, address: str) -> str | None:
-        """The incident of an address's newest failure, even if it has hurt nobody."""
+    def incident_id(self, address: str) -> str:
+        """The incident of an address's newest failure, even if it has hurt nobody; empty if there is none."""
         incident = self._tracker.incidents.of_cause(("address", address))
-        return incident.id if incident else None
+        return incident.id if incident else ""
 
-    def of_failure(self, addresses: Collection[str]) -> UserNews | None:
-        """Who is affected by these failing addresses; None if no user is."""
+    def headline_of(self, id: str, *, is_in_doubt: bool) -> Reason | None:
+        """Who is affected by all lasting failures of an incident; None if no user is."""
+        incident = self._tracker.incidents.find(id)
+        failures = [failure for failure in incident.failures if not failure.ended] if incident else []
+        periods = (period for failure in failures for period in failure.interruptions)
+        lasting = [period for period in periods if not period.ended or period.audience.level == "failover"]
+        level = min((period.audience.level for period in lasting), key=LEVELS.index, default=None)
+        worst = [period for period in lasting if period.audience.level == level]
+        return self._headline(worst, is_in_doubt=is_in_doubt) if worst else None
+
+    def of_failure(self, addresses: Collection[str], is_in_doubt: Callable[[str], bool]) -> UserNews | None:
+        """Who is affected by these failing addresses; None if no user is.
+
+        `is_in_doubt` says of an incident whether checks of the servers that its users get now are failing too.
+        """
         causes = [("address", name) for name in addresses]
         failures = [failure for failure in self._last_failures(causes) if not failure.ended]
         unserved = [exposure for cause in causes for exposure in self._tracker.unserved_by(cause)]
@@ -61,9 +74,7 @@ class IncidentNews:
         affected: Sequence[Exposure | Interruption] = down or unserved or moved
         if not (incident and affected):
             return None
-        code = _HEADLINES[affected[0].audience.level]
-        users = users_in_words(group.audience for group in affected)
-        return UserNews(incident, self._about(code, [group.names for group in affected], users=users))
+        return UserNews(incident, self._headline(affected, is_in_doubt=is_in_doubt(incident.id)))
 
     def of_recovery(self, addresses: Collection[str], since: float) -> UserNews | None:
         """What has ended after `since` with the recovery of these addresses; None if no user was affected."""
@@ -81,6 +92,12 @@ class IncidentNews:
         lengths = [failure.ended.high - failure.began.high for failure in failures if failure.ended]
         is_one_failure = incident.failures == 1 and len(failures) == len(lengths) == 1
         return UserNews(incident, lasted=duration(lengths[0]) if is_one_failure else None)
+
+    def _headline(self, affected: Sequence[Exposure | Interruption], *, is_in_doubt: bool) -> Reason:
+        level = affected[0].audience.level
+        code = "users_lost_server" if level == "failover" and is_in_doubt else _HEADLINES[level]
+        users = users_in_words(group.audience for group in affected)
+        return self._about(code, [group.names for group in affected], users=users)
 
     def _about(self, code: str, groups: Sequence[frozenset[str]], **parameters: object) -> Reason:
         """A sentence whose subject are the names in these groups."""

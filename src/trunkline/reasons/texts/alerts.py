@@ -15,6 +15,7 @@ TEXTS = {
         "The last check of {names:, } has failed too, so these users may have no working server",
         "{names:、} 的最近一次检查也未通过，这些用户可能没有可用的服务器",
     ),
+    "cause_is": Text("Cause: {cause}", "原因：{cause}"),
     "address_degraded": Text("{address} is degraded", "{address} 部分异常"),
     "fails_for": Text("[{address}][pool {pool}] is down for {lines:, }", "[{address}][地址池 {pool}] 对{lines:、}异常"),
     "still_fails_for": Text(
