@@ -11,7 +11,15 @@ from tests.simulation import configuration, members
 from tests.simulation.configuration import NAME
 from tests.simulation.installation import Installation, beside, on
 from tests.simulation.play import play
-from tests.simulation.story import Story, carrier_loses, loses_power, loses_uplink, site_loses_power, stops
+from tests.simulation.story import (
+    Story,
+    carrier_loses,
+    loses_power,
+    loses_uplink,
+    refuses_some,
+    site_loses_power,
+    stops,
+)
 from tests.simulation.written_stories import AGENTS, GOING_LIVE, MOBILE, SERVERS, TELECOM, TWO_NODES, UNICOM
 from trunkline.documents.access_domain import AccessDomain
 from trunkline.documents.settings import Settings
@@ -101,6 +109,15 @@ def test_all_servers_die_together(within, fault):
     assert set().union(*map(servers_in, [begin, *worse])) == servers_in(end, "resolved") == set(SERVERS)
 
 
+def test_users_are_not_said_to_be_moved_to_a_server_whose_checks_are_undecided():
+    """One server refuses connections, which is decided at once. The others are silent, and each check takes 5 s."""
+    faults = stops(MOBILE).at(25, 40), loses_power(TELECOM).at(25, 40), loses_power(UNICOM).at(25, 40)
+    begin, worse, _ = messages_of(Installation((on("", "ns1"),), within=90), *faults, seconds=110)
+    assert "have lost their server" in begin.title
+    assert f"The last check of {TELECOM} has failed too" in begin.body
+    assert "are down for all users" in worse.title
+
+
 def test_a_carrier_reaches_no_server():
     messages = messages_of(GOING_LIVE, carrier_loses("mobile", *SERVERS).at(10, 45), seconds=110)
     assert "are down for users on China Mobile" in messages[0].title
@@ -124,9 +141,16 @@ def test_two_unrelated_failures_stay_two():
     assert len({message.alerts[0]["incident"] for message in messages}) == 2
 
 
-def test_a_server_that_flaps_is_three_messages():
-    installation = Installation((on("", "ns1"),), within=30)
-    messages = messages_of(installation, stops(MOBILE).at(10, 20).repeated(4, pause=20), seconds=620)
+@pytest.mark.parametrize("avoid_unsteady", [False, True])
+def test_a_server_that_flaps_is_three_messages(avoid_unsteady):
+    installation = Installation((on("", "ns1"),), avoid_unsteady=avoid_unsteady)
+    messages = messages_of(installation, stops(MOBILE).at(10, 20).repeated(4, pause=20), seconds=660)
+    assert len(messages) <= 3
+
+
+def test_a_half_dead_server_is_three_messages():
+    installation = Installation((on("", "ns1"),), avoid_unsteady=True)
+    messages = messages_of(installation, refuses_some(MOBILE, 0.5).at(10, 200), seconds=700)
     assert len(messages) <= 3
 
 

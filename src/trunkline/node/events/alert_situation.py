@@ -67,7 +67,7 @@ def live_situation(publisher: Publisher, checks: HealthChecks, queries: QuerySum
 
 
 def _is_undecided(report: Report) -> bool:
-    return report.state is TaskState.OK and bool(report.checked) and report.latency is None
+    return report.state is TaskState.OK and report.steadiness.last_failed
 
 
 def _is_new_failure(report: Report) -> bool:

@@ -16,6 +16,7 @@ from trunkline.alerts.gate import Gate
 from trunkline.alerts.text import Alert
 from trunkline.documents.config import Config
 from trunkline.documents.contact_group import Event
+from trunkline.documents.pool import Address
 from trunkline.errors import StoreUnreadable
 from trunkline.health.events import StatusChange
 from trunkline.impact.history.news import IncidentNews
@@ -36,7 +37,7 @@ from trunkline.node.problems import PRIMARY_GONE, NodeProblem, Problems
 from trunkline.reasons.flapping import Flaps
 from trunkline.reasons.reason import Reason
 from trunkline.results.logs import DeliveryResult
-from trunkline.results.problem_types import LOG_NOT_WRITABLE
+from trunkline.results.problem_types import CHECKS_OFTEN_FAIL, LOG_NOT_WRITABLE
 from trunkline.runtime.clock_steps import ClockSteps
 from trunkline.runtime.logs import log
 from trunkline.runtime.supervise import uninterrupted
@@ -98,7 +99,8 @@ class EventLog:
         self._statuses = StatusTracker()
         self._left_out: set[str] = set()
         """The codes of problems for which no alert was sent."""
-        self._critical_problems: set[str] = set()
+        self._reported: dict[str, Alert] = {}
+        """The last alert about each problem that lasts, by its code."""
         self._node_alerts = NodeAlerts(self._alert_of_node, problem_delay)
         self._without_alerts: deque[_Publication] = deque()
         """The publications whose alerts have not been created yet, oldest first."""
@@ -283,25 +285,29 @@ class EventLog:
         if self._is_left_out(event, newest):
             return
         key = ALL_NODES if newest.type.shared else self._node
-        was_critical = problem.code in self._critical_problems
+        was_critical = problem.code in self._reported and self._reported.pop(problem.code).is_critical
         alert = node_alert(event, self._node, key, newest.type, newest.reason, config, now, was_critical=was_critical)
-        if alert.is_critical:
-            self._critical_problems.add(problem.code)
-        else:
-            self._critical_problems.discard(problem.code)
+        if event is Event.NODE_PROBLEM:
+            self._reported[problem.code] = alert
         self._send(PendingEvents(now, alerts=[replace(alert, delay=delay)]))
 
     def _is_left_out(self, event: Event, problem: NodeProblem) -> bool:
-        """Whether to leave out the alert for this event, because another node sends an alert about its cause.
+        """Whether to leave out the alert for this event, because there is another alert about its cause.
 
         Problems whose alerts were left out are remembered, so that the alerts about their end are left out too.
         """
-        if event is Event.NODE_PROBLEM and problem.reason.codes & PRIMARY_GONE:
+        if event is Event.NODE_PROBLEM and (problem.reason.codes & PRIMARY_GONE or self._repeats_flapping(problem)):
             self._left_out.add(problem.code)
             return True
         is_left_out = problem.code in self._left_out
         self._left_out.discard(problem.code)
         return is_left_out
+
+    def _repeats_flapping(self, problem: NodeProblem) -> bool:
+        """Of a flapping server, operators know already that many of its checks fail."""
+        if problem.type is not CHECKS_OFTEN_FAIL or problem.code in self._reported:
+            return False
+        return bool(problem.objects) and self.flapping.keys() >= set(problem.objects[Address.kind])
 
     async def _catch_up(self, logged: Statuses) -> None:
         """Compares the current statuses with those in the log. Sends alerts for what changed while the node was not
