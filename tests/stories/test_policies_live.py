@@ -106,7 +106,7 @@ def test_manual_address_stays_when_it_fails_and_an_alert_is_raised(setup: Setup)
     with setup.node.client() as client:
         rows = {row.name: row for row in client.statuses(AddressStatus)}
     assert (rows["one"].health, rows["one"].available) == ("exceptional", True)
-    assert "addr_alert" in setup.node.run("log", "alerts", "--json").stdout
+    eventually(lambda: "addr_alert" in setup.node.run("log", "alerts", "--json").stdout)
 
 
 def test_manual_address_set_unavailable_stays_out_although_it_is_healthy(setup: Setup) -> None:

@@ -306,7 +306,9 @@ class Gate:
             del self._delayed[subject]
         for wait, count in counts.items():
             if wait.is_first and count > MAX_IN_FIRST_MESSAGE:
-                wait.since, wait.due, wait.is_first = now, now + MAX_WAIT, False
+                wait.since = now
+                wait.due = now + MAX_WAIT
+                wait.is_first = False
         return due_changes
 
     def _join_waits(self, now: float, incident_of: IncidentOf) -> None:
@@ -321,7 +323,8 @@ class Gate:
         due_incidents = {incident for incident, wait in waiting if incident and wait.is_over(now)}
         for incident, wait in waiting:
             if incident in due_incidents and not wait.is_over(now):
-                wait.due, wait.is_first = now, True
+                wait.due = now
+                wait.is_first = True
 
     def decide(self, change: StatusChange, severity: Severity, window: float) -> Decision:
         """Decides whether a change is sent, and with which severity.

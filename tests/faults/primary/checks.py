@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import json
 import shutil
 import threading
 from collections.abc import Callable, Iterator
@@ -148,12 +149,13 @@ def dead_primary(trio: Trio) -> None:
     assert lost(sorted(copied), trio.names(2)), "ns2 was cut off, but got every write"
     trio.repair()
     trio.until("replicas know who is gone", lambda: all(trio.reachable(one) == {"ns2", "ns3"} for one in (2, 3)))
-    trio.until("an alert about the primary", lambda: alerts_since(trio, killed))
-    before = len(trio.alerts)
+    trio.until("an alert about the primary", lambda: last_states(trio).get("node/ns2/node_unreachable") == "failing")
     trio.servers.fail("server", "refuses")
-    trio.until("an alert about the server", lambda: alerts_since(trio, before))
+    trio.until("an alert about the server", lambda: last_states(trio).get("address/server") == "failing")
     sleep(4)
-    assert len(found := alerts_since(trio, killed)) == 2, f"{len(found)} alerts for two events: {found}"
+    found = alerts_since(trio, killed)
+    about_server = [message for message in found if "address/server" in message]
+    assert len(about_server) == 1 and len(found) <= 2, f"{len(found)} messages for two events: {found}"
     trio.until("the status is read beside dead answers", lambda: trio.dead_answers(2) and trio.dead_answers(3))
     trio.servers.recover("server")
     assert all(trio.reachable(one) == {"ns2", "ns3"} for one in (2, 3)), "the replicas lose sight of each other"
@@ -167,13 +169,19 @@ def dead_primary(trio: Trio) -> None:
     assert not missing, f"the promoted node lacks {missing}, which ns3 had"
 
 
+def last_states(trio: Trio) -> dict[str, str]:
+    """What people were told last, by ID. If an earlier cut has just ended, they still think the primary unreachable."""
+    return {alert["id"]: alert["state"] for message in trio.alerts for alert in json.loads(message)["alerts"]}
+
+
 def alerts_since(trio: Trio, before: int) -> list[str]:
     """The alerts about new failures, after the first `before` alerts.
 
     Two kinds can arrive at any time: that a problem of an earlier cut is over, and that the clock of ns3 is wrong. A
     replica sees that clock only once it talks to ns3 itself, and reports it when it takes over the alerts.
     """
-    return [alert for alert in trio.alerts[before:] if "is resolved" not in alert and "the clock of" not in alert]
+    failures = [message for message in trio.alerts[before:] if json.loads(message)["type"] != "success"]
+    return [message for message in failures if "the clock of" not in message]
 
 
 def restored_backup(trio: Trio) -> None:
