@@ -3,6 +3,9 @@
 from __future__ import annotations
 
 import time
+from dataclasses import replace
+
+import pytest
 
 from trunkline.alerts.gate import Gate
 from trunkline.alerts.text import Alert
@@ -29,8 +32,8 @@ def alert(key: str, at: float, kind: str = "address", event: Event = Event.ADDR_
     return Alert(-1, START + at, event, kind, key, "", "", (GROUP.name,))
 
 
-def sender(delivered: Delivered) -> AlertSender:
-    config = Config().changed([GROUP, Settings(alerts=AlertSettings(flapping_seconds=0))], [], 1)
+def sender(delivered: Delivered, flapping_seconds: int = 0) -> AlertSender:
+    config = Config().changed([GROUP, Settings(alerts=AlertSettings(flapping_seconds=flapping_seconds))], [], 1)
     return AlertSender(delivered, lambda: config, lambda: delivered.is_sender, console_url="", gate=Gate())
 
 
@@ -70,3 +73,13 @@ def test_a_node_that_has_sent_a_failure_sends_its_end_although_the_former_sender
     delivered.is_sender = False
     stand_in.send([alert(key, 1, event=Event.ADDR_RESUME) for key in ("web", "other")])
     assert delivered == ["web", "web"]
+
+
+@pytest.mark.anyio
+async def test_the_next_sender_would_send_an_end_that_still_waits() -> None:
+    delivered = Delivered()
+    delivered.is_sender = True
+    first = sender(delivered, flapping_seconds=300)
+    first.send([alert("web", 0, event=Event.ADDR_RESUME), replace(alert("ns1", 5, kind="node"), problem="store")])
+    assert delivered == ["ns1"]
+    assert first.last < START

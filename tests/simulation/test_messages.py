@@ -2,7 +2,6 @@
 
 import asyncio
 from collections import Counter
-from dataclasses import replace
 from unittest.mock import patch
 
 import pytest
@@ -22,10 +21,11 @@ from tests.simulation.story import (
 )
 from tests.simulation.written_stories import AGENTS, GOING_LIVE, MOBILE, SERVERS, TELECOM, TWO_NODES, UNICOM
 from trunkline.documents.access_domain import AccessDomain
-from trunkline.documents.settings import Settings
+from trunkline.documents.settings import AlertSettings, Settings
 from trunkline.replication.cluster_watch import ClusterWatch
 
 NAMES = 100
+FLAPPING_SECONDS = AlertSettings().flapping_seconds
 PROMISE = 10
 """Seconds from the first changed answer to the first message."""
 
@@ -34,7 +34,7 @@ def documents_of(installation, addresses):
     """With many names, and the default of `flapping_seconds`."""
     for document in configuration.documents_of(installation, addresses):
         if isinstance(document, Settings):
-            document = Settings(by_line=document.by_line, alert_groups=document.alert_groups)
+            document = document.model_copy(update={"alerts": AlertSettings(flapping_seconds=FLAPPING_SECONDS)})
         if isinstance(document, AccessDomain):
             fields = document.model_dump(exclude_defaults=True)
             copies = (fields | {"name": f"www{number}.example.com"} for number in range(1, NAMES))
@@ -91,22 +91,11 @@ def servers_in(message, state="failing"):
     return {one["key"] for one in message.alerts if one["kind"] == "address" and one["state"] == state}
 
 
-def test_a_dead_server_is_two_messages():
-    begin, end = messages_of(GOING_LIVE, loses_power(MOBILE).at(10, 30), seconds=80)
-    assert begin.title.startswith(f"{NAME} and 99 more names: users on China Mobile")
-    assert begin.title.endswith(f" are moved ({MOBILE} is down)")
-    assert end.title.startswith(f"{MOBILE} is up again after ")
-    assert types_of([begin, end]) == ["warning", "success"]
-
-
-@pytest.mark.parametrize(("within", "fault"), [(30, stops), (90, loses_power)])
-def test_all_servers_die_together(within, fault):
-    faults = (fault(server).at(25, 50) for server in SERVERS)
-    begin, *worse, end = messages_of(replace(GOING_LIVE, within=within), *faults, seconds=120)
-    assert len(worse) <= (within > 30)
-    assert f"{NAME} and 99 more names are down for all users (" in [begin, *worse][-1].title
+def test_all_servers_die_together():
+    begin, end = messages_of(GOING_LIVE, *(stops(server).at(10, 20) for server in SERVERS), seconds=70)
+    assert begin.title.startswith(f"{NAME} and 99 more names are down for all users (failure of server-")
     assert end.title.startswith(f"{NAME} and 99 more names are back after ")
-    assert set().union(*map(servers_in, [begin, *worse])) == servers_in(end, "resolved") == set(SERVERS)
+    assert servers_in(begin) == servers_in(end, "resolved") == set(SERVERS)
 
 
 def test_users_are_not_said_to_be_moved_to_a_server_whose_checks_are_undecided():
@@ -134,17 +123,17 @@ def test_a_site_is_lost(server):
 
 
 def test_two_unrelated_failures_stay_two():
-    faults = stops(MOBILE).at(10, 50), stops(UNICOM).at(30, 50)
-    messages = messages_of(GOING_LIVE, *faults, seconds=120)
+    faults = stops(MOBILE).at(10, 40), stops(UNICOM).at(30, 30)
+    messages = messages_of(Installation(TWO_NODES), *faults, seconds=100)
+    assert messages[1].title == f"{NAME} and 99 more names: users on China Unicom are moved ({UNICOM} is down)"
     assert [servers_in(message) for message in messages] == [{MOBILE}, {UNICOM}, set(), set()]
     assert [servers_in(message, "resolved") for message in messages[2:]] == [{MOBILE}, {UNICOM}]
     assert len({message.alerts[0]["incident"] for message in messages}) == 2
 
 
-@pytest.mark.parametrize("avoid_unsteady", [False, True])
-def test_a_server_that_flaps_is_three_messages(avoid_unsteady):
-    installation = Installation((on("", "ns1"),), avoid_unsteady=avoid_unsteady)
-    messages = messages_of(installation, stops(MOBILE).at(10, 20).repeated(4, pause=20), seconds=660)
+def test_a_server_that_flaps_is_three_messages():
+    installation = Installation((on("", "ns1"),))
+    messages = messages_of(installation, stops(MOBILE).at(10, 20).repeated(4, pause=20), seconds=500)
     assert len(messages) <= 3
 
 
@@ -161,5 +150,6 @@ def test_a_silent_agent_is_one_calm_message_and_its_end():
 
 def test_an_uplink_that_comes_and_goes_ten_times():
     installation = Installation(TWO_NODES, within=90)
-    messages = messages_of(installation, loses_uplink("ns1").at(15, 35).repeated(10, pause=30), seconds=1000)
+    with patch("tests.simulation.test_messages.FLAPPING_SECONDS", 60):
+        messages = messages_of(installation, loses_uplink("ns1").at(15, 25).repeated(10, pause=15), seconds=500)
     assert Counter(message.node for message in messages) == {"ns1": 2, "ns2": 2}

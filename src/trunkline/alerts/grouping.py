@@ -98,6 +98,11 @@ class Grouping:
         self._by_id: dict[str, _Cause] = {}
         self.next_due: float | None = None
 
+    @property
+    def oldest_kept(self) -> float:
+        """The time of the oldest alert that waits, in seconds since the epoch; infinite if there is none."""
+        return min((cause.kept[0].alert.at for cause in self._causes if cause.kept), default=math.inf)
+
     def is_failing(self, alert: Alert) -> bool:
         """Whether a failure with the ID of this alert was added, and its end was not."""
         cause = self._by_id.get(alert.id)

@@ -168,7 +168,7 @@ def _alerts(client: Client, query: Query) -> Iterator[Entry]:
     is_only_log = len(query.logs) == 1
     for alerts in _batches(partial(client.log, LoggedAlert), query):
         deliveries = _deliveries(client, alerts)
-        for alert in alerts:
+        for alert in sorted(alerts, key=lambda alert: -alert.at):  # a failure is logged after its wait
             if is_only_log or not alert.follows:
                 draw = partial(event_markup.alert, alert, deliveries[alert.number])
                 entry = Entry("alerts", alert.number, alert.at, draw)

@@ -155,7 +155,8 @@ def dead_primary(trio: Trio) -> None:
     sleep(4)
     found = alerts_since(trio, killed)
     about_server = [message for message in found if "address/server" in message]
-    assert len(about_server) == 1 and len(found) <= 2, f"{len(found)} messages for two events: {found}"
+    assert len(about_server) == 1, f"{len(about_server)} messages about the server: {found}"
+    assert len(found) <= 2, f"{len(found)} messages for two events: {found}"
     trio.until("the status is read beside dead answers", lambda: trio.dead_answers(2) and trio.dead_answers(3))
     trio.servers.recover("server")
     assert all(trio.reachable(one) == {"ns2", "ns3"} for one in (2, 3)), "the replicas lose sight of each other"

@@ -60,7 +60,7 @@ class AlertSender:
     other nodes keep these alerts for HOLD_TIME, so that the next sender can send what a failed sender has missed. A
     node that has sent a failure also sends its end, because the next sender may never have seen the failure.
 
-    `last` is the time of the last event that this node sent an alert for. `console_url` is the URL of this node's
+    `last` is the time up to which this node has sent all its alerts. `console_url` is the URL of this node's
     console, if it has one.
     """
 
@@ -80,6 +80,7 @@ class AlertSender:
         self._held: deque[Addressed] = deque(maxlen=MAX_HELD_ALERTS)
         self._is_sender = is_sender
         self._console_url = console_url
+        self._newest_sent = 0.0
         self.last = 0.0
 
     def send(self, alerts: Iterable[Alert]) -> None:
@@ -131,8 +132,9 @@ class AlertSender:
         time_zone = settings.alerts.zone
         now = time.monotonic()
         for alert, groups in self._grouping.take_due(now, settings.alerts.flapping_seconds):
-            self.last = max(self.last, alert.at)
+            self._newest_sent = max(self._newest_sent, alert.at)
             self._delivery.take(replace(alert, time_zone=time_zone, console_url=console), groups)
+        self.last = min(self._newest_sent, self._grouping.oldest_kept - SHARED_PROBLEM_SPREAD)
         if self._timer:
             self._timer.cancel()
         due = self._grouping.next_due
