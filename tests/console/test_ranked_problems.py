@@ -91,7 +91,7 @@ def scene(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Scene]:
         def listen(name: str) -> socket.socket:
             return stack.enter_context(socket.create_server((IPS[name], port), backlog=1000))
 
-        servers = {name: listen(name) for name in SERVERS}
+        servers = {name: listen(name) for name in SERVERS if name != "standby"}
         node = stack.enter_context(running_node(state))
         eventually(node.is_ready)
         client = stack.enter_context(node.client())
@@ -111,8 +111,10 @@ def scene(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Scene]:
             servers["shaky"] = listen("shaky")
             wait_for_answer("shaky", "shaky")
         eventually(lambda: client.loads().seconds > 10)  # fewer seconds say too little about overload
-        for name in ("dead", "primary", "standby"):
-            servers[name].close()
+        servers["dead"].close()
+        # Servers that fail together would be one problem.
+        eventually(lambda: all(check.failed for check in client.checks(["dead"], last=5)[0].checks))
+        servers["primary"].close()
         assert node.response(CLIENT, "old.example.com").rcode().name == "NXDOMAIN"
         eventually(lambda: [problem.kind for problem in client.problems().problems], lambda kinds: kinds == KINDS)
         yield Scene(node, client, Console(url), (state / "token").read_text().strip())
@@ -168,15 +170,15 @@ def test_home_has_the_same_order_and_shows_the_outage_without_scrolling(
     rows = page.locator(".problem-summary")
     expect(headline).to_contain_text({"en": "20 names are down", "zh": "20 个域名不可用"}[t.language])
     expect(headline).to_be_in_viewport(ratio=1)
-    expect(rows.first).to_contain_text(re.compile("n0.example.com.*18.*dead"))
+    expect(rows.first).to_contain_text(re.compile("dead.*n0.example.com.*18"))
     expect(rows.first).to_be_in_viewport(ratio=1)
     assert page.evaluate("document.documentElement.scrollWidth") <= PHONE["width"]
     expect(rows).to_have_count(8)  # the six worst, and the failover and the drain because of the overload
     button(page, t("Show {count} more", count=2)).click()
     expect(rows).to_have_count(len(KINDS))
-    for shown, problem in zip(rows.all_text_contents(), listed.problems, strict=True):
+    for shown, problem in zip(page.locator(".problem-list > li").all_text_contents(), listed.problems, strict=True):
         start, _, _ = t.reason(problem.summary_reason).partition(" UTC")
-        assert without_numbers(shown).startswith(without_numbers(start))
+        assert without_numbers(start) in without_numbers(shown)
     assert findings_in_both_themes(page) == []
 
 

@@ -359,6 +359,7 @@ def _report(report: Report, document: Monitor | None, counts: bool, now: float) 
         failed=steadiness.failed,
         unsteady=steadiness.grade is Grade.UNSTEADY,
         returns_at=steadiness.returns_at,
+        last_failed=steadiness.last_failed,
     )
 
 

@@ -4,15 +4,21 @@ from __future__ import annotations
 
 import asyncio
 import time
+from collections import defaultdict
+from collections.abc import Sequence
 from dataclasses import replace
+from functools import partial
 
 from trunkline.health.address_status import tasks_of
+from trunkline.health.observation import Report
 from trunkline.impact.analyses import incidents_of
+from trunkline.impact.grid import GridMaker, LocationResult
 from trunkline.node.cluster_problems import with_other_nodes
 from trunkline.node.node import Node
 from trunkline.results.answers import Incident, Incidents
 from trunkline.results.checks import TaskState
 from trunkline.results.problems import ListedProblem, ProblemList
+from trunkline.snapshot.state import EngineState
 
 
 class ProblemReader:
@@ -21,14 +27,18 @@ class ProblemReader:
     def __init__(self) -> None:
         self._lock = asyncio.Lock()
 
-    async def problems(self, node: Node, limit: int) -> ProblemList:
-        """The worst problems of all nodes, at most `limit`."""
+    async def problems(self, node: Node, limit: int, grids: int = 0) -> ProblemList:
+        """The worst problems of all nodes, at most `limit`. The first `grids` failures of servers have their grids."""
         async with self._lock:
             reports = node.cluster.problem_reports()
             listed = await asyncio.to_thread(node.problem_lister.list, node.problem_sources)
         if reports:
             listed = with_other_nodes(listed, reports[0], reports[1:])
-        return replace(listed, problems=tuple(_with_start(node, problem) for problem in listed.problems[:limit]))
+        problems = tuple(_with_start(node, problem) for problem in listed.problems[:limit])
+        if grids and any(problem.cause for problem in problems):
+            async with self._lock:
+                problems = await asyncio.to_thread(_with_grids, node, problems, grids)
+        return replace(listed, problems=problems)
 
     async def incidents(self, node: Node, limit: int) -> Incidents:
         """The worst incidents, at most `limit`. Raises NotReady before the first publication."""
@@ -37,6 +47,39 @@ class ProblemReader:
             incidents = await asyncio.to_thread(incidents_of, published)
         worst = tuple(replace(incident, since=_incident_start(node, incident)) for incident in incidents[:limit])
         return Incidents(len(incidents), worst)
+
+
+def _with_grids(node: Node, problems: Sequence[ListedProblem], count: int) -> tuple[ListedProblem, ...]:
+    published = node.published
+    rates: defaultdict[str, float] = defaultdict(float)
+    for (key, _), by_line in node.queries.meter.read().counts.items():
+        rates[key] += sum(by_line)
+    maker = GridMaker(published, rates, partial(_results_on, node, published))
+    open_incidents = node.incidents.open
+
+    def with_grid(problem: ListedProblem) -> ListedProblem:
+        incident = open_incidents.get(problem.incident)
+        failing = incident.failing if incident else frozenset()
+        grid = maker.grid(problem, lambda name: name in problem.addresses or ("address", name) in failing)
+        return replace(problem, grid=grid)
+
+    failures = [problem.id for problem in problems if problem.cause][:count]
+    return tuple(with_grid(problem) if problem.id in failures else problem for problem in problems)
+
+
+def _results_on(node: Node, published: EngineState, name: str) -> list[LocationResult]:
+    """The results on an address that count now."""
+    config = published.compiled.config
+    now = time.time()
+    tasks = tasks_of(config.addresses[name], config, published.availability.resolutions)
+    reports = [report for task in tasks for report, counts in node.health.reports_on(task, now) if counts]
+    return [*map(_result_of, reports)]
+
+
+def _result_of(report: Report) -> LocationResult:
+    steadiness = report.steadiness
+    is_down = report.state is TaskState.ALERT
+    return LocationResult(report.place, is_down, steadiness.failed_share, steadiness.fails_often)
 
 
 def _with_start(node: Node, problem: ListedProblem) -> ListedProblem:
@@ -66,4 +109,10 @@ def _address_start(node: Node, name: str) -> float | None:
     now = time.time()
     tasks = tasks_of(address, config, node.checks.resolutions)
     reports = (report for task in tasks for report, _ in node.health.reports_on(task, now))
-    return max((report.since for report in reports if report.state is TaskState.ALERT), default=None)
+    return max(filter(None, map(_failing_since, reports)), default=None)
+
+
+def _failing_since(report: Report) -> float | None:
+    if report.steadiness.fails_often:
+        return report.steadiness.first_failed
+    return report.since if report.state is TaskState.ALERT else None

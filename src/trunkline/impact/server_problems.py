@@ -2,14 +2,17 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Hashable, Iterable, Mapping, Sequence
+from collections.abc import Callable, Hashable, Iterable, Iterator, Mapping, Sequence
+from dataclasses import replace
 from heapq import nsmallest
+from itertools import islice
+from typing import NamedTuple, TypeVar
 
 from trunkline.documents.config import Config, Key
 from trunkline.health.by_line import main_lines
 from trunkline.impact.incidents import MAX_EXAMPLES, MAX_IN_SENTENCE
 from trunkline.impact.outages import Outage, names_of
-from trunkline.reasons.causes import DEAD_ENDS, spares_users
+from trunkline.reasons.causes import DEAD_ENDS, causes_in, spares_users
 from trunkline.reasons.flapping import Flaps
 from trunkline.reasons.reason import Reason, several
 from trunkline.results import problem_kinds as kinds
@@ -17,25 +20,50 @@ from trunkline.results.answers import Incident
 from trunkline.results.problem_kinds import Kind
 from trunkline.results.problems import ListedProblem
 
+T = TypeVar("T")
+
 MAX_DETAILED = 10
 """The maximum number of incidents that the details of one problem describe."""
 
 
+class OpenIncident(NamedTuple):
+    """The recorded incident of a failure. `cause` says what its failures share, if that is more than their time."""
+
+    id: str
+    cause: Reason | None = None
+
+
+NO_OPEN_INCIDENTS: Mapping[Key, OpenIncident] = {}
+
+
+class _Part(NamedTuple):
+    """A row, and the failures that it is about."""
+
+    row: ListedProblem
+    incidents: Sequence[Incident]
+
+
 def server_problems(
-    outages: Sequence[Outage], incidents: Sequence[Incident], flapping: Mapping[str, Flaps], config: Config
+    outages: Sequence[Outage],
+    incidents: Sequence[Incident],
+    flapping: Mapping[str, Flaps],
+    config: Config,
+    recorded: Mapping[Key, OpenIncident] = NO_OPEN_INCIDENTS,
 ) -> list[ListedProblem]:
     """The problems of servers, pools and access domains. `flapping` has the flapping addresses by name.
 
-    Each incident and each flapping address appears only in the row of its worst effect.
+    Each incident and each flapping address appears only in the row of its worst effect. What is `recorded` as one
+    incident has one row, unless an operator has drained or silenced a part of it.
     """
-    rows = _Rows(config, flapping, incidents)
+    rows = _Rows(config, flapping, incidents, recorded)
     unlisted: dict[Key, Incident] = {(incident.kind, incident.name): incident for incident in incidents}
-    problems = []
-    for outage in outages:
+    parts = []
+    for outage in _joined_outages(outages, recorded):
         causes = [unlisted.pop(cause) for cause in sorted(outage.causes) if cause in unlisted]
-        problems.append(rows.of_outage(outage, causes))
+        parts.append(_Part(rows.of_outage(outage, causes), causes))
     for related in _grouped(unlisted.values(), rows.cause_of):
-        problems.append(rows.of_incidents(related))
+        parts.append(_Part(rows.of_incidents(related), related))
+    problems = [rows.joined(related) for related in _grouped(parts, lambda part: part.row.incident or id(part))]
     with_incident = {incident.name for incident in incidents if incident.kind == "address"}
     for name in sorted(flapping.keys() - with_incident):
         problems.append(rows.of_flapping(name))
@@ -65,7 +93,14 @@ def critical_addresses(outages: Sequence[Outage], incidents: Sequence[Incident])
 class _Rows:
     """Makes the rows for one configuration."""
 
-    def __init__(self, config: Config, flapping: Mapping[str, Flaps], incidents: Sequence[Incident]) -> None:
+    def __init__(
+        self,
+        config: Config,
+        flapping: Mapping[str, Flaps],
+        incidents: Sequence[Incident],
+        recorded: Mapping[Key, OpenIncident],
+    ) -> None:
+        self._recorded = recorded
         self._config = config
         self._flapping = flapping
         self._failed_by_pool = _failed_by_pool(incidents, config)
@@ -75,13 +110,12 @@ class _Rows:
         keys = {*outage.keys, *outage.partial_keys}
         examples = nsmallest(MAX_EXAMPLES, outage.keys or keys)
         (first_name,) = names_of(examples[:1])
-        causes = [_state(alike) for alike in _grouped(incidents, _state_key)]
         summary = Reason(
             "no_working_server",
             name=first_name,
             more=len(names_of(keys)) - 1 or None,
             lines=None if outage.keys else _first_lines(outage.lines),
-            causes=(*causes[:MAX_IN_SENTENCE], *self._flaps(incidents)) or None,
+            causes=(*_states(incidents), *self._flaps(incidents)) or None,
         )
         subject = incidents[0].name if incidents else examples[0]
         return self._problem(kinds.OUTAGE, subject, summary, incidents, len(keys), examples)
@@ -95,17 +129,33 @@ class _Rows:
             kind = kinds.SILENCED
             summary = silence.added_to(summary)
         is_overridden = name in self._config.overrides
-        return kind.problem(name, summary, since=flaps.first, addresses=[name], overridden=is_overridden)
+        cause = summary if kind is kinds.FLAPPING else None
+        return kind.problem(name, summary, since=flaps.first, addresses=[name], overridden=is_overridden, cause=cause)
+
+    def joined(self, parts: Sequence[_Part]) -> ListedProblem:
+        """One row for the different effects of an incident. The worst effect gives its kind and its access domains."""
+        if len(parts) == 1:
+            return parts[0].row
+        parts = sorted(parts, key=lambda part: kinds.rank(part.row))
+        worst = parts[0].row
+        incidents = [incident for part in parts for incident in part.incidents]
+        effects = [part.row.summary_reason for part in parts if part.row.access_domains] or [worst.summary_reason]
+        subject = worst.id.partition(":")[2]
+        kind = kinds.BY_NAME[worst.kind]
+        return self._problem(kind, subject, several(effects), incidents, worst.access_domains, worst.examples)
 
     def cause_of(self, incident: Incident) -> Hashable:
         """A value that is equal for incidents that probably have one cause.
 
         It groups the addresses that the brake holds, the addresses that an operator took out for the same reason, and
-        the addresses that are in the same pools and fail in the same way.
+        the addresses of one recorded incident. Other addresses must be in the same pools and fail in the same way.
         """
         kind = self._kind_of(incident)
         if incident.state == "held":
             return kind, incident.state
+        recorded = self._recorded.get((incident.kind, incident.name))
+        if recorded and kind.severity != "planned":
+            return kind, recorded.id
         if incident.kind != "address" or incident.name in self._flapping:
             return incident.kind, incident.name
         if kind is kinds.SILENCED:
@@ -116,12 +166,12 @@ class _Rows:
         return kind, _state_key(incident), tuple(self._config.pools_of_address.get(incident.name, ()))
 
     def of_incidents(self, incidents: Sequence[Incident]) -> ListedProblem:
-        """The row for incidents with one cause. The row's number of access domains comes from the incident that
-        affects the most."""
+        """The row for incidents with one cause and one kind of effect."""
         widest = max(incidents, key=lambda incident: incident.access_domains)
         kind = self._kind_of(widest)
-        count = widest.access_domains
-        state = _state(incidents)
+        examples = {key for incident in incidents for key in incident.examples}
+        count = self._count_of_domains(incidents)
+        state = several(_states(incidents))
         if kind is not kinds.DRAIN and _is_answered(widest):
             code = "brake_keeps_failing" if widest.state == "held" else "users_get_failing"
             summary = Reason(code, count=count, cause=state)
@@ -138,7 +188,23 @@ class _Rows:
         if kind is kinds.SILENCED:
             summary = self._config.silences[widest.name].added_to(summary)
         subject = min(incident.name for incident in incidents)
-        return self._problem(kind, subject, summary, incidents, count, widest.examples)
+        return self._problem(kind, subject, summary, incidents, count, nsmallest(MAX_EXAMPLES, examples))
+
+    def _count_of_domains(self, incidents: Sequence[Incident]) -> int:
+        """About how many access domains are affected. An incident lists only the first few. Beyond those, addresses of
+        the same pools count once, and the sum is limited to the access domains that use those pools."""
+        if all(incident.access_domains == len(incident.examples) for incident in incidents):
+            return len({key for incident in incidents for key in incident.examples})
+        counts: dict[tuple[str, ...], int] = {}
+        for incident in filter(lambda incident: incident.access_domains, incidents):
+            is_address = incident.kind == "address"
+            pools = tuple(self._config.pools_of_address.get(incident.name, ())) if is_address else (incident.name,)
+            counts[pools] = max(counts.get(pools, 0), incident.access_domains)
+        if len(counts) == 1:
+            return sum(counts.values())
+        all_pools = {pool for pools in counts for pool in pools}
+        users = {key for pool in all_pools for key in self._config.domains_of_pool.get(pool, ())}
+        return min(sum(counts.values()), len(users))
 
     def _failed_beside(self, incidents: Sequence[Incident]) -> list[str]:
         """The servers that have failed over in access domains which also have these addresses."""
@@ -172,7 +238,14 @@ class _Rows:
     ) -> ListedProblem:
         addresses = _addresses(incidents)
         details = tuple(map(_details, incidents[:MAX_DETAILED]))
-        return kind.problem(
+        is_failure = kind.severity != "planned"
+        keys = ((incident.kind, incident.name) for incident in incidents)
+        recorded = _newest(keys, self._recorded) if is_failure else None
+        causes = (*_states(incidents), *self._flaps(incidents)) if is_failure and addresses else ()
+        if causes and recorded and recorded.cause:
+            causes = recorded.cause, *_result_of_check(incidents[0])
+        cause = several(causes) if causes else None
+        row = kind.problem(
             subject,
             summary,
             Reason("message", sentences=details) if details else None,
@@ -181,7 +254,25 @@ class _Rows:
             overridden=bool(addresses) and all(name in self._config.overrides for name in addresses),
             access_domains=access_domains,
             examples=examples,
+            cause=cause,
         )
+        also_affected = max(self._count_of_domains(incidents) - access_domains, 0)
+        return replace(row, incident=recorded.id if recorded else "", also_affected=also_affected)
+
+
+def _joined_outages(outages: Iterable[Outage], recorded: Mapping[Key, OpenIncident]) -> Iterator[Outage]:
+    """Joins the outages that one recorded incident has caused."""
+    for related in _grouped(outages, lambda outage: _newest(outage.causes, recorded) or id(outage)):
+        joined = Outage(set())
+        for outage in related:
+            joined.absorb(outage)
+        yield joined
+
+
+def _newest(causes: Iterable[Key], recorded: Mapping[Key, OpenIncident]) -> OpenIncident | None:
+    """The last incident among these causes. If a standby fails long after its primary, that has caused the outage."""
+    incidents = (recorded[cause] for cause in causes if cause in recorded)
+    return max(incidents, key=lambda incident: incident.id, default=None)
 
 
 def _failed_by_pool(incidents: Sequence[Incident], config: Config) -> Mapping[str, Sequence[str]]:
@@ -209,10 +300,10 @@ def _is_avoided(incident: Incident) -> bool:
     return incident.state == "degraded" and spares_users(incident.reason)
 
 
-def _grouped(incidents: Iterable[Incident], key: Callable[[Incident], Hashable]) -> Iterable[list[Incident]]:
-    groups: dict[Hashable, list[Incident]] = {}
-    for incident in incidents:
-        groups.setdefault(key(incident), []).append(incident)
+def _grouped(members: Iterable[T], key: Callable[[T], Hashable]) -> Iterable[list[T]]:
+    groups: dict[Hashable, list[T]] = {}
+    for member in members:
+        groups.setdefault(key(member), []).append(member)
     return groups.values()
 
 
@@ -222,6 +313,11 @@ def _addresses(incidents: Sequence[Incident]) -> list[str]:
 
 def _state_key(incident: Incident) -> Hashable:
     return incident.kind, incident.state, incident.lines, _short_cause(incident)
+
+
+def _states(incidents: Sequence[Incident]) -> list[Reason]:
+    """The first few states that these objects are in."""
+    return [_state(alike) for alike in islice(_grouped(incidents, _state_key), MAX_IN_SENTENCE)]
 
 
 def _state(incidents: Sequence[Incident]) -> Reason:
@@ -237,6 +333,8 @@ def _state(incidents: Sequence[Incident]) -> Reason:
         return Reason("servers_forced_down", cause=cause, servers=names)
     if first.state == "degraded":
         return Reason("servers_failing", cause=cause, servers=names)
+    if first.state == "down" and cause and cause.code == "unsteady":
+        return Reason("servers_unsteady", cause=dict(cause.parameters)["cause"], servers=names)
     code = "servers_held" if first.state == "held" else "servers_down"
     return Reason(code, lines=_first_lines(first.lines) or None, cause=cause, servers=names)
 
@@ -258,6 +356,11 @@ def _short_cause(incident: Incident) -> Reason | None:
         cause: Reason = dict(reason.parameters)["cause"]
         return cause
     return reason
+
+
+def _result_of_check(incident: Incident) -> Iterator[Reason]:
+    """The first innermost cause, such as "no answer within 2 s", if there is one."""
+    return islice((cause for cause in causes_in(incident.reason) if isinstance(cause, Reason)), 1)
 
 
 def _details(incident: Incident) -> Reason:

@@ -18,8 +18,6 @@ from trunkline.results.nodes import MemberProblem
 from trunkline.results.problem_types import UNREACHABLE
 from trunkline.results.problems import ListedProblem, ProblemList
 
-_KINDS = {kind.name: kind for kind in kinds.KINDS}
-
 _UNREACHABLE_ID = f"{UNREACHABLE.kind.name}:{UNREACHABLE.code}"
 
 
@@ -73,7 +71,7 @@ def _named_rows(reports: Iterable[NodeReport], known_ids: set[str]) -> Iterator[
 
 def _kind_of(problem: MemberProblem) -> kinds.Kind:
     """The kind of a problem. One that only a newer release knows is replaced with a general kind."""
-    return _KINDS.get(problem.kind, kinds.NODE if problem.severity == "critical" else kinds.NOTICE)
+    return kinds.BY_NAME.get(problem.kind, kinds.NODE if problem.severity == "critical" else kinds.NOTICE)
 
 
 def _unreachable_row(unreachable: Sequence[NodeReport]) -> ListedProblem:

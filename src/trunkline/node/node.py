@@ -450,6 +450,7 @@ class Node:
             overloads=self.overload.present,
             flapping=self.flapping,
             senders=self.overload.main_senders,
+            open_incidents=self.incidents.open,
         )
 
     @property

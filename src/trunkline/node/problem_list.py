@@ -5,27 +5,31 @@ from __future__ import annotations
 import time
 from collections import Counter
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from functools import cache, partial
 from threading import Lock
 
-from trunkline.documents.config import Config
+from trunkline.documents.config import Config, Key
 from trunkline.health.utilisation import Overload
 from trunkline.impact.analyses import incidents_of, outages_of, spills_of
+from trunkline.impact.history.incident import Incident
 from trunkline.impact.incidents import MAX_EXAMPLES
 from trunkline.impact.maintenance import outage_while_drained
-from trunkline.impact.server_problems import first_names, headline, server_problems
+from trunkline.impact.server_problems import OpenIncident, first_names, headline, server_problems
 from trunkline.node.problems import NodeProblem
 from trunkline.reasons.flapping import Flaps
 from trunkline.reasons.reason import Reason, several
 from trunkline.results import problem_kinds as kinds
-from trunkline.results.problem_types import BRAKE, DISABLED_NAMES, OVERLOAD, SPILLING, ProblemType
+from trunkline.results.problem_types import BRAKE, CHECKS_OFTEN_FAIL, DISABLED_NAMES, OVERLOAD, SPILLING, ProblemType
 from trunkline.results.problems import ListedProblem, ProblemList
 from trunkline.runtime.memory import Latest
 from trunkline.snapshot.state import EngineState
 
 MAINTENANCE_NOTICE = 7 * 86_400
 """Maintenance is listed from this many seconds before its start."""
+
+NAMED_CAUSES = ("ip", "carrier", "revision")
+"""The causes of incidents that say more than the servers with the results of their checks."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -42,6 +46,8 @@ class ProblemSources:
     flapping: Mapping[str, Flaps]
     senders: Mapping[str, Reason] = field(default_factory=dict)
     """By address: the sender that makes most of its demand."""
+    open_incidents: Mapping[str, Incident] = field(default_factory=dict)
+    """The recorded incidents that last, by ID."""
 
     def node_problem(self, problem_type: ProblemType) -> NodeProblem | None:
         """The node's problem of this type, if it exists."""
@@ -71,8 +77,9 @@ class ProblemLister:
 
     def list(self, sources: ProblemSources) -> ProblemList:
         """All problems, the worst first. Blocks, so call it in a thread."""
+        inputs = sources.published, sources.flapping, sources.open_incidents
         with self._lock:
-            servers = self._latest.of((sources.published, sources.flapping), lambda: _examine(sources))
+            servers = self._latest.of(inputs, lambda: _examine(sources))
         problems = [
             *servers.problems,
             *_node_problems(sources),
@@ -99,10 +106,28 @@ class ProblemLister:
 def _examine(sources: ProblemSources) -> _ServerProblems:
     published = sources.published
     outages = outages_of(published)
-    problems = server_problems(outages, incidents_of(published), sources.flapping, published.compiled.config)
+    recorded = _just_failed(published) | _by_failing_object(sources.open_incidents.values())
+    problems = server_problems(outages, incidents_of(published), sources.flapping, published.compiled.config, recorded)
     names_down, title = headline(outages)
     outage_without = cache(partial(outage_while_drained, published))
     return _ServerProblems(problems, names_down, title, outage_without)
+
+
+def _just_failed(published: EngineState) -> dict[Key, OpenIncident]:
+    """Failures are recorded a moment after their publication. Until then they count as one incident without an ID, or a
+    lost site would first be thousands of problems."""
+    statuses = published.current.addresses
+    failures = (failure for failure in incidents_of(published) if failure.state == "down" and failure.access_domains)
+    names = [failure.name for failure in failures if not statuses[failure.name].is_available_everywhere]
+    return dict.fromkeys((("address", name) for name in names), OpenIncident(""))
+
+
+def _by_failing_object(incidents: Iterable[Incident]) -> dict[Key, OpenIncident]:
+    recorded: dict[Key, OpenIncident] = {}
+    for incident in incidents:
+        cause = incident.cause.reason if incident.cause.kind in NAMED_CAUSES else None
+        recorded |= dict.fromkeys(incident.failing, OpenIncident(incident.id, cause))
+    return recorded
 
 
 def _with_disabled_names(names_down: int, disabled: Reason) -> tuple[int, Reason]:
@@ -129,7 +154,19 @@ def _not_ready(sources: ProblemSources) -> Iterator[ListedProblem]:
 
 
 def _row_of(problem: NodeProblem) -> ListedProblem:
-    return problem.type.kind.problem(problem.code, problem.reason, problem.type.advice, since=problem.since)
+    row = problem.type.kind.problem(problem.code, problem.reason, problem.type.advice, since=problem.since)
+    return _about_servers(row) if problem.type is CHECKS_OFTEN_FAIL else row
+
+
+def _about_servers(row: ListedProblem) -> ListedProblem:
+    """Makes the row of half-dead servers that stay in answers a failure of these servers, so that it gets a grid."""
+    parameters = dict(row.summary_reason.parameters)
+    names = parameters.get("addresses", ())
+    if not names:
+        return row
+    more = parameters.get("more")
+    cause = Reason("servers_often_fail", servers=Reason("first_names", names=names, more=more))
+    return replace(row, addresses=names, address_count=len(names) + (more or 0), cause=str(cause), cause_reason=cause)
 
 
 def _node_problems(sources: ProblemSources) -> Iterator[ListedProblem]:

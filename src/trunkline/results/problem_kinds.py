@@ -34,6 +34,7 @@ class Kind:
         overridden: bool = False,
         access_domains: int = 0,
         examples: Sequence[str] = (),
+        cause: Reason | None = None,
     ) -> ListedProblem:
         """A problem of this kind. `subject` distinguishes it from the others of its kind."""
         return ListedProblem(
@@ -49,6 +50,9 @@ class Kind:
             overridden=overridden,
             access_domains=access_domains,
             examples=tuple(examples),
+            address_count=len(addresses),
+            cause=str(cause or ""),
+            cause_reason=cause,
         )
 
 
@@ -100,6 +104,8 @@ KINDS = (
     MAINTENANCE,
 )
 """All kinds, the worst first. Critical kinds come before warnings, and warnings before planned work."""
+
+BY_NAME = {kind.name: kind for kind in KINDS}
 
 _RANKS = {kind.name: rank for rank, kind in enumerate(KINDS)}
 

@@ -9,6 +9,50 @@ from trunkline.reasons.reason import Reason
 
 
 @dataclass(frozen=True)
+class GridCell:
+    """One server, as the users on one line find it.
+
+    `state` is up, failing, unsteady, down, drained, forced_down, not_monitored or unknown. `is_answered` says that
+    these users get the server now. `failed_share` is the share of recent checks that failed, from 0 to 1, if known.
+    """
+
+    state: str
+    is_answered: bool
+    failed_share: float | None = None
+
+
+@dataclass(frozen=True)
+class GridRow:
+    """The users on one line: "any" stands for all users, and "default" for those on no other line of the grid.
+
+    `effect` is all_down, failing, failed_over, spilling, reduced or normal. `answer` is what they get. `is_checked` is
+    false if no location on their line reports, so that the cells have the results of other locations.
+    """
+
+    line: str
+    effect: str
+    answer: tuple[str, ...]
+    is_checked: bool
+    cells: tuple[GridCell, ...]
+
+
+@dataclass(frozen=True)
+class Grid:
+    """Lines against servers, with the answers of one access domain: the busiest of those that are hit hardest.
+
+    `typed_name` is what its users type. Each row has a cell for each of the `servers`. `more_servers` and `more_lines`
+    count what is left out.
+    """
+
+    access_domain: str
+    typed_name: str
+    servers: tuple[str, ...]
+    rows: tuple[GridRow, ...]
+    more_servers: int = 0
+    more_lines: int = 0
+
+
+@dataclass(frozen=True)
 class ListedProblem:
     """One cause of trouble, and what it means for users.
 
@@ -23,6 +67,11 @@ class ListedProblem:
     `access_domains`  the number of affected access domains
     `examples`        the keys of the first few affected access domains
     `nodes`           with several nodes: those that have the problem, unless it is the same for all
+    `address_count`   the number of all addresses that cause it
+    `also_affected`   the number of further access domains, on which the cause has a milder effect
+    `cause`           for failing servers: what has failed, without the effect
+    `incident`        the ID of its incident; empty if it has none
+    `grid`            for failing servers, if grids were requested
     """
 
     id: str
@@ -38,6 +87,12 @@ class ListedProblem:
     access_domains: int = 0
     examples: tuple[str, ...] = ()
     nodes: tuple[str, ...] = ()
+    address_count: int = 0
+    also_affected: int = 0
+    cause: str = ""
+    cause_reason: Reason | None = None
+    incident: str = ""
+    grid: Grid | None = None
 
 
 @dataclass(frozen=True)

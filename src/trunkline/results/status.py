@@ -34,6 +34,7 @@ class LocationReport:
 
     `failed` of the last `checks` checks have failed; both are 0 for an agent of an earlier release. If the location
     finds the server `unsteady` and its last check has passed, `returns_at` is when that can end at the earliest.
+    `last_failed` says whether the last check failed, also if that has not changed the state.
     """
 
     place: str
@@ -47,6 +48,7 @@ class LocationReport:
     failed: int = 0
     unsteady: bool = False
     returns_at: float | None = None
+    last_failed: bool = False
 
     @property
     def result(self) -> Reason:

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+from dataclasses import replace
 
 import pytest
 from rich.console import Console
@@ -14,7 +15,7 @@ from trunkline.cli import session
 from trunkline.cli.commands.status import duration, render
 from trunkline.cli.output import Escaped
 from trunkline.client import Client
-from trunkline.reasons.reason import text
+from trunkline.reasons.reason import Reason, text
 from trunkline.results.problem_kinds import DRAIN, FAILOVER, FLAPPING, OUTAGE, Kind
 from trunkline.results.problems import ListedProblem, ProblemList
 from trunkline.results.status import NodeStatus
@@ -45,6 +46,14 @@ def test_the_headline_and_the_problems_come_before_the_state_of_the_node() -> No
     ]
     assert printed([]) == ["no problems", "node ready; revision 7: 2 pools"]
     assert printed(problems(DRAIN, 1), show_all=True)[1].strip() == "refused"
+
+
+def test_a_cause_is_printed_if_the_summary_does_not_name_it() -> None:
+    down = Reason("servers_down", servers="a, b")
+    summary = Reason("failed_over", cause=down, count=2)
+    row = replace(FAILOVER.problem("a", summary, cause=down), incident="20300101-000000")
+    assert len(printed([row])) == 2
+    assert printed([replace(row, cause="192.0.2.1 fails", cause_reason=WHY)])[1].strip() == "cause: 192.0.2.1 fails"
 
 
 def test_the_age_of_flapping_is_not_printed_after_its_latest_failover() -> None:

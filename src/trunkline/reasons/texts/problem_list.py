@@ -37,6 +37,8 @@ TEXTS = {
     "cannot_replace": Text("{cause}: cannot replace {servers}", "{cause}：无法接替 {servers}"),
     "servers_down": Text("{servers} down[ for {lines:, }][ ({cause})]", "{servers} [对{lines:、}]异常[（{cause}）]"),
     "servers_failing": Text("{servers} failing[ ({cause})]", "{servers} 检查失败[（{cause}）]"),
+    "servers_unsteady": Text("{servers} unsteady ({cause})", "{servers} 不稳定（{cause}）"),
+    "servers_often_fail": Text("many checks of {servers} fail", "{servers} 的检查频繁失败"),
     "servers_drained": Text("{servers} drained[ ({cause})]", "{servers} 已摘除[（{cause}）]"),
     "servers_forced_down": Text("{servers} forced down[ ({cause})]", "{servers} 已强制下线[（{cause}）]"),
     "pools_empty": Text("pool {pools} unusable[ ({cause})]", "地址池 {pools} 无法使用[（{cause}）]"),

@@ -1,0 +1,226 @@
+"""Makes the picture of a problem: lines against servers, with what the users on each line get now."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
+from dataclasses import replace
+from functools import cache
+from heapq import nlargest
+from itertools import islice
+from statistics import fmean
+from typing import NamedTuple
+
+from trunkline.documents.config import Config
+from trunkline.documents.line_names import lines_in
+from trunkline.health.by_line import (
+    category_of,
+    deciding_locations,
+    lines_of_location,
+    locations_by_line,
+    main_lines,
+    stand_ins,
+)
+from trunkline.health.status import Health
+from trunkline.impact.incidents import ANY, widest_lines
+from trunkline.impact.typed_names import typed_name
+from trunkline.lines.catalogue import DEFAULT, Category, ancestors, chain
+from trunkline.reasons.causes import spares_users
+from trunkline.reasons.line_effect import line_effect
+from trunkline.results.problems import Grid, GridCell, GridRow, ListedProblem
+from trunkline.snapshot.compile import Choices
+from trunkline.snapshot.state import EngineState
+from trunkline.snapshot.views import view_of
+from trunkline.steering.choice import Choice
+from trunkline.steering.choose import configured_lines
+
+MAX_SERVERS = 5
+"""The number of columns. More do not fit on a phone."""
+
+MAX_REPLACEMENTS = 2
+"""The number of columns that are kept for the servers that users get instead."""
+
+MAX_LINES = 6
+
+MAX_BUSY_DOMAINS = 100
+"""The number of the busiest access domains among which that of a grid is chosen."""
+
+EFFECTS = ("all_down", "failing", "failed_over", "reduced", "spilling", "normal")
+"""The worst first."""
+
+BAD_STATES = ("down", "unsteady", "failing")
+"""The states of a server that fails the users who get it."""
+
+
+class LocationResult(NamedTuple):
+    """What one location reports on one check of a server."""
+
+    location: str
+    is_down: bool
+    failed_share: float | None = None
+    fails_often: bool = False
+
+
+class GridMaker:
+    """Makes grids for one state. `rates` has the queries by access domain, and `results_of` the current results on an
+    address. The time for a grid does not grow with the number of failing servers."""
+
+    def __init__(
+        self, state: EngineState, rates: Mapping[str, float], results_of: Callable[[str], Sequence[LocationResult]]
+    ) -> None:
+        self._state = state
+        self._config = state.compiled.config
+        self._rates = rates
+        self._busiest = nlargest(MAX_BUSY_DOMAINS, rates, key=rates.__getitem__)
+        self._results_of = cache(results_of)
+        self._stand_ins = stand_ins(self._config)
+
+    def grid(self, problem: ListedProblem, is_cause: Callable[[str], bool]) -> Grid | None:
+        """The grid of a problem; None if no name uses its servers. `is_cause` says whether an address belongs to the
+        problem, which itself lists only the first few."""
+        listed = [name for name in problem.addresses if name in self._config.addresses]
+        key = self._leading_domain(problem, listed, is_cause)
+        if key is None:
+            return None
+        choices = self._state.compiled.choices[key]
+        members = _members(key, self._config)
+        causes = [name for name in members if is_cause(name)]
+        choice_by_line = dict(_choices_of(self._lines(key, [*causes[:MAX_SERVERS], *listed]), choices))
+        worst_first = sorted(choice_by_line.values(), key=lambda choice: EFFECTS.index(_effect(choice)))
+        answered = dict.fromkeys(name for choice in worst_first for name in _answered(choice))
+        replacements = [name for name in answered if not is_cause(name)]
+        own_count = MAX_SERVERS - min(len(replacements), MAX_REPLACEMENTS)
+        shown_causes = list(dict.fromkeys([*causes, *listed]))[:own_count]
+        servers = [*shown_causes, *replacements][:MAX_SERVERS]
+        domain = self._config.access_domains[key]
+        rows = _distinct([self._row(line, choice, servers, domain.type) for line, choice in choice_by_line.items()])
+        shown = sorted(rows, key=lambda row: EFFECTS.index(row.effect))[:MAX_LINES]
+        more_servers = max(problem.address_count, len(shown_causes)) + len(replacements) - len(servers)
+        return Grid(
+            access_domain=key,
+            typed_name=typed_name(domain.name, self._config),
+            servers=tuple(servers),
+            rows=tuple(row for row in rows if row in shown),
+            more_servers=more_servers,
+            more_lines=len(rows) - len(shown),
+        )
+
+    def _leading_domain(
+        self, problem: ListedProblem, listed: Sequence[str], is_cause: Callable[[str], bool]
+    ) -> str | None:
+        """The busiest of the access domains on which the problem has its worst effect."""
+        config = self._config
+        choices = self._state.compiled.choices
+        pools = (pool for name in listed for pool in config.pools_of_address.get(name, ()))
+        users = (key for pool in pools for key in config.domains_of_pool.get(pool, ()) if choices.get(key))
+        busy_users = (key for key in self._busiest if choices.get(key) and any(map(is_cause, _members(key, config))))
+        examples = [key for key in problem.examples if choices.get(key)]
+
+        def rank(key: str) -> tuple[int, float]:
+            effects = (self._effect_of_causes(choice, is_cause) for choice in choices[key].values())
+            return min(map(EFFECTS.index, effects)), -self._rates.get(key, 0.0)
+
+        return min([*examples, *busy_users, *islice(users, 1)], key=rank, default=None)
+
+    @staticmethod
+    def _effect_of_causes(choice: Choice, is_cause: Callable[[str], bool]) -> str:
+        effect = _effect(choice)
+        is_failing = effect != "all_down" and any(map(is_cause, _answered(choice)))
+        return "failing" if is_failing else effect
+
+    def _lines(self, key: str, servers: Iterable[str]) -> list[str]:
+        """The lines of the access domain, those for which a server is down, and the carriers that check the servers."""
+        config = self._config
+        lines = set(configured_lines(config.access_domains[key], config))
+        for name in servers:
+            lines.update(main_lines(self._state.current.addresses[name].down_lines))
+            for result in self._results_of(name):
+                of_location = widest_lines(lines_of_location(result.location, config))
+                lines.update(line for line in of_location if category_of(line) is Category.ISP)
+        return [*sorted(lines - {DEFAULT}, key=lambda line: (category_of(line), line)), DEFAULT]
+
+    def _row(self, line: str, choice: Choice, servers: Sequence[str], record_type: str) -> GridRow:
+        lines = chain(*lines_in(line))
+        answered = _answered(choice)
+        cells = tuple(self._cell(name, lines, record_type, is_answered=name in answered) for name in servers)
+        effect = _effect(choice)
+        if effect != "all_down" and any(cell.is_answered and cell.state in BAD_STATES for cell in cells):
+            effect = "failing"
+        locations = {result.location for name in servers for result in self._results_of(name)}
+        lines_with_location = dict(locations_by_line(locations, self._config))
+        is_checked = line == DEFAULT or not lines_with_location.keys().isdisjoint(lines)
+        return GridRow(line, effect, choice.answers[:MAX_SERVERS], is_checked, cells)
+
+    def _cell(self, name: str, lines: Sequence[str], record_type: str, *, is_answered: bool) -> GridCell:
+        results = self._results_for(name, lines)
+        return GridCell(self._cell_state(name, lines, record_type, results), is_answered, _failed_share(results))
+
+    def _results_for(self, name: str, lines: Sequence[str]) -> list[LocationResult]:
+        """The results of the locations that represent the users on these lines."""
+        results = self._results_of(name)
+        reporting = frozenset(result.location for result in results)
+        by_line = dict(locations_by_line(reporting, self._config))
+        locations = deciding_locations(by_line, self._stand_ins, lines, reporting)
+        return [result for result in results if result.location in locations]
+
+    def _cell_state(self, name: str, lines: Sequence[str], record_type: str, results: Sequence[LocationResult]) -> str:
+        status = self._state.current.addresses[name].of_type(record_type).on(lines)
+        if status.health is Health.EXCEPTIONAL:
+            return "unsteady" if status.unsteady else "down"
+        if not status.available:
+            override = self._config.overrides.get(name)
+            return "drained" if override and override.state == "drain" else "forced_down"
+        if status.health is Health.OK_NO_MONITOR:
+            return "not_monitored"
+        if not results:
+            return "unknown"
+        failed = {result.location for result in results if result.is_down or result.fails_often}
+        is_outvoted = 2 * len(failed) < len({result.location for result in results})
+        if is_outvoted or spares_users(status.reason):
+            return "up"
+        return "unsteady" if any(result.fails_often for result in results) else "failing"
+
+
+def _failed_share(results: Iterable[LocationResult]) -> float | None:
+    """The mean of the locations, each with the check that fails most often there."""
+    shares: dict[str, float] = {}
+    for result in results:
+        if result.failed_share is not None:
+            shares[result.location] = max(result.failed_share, shares.get(result.location, 0.0))
+    return fmean(shares.values()) if shares else None
+
+
+def _members(key: str, config: Config) -> Collection[str]:
+    """The names of the addresses of an access domain."""
+    pools = (config.pools[reference.pool] for reference in config.access_domains[key].pools)
+    return dict.fromkeys(reference.address for pool in pools for reference in pool.addresses)
+
+
+def _choices_of(lines: Iterable[str], choices: Choices) -> Iterator[tuple[str, Choice]]:
+    """The choice for each of the lines, unless the line table has no client on it."""
+    deciding = frozenset(line for view in choices for line in view)
+    for line in lines:
+        view = view_of(chain(*lines_in(line)), deciding)
+        narrower = (choice for other, choice in choices.items() if view and other[:1] == view[:1])
+        if choice := choices.get(view) or next(narrower, None):
+            yield line, choice
+
+
+def _distinct(rows: Sequence[GridRow]) -> list[GridRow]:
+    """Leaves out the rows that repeat that of a wider line, as a province repeats its carrier."""
+    if [row.line for row in rows] == [DEFAULT]:
+        return [replace(rows[0], line=ANY)]
+    contents = {row.line: (row.effect, row.cells) for row in rows if row.line != DEFAULT}
+
+    def is_repeat(row: GridRow) -> bool:
+        wider = next((line for line in ancestors(row.line) if line in contents), None)
+        return wider is not None and contents[wider] == (row.effect, row.cells)
+
+    return [row for row in rows if not is_repeat(row)]
+
+
+def _effect(choice: Choice) -> str:
+    return line_effect(choice.rule_name, choice.reason, spills=bool(choice.spill))
+
+
+def _answered(choice: Choice) -> Collection[str]:
+    return dict.fromkeys(address.name for pool in choice.pools for address in pool.addresses if address.name)
