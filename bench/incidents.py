@@ -120,11 +120,11 @@ def _response_times(node: Node) -> Iterator[tuple[str, float]]:
         _, url = start_console(stack, node)
         browser = log_in(start_browser(stack, node.state.parent), url, node)
 
-        def read_page(path: str) -> None:
-            assert "had no service" in browser.request.get(path).text()
+        def read_page(path: str, text: str) -> None:
+            assert text in browser.request.get(path).text()
 
-        yield "Home", _median_time(lambda: read_page("/"))
-        yield "the page Incidents", _median_time(lambda: read_page("/incidents"))
+        yield "Home", _median_time(lambda: read_page("/", "Without service: "))
+        yield "the page Incidents", _median_time(lambda: read_page("/incidents", "had no service"))
 
 
 def _median_time(work: Callable[[], object]) -> float:

@@ -51,9 +51,6 @@ def test_home_and_events_count_the_same_access_domains(pages: tuple[Page, Page],
         search(page, "n99.example.com")  # not among those that are listed of its revision
         expect(entry(page, "many names")).to_contain_text("n99.example.com/A")
         expect(entry(page, changed)).to_contain_text("n99.example.com/A")
-        console.go(page, "/")
-        expect(page.locator(".problems")).to_contain_text(affected)
-        expect(page.locator(".recent")).to_contain_text("n0.example.com/A")
 
 
 def test_a_drain_alerts_nobody_and_is_found_later_by_its_words_and_local_time(

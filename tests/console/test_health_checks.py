@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from dataclasses import replace
+from datetime import UTC
 
 import pytest
 
@@ -11,9 +12,11 @@ from trunkline.console.health import (
     location_names,
     milliseconds,
     periods,
+    unsteady_note,
     worst_result,
 )
 from trunkline.console.i18n import Translator
+from trunkline.console.parts.state import state_of
 from trunkline.reasons.reason import Reason, text
 from trunkline.results.checks import Check, CheckedTask, LocationStatus, TaskState
 from trunkline.results.logs import LoggedStatus
@@ -40,6 +43,8 @@ def row(name: str, *reports: LocationReport) -> AddressStatus:
         ([report("a", "no_data", None), report("a", "ok", 5.0)], ("unknown", None)),
         ([replace(report("a", "ok", 5.0), counts=False)], ("unknown", 5.0)),
         ([replace(report("a", "alert", 5.0), counts=False)], ("down", 5.0)),
+        ([replace(report("a", "ok", 5.0), last_failed=True), report("a", "ok", 5.0)], ("partly", None)),
+        ([replace(report("a", "ok", 5.0), unsteady=True), report("a", "alert", 7.0)], ("down", 7.0)),
         ([report("b", "alert")], None),
     ],
 )
@@ -48,6 +53,16 @@ def test_a_cell_shows_the_worst_state_at_a_location_and_its_start(
 ) -> None:
     cell = worst_result(row("one", *reports), "a")
     assert (cell and (cell.state.code, cell.since)) == shown
+
+
+def test_an_unsteady_address_has_its_share_of_failed_checks_and_the_time_of_its_return() -> None:
+    half_dead = replace(report("a", "ok", 5.0), checks=40, failed=18, unsteady=True, returns_at=3600.0)
+    address = replace(row("one", half_dead), health="exceptional", available=False, unsteady=True)
+    cell = worst_result(address, "a")
+    assert cell
+    assert (state_of(address).label, cell.state.label, cell.failed_share) == ("Unsteady", "Unsteady", 0.45)
+    assert unsteady_note(Translator("en", UTC), address) == "Users return at 01:00:00 at the earliest."
+    assert unsteady_note(Translator(), row("one", report("a", "alert", 5.0))) == ""
 
 
 def test_locations_with_tasks_or_reports_are_shown() -> None:

@@ -1,17 +1,22 @@
-"""What Home shows at first sight: the problems that are not folded, and the recent changes."""
+"""What Home shows at first sight: the problems that are not folded, the bars of a name, and the recent changes."""
 
 from __future__ import annotations
 
+import re
 from collections import Counter
 
 import pytest
 
 from trunkline.console.i18n import CHINESE, Translator
+from trunkline.console.incidents.busiest_names import PERIOD, name_markup
 from trunkline.console.pages.home import ACTIONS, describe_changes
+from trunkline.console.parts.formatting import percent_failed
 from trunkline.console.problem_panel import unfolded_problems
+from trunkline.console.readers import BusyName
 from trunkline.reasons.reason import text
 from trunkline.results import problem_kinds as kinds
 from trunkline.results.documents import RecordedChange
+from trunkline.results.incidents import Bounds, LineAvailability, NameAvailability
 from trunkline.results.problems import ProblemList
 
 
@@ -45,3 +50,28 @@ def test_recent_changes_say_what_was_done(language: str, sentence: str) -> None:
     ]
     assert describe_changes(Translator(language), changes) == sentence
     assert set(ACTIONS.values()) <= set(CHINESE)
+
+
+def test_a_bar_shows_unknown_time_as_unknown_and_joins_close_interruptions() -> None:
+    third = PERIOD / 3
+    line = LineAvailability(
+        "mobile",
+        seconds=Bounds(20, 40),
+        percent=Bounds(99.9, 99.99),
+        unknown_seconds=70,
+        interrupted=(Bounds(2 * third, 2 * third + 20), Bounds(2 * third + 60, 2 * third + 80)),
+        unknown=(Bounds(2.4 * third, 2.4 * third + 70),),
+    )
+    availability = NameAvailability("<b>.example.com", third, PERIOD, 70, 2, (line,))
+    markup = name_markup(Translator(), BusyName("a.example.com/A", 5.0, availability))
+    bars = re.findall(r'class="(gap|certain)" style="left:min\((\d+)', markup)
+    assert bars == [("gap", "0"), ("gap", "80"), ("certain", "66")]
+    assert "Without service: 40 s; Unknown: 70 s" in markup
+    assert "<b>" not in markup
+
+
+@pytest.mark.parametrize(
+    ("share", "shown"), [(0, "0 %"), (0.001, "1 %"), (0.45, "45 %"), (0.999, "99 %"), (1, "100 %")]
+)
+def test_a_share_of_failed_checks_is_not_rounded_to_none_or_all(share: float, shown: str) -> None:
+    assert percent_failed(Translator(), share) == f"{shown} failed"

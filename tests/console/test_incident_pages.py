@@ -1,4 +1,4 @@
-"""After a total outage, Home, the incident's page, the name's page and the command say who was affected."""
+"""After a total outage, the pages of incidents, the name's page and the command say who was affected."""
 
 from __future__ import annotations
 
@@ -51,11 +51,12 @@ def test_an_outage_can_be_reported(console: TutorialConsole, browser: Browser, s
     summary, all_users, report, other_lines = TEXTS[size]
     with browser.new_context(base_url=console.url, reduced_motion="reduce", **SIZES[size]) as context:
         page = context.new_page()
-        console.open_page_as(page, "/", console.token)
+        console.open_page_as(page, "/incidents", console.token)
         newest = page.locator(".incident-list a").first
         expect(newest).to_have_text(re.compile(summary))
         expect(newest).to_be_in_viewport(ratio=1)
         console.open_page_as(page, newest.get_attribute("href"), console.token)
+        expect(page.get_by_role("heading", level=1)).to_contain_text(re.compile(summary))
         expect(page.locator(".line-times li").first).to_contain_text(all_users)
         expect(page.locator(".timeline")).to_contain_text("server-")
         assert page.evaluate(IS_AS_WIDE_AS_THE_WINDOW)

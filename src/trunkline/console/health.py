@@ -18,7 +18,18 @@ from trunkline.console.parts.data_table import Cell, ListPager, StatusPager, Tab
 from trunkline.console.parts.markup import Markup, MarkupElement, html_tag, item, join_markup, span, with_note
 from trunkline.console.parts.refresh import RefreshTask
 from trunkline.console.parts.relative_time import duration, format_time
-from trunkline.console.parts.state import DOWN, UNKNOWN, UP, State, chip, line_health_state, state_of, task_state
+from trunkline.console.parts.state import (
+    CHECK_FAILED,
+    DOWN,
+    UNKNOWN,
+    UNSTEADY,
+    UP,
+    State,
+    chip,
+    line_health_state,
+    state_of,
+    task_state,
+)
 from trunkline.console.parts.widgets import Text
 from trunkline.console.series_panels import strip_part
 from trunkline.results.checks import CheckedTask, LocationStatus
@@ -87,7 +98,9 @@ def _draw_table(t: Translator) -> Callable[[Sequence[Result]], None]:
     def cells(result: Result) -> tuple[str | Cell, ...]:
         report = result.report
         title = join_markup(span(result.subject), html_tag("div", {"class": "quiet"}, t.location(report.place)))
-        since = "" if report.since is None else duration(t, report.since)
+        since = (
+            "" if report.since is None or task_state(report) in (UNSTEADY, CHECK_FAILED) else duration(t, report.since)
+        )
         return Cell(title, tag="th"), chip(t, task_state(report)), with_note(t.reason(report.result), since)
 
     Text("h3", t("Checks"))
@@ -106,18 +119,20 @@ def results_of(addresses: Iterable[AddressStatus], id: DocumentId) -> list[Resul
                 results += [Result(monitor + endpoint, report) for report in task.places]
             elif id == ("monitor", task.monitor):
                 results += [Result(address.name + endpoint, report) for report in task.places]
-    return sorted(results, key=lambda result: task_state(result.report) is not DOWN)
+    return sorted(results, key=lambda result: task_state(result.report) not in (DOWN, UNSTEADY))
 
 
-_WORST_FIRST = (DOWN, UNKNOWN, UP)
+_WORST_FIRST = (DOWN, UNSTEADY, CHECK_FAILED, UNKNOWN, UP)
 
 
 @dataclass(frozen=True, slots=True)
 class WorstResult:
-    """The worst result of an address's checks at one location. `since` is the Unix time at which it began."""
+    """The worst result of an address's checks at one location. `since` is the Unix time at which it began.
+    `failed_share` is the highest share of failed checks, from 0 to 1."""
 
     state: State
     since: float | None
+    failed_share: float = 0.0
 
 
 def location_names(locations: Iterable[LocationStatus], addresses: Iterable[AddressStatus]) -> tuple[str, ...]:
@@ -135,7 +150,19 @@ def worst_result(row: AddressStatus, location: str) -> WorstResult | None:
         return None
     state = min(map(task_state, results), key=_WORST_FIRST.index)
     times = (result.since for result in results if task_state(result) is state and result.since)
-    return WorstResult(state, max(times, default=None))
+    since = None if state in (UNSTEADY, CHECK_FAILED) else max(times, default=None)  # theirs is the time since "up"
+    shares = (result.failed / result.checks for result in results if result.checks)
+    return WorstResult(state, since, max(shares, default=0.0))
+
+
+def unsteady_note(t: Translator, row: AddressStatus) -> str:
+    """Until when an unsteady address stays out of answers; empty if it is not out for that reason."""
+    if row.override or not (row.unsteady or any(line.unsteady for line in row.lines)):
+        return ""
+    times = [report.returns_at for task in row.tasks for report in task.places if report.unsteady and report.counts]
+    if not any(times):
+        return t("Users return two minutes after its checks stop failing.")
+    return t("Users return at {when} at the earliest.", when=format_time(t, min(filter(None, times)), "%H:%M:%S"))
 
 
 def latencies(tasks: Iterable[CheckedTask]) -> Mapping[tuple[str, str], float]:

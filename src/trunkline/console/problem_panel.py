@@ -1,20 +1,19 @@
-"""The node's ranked list of problems, as Home shows it: a headline for outages, and one line for each problem."""
+"""The node's ranked list of problems, as Home shows it: a banner for outages, and one card for each cause."""
 
 from __future__ import annotations
 
-from collections.abc import Callable
+from collections.abc import Awaitable, Callable, Iterator
 from functools import partial
 from urllib.parse import quote
 
 from nicegui import ui
 
-from trunkline.client import Client
 from trunkline.console.forms.dialog import open_form
 from trunkline.console.i18n import Translator
 from trunkline.console.page import PageContext
 from trunkline.console.parts.data_table import Rows
 from trunkline.console.parts.formatting import object_path
-from trunkline.console.parts.markup import Markup, MarkupElement, html_tag, icon, item, span
+from trunkline.console.parts.markup import Markup, MarkupElement, html_tag, icon, item, join_markup, span
 from trunkline.console.parts.refresh import RefreshTask
 from trunkline.console.parts.relative_time import duration
 from trunkline.console.parts.state import (
@@ -29,9 +28,11 @@ from trunkline.console.parts.state import (
     chip,
 )
 from trunkline.console.parts.widgets import Text, on_page
-from trunkline.console.take_out.actions import end_silence, put_back, silence_address
+from trunkline.console.problem_grid import grid_markup
+from trunkline.console.take_out.actions import SHORT_OVERRIDE, end_silence, force_up, put_back, silence_address
 from trunkline.console.take_out.drain import drain_address
 from trunkline.console.teams import if_addresses_are_owned
+from trunkline.reasons.reason import Reason
 from trunkline.results.problems import ListedProblem, ProblemList
 
 MAX_COLLAPSED_ROWS = 6
@@ -39,6 +40,15 @@ MAX_COLLAPSED_ROWS = 6
 
 MAX_CAUSES = 3
 """How many drains, and how many failovers, are shown beyond that number while a server is too busy."""
+
+MAX_FIRST_ROWS = 100
+"""How many problems are read at first."""
+
+MAX_GRIDS = 12
+"""How many cards have a grid. The others have a sentence."""
+
+UPDATE_INTERVAL = 3.0
+"""Seconds between two reads while a card has a grid: the share of failed checks changes without any event."""
 
 MAX_ROWS = 1000
 """How many problems are read after "Show more"."""
@@ -72,7 +82,7 @@ LABELS = {
 """Kind of problem → its label."""
 
 KINDS_TO_SILENCE = ("flapping", "failover", "spare")
-KINDS_TO_DRAIN = ("failing_server", *KINDS_TO_SILENCE)
+KINDS_TO_DRAIN = ("failing_server", "notice", *KINDS_TO_SILENCE)
 KINDS_TO_EDIT = ("failing_server", "overload", "spill_over")
 
 
@@ -82,20 +92,31 @@ class ProblemPanel(RefreshTask):
     def __init__(self, ctx: PageContext) -> None:
         super().__init__(self._read)
         self._ctx = ctx
+        self.affects_users = False
+        """Whether a failure of servers changes answers, or is in them."""
+        self._has_grids = False
         self._shows_all = False
-        with ui.element("section").classes("panel problems").set_visibility(False) as self._section:
+        all_up = ctx.t("No problems: everything in use is available.")
+        with ui.element("section").classes("problems").set_visibility(False) as self._section:
             self._title = MarkupElement("h2")
-            self._no_problems_note = Text("p", ctx.t("No problems: everything in use is available."), "all-up")
+            self._no_problems_note = MarkupElement("p", icon("check_circle"), span(all_up), classes="all-up state-ok")
             self._list = ui.element("ul").classes("problem-list")
             self._more = ui.button(on_click=self._show_all).props("flat dense")
             self._unknown_note = Text("p", "", "quiet")
-        self._rows = Rows[str, ListedProblem](self._list, lambda id: _draw_row(ctx))
+        self._rows = Rows[str, ListedProblem](self._list, lambda id: _draw_card(ctx))
+        ctx.run_every(UPDATE_INTERVAL, self._update_grids)
+
+    async def _update_grids(self) -> None:
+        if self._has_grids:
+            self.request()
 
     async def _read(self) -> None:
         ctx = self._ctx
-        read = _read_all if self._shows_all else Client.problems
-        listed = await ctx.call(ctx.feed.reader.result, ctx.state.read_at, read)
+        limit = MAX_ROWS if self._shows_all else MAX_FIRST_ROWS
+        listed = await ctx.call(ctx.feed.recent.problems, ctx.state.read_at, limit, MAX_GRIDS)
         problems = listed.problems if self._shows_all else unfolded_problems(listed)
+        self._has_grids = any(problem.grid for problem in problems)
+        self.affects_users = any(problem.cause and problem.access_domains for problem in listed.problems)
         self._section.set_visibility(ctx.state.has_domains or bool(problems or listed.unknown))
         for element in (self._title, self._list):
             element.set_visibility(bool(problems))
@@ -112,10 +133,10 @@ class ProblemPanel(RefreshTask):
         t = self._ctx.t
         if listed.headline_reason:
             self._title.show(icon("cancel"), span(t.reason(listed.headline_reason)))
-            self._title.classes(add="outage")
+            self._title.classes(replace="outage")
         else:
             self._title.show(t("Problems"))
-            self._title.classes(remove="outage")
+            self._title.classes(replace="visually-hidden")
 
     def _show_all(self) -> None:
         self._shows_all = True
@@ -133,61 +154,104 @@ def unfolded_problems(listed: ProblemList) -> tuple[ListedProblem, ...]:
     return shown
 
 
-def _read_all(client: Client) -> ProblemList:
-    return client.problems(limit=MAX_ROWS)
-
-
-def _draw_row(ctx: PageContext) -> Callable[[ListedProblem], None]:
+def _draw_card(ctx: PageContext) -> Callable[[ListedProblem], None]:
     t = ctx.t
-    with ui.element("li"):
+    with ui.element("li") as card:
         label = MarkupElement("span", classes="problem-label")
-        with ui.element("div").classes("problem-text"):
-            summary = MarkupElement("span", classes="problem-summary")
-            details = MarkupElement("div", classes="problem-details")
+        heading = MarkupElement("div", classes="problem-summary")
+        grid = MarkupElement("div", classes="problem-grid")
         actions = ui.element("div").classes("row problem-actions")
-    shown_target: tuple[tuple[str, ...], bool] | None = None
+        # Only the content is replaced, so that open details stay open.
+        with ui.element("details").classes("problem-details") as details:
+            Text("summary", t("Details"))
+            sentences = MarkupElement("ul")
+    shown_target: tuple[object, ...] | None = None
 
     def show(problem: ListedProblem) -> None:
         nonlocal shown_target
-        label.show(chip(t, LABELS.get(problem.kind, NODE_PROBLEM)))
-        age = html_tag("span", {"class": "quiet age"}, "· ", duration(t, problem.since)) if problem.since else ""
-        summary.show(t.reason(problem.summary_reason), " ", age)
-        details.show(_details(t, problem))
-        if shown_target != (problem.addresses, problem.overridden):
-            shown_target = problem.addresses, problem.overridden
+        state = LABELS.get(problem.kind, NODE_PROBLEM)
+        card.classes(replace=f"panel problem-{state.code}")
+        label.show(chip(t, state))
+        heading.show(_heading(t, problem))
+        grid.show(grid_markup(t, problem.grid) if problem.grid else "")
+        sentences.show(*_details(t, problem))
+        details.set_visibility(bool(sentences.markup))
+        target = [label for label, _ in _actions(ctx, problem)], problem.addresses, _incident_path(problem)
+        if shown_target != target:
+            shown_target = target
             with actions.clear():
                 _draw_actions(ctx, problem)
 
     return show
 
 
+def _heading(t: Translator, problem: ListedProblem) -> Markup:
+    """Above a grid: the cause, and the names that it affects. Otherwise the whole summary."""
+    age = html_tag("span", {"class": "quiet age"}, duration(t, problem.since)) if problem.since else Markup()
+    if not (problem.grid and problem.cause_reason):
+        return join_markup(t.reason(problem.summary_reason), " ", age)
+    key = problem.grid.access_domain
+    more = max(problem.access_domains - 1, 0) or None
+    names = Reason("first_names", names=(problem.grid.typed_name,), more=more)
+    link = html_tag("a", {"href": object_path("access_domain", key)}, t.reason(names))
+    milder = t("{count} more with a milder effect", count=f"{problem.also_affected:,}")
+    others = span(milder, "quiet age") if problem.also_affected else ""
+    return join_markup(html_tag("h3", {}, t.reason(problem.cause_reason)), link, " ", others, " ", age)
+
+
+def _may_drain_all(problem: ListedProblem) -> bool:
+    """Whether one drain is offered for several servers. Not if some users still get one that works for them."""
+    if not problem.grid or problem.address_count > len(problem.addresses):
+        return False
+    cells = (pair for row in problem.grid.rows for pair in zip(problem.grid.servers, row.cells, strict=True))
+    return not any(name in problem.addresses and cell.state == "up" for name, cell in cells)
+
+
+def _is_out_as_unsteady(problem: ListedProblem) -> bool:
+    return problem.kind in ("failover", "flapping") and bool(problem.reason and "unsteady" in problem.reason.codes)
+
+
 def _draw_actions(ctx: PageContext, problem: ListedProblem) -> None:
-    """Draws the buttons if the problem concerns exactly one address. For several addresses, the details have links."""
-    if len(problem.addresses) == 1 and ctx.may_change("override"):
+    if problem.addresses and ctx.may_change("override"):
         with if_addresses_are_owned(ctx, problem.addresses):
-            _draw_buttons(ctx, problem)
+            for label, action in _actions(ctx, problem):
+                ui.button(label, on_click=on_page(action)).props("outline dense")
+    if path := _incident_path(problem):
+        ui.link(ctx.t("Incident"), path)
 
 
-def _draw_buttons(ctx: PageContext, problem: ListedProblem) -> None:
+def _incident_path(problem: ListedProblem) -> str:
+    """Empty if the problem has no incident with a page, which only those have that reached users."""
+    return f"/incidents/{quote(problem.incident, safe='')}" if problem.incident and problem.access_domains else ""
+
+
+def _actions(ctx: PageContext, problem: ListedProblem) -> Iterator[tuple[str, Callable[[], Awaitable[object]]]]:
+    """The buttons. Several addresses can only be drained together; their pages have the other actions."""
+    if not problem.addresses:
+        return
     t = ctx.t
-    (name,) = problem.addresses
+    name, *others = problem.addresses
+    if problem.kind in KINDS_TO_DRAIN and not problem.overridden and (not others or _may_drain_all(problem)):
+        yield t("Drain …"), partial(drain_address, ctx, name, *others)
+    if others:
+        return
     if problem.overridden:
-        ui.button(t("Put back …"), on_click=on_page(partial(put_back, ctx, name))).props("outline dense")
-    elif problem.kind in KINDS_TO_DRAIN:
-        ui.button(t("Drain …"), on_click=on_page(partial(drain_address, ctx, name))).props("outline dense")
+        yield t("Put back …"), partial(put_back, ctx, name)
+    elif _is_out_as_unsteady(problem):
+        yield t("Use it now …"), partial(force_up, ctx, name, SHORT_OVERRIDE)
     if problem.kind == "silenced":
-        ui.button(t("End silence"), on_click=on_page(partial(end_silence, ctx, name))).props("outline dense")
+        yield t("End silence"), partial(end_silence, ctx, name)
     elif problem.kind in KINDS_TO_SILENCE:
-        ui.button(t("Silence …"), on_click=on_page(partial(silence_address, ctx, name))).props("outline dense")
+        yield t("Silence …"), partial(silence_address, ctx, name)
     if problem.kind in KINDS_TO_EDIT and ctx.may_change("address"):
-        ui.button(t("Edit …"), on_click=on_page(partial(open_form, ctx, "address", name))).props("outline dense")
+        yield t("Edit …"), partial(open_form, ctx, "address", name)
 
 
-def _details(t: Translator, problem: ListedProblem) -> Markup:
-    """The expandable causes and effects, with links to the addresses, their events, and the access domains."""
-    if not (problem.reason or problem.addresses):
-        return Markup()
+def _details(t: Translator, problem: ListedProblem) -> list[Markup]:
+    """The causes and effects in sentences, with links to the addresses, their events, and the access domains."""
     sentences = t.reason(problem.reason).split("\n") if problem.reason else []
+    if problem.grid:
+        sentences.insert(0, t.reason(problem.summary_reason))
     rows = [*map(item, sentences)]
     for name in problem.addresses:
         events = html_tag("a", {"href": f"/events?sought={quote(name, safe='')}"}, t("Events"))
@@ -195,4 +259,4 @@ def _details(t: Translator, problem: ListedProblem) -> Markup:
     rows += [item(html_tag("a", {"href": object_path("access_domain", key)}, key)) for key in problem.examples]
     if left_out := problem.access_domains - len(problem.examples):
         rows.append(item(t("and {count} more access domains", count=left_out), classes="quiet"))
-    return html_tag("details", {}, html_tag("summary", {}, t("Details")), html_tag("ul", {}, *rows))
+    return rows

@@ -4,14 +4,14 @@ from __future__ import annotations
 
 import math
 import time
-from collections.abc import Callable, Collection, Iterable, Sequence
+from collections.abc import Callable, Collection, Iterable, Iterator, Sequence
 from concurrent.futures import Future
 from contextlib import suppress
 from dataclasses import dataclass, replace
 from functools import partial
 from itertools import chain, islice
 from threading import Lock
-from typing import Any, TypeVar
+from typing import Any, NamedTuple, TypeVar
 
 from trunkline.client import Client, Json, StatusPage
 from trunkline.client.user_writes import is_by_user, recent_writes
@@ -23,10 +23,12 @@ from trunkline.console.console_state import (
     row_key,
     stored_documents,
 )
+from trunkline.documents.kind_names import ACCESS_DOMAIN_TYPES
 from trunkline.errors import NotFound
 from trunkline.results.documents import HistoryEntry
-from trunkline.results.incidents import LoggedIncident
-from trunkline.results.status import StatusRows
+from trunkline.results.incidents import NameAvailability
+from trunkline.results.problems import ProblemList
+from trunkline.results.status import DomainStatus, StatusRows
 
 T = TypeVar("T")
 
@@ -38,15 +40,16 @@ MAX_CACHED_RESULTS = 200
 
 
 RATES_LIFETIME = 1.8
-"""Seconds for which query rates and incidents are reused."""
+"""Seconds for which query rates and grids are reused."""
 
 MAX_WRITES = 8
 """How many writes of users are shown."""
 
-MAX_INCIDENTS = 3
-"""How many incidents are read."""
+MAX_NAMES = 6
+"""How many of the busiest names are read."""
 
-WEEK = 7 * 86_400
+NAMES_LIFETIME = 9.0
+"""Seconds for which they are reused."""
 
 MAX_CHANGES = 3
 """How many changed documents are read for each write in the history. The others are only counted."""
@@ -177,16 +180,28 @@ class RecentActivity:
     writes: tuple[HistoryEntry, ...] = ()
 
 
+class BusyName(NamedTuple):
+    """A name with the key of its busiest access domain, and its queries per second."""
+
+    key: str
+    rate: float
+    availability: NameAvailability
+
+
 class RecentActivityReader:
-    """Reads the latest writes and incidents. Its methods can be called from any thread, and raise TrunklineError."""
+    """Reads what Home shows. Its methods can be called from any thread, and raise TrunklineError."""
 
     def __init__(self, client: Client) -> None:
         self._client = client
         self._lock = Lock()
         self._revision = -1
         self._recent = RecentActivity()
-        self._incidents: Sequence[LoggedIncident] = ()
-        self._incidents_read_at = -math.inf
+        self._problems_lock = Lock()
+        self._problems: ProblemList | None = None
+        self._problems_version: object = None
+        self._names_lock = Lock()
+        self._names: Sequence[BusyName] = ()
+        self._names_version: object = None
 
     def read(self, revision: int) -> RecentActivity:
         """The latest writes of users at that revision. It is the same object until the revision changes."""
@@ -199,11 +214,31 @@ class RecentActivityReader:
                 self._revision = revision
             return self._recent
 
-    def incidents(self) -> Sequence[LoggedIncident]:
-        """The latest incidents of the last week."""
-        with self._lock:
-            if time.monotonic() - self._incidents_read_at >= RATES_LIFETIME:
-                with suppress(NotFound):  # older nodes record none
-                    self._incidents = self._client.logged_incidents(since=time.time() - WEEK, limit=MAX_INCIDENTS)
-                self._incidents_read_at = time.monotonic()
-            return self._incidents
+    def problems(self, read_at: float, limit: int, grids: int) -> ProblemList:
+        """The list of problems with its grids. It is read again if the feed's state has a new `read_at`."""
+        with self._problems_lock:
+            version = read_at, limit, grids, time.monotonic() // RATES_LIFETIME
+            if self._problems is None or version != self._problems_version:
+                self._problems = self._client.problems(limit=limit, grids=grids)
+                self._problems_version = version
+            return self._problems
+
+    def busiest_names(self, revision: int) -> Sequence[BusyName]:
+        """The enabled names with the most queries at that revision, and their availability."""
+        with self._names_lock:
+            version = revision, time.monotonic() // NAMES_LIFETIME
+            if version != self._names_version:
+                self._names = tuple(_busiest_names(self._client))
+                self._names_version = version
+            return self._names
+
+
+def _busiest_names(client: Client) -> Iterator[BusyName]:
+    limit = MAX_NAMES * len(ACCESS_DOMAIN_TYPES)
+    rows_by_name: dict[str, list[DomainStatus]] = {}
+    for row in client.status_page(DomainStatus, limit=limit, order="queries", enabled=True).rows:
+        rows_by_name.setdefault(row.name, []).append(row)
+    for name, rows in islice(rows_by_name.items(), MAX_NAMES):
+        rate = sum(row.queries_per_second or 0.0 for row in rows)
+        with suppress(NotFound):  # it was deleted meanwhile
+            yield BusyName(row_key(rows[0]), rate, client.availability(name))

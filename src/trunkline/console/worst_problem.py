@@ -36,8 +36,9 @@ def banner(t: Translator, listed: ProblemList) -> Markup:
     worst = listed.problems[0]
     is_critical = worst.severity == "critical"
     parts = [t.reason(worst.summary_reason)]
-    if listed.headline_reason:
-        parts.insert(0, html_tag("strong", {}, t.reason(listed.headline_reason), " · "))
+    if listed.headline_reason:  # it states the effect already
+        headline = html_tag("strong", {}, t.reason(listed.headline_reason), " · ")
+        parts = [headline, t.reason(worst.cause_reason or worst.summary_reason)]
     if worst.since:  # screen readers must not announce the age every second
         parts.append(html_tag("span", {"aria-live": "off"}, " · ", duration(t, worst.since)))
     label = t("All {count} problems", count=listed.count) if listed.count > 1 else t("Show on Home")

@@ -10,6 +10,7 @@ from nicegui import ui
 from trunkline.client.incident_report import length_of, percent_text
 from trunkline.console.i18n import Translator
 from trunkline.console.page import PageContext
+from trunkline.console.parts.formatting import line_users
 from trunkline.console.parts.markup import Markup, MarkupElement, html_tag, join_markup
 from trunkline.console.parts.refresh import RefreshTask
 from trunkline.console.parts.widgets import title_row
@@ -47,15 +48,16 @@ class AvailabilityPanel(RefreshTask):
 
 
 def _table(t: Translator, availability: NameAvailability) -> Markup:
-    titles = (t("Line"), t("Available at least"), t("Without service"))
+    titles = (t("Line"), t("Available at least"), t("Without service"), t("Unknown"))
     head = html_tag("tr", {}, *(html_tag("th", {"scope": "col"}, title) for title in titles))
     rows = (_row(t, line) for line in availability.lines)
     return html_tag("table", {}, html_tag("thead", {}, head), html_tag("tbody", {}, *rows))
 
 
 def _row(t: Translator, line: LineAvailability) -> Markup:
-    name = t("Other lines") if line.line == "default" else t.line(line.line)
-    cells = (percent_text(line.percent.low), t.reason(length_of(line.seconds)))
+    name = line_users(t, line.line)
+    unknown = duration(math.ceil(line.unknown_seconds))
+    cells = (percent_text(line.percent.low), t.reason(length_of(line.seconds)), t.reason(unknown))
     return html_tag("tr", {}, html_tag("th", {"scope": "row"}, name), *(html_tag("td", {}, cell) for cell in cells))
 
 

@@ -11,7 +11,7 @@ from trunkline.console.parts.markup import Markup, html_tag, item, join_markup, 
 from trunkline.results.incidents import LoggedIncident, Timeline
 
 
-class _Axis(NamedTuple):
+class Axis(NamedTuple):
     """The times at the left and right edge."""
 
     start: float
@@ -21,12 +21,14 @@ class _Axis(NamedTuple):
         length = max(self.end - self.start, 1.0)
         left = max(0.0, 100 * (since - self.start) / length)
         right = min(100.0, 100 * (until - self.start) / length)
-        return html_tag("span", {"class": classes, "style": f"left:{left:.2f}%;width:{right - left:.2f}%"})
+        return html_tag(
+            "span", {"class": classes, "style": f"left:min({left:.2f}%,100% - 3px);width:{right - left:.2f}%"}
+        )
 
 
 def timelines(t: Translator, incident: LoggedIncident, now: float) -> Markup:
     """A row for each line, a row for the periods without reports, and the legend."""
-    axis = _Axis(incident.began.low, incident.caches_expired or now)
+    axis = Axis(incident.began.low, incident.caches_expired or now)
     rows = [
         _row(_title(t, line), t.reason(length_of(line.seconds)), join_markup(*_bars(line, axis)))
         for line in incident.timelines
@@ -51,7 +53,7 @@ def _row(title: str, length: str, bars: Markup) -> Markup:
     return item(heading, html_tag("div", {"class": "track", "aria-hidden": "true"}, bars))
 
 
-def _bars(line: Timeline, axis: _Axis) -> Iterator[Markup]:
+def _bars(line: Timeline, axis: Axis) -> Iterator[Markup]:
     for period in line.periods:
         yield axis.bar(period.began.low, period.ended.high if period.ended else axis.end, "possible")
     for period in line.periods:

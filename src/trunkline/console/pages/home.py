@@ -1,4 +1,4 @@
-"""The first page: what is wrong now, incidents, drafts, numbers, gaps, queries by line, and recent changes."""
+"""The first page: what is wrong now, drafts, numbers, the busiest names, recent changes, gaps, and queries by line."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ from trunkline.console.doctor_card import DoctorCard
 from trunkline.console.drafts.storage import draft_paths
 from trunkline.console.event_markup import change_kind
 from trunkline.console.i18n import Translator
-from trunkline.console.incidents.listing import RecentIncidents
+from trunkline.console.incidents.busiest_names import BusiestNames
 from trunkline.console.page import Page, PageContext
 from trunkline.console.pages.objects import UNAVAILABLE
 from trunkline.console.parts import formatting
@@ -53,17 +53,18 @@ async def build(ctx: PageContext) -> None:
     """Builds the page; later changes update it in place."""
     if not (await ctx.feed.current_state()).has_domains:
         _draw_welcome(ctx)
-    await ProblemPanel(ctx).follow(ctx)
-    await RecentIncidents(ctx).start()
+    problems = ProblemPanel(ctx)
+    await problems.follow(ctx)
     await _draw_drafts(ctx)
     figures = _Figures(ctx)
     await figures.follow(ctx)
+    names = BusiestNames(ctx)
+    show_changes = _draw_changes(ctx)
     if ctx.state.has_domains and ctx.may_change("access_domain"):
         with ui.element("p"):
             _new_domain_button(ctx.t).props("flat dense")
     DoctorCard(ctx)
     await draw_queries_by_line(ctx)
-    show_changes = _draw_changes(ctx)
 
     def read() -> tuple[float | None, RecentActivity]:
         return ctx.feed.meter.read(), ctx.feed.recent.read(ctx.state.revision)
@@ -72,6 +73,7 @@ async def build(ctx: PageContext) -> None:
         rate, activity = await ctx.call(read)
         figures.rate.set_text("–" if rate is None else rate_text(rate))
         show_changes(activity)
+        await names.show_if(not problems.affects_users)
 
     with suppress(TrunklineError):  # the frame reports that the node does not respond
         await update()

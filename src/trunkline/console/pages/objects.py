@@ -15,7 +15,7 @@ from trunkline.console.diagnostics.query_form import page_url, set_page_url
 from trunkline.console.drafts.draft import USER_KINDS
 from trunkline.console.drafts.session import DraftSession, Update
 from trunkline.console.forms.dialog import open_form
-from trunkline.console.health import latencies, location_names, milliseconds, worst_result
+from trunkline.console.health import latencies, location_names, milliseconds, unsteady_note, worst_result
 from trunkline.console.hosts import endpoint_of
 from trunkline.console.i18n import Translator
 from trunkline.console.labels.layout import NEW_LABELS
@@ -23,14 +23,21 @@ from trunkline.console.object_sections import SECTIONS, reason_text
 from trunkline.console.page import Group, Page, PageContext
 from trunkline.console.parts.data_table import Cell, StatusPager, TableRows, draw_table
 from trunkline.console.parts.fields import Fields, fill_in
-from trunkline.console.parts.formatting import OBJECT_PATHS, display_name, object_path, policy_name, shorten_list
+from trunkline.console.parts.formatting import (
+    OBJECT_PATHS,
+    display_name,
+    object_path,
+    percent_failed,
+    policy_name,
+    shorten_list,
+)
 from trunkline.console.parts.markup import Markup, MarkupElement, html_tag, join_markup, span, with_note
 from trunkline.console.parts.relative_time import countdown, duration, format_time
 from trunkline.console.parts.search_words import search_filter
 from trunkline.console.parts.state import DISABLED, chip, state_of
 from trunkline.console.parts.widgets import Text, search_input
 from trunkline.console.series_panels import LOADS_INTERVAL
-from trunkline.console.take_out.actions import draw_drain_buttons
+from trunkline.console.take_out.actions import SHORT_OVERRIDE, draw_drain_buttons, force_up
 from trunkline.console.take_out.planned import draw_planned
 from trunkline.console.teams import TeamFilter, draw_owner_note, with_team
 from trunkline.console.traffic import rate_markup
@@ -125,6 +132,8 @@ class ObjectPage:
     def _draw(self) -> None:
         with ui.element("section").classes("panel"):
             self._sections.append(self._draw_state())
+            if self._id.kind == "address":
+                self._sections.append(self._draw_unsteady_note())
             if self.session.may_change(self._id):
                 self._sections.append(self._draw_buttons())
             draw_owner_note(self._ctx, self.session.state.rows[self._id].team)
@@ -154,6 +163,22 @@ class ObjectPage:
             silence_note = _silence_note(t, silence) if silence and not is_in_reason else ""
             note.show(*_override_note(t, override), silence_note)
             note.set_visibility(bool(note.markup))
+
+        return show
+
+    def _draw_unsteady_note(self) -> Update:
+        """Until when an unsteady address stays out, and the button that ends the wait."""
+        with ui.element("p").classes("row unsteady-note") as line:
+            note = Text("span")
+            if self.session.may_change(self._id):
+                end_wait = partial(force_up, self._ctx, self._id.key, SHORT_OVERRIDE)
+                ui.button(self._t("Use it now …"), on_click=end_wait).props("outline dense")
+
+        def show(state: ConsoleState) -> None:
+            row = state.rows[self._id]
+            text = unsteady_note(self._t, row) if isinstance(row, AddressStatus) else ""
+            note.set_text(text)
+            line.set_visibility(bool(text))
 
         return show
 
@@ -336,13 +361,14 @@ class ObjectTable:
         return Markup() if self._loads is None else rate_markup(self._t, self._loads.get(name) or Load(name, 0))
 
     def _location_cell(self, row: ObjectStatus, location: str) -> Markup:
-        """The cell for an address at a location: its worst check result, its latency, and the age of that result."""
+        """The cell for an address at a location: its worst result with its age, its latency and its failed checks."""
         worst = worst_result(row, location) if isinstance(row, AddressStatus) else None
         if worst is None:
             return span("–", "quiet")
         latency = span(milliseconds(self._latencies.get((row.name, location))), "latency")
         since = span(duration(self._t, worst.since), "quiet item") if worst.since else ""
-        return join_markup(chip(self._t, worst.state), latency, since)
+        share = span(percent_failed(self._t, worst.failed_share), "quiet item") if worst.failed_share else ""
+        return join_markup(chip(self._t, worst.state), latency, share, since)
 
 
 def _referrer_links(kind: str, row: ObjectStatus) -> Markup:

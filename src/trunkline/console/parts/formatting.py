@@ -134,6 +134,17 @@ def line_title(t: Translator, code: str) -> str:
     return code if title == code else f"{title} ({code})"
 
 
+def line_users(t: Translator, code: str) -> str:
+    """The title of a line beside other lines, where `default` stands for the users on none of them."""
+    return t("Other lines") if code == "default" else t.line(code)
+
+
+def percent_failed(t: Translator, share: float) -> str:
+    """A share of failed checks, from 0 to 1, such as `45 % failed`. Only none is 0 %, and only all is 100 %."""
+    percent = min(max(round(100 * share), 1), 99) if 0 < share < 1 else round(100 * share)
+    return t("{percent} % failed", percent=percent)
+
+
 LINE_FIELDS = ("carrier", "province", "country", "cloud", "search")
 """The facts that a layer of the line table can state about a network."""
 

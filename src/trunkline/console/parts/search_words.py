@@ -12,7 +12,16 @@ from re import sub
 from trunkline.client import Json
 from trunkline.console.i18n import CHINESE, REASONS
 from trunkline.console.parts.formatting import POLICIES
-from trunkline.console.parts.state import BY_CODE, DEGRADED, DOWN_FOR_SOME, FAILED_OVER, FAILING, REDUCED, SOME_FAIL
+from trunkline.console.parts.state import (
+    BY_CODE,
+    DEGRADED,
+    DOWN_FOR_SOME,
+    FAILED_OVER,
+    FAILING,
+    REDUCED,
+    SOME_FAIL,
+    UNSTEADY,
+)
 from trunkline.documents.words import words_of
 
 MAX_WORDS = 20
@@ -21,6 +30,7 @@ MAX_LENGTH = 255
 _LABEL_BY_CODE = {
     **{f"state:{code}": state.label for code, state in BY_CODE.items()},
     **{f"policy:{code}": label for code, label in POLICIES.items()},
+    "reason:unsteady": UNSTEADY.label,
     "reason:up_for": DOWN_FOR_SOME.label,
 }
 

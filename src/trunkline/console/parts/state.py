@@ -2,14 +2,13 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
 from dataclasses import dataclass
-from itertools import pairwise
 
 from trunkline.console.console_state import ObjectStatus
 from trunkline.console.i18n import Translator
 from trunkline.console.parts.markup import Markup, icon, join_markup, span
 from trunkline.reasons.causes import DEAD_ENDS, fails_somewhere, spares_users
+from trunkline.reasons.line_effect import line_effect, step_codes
 from trunkline.reasons.reason import Reason
 from trunkline.results.logs import LoggedStatus
 from trunkline.results.status import (
@@ -44,6 +43,10 @@ REDUCED = State("partly", "error", "Fewer servers")
 SOME_FAIL = State("partly", "error", "Some servers fail")
 """A monitor that finds some of its addresses down."""
 FLAPPING = State("partly", "swap_vert", "Flapping")
+UNSTEADY = State("partly", "network_check", "Unsteady")
+"""An address that fails many of its checks, but not all."""
+CHECK_FAILED = State("partly", "error", "Check failed")
+"""The last check at a location has failed, but not enough in a row."""
 OVERLOADED = State("down", "speed", "Overloaded")
 DOWN_FOR_SOME = State("partly", "error", "Partly down")
 DOWN = State("down", "cancel", "Down")
@@ -61,25 +64,15 @@ FAILED_OVER = State("partly", "alt_route", "Failed over")
 SPILLING = State("partly", "call_split", "Spilling over")
 ALL_DOWN = State("down", "cancel", "All down")
 
-FAILOVER_RULES = ("default_line", "first_available", "parent_line")
-"""The rules by which an answer comes from other pools, because the line's own pools are down."""
-
-ALL_DOWN_RULES = (
-    "all_of_default_line",
-    "all_of_first_pool",
-    "last_good",
-    "given_records",
-    "servfail",
-    "empty",
-    "as_if_up",
-)
-"""The rules that give a fallback answer when everything is down for a line."""
-
-SKIPPING_STEPS = ("pool_down", "pools_down", "address_down", "addresses_down")
-"""Steps of a choice that skip members which would otherwise be in the answer."""
-
-SHARING_STEPS = ("in_turn", "by_weight", "by_network")
-"""Steps of a choice that divide the queries among all available members."""
+BY_EFFECT = {
+    "all_down": ALL_DOWN,
+    "failing": FAILING,
+    "failed_over": FAILED_OVER,
+    "spilling": SPILLING,
+    "reduced": REDUCED,
+    "normal": NORMAL,
+}
+"""What an answer means for the users on a line → its state."""
 
 _BY_HEALTH = {"ok": UP, "ok_alert": FAILING, "ok_no_monitor": NOT_MONITORED, "exceptional": DOWN}
 _BY_MONITOR_HEALTH = {"ok": UP, "ok_alert": SOME_FAIL, "exceptional": DOWN}
@@ -108,6 +101,8 @@ def state_of(row: ObjectStatus | LoggedStatus) -> State:
         return by_operator
     if isinstance(row, AddressStatus) and row.held:
         return HELD_BY_BRAKE
+    if isinstance(row, AddressStatus | PoolStatus) and row.unsteady and not row.lines:
+        return UNSTEADY
     if isinstance(row, AddressStatus) and row.flapping:
         return FLAPPING
     if isinstance(row, AddressStatus) and row.overload and row.health in ("ok", "ok_no_monitor"):
@@ -119,7 +114,7 @@ def state_of(row: ObjectStatus | LoggedStatus) -> State:
     if isinstance(row, LoggedStatus) and row.health == "ok" and "cannot_check" in row.reason.codes:
         return UNCHECKED
     # A log entry has no field `lines`, so only its reason shows that the object is up for some lines only.
-    if isinstance(row, LoggedStatus) and next(_steps(row.reason), "") == "up_for":
+    if isinstance(row, LoggedStatus) and next(step_codes(row.reason), "") == "up_for":
         return DOWN_FOR_SOME
     is_address = isinstance(row, AddressStatus) or (isinstance(row, LoggedStatus) and row.kind == "address")
     if row.health == "ok_alert" and not is_address:
@@ -139,6 +134,8 @@ def _set_by_operator(reason: Reason, *, available: bool) -> State | None:
 
 
 def _health_state(health: str, reason: Reason) -> State:
+    if health == "exceptional" and reason.code == "unsteady":  # a log entry has only the reason
+        return UNSTEADY
     if health == "ok" and fails_somewhere(reason):
         return FAILING
     if health == "ok_alert" and spares_users(reason):
@@ -156,6 +153,8 @@ def _reduced_state(row: DomainStatus) -> State:
 
 def line_health_state(row: LineHealth) -> State:
     """The state of an address or a pool for the clients on one line."""
+    if row.unsteady:
+        return UNSTEADY
     if "some_addresses_available" in row.reason.codes:
         return REDUCED
     return _set_by_operator(row.reason, available=row.available) or _health_state(row.health, row.reason)
@@ -167,37 +166,18 @@ def task_state(task: TaskStatus | LocationReport) -> State:
     A success is shown as unknown if the report no longer counts, because an old success says nothing about the present.
     """
     state = _BY_RESULT.get(task.state, UNKNOWN)
-    return UNKNOWN if state is UP and isinstance(task, LocationReport) and not task.counts else state
+    if state is not UP or not isinstance(task, LocationReport):
+        return UNSTEADY if state is DOWN and task.reason.code == "unsteady" else state
+    if not task.counts:
+        return UNKNOWN
+    if task.unsteady:
+        return UNSTEADY
+    return CHECK_FAILED if task.last_failed else UP
 
 
 def line_state(row: LineStatus) -> State:
-    """The state of a line, from the rule and the steps of its answer.
-
-    The rule alone is not enough, because it stays the same when a policy skips members.
-    """
-    steps = [*_steps(row.reason)]
-    if row.rule_name in ALL_DOWN_RULES or "nothing_for_line" in steps or "only_unsteady" in steps:
-        return ALL_DOWN
-    # A step that directly follows a skipping step selects the members that replace the skipped members.
-    replacing_steps = {
-        step for previous, step in pairwise(steps) if previous in SKIPPING_STEPS and step not in SKIPPING_STEPS
-    }
-    # If the remaining members merely share the queries, the line has not failed over.
-    if row.rule_name in FAILOVER_RULES or replacing_steps.difference(SHARING_STEPS):
-        return FAILED_OVER
-    if row.shares:
-        return SPILLING
-    return REDUCED if replacing_steps else NORMAL
-
-
-def _steps(reason: Reason) -> Iterator[str]:
-    """The codes of the reasons that a reason combines, in order, without their causes."""
-    if reason.code not in ("steps", "several"):
-        yield reason.code
-        return
-    for _, parts in reason.parameters:
-        for part in parts:
-            yield from _steps(part)
+    """The state of a line, from the rule and the steps of its answer."""
+    return BY_EFFECT[line_effect(row.rule_name, row.reason, spills=bool(row.shares))]
 
 
 def chip(t: Translator, state: State) -> Markup:

@@ -11,7 +11,7 @@ from nicegui import ui
 from trunkline.console.console_state import ObjectStatus
 from trunkline.console.page import PageContext
 from trunkline.console.parts.fields import Fields, fill_in
-from trunkline.console.parts.relative_time import HOUR
+from trunkline.console.parts.relative_time import HOUR, MINUTE
 from trunkline.console.parts.widgets import Text, row_button
 from trunkline.console.previews.confirm import confirm_write, draw_answers, draw_consequences, draw_later_answers
 from trunkline.console.take_out.drain import drain_address
@@ -24,8 +24,11 @@ from trunkline.results.status import AddressStatus
 
 DEFAULT_SILENCE = 4 * HOUR
 
+SHORT_OVERRIDE = 3 * MINUTE
+"""Long enough for a repaired server to stop being unsteady."""
 
-async def force_up(ctx: PageContext, name: str) -> ApplyResult | None:
+
+async def force_up(ctx: PageContext, name: str, seconds: int = NO_END) -> ApplyResult | None:
     """Asks for the reason, shows what changes, and forces the address up. Returns None if the user cancelled."""
     t = ctx.t
     # The plan is made before the user has typed a reason, so it uses a placeholder.
@@ -34,8 +37,9 @@ async def force_up(ctx: PageContext, name: str) -> ApplyResult | None:
     def draw(fields: Fields) -> Callable[[], Awaitable[ApplyResult]]:
         Text("p", t("It is treated as up, whatever its health checks report."))
         read_reason = draw_reason(t, fields)
-        options = {NO_END: t("until it is removed"), **durations(t)}
-        duration = ui.select(options, value=NO_END, label=t("Duration")).classes("wide")
+        short = t("{minutes} min", minutes=SHORT_OVERRIDE // MINUTE)
+        options = {NO_END: t("until it is removed"), SHORT_OVERRIDE: short, **durations(t)}
+        duration = ui.select(options, value=seconds, label=t("Duration")).classes("wide")
         draw_consequences(t, plan)
         draw_answers(t, plan.answers, servers=plan.servers)
         draw_later_answers(t, plan)

@@ -1,0 +1,45 @@
+"""An open Home page on a phone: a quiet day, a dead server as a card with a grid, and its drain."""
+
+from __future__ import annotations
+
+import re
+
+from playwright.sync_api import expect
+
+from tests.console.conftest import Open
+from tests.console.console_server import TutorialConsole
+from tests.console.steps import EVERY_CHANGE, IS_AS_WIDE_AS_THE_WINDOW, PHONE
+from tests.console.translated_steps import button, in_both_languages
+from trunkline.console.i18n import Translator
+
+UNICOM = {"en": "China Unicom", "zh": "中国联通"}
+
+
+@in_both_languages
+def test_a_dead_server_is_a_column_and_can_be_drained(open_page: Open, console: TutorialConsole, t: Translator) -> None:
+    with console.tutorial.node.client() as client:
+        client.put(EVERY_CHANGE)
+    page = open_page("/", locale=t.language, viewport=PHONE)
+    names = page.locator(".busiest-names")
+    expect(names.locator(".month")).to_contain_text(UNICOM[t.language])
+    expect(names.locator(".month .track").first).to_be_in_viewport()
+    assert page.evaluate(IS_AS_WIDE_AS_THE_WINDOW)
+
+    console.tutorial.servers["unicom"].kill()
+    card = page.locator(".problem-list > li")
+    expect(card.get_by_role("heading")).to_contain_text("server-unicom")
+    expect(card.get_by_role("columnheader")).to_contain_text(["server-unicom", "server-mobile"])
+    expect(card.locator("tbody td:nth-child(2)")).to_contain_text([re.compile(rf"{t('Down')}\d+ ?%")] * 4)
+    row = card.get_by_role("row").filter(has_text=UNICOM[t.language])
+    expect(row.get_by_role("rowheader")).to_contain_text(t("Failed over"))
+    expect(row.get_by_role("cell").nth(1)).to_contain_text(t("Get this"))
+    expect(card).to_be_in_viewport(ratio=1)
+    expect(names).to_be_hidden()
+    assert page.evaluate(IS_AS_WIDE_AS_THE_WINDOW)
+
+    button(card, t("Drain …")).click()
+    page.get_by_label(t("Reason (visible to all users)")).fill("new disks")
+    button(page.get_by_role("dialog"), t("Drain")).click()
+    expect(card).to_contain_text(["new disks"])
+    expect(button(card, t("Put back …"))).to_be_visible()
+    expect(names.locator(".month .certain").first).to_be_visible()
