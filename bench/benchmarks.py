@@ -60,6 +60,10 @@ BENCHMARKS = {
         "1,000 ALIAS records: the CPU time of their lookups, and the delay of a change; fails if a target is missed",
         "python -m flatten",
     ),
+    "home": Benchmark(
+        "Home with one and with 20,000 failing servers; fails if they take more than 5 s longer",
+        "python -m home",
+    ),
     "incidents": Benchmark(
         "Home, incidents and failover with 10,000 names and a month of events; fails above 1 s, or if failover slows",
         "python -m incidents",
