@@ -1,7 +1,7 @@
 """Takes screenshots of all console pages: light and dark, English and Chinese, laptop and phone.
 
 They are written to build/screenshots. Those for the docs, taken while clients send queries, are written to
-docs/pictures; --docs takes only these.
+docs/pictures; --docs takes only these. --failures takes only Home, during the named faults.
 """
 
 from __future__ import annotations
@@ -11,7 +11,6 @@ import itertools
 import random
 import re
 import shutil
-import signal
 import socket
 import subprocess
 import sys
@@ -19,7 +18,7 @@ import tempfile
 import threading
 import time
 from collections.abc import Iterator, Mapping
-from contextlib import contextmanager
+from contextlib import ExitStack, contextmanager
 from functools import partial
 from pathlib import Path
 from urllib.parse import quote
@@ -32,6 +31,7 @@ ROOT = Path(__file__).parent.parent
 sys.path[:0] = [str(ROOT / "bench")]
 
 from chromium import MISSING, find_chromium  # noqa: E402
+from picture_site import FAULTS, site_with_agents  # noqa: E402
 
 from trunkline.client import Client  # noqa: E402
 from trunkline.console.i18n import Translator  # noqa: E402
@@ -84,12 +84,19 @@ CHINESE_NAMES = {
 WARM_UP_SECONDS = 20
 """Seconds of queries before the first picture."""
 
+TIMEOUT = 120_000
+"""Milliseconds for a page; enough for a busy machine."""
+
+FAULT_SECONDS = 45
+"""Seconds until the share of failed checks shows a fault fully."""
+
 
 def main() -> None:
     """Runs the tutorial with its console, and takes all screenshots."""
     options = argparse.ArgumentParser(description=__doc__)
     options.add_argument("--docs", action="store_true", help="only the pictures of the docs")
-    is_docs_only = options.parse_args().docs
+    options.add_argument("--failures", nargs="+", choices=FAULTS, default=[], help="only Home during these faults")
+    chosen = options.parse_args()
     chromium = find_chromium()
     if chromium is None:
         raise SystemExit(MISSING)
@@ -97,11 +104,32 @@ def main() -> None:
         raise SystemExit("pngquant is missing, which makes the pictures small: apt-get install pngquant")
     with sync_playwright() as playwright:
         browser = playwright.chromium.launch(executable_path=chromium, args=["--no-sandbox"])
-        for language in LANGUAGES:
-            _take_pictures_of_docs(browser, language)
-        if not is_docs_only:
+        is_everything = not (chosen.docs or chosen.failures)
+        if chosen.docs or is_everything:
+            for language in LANGUAGES:
+                _take_pictures_of_docs(browser, language)
+        for name in FAULTS if is_everything else chosen.failures:
+            _take_failure(browser, name)
+        if is_everything:
             _take_all_pages(browser)
         browser.close()
+
+
+def _take_failure(browser: Browser, name: str) -> None:
+    """Home during a fault, as far as it is visible without scrolling. Each fault has a new node, because a server that
+    fails again is unsteady."""
+    with _tutorial() as (url, token, setup), ExitStack() as stack:
+        client = stack.enter_context(Client(f"http://127.0.0.1:{setup.http_port}", token))
+        site = stack.enter_context(site_with_agents(setup, client))
+        _add_objects(client, {})
+        stack.enter_context(_queries(setup.dns_port))
+        time.sleep(WARM_UP_SECONDS)
+        site.fault = FAULTS[name]
+        time.sleep(FAULT_SECONDS if site.fault else 0)
+        for language, size in itertools.product(LANGUAGES, SIZES):
+            with _logged_in(browser, url, token, size, "light", language) as page:
+                _open(page, url, "/")
+                page.screenshot(path=ALL_PAGES_FOLDER / f"home-{name}-{language}-{size}.png", animations="disabled")
 
 
 def _take_all_pages(browser: Browser) -> None:
@@ -115,12 +143,16 @@ def _take_all_pages(browser: Browser) -> None:
 
 
 def _take_pictures_of_docs(browser: Browser, language: str) -> None:
-    """The preview of a drain; then Home and the canvas while a server is down."""
+    """The preview of a drain, Home while a carrier does not reach two servers, and the canvas while one is down."""
     t = Translator(language)
     is_chinese = language == "zh"
     suffix = "-zh" if is_chinese else ""
     drained = CHINESE_NAMES["address"]["server-telecom"] if is_chinese else "server-telecom"
-    with _tutorial() as (url, token, setup), Client(f"http://127.0.0.1:{setup.http_port}", token) as client:
+    with (
+        _tutorial() as (url, token, setup),
+        Client(f"http://127.0.0.1:{setup.http_port}", token) as client,
+        site_with_agents(setup, client) as site,
+    ):
         _add_objects(client, CHINESE_NAMES if is_chinese else {})
         visit = partial(_logged_in, browser, url, token, language=language, scale=2)
         with _queries(setup.dns_port), visit("laptop", "light") as page:
@@ -130,15 +162,16 @@ def _take_pictures_of_docs(browser: Browser, language: str) -> None:
             page.get_by_role("button", name=t("Drain {name}", name=drained)).click()
             page.get_by_role("dialog").get_by_role("textbox").fill("更换硬盘" if is_chinese else "new disks")
             _save(page.locator(".dialog").screenshot(animations="disabled"), f"preview{suffix}")
-            setup.signal_server("unicom", signal.SIGSTOP)
+            site.fault = FAULTS["carrier-fault"]
+            time.sleep(FAULT_SECONDS)
             _open(page, url, "/")
-            expect(page.locator(".problem-list > li")).to_contain_text(t("Failed over"), timeout=30_000)
-            time.sleep(WARM_UP_SECONDS / 4)
-            _save(_down_to(page, "section:has(.chart-plot)"), f"home{suffix}")
+            expect(page.locator(".health-grid")).to_contain_text(t("Failed over"))
+            _save(_down_to(page, ".figures"), f"home{suffix}")
             with visit("phone", "light") as phone:
                 _open(phone, url, "/")
-                time.sleep(WARM_UP_SECONDS / 4)
                 _save(phone.screenshot(animations="disabled"), f"home-phone{suffix}")
+            site.fault = FAULTS["dead-server"]
+            time.sleep(WARM_UP_SECONDS / 2)
             page.emulate_media(color_scheme="dark" if is_chinese else "light")
             _open(page, url, CANVAS)
             _save(_down_to(page, ".chart-panel"), "canvas-zh-dark" if is_chinese else "canvas")
@@ -146,8 +179,9 @@ def _take_pictures_of_docs(browser: Browser, language: str) -> None:
 
 def _add_objects(client: Client, new_names: Mapping[str, Mapping[str, str]]) -> None:
     gtm = client.get("access_domain", "gtm.example.com/A").body
-    weighted = {"policy": "weight", "pools": [{"pool": "Telecom", "weight": 2}, {"pool": "Mobile"}]}
-    others = {"shop": {}, "api": weighted, "img": {"policy": "sequence", "pools": [{"pool": "Mobile"}]}}
+    weighted = {"policy": "weight", "pools": [{"pool": "Telecom", "weight": 2}, {"pool": "Unicom"}]}
+    images = {"policy": "sequence", "pools": [{"pool": "Mobile"}, {"pool": "Unicom"}]}
+    others = {"shop": {}, "api": weighted, "img": images}
     domains = [gtm | fields | {"name": f"{name}.example.com"} for name, fields in others.items()]
     client.apply([parsed.document for parsed in read_data({"access_domains": domains})])
     client.patch("address", "server-mobile", {"capacity": 1000})
@@ -215,6 +249,7 @@ def _logged_in(
     context = browser.new_context(
         viewport=SIZES[size], color_scheme=theme, locale=LANGUAGES[language], device_scale_factor=scale
     )
+    context.set_default_timeout(TIMEOUT)
     page = context.new_page()
     page.goto(f"{url}/login?then={quote('/')}")
     page.locator("input[type=password]").fill(token)
