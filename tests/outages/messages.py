@@ -4,14 +4,18 @@ MAX_PER_CAUSE = 3
 
 
 def messages_since(messages, began):
-    """Those about failures after that time. The end of a node problem may arrive during the next row."""
+    """Those about failures after that time. An end that has waited may arrive during the next row."""
     new_ids = {
         alert["id"]
         for message in messages
         for alert in message["alerts"]
         if alert["state"] == "failing" and alert["at"] >= began
     }
-    return [message for message in messages if any(alert["id"] in new_ids for alert in message["alerts"])]
+
+    def is_new(alert):
+        return alert["id"] in new_ids and alert["at"] >= began
+
+    return [message for message in messages if any(map(is_new, message["alerts"]))]
 
 
 def count_problems(messages, causes, node_count):
