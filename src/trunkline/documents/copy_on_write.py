@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import ItemsView, Iterable, Iterator, Mapping, ValuesView
 from enum import Enum
 from functools import partial
-from itertools import chain, filterfalse
+from itertools import chain, compress, filterfalse, repeat
 from operator import is_not
 from typing import TypeVar, cast, overload
 
@@ -60,10 +60,19 @@ def changed_keys(before: Mapping[K, V], after: Mapping[K, V]) -> set[K]:
     only the changed entries are compared."""
     if is_copy(before, after):
         earlier_changes = before._changes if isinstance(before, _ChangedMapping) else {}
-        keys: Iterable[K] = earlier_changes.keys() | cast(_ChangedMapping[K, V], after)._changes.keys()
-    else:
-        keys = before.keys() | after.keys()
-    return {key for key in keys if before.get(key) is not after.get(key)}
+        keys = _with_other_values(earlier_changes, cast(_ChangedMapping[K, V], after)._changes)
+        return {key for key in keys if before.get(key) is not after.get(key)}
+    return set(_with_other_values(_unshared(before), _unshared(after)))
+
+
+def _with_other_values(before: Mapping[K, object], after: Mapping[K, object]) -> Iterator[K]:
+    """The keys that are in only one mapping, or have another object. No Python code runs for the other keys."""
+    is_new = map(is_not, after.values(), map(before.get, after, repeat(_Mark.UNCHANGED)))
+    return chain(compress(after, is_new), filterfalse(after.__contains__, before))
+
+
+def _unshared(mapping: Mapping[K, V]) -> Mapping[K, V]:
+    return _merged(mapping._base, mapping._changes) if isinstance(mapping, _ChangedMapping) else mapping
 
 
 def is_copy(before: Mapping[K, V], after: Mapping[K, V]) -> bool:

@@ -17,6 +17,7 @@ from datetime import UTC, datetime
 from itertools import count, islice
 
 from trunkline.documents.config import Key
+from trunkline.documents.copy_on_write import with_changes
 from trunkline.health.by_line import main_lines
 from trunkline.impact.history.failures import Failure, FailureId
 from trunkline.impact.history.incident import Incident
@@ -44,6 +45,17 @@ class _Episode:
     """The lines whose users were hurt."""
     lasting: int = 0
     """The number of failures that have not ended."""
+    shown: Mapping[FailureId, Failure] = field(default_factory=dict)
+    unshown: dict[FailureId, None] = field(default_factory=dict)
+    """The failures that were stored or removed since the last snapshot."""
+
+    def snapshot(self) -> Mapping[FailureId, Failure]:
+        """The failures, in a mapping that never changes. It shares the unchanged ones with the previous snapshot."""
+        if self.unshown:
+            stored = {id: self.failures[id] for id in self.unshown if id in self.failures}
+            self.shown = with_changes(self.shown, stored, self.unshown.keys() - stored.keys())
+            self.unshown = {}
+        return self.shown
 
     def continues(self, earlier: _Episode, has_lasted: bool) -> bool:
         if not (self.lines and earlier.lines and earlier.failures):
@@ -137,6 +149,7 @@ class Incidents:
         episode = self._episode_of[id]
         before = episode.failures.get(id)
         episode.failures[id] = failure
+        episode.unshown[id] = None
         if self._last[failure.cause].id == id:
             self._last[failure.cause] = failure
         self._note_lasting(episode, failure, was_lasting=bool(before and not before.ended))
@@ -153,6 +166,7 @@ class Incidents:
             cause = failure.cause
             episode = self._episode_of.pop(id)
             del episode.failures[id], self._of_cause[cause][id]
+            episode.unshown[id] = None
             if not failure.ended:
                 self._note_end(episode, failure)
             if self._of_cause[cause]:
@@ -188,9 +202,7 @@ class Incidents:
         for id in self._unpublished:
             episodes = self._of_incident.get(id, ())
             if episodes:
-                self._published[id] = Incident(
-                    [failure for episode in episodes for failure in episode.failures.values()]
-                )
+                self._published[id] = Incident(*(episode.snapshot().values() for episode in episodes))
             else:
                 self._published.pop(id, None)
             if self._lasts(id):

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Sequence
 from functools import cached_property
+from itertools import chain
 from typing import NamedTuple
 
 from trunkline.documents.config import Key
@@ -21,12 +22,18 @@ class SharedCause(NamedTuple):
 
 
 class Incident:
-    """Failures, oldest first. It never changes, and each attribute is computed when it is first read."""
+    """The failures of one or more episodes. It never changes, and each attribute is computed when it is first read."""
 
-    def __init__(self, failures: Sequence[Failure]) -> None:
-        self.failures = failures
-        self.id = failures[0].incident
-        self.detected = failures[0].detected
+    def __init__(self, *episodes: Iterable[Failure]) -> None:
+        self._episodes = episodes
+        first = next(iter(episodes[0]))
+        self.id = first.incident
+        self.detected = first.detected
+
+    @cached_property
+    def failures(self) -> Sequence[Failure]:
+        """Oldest first."""
+        return list(chain.from_iterable(self._episodes))
 
     @cached_property
     def began(self) -> Bounds:
