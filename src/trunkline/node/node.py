@@ -309,7 +309,7 @@ class Node:
             SigningKeys(self.documents),
             self._serials,
             CookieRotation(self.documents),
-            Retention(self.documents, self.incidents.expiry_time),
+            Retention(self.documents, self._event_log.expiry_time),
             ExpiredSignIns(self.documents),
             check_problems,
             self.pace,

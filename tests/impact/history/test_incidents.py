@@ -24,6 +24,7 @@ from trunkline.control.incidents import find_incident
 from trunkline.documents.monitors.monitor import Location
 from trunkline.errors import NotFound
 from trunkline.impact.history import tracker
+from trunkline.node.events.incident_entries import OPTIONAL_FIELDS
 from trunkline.reasons.durations import DAY, duration
 
 FAILURES = {
@@ -285,3 +286,15 @@ def test_the_report_is_complete_in_both_languages() -> None:
 )
 def test_durations(seconds, words) -> None:
     assert str(duration(seconds)) == words
+
+
+def test_a_log_without_the_later_fields_is_read() -> None:
+    site = Site()
+    outage(site, everywhere("mobile"))
+    (before,) = site.incidents()
+    del site.log["clock", "expiry"]
+    (entry,) = (entry for entry in site.log.values() if entry.kind == "failure")
+    for field in ("lines", *OPTIONAL_FIELDS):
+        del entry.body[field]
+    site.start(last_ran=site.now)
+    assert site.incidents() == (before,)

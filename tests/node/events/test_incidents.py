@@ -1,12 +1,18 @@
 """A running node records incidents, and the next process reads them from the event log."""
 
+import time
+
 import pytest
 
 from tests.support.in_process_node import UP, NodeHarness, healthy
 from tests.support.waiting import wait_until
-from trunkline.control.incidents import list_incidents, name_availability
-from trunkline.errors import NotFound
+from trunkline.control.incidents import list_incidents, name_availability, record_extent
+from trunkline.documents.node_documents import ClusterNode
+from trunkline.errors import BadRequest, NotFound
 from trunkline.health.observation import Observation
+from trunkline.node.loops.loop import Now
+from trunkline.node.loops.retention import Retention
+from trunkline.reasons.durations import DAY
 from trunkline.reasons.reason import text
 from trunkline.store.contract import INCIDENT
 
@@ -34,3 +40,23 @@ async def test_an_incident_survives_a_restart_and_ends_afterwards(tmp_path) -> N
         assert (await name_availability(second.node, "two.example.com")).lines[0].seconds.high == 0
         with pytest.raises(NotFound):
             await name_availability(second.node, "three.example.com")
+
+
+async def test_nothing_expires_in_the_moment_after_the_clock_has_jumped(tmp_path, monkeypatch) -> None:
+    async with healthy(NodeHarness(tmp_path)) as harness:
+        logged = await wait_until(lambda: harness.store.read_log(INCIDENT, kind="day"))
+        retention = Retention(harness.node.documents, harness.node._event_log.expiry_time)
+        true_time = time.time
+        with monkeypatch.context() as patched:
+            patched.setattr(time, "time", lambda: true_time() + 366 * DAY)
+            await retention.step(Now(time.time(), time.monotonic()))
+        assert logged[0] in await harness.store.read_log(INCIDENT, kind="day")
+
+
+async def test_a_node_that_joined_later_names_the_nodes_with_earlier_incidents(tmp_path) -> None:
+    async with healthy(NodeHarness(tmp_path)) as harness:
+        nodes = {"older": time.time() - DAY, "younger": time.time() + DAY}
+        await harness.put(*(ClusterNode(name=name, joined=joined) for name, joined in nodes.items()))
+        assert record_extent(harness.node).older_nodes == ("older",)
+        with pytest.raises(BadRequest):
+            await name_availability(harness.node, "one.example.com", since=time.time() + DAY)

@@ -120,7 +120,6 @@ class EventLog:
 
     def take(self, update: EngineUpdate) -> None:
         """Called after each update of the engine: sends alerts and logs the changes."""
-        self._look_at_clocks()
         statuses, changes = self._statuses.take(update)
         self._situation = replace(self._situation, config=update.config, availability=update.current)
         log_answers(update.changes, update.left_out)
@@ -135,6 +134,11 @@ class EventLog:
         self._log_incidents(self._incidents.note_silent(last_contacts, now))
         if self._incidents.is_renewal_due(now) and not self._without_alerts:
             self._queue(PendingEvents(now))
+
+    def expiry_time(self, now: float) -> float | None:
+        """See IncidentRecord.expiry_time. The clock may have been set since the last look at it."""
+        self._look_at_clocks()
+        return self._incidents.expiry_time(now)
 
     async def watch_clocks(self) -> None:
         """Notices when the clock is set, or the process was paused. Runs until cancelled."""
@@ -231,6 +235,7 @@ class EventLog:
         state: EngineState | None = None,
         clock_step: ClockStep | None = None,
     ) -> None:
+        self._look_at_clocks()
         self._without_alerts.append(_Publication(events, changes, self._situation, state, clock_step))
         if self._creating_alerts is None or self._creating_alerts.done():
             self._creating_alerts = asyncio.create_task(self._create_alerts())
@@ -239,12 +244,11 @@ class EventLog:
         """Creates the alerts of each publication, in order. Uses a thread, because many addresses may fail at once."""
         while self._without_alerts:
             events, changes, situation, state, clock_step = self._without_alerts[0]
+            size = len(situation.config.documents)
             if clock_step:
-                await self._record_incidents(
-                    partial(self._incidents.shift, clock_step), len(situation.config.documents)
-                )
+                await self._record_incidents(partial(self._incidents.shift, clock_step), size)
             record = partial(self._incidents.advance, state, situation.config, events.at)
-            await self._record_incidents(record, len(situation.config.documents))
+            await self._record_incidents(record, size)
             alerts = await self._alerts_for(changes, situation, events.at)
             self._without_alerts.popleft()
             self._send(PendingEvents(events.at, events.statuses, alerts, events.switches))
