@@ -94,7 +94,7 @@ def test_one_ip_address_behind_many_names_is_one_incident_that_leads_with_the_bu
     (incident,) = site.incidents()
     assert incident.cause == "failure of 192.0.2.80, which 5 addresses share"
     assert incident.summary == "shop3.example.net and 4 more names are down for all users"
-    assert str(site.news.of_failure(shops).headline) == incident.summary
+    assert str(site.news.of_failure(shops, lambda id: False).headline) == incident.summary
     assert name_behind(incident.typed_names[0], site.config) == incident.names[0] == "shop3.gtm.example.net"
     assert name_behind("other.example.net", site.config) == "other.example.net"
 

@@ -65,7 +65,7 @@ def test_the_titles_of_a_total_outage_lead_with_users_and_give_the_range(by_line
     site = Site(carrier_config(by_line=by_line))
     site.stop_servers(*CARRIERS)
     site.run(76)
-    assert str(site.news.of_failure(CARRIERS).headline) == f"{NAME} is down for all users"
+    assert str(site.news.of_failure(CARRIERS, lambda id: False).headline) == f"{NAME} is down for all users"
     site.broken = set()
     site.run(30)
     (incident,) = site.incidents()
@@ -122,7 +122,7 @@ def test_users_who_keep_a_server_that_is_forced_up_are_hurt_until_that_ends() ->
     site.run(100)
     (incident,) = site.incidents()
     assert (incident.level, hurt_carriers(incident), incident.answer_changed) == ("failing", {"mobile"}, None)
-    assert "get a failing server" in str(site.news.of_failure(["mobile"]).headline)
+    assert "get a failing server" in str(site.news.of_failure(["mobile"], lambda id: False).headline)
     site.apply(given.override("mobile", "drain"))
     site.run(30)
     (incident,) = site.incidents()
