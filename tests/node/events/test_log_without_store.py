@@ -136,7 +136,7 @@ async def test_refusing_store_is_reported_and_retried() -> None:
         store.full = False
         await wait_until(lambda: not setup.problems.present)
         assert [entry.body["available"] for entry in await store.read_log(STATUS, key="a")] == [False, True]
-        assert len(await store.read_log(ALERT)) == 1
+        assert len(await entries_of(store, ALERT, 1)) == 1
     assert setup.events == ["addr_alert"]
 
 
