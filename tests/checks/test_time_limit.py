@@ -3,11 +3,13 @@
 from __future__ import annotations
 
 import asyncio
+import socket
 from collections.abc import Coroutine
 from typing import Any
 
 import pytest
 
+from trunkline.checks.handshake import open_socket
 from trunkline.checks.time_limit import LAST_READ_SECONDS, MIN_PARTS, TimeLimit
 
 
@@ -68,6 +70,33 @@ def test_pause_extends_the_limit_by_its_length(seconds: float) -> None:
     took = run(wait_without_events(limit, pause=100.0, every=seconds * 0.7))
     assert 100 + seconds <= took <= 200 + 2 * seconds + LAST_READ_SECONDS
     assert limit.paused
+
+
+@pytest.mark.parametrize(
+    ("is_silent", "pause", "is_extended"), [(True, 0.2, False), (True, 1.0, True), (False, 0.2, True)]
+)
+def test_a_busy_loop_does_not_extend_the_wait_for_a_handshake(is_silent: bool, pause: float, is_extended: bool) -> None:
+    async def wait_for_greeting(address: tuple[str, int]) -> None:
+        loop = asyncio.get_running_loop()
+        assert isinstance(loop, VirtualLoop)
+
+        def compute() -> None:
+            loop.pause(pause)
+            loop.call_soon(compute)
+
+        loop.call_soon(compute)
+        began = loop.time()
+        with pytest.raises(TimeoutError):  # noqa: PT012
+            async with TimeLimit(20.0) as limit:
+                with await open_socket(*address, seconds=20.0):
+                    await asyncio.Event().wait()
+        assert (limit.lost > 0) == is_extended
+        assert loop.time() - began >= 20.0
+
+    with socket.create_server(("127.0.0.1", 0), backlog=0) as listener, socket.socket() as earlier:
+        if is_silent:
+            earlier.connect(listener.getsockname())  # fills the backlog
+        run(wait_for_greeting(listener.getsockname()))
 
 
 def test_process_that_hardly_runs_still_reaches_the_limit() -> None:

@@ -9,11 +9,13 @@ from __future__ import annotations
 import asyncio
 import errno
 import os
+import select
 import socket
 from contextlib import suppress
 
 from trunkline.checks.local_cause import require_unreserved
 from trunkline.checks.target import family_of
+from trunkline.checks.time_limit import note_wait
 from trunkline.errors import CannotProbe
 
 REPEAT_SHARE = 1 / 3
@@ -35,6 +37,7 @@ async def open_socket(address: str, port: int, seconds: float, source: str | Non
         attempts.begin()
         if seconds < AMPLE_TIMEOUT:
             timer = asyncio.get_running_loop().call_later(seconds * REPEAT_SHARE, attempts.repeat)
+        note_wait(attempts.is_unanswered)
         ended = await attempts.first_ended
         if error := ended.getsockopt(socket.SOL_SOCKET, socket.SO_ERROR):
             raise OSError(error, os.strerror(error))
@@ -75,6 +78,15 @@ class _Attempts:
     def repeat(self) -> None:
         with suppress(OSError, CannotProbe):  # without a free descriptor or port, the first attempt decides alone
             self.begin()
+
+    def is_unanswered(self) -> bool:
+        """Whether all attempts still wait. It asks the kernel, because the event loop may not have looked yet."""
+        if self.first_ended.done():
+            return False
+        poll = select.poll()
+        for tcp in self._sockets:
+            poll.register(tcp, select.POLLOUT)
+        return not poll.poll(0)
 
     def end(self, keep: socket.socket | None) -> None:
         for tcp in self._sockets:

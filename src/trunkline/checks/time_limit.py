@@ -3,6 +3,8 @@
 from __future__ import annotations
 
 import asyncio
+from collections.abc import Callable
+from contextvars import ContextVar
 from types import TracebackType
 from typing import Self
 
@@ -19,6 +21,19 @@ has already arrived."""
 HARMFUL_PAUSE_SECONDS = 0.5
 """A pause of this process that lasts at least this many seconds can break a connection or lose a datagram."""
 
+_innermost: ContextVar[TimeLimit | None] = ContextVar("time_limit", default=None)
+
+
+def note_wait(is_unanswered: Callable[[], bool]) -> None:
+    """Tells the time limit of this task that only the server can make progress while `is_unanswered` returns True.
+
+    A busy event loop does not delay a handshake, which the kernel makes. So it must not lengthen the limit: when a data
+    centre falls silent, the failover keeps the loop busy while the last of its checks run.
+    """
+    limit = _innermost.get()
+    if limit and limit.task is asyncio.current_task():
+        limit.is_unanswered = is_unanswered
+
 
 class TimeLimit:
     """Like asyncio.timeout, but counts only time in which the event loop was running.
@@ -31,6 +46,9 @@ class TimeLimit:
     def __init__(self, seconds: float) -> None:
         self.lost = 0.0
         """The seconds that were lost to pauses of this process, and that do not count towards the limit."""
+        self.task: asyncio.Task[object] | None = None
+        self.is_unanswered: Callable[[], bool] | None = None
+        """See `note_wait`."""
         parts = max(MIN_PARTS, round(seconds / MAX_PART_SECONDS))
         self._part_seconds = seconds / parts
         self._parts_left = parts
@@ -45,6 +63,9 @@ class TimeLimit:
     async def __aenter__(self) -> Self:
         self._loop = asyncio.get_running_loop()
         await self._timeout.__aenter__()
+        self.task = asyncio.current_task()
+        self._outer = _innermost.get()
+        _innermost.set(self)
         self._begin_part(self._loop.time())
         return self
 
@@ -52,6 +73,9 @@ class TimeLimit:
         self, kind: type[BaseException] | None, error: BaseException | None, traceback: TracebackType | None
     ) -> None:
         self._timer.cancel()
+        self.task = None
+        self.is_unanswered = None
+        _innermost.set(self._outer)
         await self._timeout.__aexit__(kind, error, traceback)
 
     def _begin_part(self, now: float) -> None:
@@ -64,6 +88,10 @@ class TimeLimit:
         if lateness <= self._part_seconds / 2:
             self._parts_left -= 1
             now = self._ends  # the next part begins at the planned time, so that small delays do not add up
+        elif lateness < HARMFUL_PAUSE_SECONDS and self.is_unanswered and self.is_unanswered():
+            missed_parts = int(lateness / self._part_seconds)
+            self._parts_left = max(0, self._parts_left - 1 - missed_parts)
+            now = self._ends + missed_parts * self._part_seconds
         else:
             self.lost += lateness
             self._repeats_left -= 1
