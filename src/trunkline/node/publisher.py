@@ -9,7 +9,7 @@ import asyncio
 import time
 from collections.abc import Awaitable, Callable, Collection
 from dataclasses import replace
-from typing import NamedTuple
+from typing import NamedTuple, TypeVar
 
 from trunkline.documents.config import Config
 from trunkline.documents.pool import Address
@@ -21,7 +21,7 @@ from trunkline.health.resolution import NOTHING_RESOLVED
 from trunkline.lines.table import LineTable
 from trunkline.node.disk.state_file import HealthChange
 from trunkline.node.engine_update import EngineUpdate
-from trunkline.runtime.threads import MAX_OBJECTS_IN_LOOP, off_loop, wait_for_operations
+from trunkline.runtime.threads import wait_for_operations
 from trunkline.snapshot.advance import Step, advance, advance_health
 from trunkline.snapshot.changes import FirstChanges
 from trunkline.snapshot.compile import Compiled, Compiler
@@ -37,6 +37,12 @@ MAX_COMPARED_AT_ONCE = 1000
 MAX_WAIT_FOR_WRITER = 0.25
 """The logging of a postponed update waits until the writer has got its response, but at most this many seconds. The
 time is short, because failover is delayed meanwhile."""
+
+MAX_FAILOVER_IN_LOOP = 300
+"""A failover of up to this many objects is computed in the event loop. The result of a thread would wait for its turn
+among the checks, which takes longest when a data centre is lost."""
+
+T = TypeVar("T")
 
 NO_CHANGES = FirstChanges((), 0)
 
@@ -176,11 +182,11 @@ class Publisher:
                 before, verdicts, names, self.resolutions, now=time.time(), monotonic=time.monotonic()
             )
 
-        step = await off_loop(decide, self._work_for(names))
+        step = await _promptly(decide, self._work_for(names))
         held = step.state.held
         addresses = {name for kind, name in step.reevaluated if kind == Address.kind}
         await self._record(HealthChange(addresses, before.compiled.snapshot, step.state.compiled.snapshot, held))
-        await off_loop(lambda: self._send(step), len(step.keys) + len(addresses))
+        await _promptly(lambda: self._send(step), max(len(step.keys), len(addresses)))
         await self._adopt(step)
 
     def _work_for(self, addresses: Collection[str]) -> int:
@@ -192,7 +198,7 @@ class Publisher:
         if self.resolutions is not self.current.resolutions:
             names.update(config.addresses_with(self.resolutions.changed_since(self.current.resolutions)))
             work += len(config.aliases)
-        if len(names) > MAX_OBJECTS_IN_LOOP:
+        if len(names) > MAX_FAILOVER_IN_LOOP:
             return work + len(names)
         pools = (pool for name in names for pool in config.pools_of_address.get(name, ()))
         return work + sum(len(config.domains_of_pool.get(pool, ())) for pool in pools)
@@ -232,5 +238,10 @@ class Publisher:
         return update
 
 
+async def _promptly(work: Callable[[], T], count: int) -> T:
+    """Runs work on `count` objects."""
+    return await asyncio.to_thread(work) if count > MAX_FAILOVER_IN_LOOP else work()
+
+
 async def _answer_changes(step: Step) -> FirstChanges:
-    return await off_loop(lambda: step.changes, len(step.keys))
+    return await _promptly(lambda: step.changes, len(step.keys))
