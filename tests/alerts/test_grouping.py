@@ -29,7 +29,8 @@ def addressed(word, at):
 
 
 def messages(story, flapping_seconds=300):
-    """`story` has the alerts by second. `?a` says that a failure of that server waits, until its alert."""
+    """`story` has the alerts by second. `?a` says that a failure of that server waits, until its alert. An alert
+    with `~` is not sent."""
     waiting = set()
     gate = SimpleNamespace(holds_failure=lambda kind, name: name in waiting, holds_failures=False)
     grouping = Grouping(gate)
@@ -38,6 +39,8 @@ def messages(story, flapping_seconds=300):
         for word in story.get(now, "").split():
             if word[0] == "?":
                 waiting.add(word[1])
+            elif word[0] == "~":
+                grouping.note_unsent(addressed(word[1:], now).alert, now)
             else:
                 waiting.discard(word[0])
                 grouping.add(addressed(word, now), now)
@@ -64,6 +67,18 @@ STORIES = {
     "another node is lost after the first is back": (
         {0: "lost:ns2", 20: "+lost:ns2", 100: "lost:ns3"},
         {0: "lost:ns2", 100: "+lost:ns2 lost:ns3"},
+    ),
+    "a node is lost again while its server is still down": (
+        {0: "a1 lost:ns2", 50: "+lost:ns2", 900: "lost:ns2"},
+        {0: "a1 lost:ns2", 350: "+lost:ns2", 900: "lost:ns2"},
+    ),
+    "a server is silenced and fails before its end is sent": (
+        {0: "a1", 10: "+a1", 20: "~a1", 500: "~+a1"},
+        {0: "a1", 530: "+a1"},
+    ),
+    "an agent that comes and goes does not delay the end of a server": (
+        {0: "a1 silent:m", 20: "+a1", 25: "+silent:m", 45: "silent:m", 70: "+silent:m"},
+        {0: "a1 silent:m", 70: "+a1 +silent:m silent:m +silent:m"},
     ),
     "other node problems wait for nothing": ({0: "a1", 1: "disk", 2: "+disk"}, {0: "a1", 1: "disk", 2: "+disk"}),
 }

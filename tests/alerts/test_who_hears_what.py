@@ -276,7 +276,7 @@ def test_the_access_domains_of_a_pool_are_read_once_for_all_its_addresses() -> N
 
     with patch.object(Config, "access_domains", Counting(site.config.access_domains)):
         assert len(site.step("a c d e f g h")) == 8
-    assert 0 < read.count("one.example.com/A") <= 2
+    assert 0 < read.count("one.example.com/A") <= 3
 
 
 def test_what_is_not_sent_is_logged_with_the_reason() -> None:

@@ -91,6 +91,10 @@ class _Wait:
     """False if the beginning of the incident has been reported."""
     round_ends: float = -math.inf
     """When every location has checked the incident's servers once since its first failure."""
+    has_outage: bool = False
+    """Whether the incident has left a name without a working server."""
+    latest: float = math.inf
+    """Further failures do not prolong the wait beyond this time."""
 
     def is_over(self, now: float) -> bool:
         """A clock that is set back must not prolong the wait."""
@@ -125,6 +129,8 @@ class Gate:
         self._config: Config | None = None
         self.holds_failures = False
         """Whether any failure waits. Any thread may read it."""
+        self.oldest_failure = math.inf
+        """The time of the oldest failure that waits. Any thread may read it."""
 
     @property
     def flapping_addresses(self) -> dict[str, Flaps]:
@@ -175,9 +181,12 @@ class Gate:
         for change in changes:
             self._count(change.subject, change.event, change.status.at, config)
             ready_changes += self._take(change, config, now, incident_of)
+            self._hasten_first_outage(change, config, availability, now)
         ready_subjects = {change.subject for change in ready_changes}
         due_changes = list(self._due(config, availability, now, incident_of))
         self.holds_failures = not all(wait.is_over(now) for wait in self._waits.values())
+        held_times = (change.status.at for _, change in self._delayed.values() if change.event in BAD)
+        self.oldest_failure = min(held_times, default=math.inf)
         return ready_changes + [change for change in due_changes if change.subject not in ready_subjects]
 
     def _take(self, change: StatusChange, config: Config, now: float, incident_of: IncidentOf) -> list[StatusChange]:
@@ -240,6 +249,20 @@ class Gate:
             flapping.wait.due = max(flapping.wait.due, now + 2 * MAX_LATER_WAIT)
         return True
 
+    def _hasten_first_outage(
+        self, change: StatusChange, config: Config, availability: Availability, now: float
+    ) -> None:
+        """That a name has no working server is told as quickly as the beginning of its incident."""
+        kind, name = change.subject
+        delayed = self._delayed.get(change.subject)
+        if kind != "pool" or delayed is None or delayed.wait.has_outage or not _is_failure(change):
+            return
+        all_settings = {config.access_domains[key].settings for key in config.domains_of_pool.get(name, ())}
+        if any(not any(availability.pools[pool].available for pool in one.pool_names) for one in all_settings):
+            delayed.wait.has_outage = True
+            delayed.wait.latest = now + MAX_WAIT
+            delayed.wait.due = min(delayed.wait.due, delayed.wait.latest)
+
     def _failed_member(self, pool: SubjectKey, config: Config) -> str | None:
         """An address of the pool whose failure waits."""
         return next((name for name in _addresses_of(pool, config) if self.holds_failure("address", name)), None)
@@ -256,9 +279,9 @@ class Gate:
             one_round = max((detection_time(monitor.interval, monitor.timeout, 1) for monitor in monitors), default=0)
             wait = _Wait(now, now + seconds, round_ends=now + one_round)
         elif wait.is_over(now):
-            wait = _Wait(now, now, is_first=False, round_ends=wait.round_ends)
+            wait = _Wait(now, now, is_first=False, round_ends=wait.round_ends, has_outage=wait.has_outage)
         if not wait.is_first:
-            wait.due = min(max(now + seconds, wait.round_ends), wait.since + MAX_LATER_WAIT)
+            wait.due = min(max(now + seconds, wait.round_ends), wait.since + MAX_LATER_WAIT, wait.latest)
         self._waits[incident] = wait
         return wait
 

@@ -72,6 +72,7 @@ class _Cause:
     last_failure: float = -math.inf
     """When the newest failure began, in seconds since the epoch."""
     last_change: float = -math.inf
+    last_server_change: float = -math.inf
     failing: set[str] = field(default_factory=set)
     """The IDs of the alerts that have not been resolved."""
     symptoms: set[str] = field(default_factory=set)
@@ -96,6 +97,8 @@ class Grouping:
         self._causes: list[_Cause] = []
         self._by_incident: dict[str, _Cause] = {}
         self._by_id: dict[str, _Cause] = {}
+        self._withdrawn: dict[str, Sequence[ContactGroup]] = {}
+        """Who waits for the end of a failure whose recovery stopped being true before it was sent, by ID."""
         self.next_due: float | None = None
 
     @property
@@ -113,13 +116,33 @@ class Grouping:
         alert = addressed.alert
         cause = self._cause_of(alert)
         self._move(alert.id, cause)
+        self._withdrawn.pop(alert.id, None)
         cause.last_change = now
+        if not alert.problem:
+            cause.last_server_change = now
         if alert.event in BAD:
             may_follow_server = _is_symptom(alert) and self._gate.holds_failures
             _note_failure(cause, addressed, due=now + MAX_WAIT if may_follow_server else now)
         else:
             _note_recovery(cause, alert, now)
         cause.kept.append(addressed)
+
+    def note_unsent(self, alert: Alert, now: float) -> bool:
+        """Follows an alert that this node does not send, such as that of a silenced server. A failure withdraws the
+        recovery that waits, and the next recovery takes its place. Returns whether anything has changed."""
+        if alert.event not in BAD:
+            groups = self._withdrawn.get(alert.id)
+            if groups:
+                self.add(Addressed(alert, groups), now)
+            return bool(groups)
+        cause = self._by_id.get(alert.id)
+        recovery = cause.recoveries.pop(alert.id, None) if cause else None
+        if cause is None or recovery is None:
+            return False
+        self._withdrawn[alert.id] = [group for kept in cause.kept if kept.alert is recovery for group in kept.groups]
+        cause.kept = [kept for kept in cause.kept if kept.alert is not recovery]
+        cause.failing.add(alert.id)
+        return True
 
     def take_due(self, now: float, flapping_seconds: float) -> list[Addressed]:
         """Removes and returns the alerts of the messages that are due."""
@@ -129,6 +152,8 @@ class Grouping:
             due = self._due_time(cause, now, flapping_seconds)
             if due <= now:
                 due_alerts += cause.kept
+                if any(map(_is_symptom, cause.recoveries.values())):
+                    cause.told_of_symptom = set()
                 cause.kept = []
                 cause.news = {}
                 cause.recoveries = {}
@@ -142,7 +167,8 @@ class Grouping:
     def _due_time(self, cause: _Cause, now: float, flapping_seconds: float) -> float:
         due = min(cause.news.values(), default=math.inf)
         if cause.recoveries:
-            end = cause.last_change + _end_wait(cause, flapping_seconds)
+            last_change = cause.last_server_change if _has_server_recovered(cause) else cause.last_change
+            end = last_change + _end_wait(cause, flapping_seconds)
             is_doubtful = end <= now and any(map(self._has_failed_again, cause.recoveries.values()))
             due = min(due, now + RETRY_WAIT if is_doubtful else end)
         return due

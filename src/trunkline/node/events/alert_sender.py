@@ -72,6 +72,7 @@ class AlertSender:
         console_url: str,
         gate: Gate,
     ) -> None:
+        self._gate = gate
         self._grouping = Grouping(gate)
         self._timer: asyncio.TimerHandle | None = None
         self._delivery = delivery
@@ -120,6 +121,8 @@ class AlertSender:
             elif addressed.groups:
                 self._grouping.add(addressed, now)
                 has_added = True
+                continue
+            has_added |= self._grouping.note_unsent(alert, now)
         for oldest in list(islice(self._sent, max(0, len(self._sent) - MAX_REMEMBERED_ALERTS))):
             del self._sent[oldest]
         if has_added:
@@ -134,7 +137,8 @@ class AlertSender:
         for alert, groups in self._grouping.take_due(now, settings.alerts.flapping_seconds):
             self._newest_sent = max(self._newest_sent, alert.at)
             self._delivery.take(replace(alert, time_zone=time_zone, console_url=console), groups)
-        self.last = min(self._newest_sent, self._grouping.oldest_kept - SHARED_PROBLEM_SPREAD)
+        oldest_unsent = min(self._grouping.oldest_kept, self._gate.oldest_failure)
+        self.last = min(self._newest_sent, oldest_unsent - SHARED_PROBLEM_SPREAD)
         if self._timer:
             self._timer.cancel()
         due = self._grouping.next_due

@@ -1,0 +1,33 @@
+"""How long the failures of one incident wait for each other with a slow monitor."""
+
+import pytest
+
+from tests.support import given
+from trunkline.alerts.gate import Gate
+from trunkline.documents.contact_group import Event
+from trunkline.health.events import StatusChange, StatusRecord
+from trunkline.health.status import Health
+from trunkline.reasons.reason import text
+
+
+def fails(gate, config, down, at):
+    """The last of the servers that are `down` fails now, with its pool."""
+    status = StatusRecord(Health.EXCEPTIONAL, False, True, text("refused"), at=at)
+    changes = [
+        StatusChange(Event.ADDR_ALERT, ("address", down[-1]), status),
+        StatusChange(Event.ADDR_POOL_UNAVAILABLE, ("pool", down[-1]), status),
+    ]
+    assert gate.ready(changes, config, given.availability(config, down), at, lambda address: "one") == []
+    assert gate.oldest_failure == at
+
+
+@pytest.mark.parametrize(("servers", "due"), [("abc", 72), ("ab", 20)], ids=["one is left", "none is left"])
+def test_only_a_name_without_a_server_ends_the_wait_for_the_second_message(servers, due):
+    pools = [given.pool(name, [name]) for name in servers]
+    addresses = given.addresses(*servers, monitors=["web"])
+    config = given.config(given.zone(), given.monitor(interval=60), addresses, pools, given.domain(pools=servers))
+    gate = Gate()
+    fails(gate, config, "a", at=0)
+    assert len(gate.ready([], config, given.availability(config, "a"), 8)) == 2
+    fails(gate, config, "ab", at=12)
+    assert gate.next_due == pytest.approx(due, abs=1)
