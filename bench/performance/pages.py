@@ -10,6 +10,7 @@ from typing import Any
 import jinja2
 from benchmarks import ROOT
 
+from performance.outages import Outages
 from performance.runs import OUTAGES_FILE, Run, load_runs
 
 PAGES = {"page.md": ROOT / "docs/performance.md", "page.zh-CN.md": ROOT / "docs/zh-CN/performance.md"}
@@ -17,9 +18,6 @@ PAGES = {"page.md": ROOT / "docs/performance.md", "page.zh-CN.md": ROOT / "docs/
 
 SECTIONS = {"readme.md": ROOT / "README.md", "readme.zh-CN.md": ROOT / "README.zh-CN.md"}
 """The file in which each template replaces the section with the same heading."""
-
-OUTAGE_SERVERS = {"trunkline", "gdnsd", "powerdns"}
-"""The pages show users' time without service once `make outages` has saved it for all of these."""
 
 
 def pages(runs: Mapping[str, Run]) -> dict[Path, str]:
@@ -31,7 +29,6 @@ def pages(runs: Mapping[str, Run]) -> dict[Path, str]:
         trim_blocks=True,
     )
     templates.filters["digits"] = digits
-    templates.filters["figures_in"] = lambda row, run, within: run.figures[f"{row} {within}"]
     variables = _variables(runs)
     texts = {path: templates.get_template(name).render(variables) for name, path in PAGES.items()}
     for name, path in SECTIONS.items():
@@ -53,11 +50,9 @@ def _variables(runs: Mapping[str, Run]) -> dict[str, Any]:
     variables: dict[str, Any] = {name: run.figures for name, run in runs.items()}
     variables["command"] = {name: f"`{run.command}`" for name, run in runs.items()}
     variables["dates"] = sorted({run.date for run in runs.values()})
-    variables["commits"] = sorted({f"`{run.versions['commit']}`" for run in runs.values()})
     variables["machine"] = runs["compare"].machine
     variables["versions"] = runs["compare"].versions
-    outages = load_runs(OUTAGES_FILE)
-    variables["outages"] = outages if outages.keys() >= OUTAGE_SERVERS else None
+    variables["outages"] = Outages(load_runs(OUTAGES_FILE))
     return variables
 
 

@@ -6,8 +6,9 @@ from dataclasses import replace
 
 import jinja2
 import pytest
+from performance.outages import SERVERS, Outages
 from performance.pages import digits, pages
-from performance.runs import PARTS, Part, load_runs, measure
+from performance.runs import PARTS, Part, Run, load_runs, measure
 
 
 def test_the_pages_show_the_saved_figures() -> None:
@@ -27,6 +28,15 @@ def test_a_missing_figure_is_an_error_and_not_an_empty_cell() -> None:
     runs["logs"] = replace(runs["logs"], figures={"store": {}})
     with pytest.raises(jinja2.UndefinedError, match="megabytes_per_day"):
         pages(runs)
+
+
+def test_name_servers_are_compared_only_in_the_seeds_that_all_have() -> None:
+    def saved(*seeds: int) -> Run:
+        return Run("", "", "", {}, {f"off 30 {seed}": {"longest": seed} for seed in seeds})
+
+    outages = Outages(dict(zip(SERVERS, (saved(1, 2, 4), saved(1, 2, 3), saved(1, 2, 3)), strict=True)))
+    assert [summary.longest for summary in outages.compared("off", 30)] == [2, 2, 2]
+    assert outages.own(["off"], 30).longest == 4
 
 
 def test_the_share_of_known_provinces_is_that_of_the_present_line_table() -> None:
