@@ -128,7 +128,9 @@ def _measure(run, world, installation, outcome):
     messages = messages_since(world.alerts, began)
     outcome.alerts = [message["title"].removeprefix("trunkline: ") for message in messages]
     outcome.incidents = max(map(len, incidents.values()), default=0)
-    outcome.problems += count_problems(messages, max(1, len(failures)), len(world.nodes))
+    # The detection of flapping is off here, so an outage before the server is found unsteady is a cause of its own.
+    causes = 2 if any(step.is_half_dead for step in row.steps) else max(1, len(failures))
+    outcome.problems += count_problems(messages, causes, len(world.nodes))
     if all(step.is_promised for step in row.steps):
         outcome.problems += _incident_problems(incidents, failures, messages)
     elif not messages:
