@@ -149,7 +149,8 @@ def dead_primary(trio: Trio) -> None:
     assert lost(sorted(copied), trio.names(2)), "ns2 was cut off, but got every write"
     trio.repair()
     trio.until("replicas know who is gone", lambda: all(trio.reachable(one) == {"ns2", "ns3"} for one in (2, 3)))
-    trio.until("an alert about the primary", lambda: last_states(trio).get("node/ns2/node_unreachable") == "failing")
+    of_replicas = "node/ns2/node_unreachable", "node/ns3/node_unreachable"  # the one that joined first sends it
+    trio.until("an alert about the primary", lambda: "failing" in map(last_states(trio).get, of_replicas))
     trio.servers.fail("server", "refuses")
     trio.until("an alert about the server", lambda: last_states(trio).get("address/server") == "failing")
     sleep(4)
