@@ -150,8 +150,10 @@ class _Judge:
         if not any(alert.subject == server and world.begins <= alert.at <= world.ends for alert in self._record.alerts):
             yield Violation(world.ends, 4, f"no alert says that {users.name} have lost {server}")
         lines = {"any", users.carrier if users.carrier in self._installation.carriers else "default", users.carrier}
+        may_continue = bool(self._known.find_unsteady(position - 1, server, world.begins))
         for period in self._record.displays[node, world.ends].periods:
-            has_beginning = period.earliest - DELIVERY <= world.begins <= period.latest + DELIVERY
+            latest = world.ends if may_continue else period.latest
+            has_beginning = period.earliest - DELIVERY <= world.begins <= latest + DELIVERY
             has_end = period.ended is None or period.ended >= moved + self._known.ttl
             if period.line in lines and has_beginning and has_end:
                 return
