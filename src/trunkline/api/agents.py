@@ -42,6 +42,8 @@ def _body() -> Schemas:
     """
     schema = Reports.model_json_schema()
     definitions = schema.pop("$defs")
+    definitions["Strikes"]["properties"]["grade"] = definitions["Grade"]
+    definitions["CheckReport"]["properties"]["strikes"]["anyOf"][0] = definitions["Strikes"]
     schema["properties"]["reports"]["items"] = definitions["CheckReport"]
     schema["properties"]["lookups"]["items"] = definitions["LookupReport"]
     return {JSON: schema}
