@@ -258,7 +258,7 @@ class Gate:
         if kind != "pool" or delayed is None or delayed.wait.has_outage or not _is_failure(change):
             return
         all_settings = {config.access_domains[key].settings for key in config.domains_of_pool.get(name, ())}
-        if any(not any(availability.pools[pool].available for pool in one.pool_names) for one in all_settings):
+        if any(not any(availability.pools[pool].available for pool in used.pool_names) for used in all_settings):
             delayed.wait.has_outage = True
             delayed.wait.latest = now + MAX_WAIT
             delayed.wait.due = min(delayed.wait.due, delayed.wait.latest)

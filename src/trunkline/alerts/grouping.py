@@ -139,8 +139,8 @@ class Grouping:
         recovery = cause.recoveries.pop(alert.id, None) if cause else None
         if cause is None or recovery is None:
             return False
-        self._withdrawn[alert.id] = [group for kept in cause.kept if kept.alert is recovery for group in kept.groups]
-        cause.kept = [kept for kept in cause.kept if kept.alert is not recovery]
+        self._withdrawn[alert.id] = next((groups for waiting, groups in cause.kept if waiting is recovery), ())
+        cause.kept = [addressed for addressed in cause.kept if addressed.alert is not recovery]
         cause.failing.add(alert.id)
         return True
 
