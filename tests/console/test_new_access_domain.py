@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 import shlex
 import shutil
 import subprocess
@@ -234,7 +235,7 @@ def test_an_empty_access_domain_gets_its_zone_pools_and_a_monitor_in_one_write(
         (reference,) = client.get("address", "127.0.1.1").body["monitors"]
         monitor = client.get("monitor", reference["monitor"])
         assert (monitor.body["port"], monitor.body["host"], monitor.body["interval"]) == (8080, "www.example.org", 1)
-        assert client.get("access_domain", "www.example.org/A").body["ttl"] == 5
+        assert client.get("access_domain", "www.example.org/A").body["ttl"] == 4
         assert monitor.revision == client.get("zone", "example.org").revision
 
 
@@ -254,7 +255,7 @@ def test_checks_ask_for_the_typed_name_and_a_404_is_questioned_before_enabling(
         field(page, t("China Mobile addresses")).fill("127.0.0.1")
         field(page, t("Port")).fill(str(port))
         choose_time(page, t, 10)
-        expect(page.locator(".promise")).to_contain_text("10")
+        expect(page.locator(".promise")).to_contain_text(re.compile(r"\b9 "))
         page.get_by_text(t("More"), exact=True).filter(visible=True).click()
         field(page, "TTL").fill("300")
         expect(page.locator(".promise")).to_contain_text("305")
@@ -262,7 +263,7 @@ def test_checks_ask_for_the_typed_name_and_a_404_is_questioned_before_enabling(
         field(page, "TTL").fill("")
         expect(page.locator(".new-objects .warned")).to_have_count(0)
         create(page, t)
-        assert client.get("access_domain", "shop.example.com/A").body["ttl"] == 5
+        assert client.get("access_domain", "shop.example.com/A").body["ttl"] == 4
 
         expect(page.locator(".check-warning")).to_contain_text("HTTP 404")
         button(page, t("Enable {name}", name="shop.example.com")).click()

@@ -77,7 +77,9 @@ def in_checkout(reader: Reader) -> None:
 
 
 def stop_mobile_server(reader: Reader, tutorial: str) -> None:
+    """A failure within one detection time of the start would be put down to the first revision."""
     reader.wait_for("trunkline show address server-mobile", " up ")
+    reader.run("sleep 4")
     reader.run(re.findall(r"kill -STOP \d+", tutorial)[0])
 
 

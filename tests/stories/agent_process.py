@@ -17,20 +17,19 @@ from tests.support.processes import Node
 from tests.support.waiting import TIMEOUT
 
 FROM = """
-import os, socket, uvloop
+import os, socket
 
-def connect(self, address, connect=socket.socket.connect):
-    if self.family == socket.AF_INET and self.type & socket.SOCK_STREAM:
-        self.bind((os.environ["COMES_FROM"], 0))
-    return connect(self, address)
+def from_source(connect):
+    def bind_and_connect(self, address):
+        if self.family == socket.AF_INET and self.type & socket.SOCK_STREAM:
+            self.bind((os.environ["COMES_FROM"], 0))
+        return connect(self, address)
+    return bind_and_connect
 
-def create_connection(self, *to, create=uvloop.Loop.create_connection, **options):
-    return create(self, *to, **{**options, "local_addr": (os.environ["COMES_FROM"], 0)})
-
-socket.socket.connect = connect
-uvloop.Loop.create_connection = create_connection
+socket.socket.connect = from_source(socket.socket.connect)
+socket.socket.connect_ex = from_source(socket.socket.connect_ex)
 """
-"""Code that Python runs at its start in an agent's process; uvloop's connections do not use Python's sockets."""
+"""Code that Python runs at its start in an agent's process."""
 
 
 class Agent:
