@@ -36,6 +36,9 @@ async def check(port, **fields):
     monitor = Monitor.model_validate({"name": "web", "timeout": 0.95, **fields})
     return (await NetworkProber().check(monitor, "127.0.0.1", port)).ok
 
+def open_sockets():  # not their number, because those of earlier checks may still be closing
+    return {target for entry in os.scandir("/proc/self/fd") if (target := os.readlink(entry)).startswith("socket:")}
+
 async def main():
     loop = asyncio.get_running_loop()
     await loop.create_server(WebServer, "127.0.0.1", 80)
@@ -44,8 +47,8 @@ async def main():
     print(await asyncio.gather(
         check(80, protocol="http"), check(81, protocol="tcp"), check(53, protocol="dns", query_name="example.com")
     ))
-    descriptors = len(os.listdir("/proc/self/fd"))
-    print(await check(82, protocol="http", timeout=0.2), len(os.listdir("/proc/self/fd")) - descriptors, "left open")
+    earlier = open_sockets()
+    print(await check(82, protocol="http", timeout=0.2), len(open_sockets() - earlier), "left open")
 
 uvloop.run(main())
 """
