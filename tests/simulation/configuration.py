@@ -62,16 +62,24 @@ def documents_of(installation, addresses):
     ]
 
 
-def _servers(installation, addresses):
+def monitors_of(installation, locations=()):
+    """The monitors of the servers that users get."""
     fields = TIMINGS[installation.within].monitor_fields()
     fields |= {"failure_rate": installation.failure_rate, "recovery_count": installation.recovery_count}
     fields["evaluation_count"] = installation.evaluation_count or fields["evaluation_count"]
     fields["avoid_unsteady"] = installation.avoid_unsteady
     ports = {"web": 80, "tls": 443} if installation.second_monitor else {"web": 80}
-    yield from (given.monitor(name, port=port, **fields) for name, port in ports.items())
-    checked = {"monitors": list(ports), "judgement": installation.second_monitor or "any_ok"}
+    return [given.monitor(name, port=port, places=locations, **fields) for name, port in ports.items()]
+
+
+def _servers(installation, addresses):
+    monitors = monitors_of(installation)
+    yield from monitors
+    checked = {"monitors": [monitor.name for monitor in monitors], "judgement": installation.second_monitor or "any_ok"}
     for server in installation.servers:
-        if installation.ip_lifetime and server == installation.servers[0]:
+        if server == installation.standby:
+            yield given.address(server, addresses.of[server])
+        elif installation.ip_lifetime and server == installation.servers[0]:
             yield given.address(server, CDN_HOST, flatten=True, **checked)
         else:
             yield given.address(server, addresses.of[server], **checked)

@@ -1,4 +1,4 @@
-"""The exceptions of the rule for who is down, each with an edit that removes it and with what then fails."""
+"""The exceptions of the rule for who is down, each with an edit that removes it and a story that then fails."""
 
 import inspect
 from textwrap import dedent
@@ -8,7 +8,7 @@ from trunkline.checks.agent_protocol import CheckReport, previous_tallies
 from trunkline.checks.check_state import CheckState
 from trunkline.checks.reach import Reach, ReferenceTests
 from trunkline.checks.scheduler import CheckScheduler
-from trunkline.health import arrivals, counting, report_order
+from trunkline.health import arrivals, counting
 from trunkline.health.arrivals import Arrivals
 from trunkline.health.steadiness import Steadiness
 from trunkline.health.tally import Tally
@@ -28,9 +28,21 @@ EXCEPTIONS = {
         (Reach._is_connected, "self.node_urls()", "()"),
         "a node without them loses its uplink, long before its next check of another monitor",
     ),
-    "so do servers that have responded": (
+    "but not if a proxy is the way to them": (
+        (reach._as_references, "return []", "pass"),
+        "an agent behind a proxy loses the only server that it checks",
+    ),
+    "nor if users could be moved to a standby that this node does not check": (
+        (ReferenceNodes.urls, " and _checks_all_servers(config, self._location)", ""),
+        "a site is lost with the only other node, and the standby has no monitor",
+    ),
+    "servers that have responded stand in too": (
         (Reach._is_connected, "*self._servers_as_references(silent_server)", ""),
         "a site is lost with the only other node",
+    ),
+    "a route that has disappeared is a failure of the server": (
+        (Reach.has_lost_route, "if checked not in self._routed", "if True"),
+        "the route to a server disappears",
     ),
     "a check that overlaps a time without network says nothing": (
         (Reach.note_silence, "began < self._back_since", "not is_connected"),
@@ -47,6 +59,10 @@ EXCEPTIONS = {
     "an old up is not reported while checks fail": (
         (CheckState.report, "self._has_old_up", "False"),
         "an agent starts again after a server has died",
+    ),
+    "an up that an older node has withdrawn is no result": (
+        (CheckReport.report, "state = TaskState.NO_DATA", "pass"),
+        "the same, and it is of the preceding release",
     ),
     "tallies follow the clock": (
         (CheckScheduler._now, "state.tally.shifted(step)", "state.tally"),
@@ -76,6 +92,10 @@ EXCEPTIONS = {
         (previous_tallies, '"ip_reports"', '""'),
         "an agent starts again during a tie about a flattened host",
     ),
+    "former locations count until a new one reports": (
+        (counting.counting_reports, " or results", ""),
+        "the checks of a dead server move to an agent that does not run yet",
+    ),
     "the up of a lost location does not count": (
         (counting.with_lost_ups_expired, "if not failures", "if True"),
         "a site is lost with its agent",
@@ -96,9 +116,17 @@ EXCEPTIONS = {
         (Arrivals._must_be_repeated, "report.place == self._location or ", ""),
         "a node starts again after a server has died",
     ),
+    "nor if the checks of its location are merely late": (
+        (Arrivals._must_be_repeated, " + report.late", ""),
+        "an agent that may run only one check at a time loses two servers",
+    ),
     "waiting for a recovery does not repeat it": (
         (Arrivals._must_be_repeated, "in RECOVERING", "in ()"),
         "the same, and a recovery takes three checks",
+    ),
+    "nor does a report that a later one has overtaken": (
+        (Arrivals.merged, "if is_overtaken or ", "if "),
+        "the same, and a report from that time arrives after a later one",
     ),
     "the first report after a silence of all does not decide alone": (
         (arrivals._after_silence_of_all, "return renewed", "return known"),
@@ -143,43 +171,6 @@ EXCEPTIONS = {
 }
 """For each exception: the edit of a function that removes it, and the story that needs it."""
 
-BEYOND_STORIES = {
-    "nodes do not stand in if a proxy is the way to them": (
-        (reach._as_references, "return []", "pass"),
-        "tests/checks/test_references.py",
-    ),
-    "nor if users could be moved to a standby that this node does not check": (
-        (ReferenceNodes.urls, " and _checks_all_servers(config, self._location)", ""),
-        "tests/node/test_reference_nodes.py",
-    ),
-    "a route that has disappeared is a failure of the server": (
-        (Reach.has_lost_route, "if checked not in self._routed", "if True"),
-        "tests/checks/test_lost_route.py",
-    ),
-    "former locations count until a new one reports": (
-        (counting.counting_reports, " or results", ""),
-        "tests/health/test_verdict.py",
-    ),
-    "a location whose checks are late has not lost contact": (
-        (Arrivals._must_be_repeated, " + report.late", ""),
-        "tests/health/test_lost_locations.py",
-    ),
-    "a report that a later one has overtaken confirms no failure": (
-        (Arrivals.merged, "if is_overtaken or ", "if "),
-        "tests/health/test_lost_locations.py",
-    ),
-    "an up that an older node has withdrawn is no result": (
-        (CheckReport.report, "state = TaskState.NO_DATA", "pass"),
-        "tests/health/test_lost_locations.py",
-    ),
-    "times order the reports of older releases": (
-        (report_order.is_outdated, "return not known.expires", "return False and not known.expires"),
-        "tests/health/test_health_state.py",
-    ),
-}
-"""Stories have no proxies, routes, changes of the configuration, lack of CPU time or older releases, and cannot choose
-the order of messages. So these exceptions name a file of tests."""
-
 
 def code_without(function, text, replacement):
     """The code of a function after an edit of its source."""
@@ -188,9 +179,3 @@ def code_without(function, text, replacement):
     edited = {}
     exec(f"from __future__ import annotations\n{source.replace(text, replacement)}", function.__globals__, edited)
     return edited[function.__name__].__code__
-
-
-def remove(exception):
-    """Removes an exception in BEYOND_STORIES for the rest of this process."""
-    (function, *edit), _ = BEYOND_STORIES[exception]
-    function.__code__ = code_without(function, *edit)

@@ -35,6 +35,12 @@ class Location(Machine):
 
     references: Literal["", "working", "not permitted"] = ""
     has_written_line: bool = False
+    has_proxy: bool = False
+    """Whether a proxy is its only way to the nodes."""
+    max_checks: int = 0
+    """An agent's limit of simultaneous checks, if it is too low for a failure."""
+    is_older: bool = False
+    """Whether it reports like the preceding release; see `members.report_by_release`."""
 
     def __str__(self):
         references = f" with references ({self.references})" if self.references else ""
@@ -60,7 +66,7 @@ class Installation:
     """Each of the `carriers` has a server. Users get that of their carrier, or else the first that is up.
 
     `second_monitor` is the `judgement` of addresses that have two monitors. With `ip_lifetime`, the first server is a
-    flattened host, which has other IP addresses after that many seconds.
+    flattened host, which has other IP addresses after that many seconds. The server `standby` has no monitor.
     """
 
     nodes: tuple[Location, ...]
@@ -77,6 +83,7 @@ class Installation:
     has_mail_server: bool = False
     ip_lifetime: int = 0
     avoid_unsteady: bool = False
+    standby: str = ""
 
     @cached_property
     def servers(self):

@@ -89,7 +89,8 @@ class Knowledge:
         circle = self.circle(position, node)
         is_agent = location not in self.installation.nodes
         is_heard = machine in circle or (is_agent and any(world.connects(machine, other) for other in circle))
-        if not (world.runs(machine) and is_heard):
+        is_assigned = not world.checking or location.name in world.checking
+        if not (world.runs(machine) and is_heard and is_assigned):
             return None
         if not world.connects(machine, server) and self._knows_itself_cut_off(world, machine, location):
             return None
@@ -100,7 +101,8 @@ class Knowledge:
         if world.has_bursts or has_lossy_link or (world.loss and self.installation.within == 10):
             return View.UNSTEADY
         if not world.serves(server, machine):
-            return View.DOWN
+            is_late = self._locations[machine.removeprefix(CLONE)].max_checks
+            return View.UNSTEADY if is_late else View.DOWN
         return View.UNSTEADY if server in world.refused_shares else View.UP
 
     def find_unsteady(self, position, server, at=None):

@@ -1,13 +1,16 @@
 """Nodes and agents as the product makes them, with links in memory in place of HTTP."""
 
 import asyncio
+from dataclasses import replace
 from functools import partial
 
 from tests.simulation.configuration import line_table
 from tests.simulation.installation import REFERENCE
 from trunkline.agents import agent
 from trunkline.checks.agent_protocol import Reports
+from trunkline.checks.check_state import CheckState
 from trunkline.checks.prober import NetworkProber
+from trunkline.checks.scheduler import MAX_CONCURRENT_CHECKS
 from trunkline.control import agents
 from trunkline.line_tables.tables import LineTables
 from trunkline.node.cluster import Alone
@@ -19,6 +22,7 @@ from trunkline.node.reference_nodes import ReferenceNodes
 from trunkline.replication import remote_node
 from trunkline.replication.exchange import Exchanges
 from trunkline.replication.members import Members
+from trunkline.results.checks import TaskState
 from trunkline.results.nodes import NodeRole
 from trunkline.runtime.destinations import DEFAULT
 from trunkline.runtime.threads import is_set_within
@@ -47,6 +51,20 @@ class Equals(Alone):
 
     def __init__(self, members):
         self.is_responsible = members.is_alerting
+
+
+def report_by_release(installation):
+    """Replaces `CheckState.report`. The preceding release reports an old "up" as expired, not as no result."""
+    older = {location.name for location in installation.locations if location.is_older}
+    present_report = CheckState.report
+
+    def report(state, location, *arguments):
+        made = present_report(state, location, *arguments)
+        if location in older and state.is_remembered and state.is_unconfirmed and state.tally.state is TaskState.OK:
+            return replace(made, state=TaskState.OK, expires=0.0)
+        return made
+
+    return report
 
 
 def _prober(location, addresses):
@@ -83,7 +101,8 @@ async def run_agent(location, nodes, network, addresses):
         client = AgentClient(network, node.name)
         return agent.NodeLink(location.name, client, client, addresses.url_of(node.name))
 
-    running = agent.Agent(location.name, list(map(link_to, nodes)), prober, resolve=network.resolve)
+    max_checks = location.max_checks or MAX_CONCURRENT_CHECKS
+    running = agent.Agent(location.name, list(map(link_to, nodes)), prober, max_checks, network.resolve)
     prober.reach.node_urls = running.node_urls
     await running.run()
 

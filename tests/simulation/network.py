@@ -1,6 +1,7 @@
 """The network below the checks and between the members: delays, losses, refusals and silence."""
 
 import asyncio
+import errno
 from contextlib import suppress
 from hashlib import blake2s
 from itertools import chain, count
@@ -8,9 +9,10 @@ from itertools import chain, count
 from tests.simulation.installation import REFERENCE
 from tests.simulation.story import CLONE
 from trunkline.checks.host_query import HostResponse, LookupFailed
+from trunkline.checks.local_cause import LocalCause
 from trunkline.documents.monitors.requests import PingReply, TcpReply
 from trunkline.errors import CannotProbe, Unreachable
-from trunkline.reasons.reason import text
+from trunkline.reasons.reason import Reason, text
 
 FIRST_RESEND = 0.2
 """Seconds after which Linux repeats a segment of an open connection. Each further wait is twice as long."""
@@ -27,6 +29,7 @@ class Network:
         self.world = story.worlds[0]
         self.processes = {}
         self._machines = story.installation.machines
+        self._nodes = {node.name for node in story.installation.nodes}
         self._ip_lifetime = story.installation.ip_lifetime
         self._within = story.installation.within
         self._seed = story.seed
@@ -44,10 +47,13 @@ class Network:
         """Replaces `transports.connect`. Linux repeats a SYN after 1, 3 and 7 s, and trunkline earlier if it must."""
         source = self._here
         server = self._addresses.machines[await target.address()]
+        if (source, server) in self.world.unrouted:
+            raise OSError(errno.ENETUNREACH, "no route")
+        needs_proxy = server in self._nodes and self._machine(source).has_proxy
         began = self._timeline.now
         has_short_timeout = self._within == 10
         for pause in chain([1 / 3, 2 / 3] if has_short_timeout else [1], (2**attempt for attempt in count(1))):
-            if self._has_round_trip(source, server):
+            if self._has_round_trip(source, server) and not needs_proxy:
                 break
             await asyncio.sleep(pause)
         await asyncio.sleep(2 * self._delay(source, server))
@@ -55,6 +61,17 @@ class Network:
         if server in self.world.stopped or (refused_share and self._chance(source, server) < refused_share):
             raise ConnectionRefusedError(111, "refused")
         return TcpReply(self._timeline.now - began)
+
+    def has_route(self, address):
+        return (self._here, self._addresses.machines[address]) not in self.world.unrouted
+
+    def require_route(self, address):
+        if not self.has_route(address):
+            raise CannotProbe(Reason("no_route", address=address), LocalCause.NO_ROUTE)
+
+    def proxies(self):
+        """Replaces the environment."""
+        return {"https": "http://proxy.example.com"} if self._machine(self._here).has_proxy else {}
 
     async def echo(self, packets, target, seconds):
         """Replaces `transports.echo`, for reference addresses."""
@@ -109,7 +126,10 @@ class Network:
                 respond(Unreachable(text("refused")))
 
         timer = client.call_later(seconds, finish, Unreachable(text("no response in time")))
-        send(client, arrive)
+        if delay := self.world.request_delays.get(source):
+            self._timeline.world.call_later(delay, send, client, arrive)
+        else:
+            send(client, arrive)
         try:
             result = await response
         finally:

@@ -14,8 +14,8 @@ from unittest.mock import patch
 import dns.message
 import structlog
 
-from tests.simulation.configuration import NAME, Addresses, documents_of, line_table
-from tests.simulation.members import HealthNode, for_ever, run_agent, run_node
+from tests.simulation.configuration import NAME, Addresses, documents_of, line_table, monitors_of
+from tests.simulation.members import HealthNode, for_ever, report_by_release, run_agent, run_node
 from tests.simulation.network import Network
 from tests.simulation.processes import FIRST_DAY, Process, Timeline
 from tests.simulation.story import CLONE
@@ -119,9 +119,7 @@ class _Stage:
     def play(self):
         timeline = self._timeline
         with timeline.as_the_clock(), self._replacements():
-            edits = [edit_of(document) for document in documents_of(self._installation, self._addresses)]
-            for store in self._stores.values():
-                timeline.world.create_task(store.write(edits, by="the operator", why="", at=0.0))
+            self._write(documents_of(self._installation, self._addresses))
             timeline.run(0.0)
             try:
                 for world in self._story.worlds:
@@ -134,7 +132,14 @@ class _Stage:
                 timeline.end(self._started)
         return self._record
 
+    def _write(self, documents):
+        edits = list(map(edit_of, documents))
+        for store in self._stores.values():
+            self._timeline.world.create_task(store.write(edits, by="the operator", why="", at=0.0))
+
     def _change_to(self, world):
+        if world.checking != self._network.world.checking:
+            self._write(monitors_of(self._installation, world.checking))
         self._network.world = world
         locations = {location.name: location for location in self._installation.locations}
         clones = {CLONE + agent.name: agent for agent in self._installation.agents}
@@ -260,7 +265,11 @@ class _Stage:
             "trunkline.checks.reach.echo": network.echo,
             "trunkline.checks.reach.monotonic": clock,
             "trunkline.checks.prober.monotonic": clock,
-            "trunkline.checks.prober.require_route": lambda address: None,
+            "trunkline.checks.prober.require_route": network.require_route,
+            "trunkline.checks.reach._is_routed_elsewhere": network.has_route,
+            "trunkline.checks.reach.getproxies": network.proxies,
+            "trunkline.checks.reach.proxy_bypass": lambda host: False,
+            "trunkline.checks.check_state.CheckState.report": report_by_release(self._installation),
             "trunkline.agents.agent.in_daemon_thread": lambda call, *arguments, **options: call(*arguments, **options),
             "trunkline.alerts.delivery.begin": self._send,
             "trunkline.alerts.grouping.Grouping.add": note_alert,

@@ -24,6 +24,8 @@ class World:
     frozen: set[str] = field(default_factory=set)
     blocked: set[tuple[str, str]] = field(default_factory=set)
     """The first machine of a pair cannot connect to the second."""
+    unrouted: set[tuple[str, str]] = field(default_factory=set)
+    """Blocked pairs in which the first machine has no route to the second."""
     clones: set[str] = field(default_factory=set)
     refused_shares: dict[str, float] = field(default_factory=dict)
     loss: float = 0.0
@@ -31,12 +33,17 @@ class World:
     has_bursts: bool = False
     link_losses: dict[str, float] = field(default_factory=dict)
     """The share of the packets that are lost in each direction, by machine."""
+    request_delays: dict[str, float] = field(default_factory=dict)
+    """Seconds for which the requests of a member to nodes are stuck, by machine."""
     clock_errors: dict[str, float] = field(default_factory=dict)
+    checking: tuple[str, ...] = ()
+    """The locations that the operator has named in the monitors."""
 
     @property
     def has_network_fault(self):
         """Whether anything is wrong but that machines are dead, or clocks wrong."""
-        return bool(self.frozen or self.blocked or self.clones or self.refused_shares or self.loss or self.link_losses)
+        has_bad_path = self.blocked or self.loss or self.link_losses or self.request_delays
+        return bool(has_bad_path or self.frozen or self.clones or self.refused_shares)
 
     def cut(self, machines, others):
         self.blocked.update(product(machines, others), product(others, machines))
@@ -134,9 +141,26 @@ def path_breaks(machine, *targets):
     return Fault(f"{machine} cannot reach {' and '.join(targets)}", lambda world: world.cut([machine], targets))
 
 
+def route_disappears(machine, target):
+    def apply(world):
+        world.cut([machine], [target])
+        world.unrouted.add((machine, target))
+
+    return Fault(f"{machine} has no route to {target}", apply)
+
+
 def firewall_blocks(source, target):
     """The target can still connect to the source."""
     return Fault(f"a firewall keeps {source} from {target}", lambda world: world.blocked.add((source, target)))
+
+
+def requests_are_stuck(location, seconds):
+    """TCP repeats a request long after its sender has given up and sent the next one."""
+
+    def apply(world):
+        world.request_delays[location] = seconds
+
+    return Fault(f"the requests of {location} arrive {seconds} s late", apply)
 
 
 def references_fail(location):
@@ -152,6 +176,13 @@ def clock_is_wrong(location, seconds):
         world.clock_errors[location] = seconds
 
     return Fault(f"the clock of {location} is wrong by {seconds:+} s", apply)
+
+
+def checks_move_to(*locations):
+    def apply(world):
+        world.checking = locations
+
+    return Fault(f"the monitors run only at {' and '.join(locations)}", apply)
 
 
 def is_cloned(agent, *unreached):

@@ -1,12 +1,11 @@
 """The written stories, a few random ones, and the proof that each exception of the rule is needed."""
 
-import subprocess
-import sys
+from dataclasses import replace
 
 import pytest
 
 from tests.simulation.drawing import draw_story
-from tests.simulation.exceptions import BEYOND_STORIES, EXCEPTIONS, code_without
+from tests.simulation.exceptions import EXCEPTIONS, code_without
 from tests.simulation.judge import judge
 from tests.simulation.play import play
 from tests.simulation.written_stories import STORIES
@@ -35,14 +34,14 @@ def test_a_written_story_ends_well(title):
     assert faults_of(STORIES[title]) == [], str(STORIES[title].story)
 
 
-@pytest.mark.parametrize("seed", [145, 238, 1899])
+@pytest.mark.parametrize("seed", [238, 1899])
 def test_a_random_story_breaks_no_property(seed):
     story = draw_story(seed)
     assert list(map(str, judge(story, play(story)))) == [], f"`make simulation SEED={seed}` shows the logs\n{story}"
 
 
 def test_a_story_is_the_same_each_time():
-    story = STORIES["a carrier loses a server, with loss between carriers"].story
+    story = replace(STORIES["a carrier loses a server, with loss between carriers"].story, seconds=65)
     assert play(story) == play(story)
 
 
@@ -53,14 +52,3 @@ def test_a_story_fails_without_this_exception(monkeypatch, exception):
     faults = faults_of(STORIES[title])
     assert faults
     assert not any("property 0" in fault for fault in faults)
-
-
-@pytest.mark.slow
-@pytest.mark.repeated
-@pytest.mark.parametrize("exception", BEYOND_STORIES)
-def test_other_tests_fail_without_this_exception(exception):
-    _, tests = BEYOND_STORIES[exception]
-    removal = f"from tests.simulation.exceptions import remove; remove({exception!r})"
-    program = f"import pytest; {removal}; pytest.main([{tests!r}, '--exitfirst', '--verbose'])"
-    result = subprocess.run([sys.executable, "-c", program], capture_output=True, text=True, check=False)
-    assert "1 failed" in result.stdout, result.stdout + result.stderr

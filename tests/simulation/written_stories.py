@@ -7,6 +7,7 @@ from tests.simulation.installation import CARRIERS, Installation, beside, on
 from tests.simulation.story import (
     Story,
     carrier_loses,
+    checks_move_to,
     clock_is_wrong,
     freezes,
     is_cloned,
@@ -16,6 +17,8 @@ from tests.simulation.story import (
     packets_are_lost,
     path_breaks,
     refuses_some,
+    requests_are_stuck,
+    route_disappears,
     site_loses_power,
     stops,
 )
@@ -97,6 +100,22 @@ STORIES = {
         site_loses_power(TELECOM).at(80, 80),
         users_get=("telecom", MOBILE, 110, 160),
     ),
+    "a site is lost with the only other node, and the standby has no monitor": story(
+        Installation((on("", "ns1"), beside("mobile", "ns2")), standby=UNICOM),
+        site_loses_power(MOBILE).at(10, 20),
+        loses_power(TELECOM).at(10, 20),
+        users_get=("mobile", UNICOM, 25, 30),
+    ),
+    "an agent behind a proxy loses the only server that it checks": story(
+        Installation((on("", "ns1"),), (on("mobile", "mobile", has_proxy=True),), CARRIERS[:2], standby=TELECOM),
+        carrier_loses("mobile", MOBILE).at(10, 20),
+        users_get=("mobile", TELECOM, 25, 30),
+    ),
+    "the route to a server disappears": story(
+        Installation((on("", "ns1"),)),
+        route_disappears("ns1", MOBILE).at(10, 20),
+        users_get=("mobile", TELECOM, 25, 30),
+    ),
     "an agent starts again after a server has died": story(
         GOING_LIVE,
         stops("mobile").at(10, 40),
@@ -139,6 +158,31 @@ STORIES = {
         stops(MOBILE).at(20, 50),
         users_get=("mobile", TELECOM, 60, 70),
     ),
+    "the same, and it is of the preceding release": story(
+        Installation((on("", "ns1"), on("", "ns2", is_older=True)), within=90),
+        stops("ns2").at(15, 55),
+        loses_power(MOBILE).at(20, 70),
+        users_get=("mobile", TELECOM, 80, 90),
+    ),
+    "the checks of a dead server move to an agent that does not run yet": story(
+        Installation((on("", "ns1"),), AGENTS[:1]),
+        stops("mobile").at(0, 30),
+        stops(MOBILE).at(5, 35),
+        checks_move_to("mobile").at(25, 15),
+        users_get=("mobile", TELECOM, 20, 40),
+    ),
+    "an agent that may run only one check at a time loses two servers": story(
+        Installation(
+            (on("", "ns1"),),
+            (on("mobile", "mobile", max_checks=1),),
+            within=10,
+            by_line=True,
+            evaluation_count=1,
+            second_monitor="any_ok",
+        ),
+        carrier_loses("mobile", MOBILE, TELECOM).at(5, 15),
+        users_get=("mobile", UNICOM, 12, 20),
+    ),
     "a site is lost with its agent": story(
         Installation(TWO_NODES, (beside("mobile", "mobile"),), by_line=True),
         site_loses_power(MOBILE).at(45, 45),
@@ -167,6 +211,12 @@ STORIES = {
         path_breaks("unicom", MOBILE, "ns1", "ns2").at(10, 30.5),
         users_get=("telecom", TELECOM, 1, 70),
     ),
+    "the same, and a report from that time arrives after a later one": story(
+        Installation((on("", "ns1"),), AGENTS[:1], by_line=True, recovery_count=3),
+        path_breaks("mobile", MOBILE, "ns1").at(5, 25),
+        requests_are_stuck("mobile", 12).at(22, 6),
+        users_get=("mobile", MOBILE, 1, 45),
+    ),
     "a node that is alone in failing to reach a server restarts": story(
         Installation((on("", "ns1"),), AGENTS[:2]),
         path_breaks("ns1", MOBILE).at(10, 100),
@@ -181,7 +231,7 @@ STORIES = {
         users_get=stay(110),
     ),
     "an agent's machine is cloned, and the clone cannot reach a server": story(
-        GOING_LIVE,
+        replace(GOING_LIVE, agents=AGENTS[:1]),
         is_cloned("mobile", MOBILE).at(10, 120),
         users_get=stay(130),
     ),
