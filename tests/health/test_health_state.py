@@ -7,6 +7,7 @@ from dataclasses import replace
 from tests.support import given
 from trunkline.health.health_state import ExpectedTask, HealthState
 from trunkline.health.observation import Report, Task
+from trunkline.health.steadiness import Steadiness
 from trunkline.health.verdict import Verdict
 from trunkline.reasons.reason import Reason, text
 from trunkline.results.checks import TaskState
@@ -45,6 +46,13 @@ def test_an_address_changes_when_one_of_its_verdicts_does() -> None:
     assert health_state.add_reports([report(LEFT, TaskState.ALERT), report(RIGHT, TaskState.NO_DATA)], 2.0) == {"left"}
     assert health_state.add_reports([report(LEFT, TaskState.ALERT, "again")], 3.0) == set()
     assert health_state.pending == {RIGHT}
+
+
+def test_an_up_whose_last_check_failed_brings_no_server_back() -> None:
+    health_state = expecting(LEFT)
+    health_state.add_reports([report(LEFT, TaskState.ALERT)], 0)
+    assert not health_state.add_reports([replace(report(LEFT, TaskState.OK), steadiness=Steadiness(results=0b101))], 0)
+    assert health_state.add_reports([replace(report(LEFT, TaskState.OK), steadiness=Steadiness(results=0b1010))], 0)
 
 
 def test_a_server_that_is_down_stays_down_until_checks_of_its_new_endpoint_have_a_result() -> None:

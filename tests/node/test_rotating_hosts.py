@@ -1,8 +1,10 @@
 """A host that replaces its IP addresses all the time, checked by a node and agents on a simulated clock."""
 
 import asyncio
+import random
 import time
 from contextlib import AsyncExitStack
+from itertools import groupby
 from types import SimpleNamespace
 
 import pytest
@@ -147,6 +149,36 @@ class Installation(AsyncExitStack):
         return max(report.since for report in reports if report.state is TaskState.ALERT)
 
 
+class LinesInTurn(Installation):
+    """Each line of Mobile is looked up at its own times, so it gets IP addresses that another line has had for a while.
+    `history` has the availability on each line after each lookup at the node."""
+
+    LINES = ("cn_mobile_huabei", "cn_mobile_huanan", "mobile")
+
+    def __init__(self, seed):
+        super().__init__(agents=("mobile",), interval=5, timeout=2, evaluation_count=3, retry_interval=1)
+        self.history = []
+        self._random = random.Random(seed)
+        self._results = dict.fromkeys((*self.LINES, "default"), HostResult((f"{OTHER_NETWORK}1",), LIFETIME))
+
+    async def _rotate(self):
+        await asyncio.gather(*map(self._look_up, self.LINES))
+
+    async def _look_up(self, line):
+        while True:
+            ips = tuple(f"{MOBILE_NETWORK}{number}" for number in always_new(int(now() / LIFETIME)))
+            self._note_availability()
+            self._results[line] = HostResult(ips, LIFETIME)
+            self._expect(self.node, Resolutions({HOST: Resolution(tuple(self._results.items()))}))
+            self._note_availability()
+            await asyncio.sleep(2 * LAG)
+            self._assign(["here", "mobile"], self._resolutions[self.node])
+            await asyncio.sleep(self._random.uniform(3, 8))
+
+    def _note_availability(self):
+        self.history += ([status.on([line, "mobile"]).available for line in self.LINES] for status in self.statuses())
+
+
 FAILURES = {
     "all": ((), lambda location, ip: True, (False, False)),
     "the servers for Mobile": ((), lambda location, ip: ip.startswith(MOBILE_NETWORK), (False, True)),
@@ -177,6 +209,19 @@ def test_users_leave_a_hanging_host_in_the_promised_time_and_stay_away_until_it_
             installation.fails = lambda location, ip: False
             await asyncio.sleep(LIFETIME + 1)
             assert await installation.watch(3 * LIFETIME) == {(True, True)}
+
+    run(story())
+
+
+@pytest.mark.parametrize("seed", [4, 5, 10])
+def test_a_line_stays_down_when_it_gets_failing_ip_addresses_from_another_line(run, seed):
+    async def story():
+        async with LinesInTurn(seed) as installation:
+            await asyncio.sleep(2 * LIFETIME)
+            installation.fails = lambda location, ip: location == "mobile"
+            await asyncio.sleep(5 * LIFETIME)
+        for of_line in zip(*installation.history, strict=True):
+            assert [is_up for is_up, _ in groupby(of_line)] == [True, False]
 
     run(story())
 

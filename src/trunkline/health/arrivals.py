@@ -59,7 +59,9 @@ class Arrivals:
         if is_overtaken or (last and is_outdated(report, last, now)):
             return None
         if last and last.state is not TaskState.NO_DATA:
-            if report.state is TaskState.NO_DATA and not report.unable:
+            is_up_without_pass = report.state is TaskState.OK and report.steadiness.last_failed
+            is_undecided = report.state is TaskState.NO_DATA or (is_up_without_pass and last.state is TaskState.ALERT)
+            if is_undecided and not report.unable:
                 return None  # it has seen failures, but too few to decide
             if report.unable and not report.checked:
                 report = replace(report, state=last.state, since=last.since, checked=deadlines.checked_at(last))

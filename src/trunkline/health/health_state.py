@@ -51,7 +51,8 @@ class _Results(NamedTuple):
     def trouble(self) -> Trouble:
         down_at = sum(report.state is TaskState.ALERT for report in self.reports.values())
         unsteady_at = sum(report.steadiness.fails_often for report in self.reports.values())
-        return Trouble(down_at, unsteady_at, is_open=not self.reports)
+        failures = sum(report.steadiness.last_failed for report in self.reports.values())
+        return Trouble(down_at, unsteady_at, failures, is_open=not self.reports)
 
 
 class HealthState:

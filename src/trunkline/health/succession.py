@@ -2,7 +2,8 @@
 
 Health belongs to the host on a line. A CDN may replace its IP addresses faster than checks can judge them, so a new
 one continues with the state of the healthiest that its line had. An IP address that fails while the host works is
-remembered, and continues with its own state when it returns.
+remembered, and continues with its own state when it returns. Only a passed check brings a host back, so a failing IP
+address that comes from another line to one that is down is down too.
 
 Each location applies these rules to its checks, and each node to the reports of all locations.
 """
@@ -50,6 +51,9 @@ class Known(NamedTuple, Generic[State]):
     state: State
 
 
+_ByLine = Mapping[tuple[_Host, str], Known[State]]
+
+
 class Succession(Generic[State]):
     """Finds the predecessors of new IP addresses. The times of all calls must be from one clock, in seconds."""
 
@@ -68,7 +72,7 @@ class Succession(Generic[State]):
     ) -> dict[Task, Known[State]]:
         """Replaces the `former` tasks with the `present` ones, which are given with their lines.
 
-        Returns the predecessor of each new task that has one. It has the same task if an IP address has returned.
+        Returns the predecessor of each task that has one. It has the same task if an IP address has returned.
         """
         self._forget_old(now)
         best_by_line = self._best_by_line(former)
@@ -76,6 +80,12 @@ class Succession(Generic[State]):
         for task in present.keys() - {known.task for known in former}:
             if predecessor := self._predecessor(task, present[task], best_by_line, now):
                 predecessors[task] = predecessor
+        for known in former:
+            new_lines = set(present.get(known.task, ())).difference(known.lines)
+            if new_lines and self._trouble(known).failures:
+                best = self._best_on(known.task, new_lines, best_by_line, now)
+                if best and self._trouble(best).down_at > self._trouble(known).down_at:
+                    predecessors[known.task] = best
         self._note_departures([known for known in former if known.task not in present], now)
         self._note_vacancies(best_by_line, present, now)
         for task, predecessor in predecessors.items():
@@ -86,34 +96,29 @@ class Succession(Generic[State]):
     def _trouble(self, known: Known[State]) -> Trouble:
         return self._trouble_of(known.state)
 
-    def _healthiest(self, candidates: Iterable[Known[State]]) -> Known[State]:
-        return min(candidates, key=lambda known: (self._trouble(known), known.task.ip))
+    def _rank(self, known: Known[State]) -> tuple[Trouble, str]:
+        return self._trouble(known), known.task.ip
 
-    def _best_by_line(self, former: Iterable[Known[State]]) -> dict[tuple[_Host, str], Known[State]]:
-        by_line = defaultdict(list)
-        for known in former:
-            host = _host_of(known.task)
-            for line in known.lines:
-                by_line[host, line].append(known)
-        return {key: self._healthiest(candidates) for key, candidates in by_line.items()}
+    def _best_by_line(self, former: Iterable[Known[State]]) -> _ByLine[State]:
+        healthiest_last = sorted(former, key=self._rank, reverse=True)
+        return {(_host_of(known.task), line): known for known in healthiest_last for line in known.lines}
 
     def _predecessor(
-        self, task: Task, lines: Iterable[str], best_by_line: Mapping[tuple[_Host, str], Known[State]], now: float
+        self, task: Task, lines: Iterable[str], best_by_line: _ByLine[State], now: float
     ) -> Known[State] | None:
-        host = _host_of(task)
-        own_past = _if_recent(self._failed_ips.get(host, {}).pop(task.ip, None), now)
-        last_states = (self._last_on(host, line, best_by_line, now) for line in lines)
-        candidates = [known for known in last_states if known]
-        if not candidates:
-            return own_past
-        best = self._healthiest(candidates)
-        if own_past is None or self._trouble(best).down_at:
-            return best
-        return max(best, own_past, key=self._trouble)
+        own_past = _if_recent(self._failed_ips.get(_host_of(task), {}).pop(task.ip, None), now)
+        best = self._best_on(task, lines, best_by_line, now)
+        if best and own_past and not self._trouble(best).down_at:
+            return max(best, own_past, key=self._trouble)
+        return best or own_past
 
-    def _last_on(
-        self, host: _Host, line: str, best_by_line: Mapping[tuple[_Host, str], Known[State]], now: float
+    def _best_on(
+        self, task: Task, lines: Iterable[str], best_by_line: _ByLine[State], now: float
     ) -> Known[State] | None:
+        last_states = (self._last_on(_host_of(task), line, best_by_line, now) for line in lines)
+        return min(filter(None, last_states), key=self._rank, default=None)
+
+    def _last_on(self, host: _Host, line: str, best_by_line: _ByLine[State], now: float) -> Known[State] | None:
         """The state of a host on a line. A line without IP addresses of its own had those of a wider line."""
         for code in (line, *chain(*lines_in(line))):
             if known := best_by_line.get((host, code)) or _if_recent(self._vacant_lines.get((host, code)), now):
@@ -140,10 +145,7 @@ class Succession(Generic[State]):
             self._failed_ips[host] = {ip: entry for ip, entry in failed.items() if lines.isdisjoint(entry[1].lines)}
 
     def _note_vacancies(
-        self,
-        best_by_line: Mapping[tuple[_Host, str], Known[State]],
-        present: Mapping[Task, Collection[str]],
-        now: float,
+        self, best_by_line: _ByLine[State], present: Mapping[Task, Collection[str]], now: float
     ) -> None:
         occupied = {(_host_of(task), line) for task, lines in present.items() for line in lines}
         for key in occupied:
