@@ -6,6 +6,7 @@ import pytest
 
 from tests.support import given
 from tests.support.sites import KEY, Sites, carrier_domain, choice_on, percent_on, sites
+from trunkline.console.parts.state import UNSTEADY, line_state
 from trunkline.documents.host import Host
 from trunkline.documents.settings import Settings
 from trunkline.health.availability import Availability, domain_status
@@ -15,6 +16,7 @@ from trunkline.health.resolution import HostResult, Resolution, Resolutions
 from trunkline.health.verdict import Verdict
 from trunkline.reasons.reason import Reason, text
 from trunkline.results.checks import TaskState
+from trunkline.results.status import LineStatus
 from trunkline.snapshot.advance import advance_health
 from trunkline.steering.flatten import answered_ips
 
@@ -70,6 +72,7 @@ def test_the_last_unsteady_server_is_no_working_server_for_operators():
     assert choice.lacks_server
     assert str(choice.reason).startswith("only unsteady servers are left")
     assert domain_status(config.access_domains[KEY], config, availability.pools).because == str(choice.steps[0])
+    assert line_state(LineStatus("any", choice.answers, choice.rule, choice.rule_name, "", choice.reason)) is UNSTEADY
 
 
 def test_a_drained_server_stays_out_although_it_is_the_last_that_works_at_all():

@@ -30,7 +30,7 @@ def _access_domains(rows: Iterable[DomainStatus]) -> RenderableType:
     result = output.table("access domain", "state", "line", "answer", "reason")
     for row in rows:
         name = _with_team(f"{row.name}/{row.type}", row.team)
-        state = _state(row, otherwise="fallback")
+        state = _state(row, otherwise="unsteady" if row.reason.code == "only_unsteady" else "fallback")
         if not row.answers:
             result.add_row(name, state, "", Text("records of the zone", "dim"), row.because)
         reason_above = ""

@@ -44,7 +44,7 @@ SOME_FAIL = State("partly", "error", "Some servers fail")
 """A monitor that finds some of its addresses down."""
 FLAPPING = State("partly", "swap_vert", "Flapping")
 UNSTEADY = State("partly", "network_check", "Unsteady")
-"""An address that fails many of its checks, but not all."""
+"""An address that fails many of its checks, but not all, or whatever has only such addresses left."""
 CHECK_FAILED = State("partly", "error", "Check failed")
 """The last check at a location has failed, but not enough in a row."""
 OVERLOADED = State("down", "speed", "Overloaded")
@@ -103,6 +103,8 @@ def state_of(row: ObjectStatus | LoggedStatus) -> State:
         return HELD_BY_BRAKE
     if isinstance(row, AddressStatus | PoolStatus) and row.unsteady and not row.lines:
         return UNSTEADY
+    if row.reason.code == "only_unsteady":
+        return UNSTEADY
     if isinstance(row, AddressStatus) and row.flapping:
         return FLAPPING
     if isinstance(row, AddressStatus) and row.overload and row.health in ("ok", "ok_no_monitor"):
@@ -146,7 +148,7 @@ def _health_state(health: str, reason: Reason) -> State:
 def _reduced_state(row: DomainStatus) -> State:
     """The state of an access domain that has lost some of its servers. It depends on how the loss affects the lines."""
     states = {line_state(answer) for answer in row.answers}
-    if ALL_DOWN in states or row.reason.codes & DEAD_ENDS:
+    if states & {ALL_DOWN, UNSTEADY} or row.reason.codes & DEAD_ENDS:
         return DOWN_FOR_SOME
     return FAILED_OVER if FAILED_OVER in states else REDUCED
 
@@ -177,6 +179,8 @@ def task_state(task: TaskStatus | LocationReport) -> State:
 
 def line_state(row: LineStatus) -> State:
     """The state of a line, from the rule and the steps of its answer."""
+    if "only_unsteady" in step_codes(row.reason):
+        return UNSTEADY
     return BY_EFFECT[line_effect(row.rule_name, row.reason, spills=bool(row.shares))]
 
 
