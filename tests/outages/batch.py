@@ -87,6 +87,9 @@ def _measure(run, world, installation, outcome):
     row = ROWS[run.row]
     chance = random.Random(f"Run(row={run.row!r}, within={run.within}, seed={run.seed})")
     ttl = world.ttl()
+    may_flap = run.judges_incidents and any(step.is_half_dead for step in row.steps)
+    if may_flap:
+        installation.detect_flapping(is_on=True)
     if row.before:
         row.before(world, installation)
     with ExitStack() as stack:
@@ -126,11 +129,11 @@ def _measure(run, world, installation, outcome):
     with suppress(NotReadyError):
         wait_until(lambda: are_all_resolved(world.alerts), "the alerts about the recovery")
     messages = messages_since(world.alerts, began)
+    if may_flap:
+        installation.detect_flapping(is_on=False)
     outcome.alerts = [message["title"].removeprefix("trunkline: ") for message in messages]
     outcome.incidents = max(map(len, incidents.values()), default=0)
-    # The detection of flapping is off here, so an outage before the server is found unsteady is a cause of its own.
-    causes = 2 if any(step.is_half_dead for step in row.steps) else max(1, len(failures))
-    outcome.problems += count_problems(messages, causes, len(world.nodes))
+    outcome.problems += count_problems(messages, max(1, len(failures)), len(world.nodes))
     if all(step.is_promised for step in row.steps):
         outcome.problems += _incident_problems(incidents, failures, messages)
     elif not messages:

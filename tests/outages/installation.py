@@ -29,6 +29,7 @@ from tests.outages.world import (
     NotReadyError,
     wait_until,
 )
+from trunkline.documents.settings import Settings
 from trunkline.scenarios.within import timing_within
 
 THIS_PROGRAM = str(Path(sys.executable).with_name("trunkline"))
@@ -121,6 +122,10 @@ class Installation:
             for address, monitor in monitors.items():
                 self.command("ns1", "set", "address", address, f"monitors=[{monitor}]")
             wait_until(lambda: self.is_settled() and not self._monitors_with_failures(), "checks without failures")
+
+    def detect_flapping(self, *, is_on):
+        seconds = Settings().alerts.flapping_seconds if is_on else 0
+        self.command("ns1", "set", "settings", f"alerts.flapping_seconds={seconds}")
 
     def _monitors_with_failures(self):
         """The monitor of each address of which a location remembers a failed check."""
