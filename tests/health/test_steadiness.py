@@ -44,6 +44,7 @@ def report_of(checks, place="here", **options):
         ("+---" + "+" * 100 + "---+", "ok", "unsteady"),
         ("+---" + "+" * 130 + "---+", "ok", "steady"),
         ("+" + "--?+" * 20, "ok", "steady"),
+        ("+-+-+?+", "ok", "shaky"),
         (HALF_DEAD + "?+", "ok", "unsteady"),
         (HALF_DEAD + "-" * 15, "ok", "unsteady"),
         (HALF_DEAD + "-" * 16, "alert", "unsteady"),
@@ -85,17 +86,24 @@ def test_the_share_is_that_of_the_last_forty_checks():
 
 
 @pytest.mark.parametrize(
-    ("others", "has_better"),
-    [([], True), (["+-+-"], False), (["+-+-", "+"], True), (["+-+-", "+-"], False), (["+-"], True)],
+    ("others", "has_better", "lacks_proof"),
+    [
+        ([], True, True),
+        (["+-"], True, True),
+        (["+-+-"], False, True),
+        (["+-+-", "+" * 22], False, True),
+        (["+-+-", "+" * 24], True, False),
+        (["+-+-", "+" * 12, "+" * 12], True, False),
+        (["+-+-", "+" * 24, "+-"], False, True),
+    ],
 )
-def test_a_server_is_compared_with_the_others_of_its_location(others, has_better):
+def test_a_server_is_compared_with_the_others(others, has_better, lacks_proof):
     comparison = Comparison()
-    comparison.note("long ago", after("+").steadiness, 1)
-    comparison.note("a", after("+").steadiness, 10)
-    for number, checks in enumerate(others):
-        comparison.note(str(number), after(checks).steadiness, 11)
-    comparison.note("a", after("+-+-").steadiness, 12)
-    assert comparison.has_better("a", since=5) is has_better
+    histories = [("long ago", "+-+-", 1), ("a", "+" * 30 + "-+-", 10)]
+    for server, checks, at in histories + [(str(number), checks, 11) for number, checks in enumerate(others)]:
+        for count in range(len(checks)):
+            comparison.note(server, after(checks[:count]).steadiness, after(checks[: count + 1]).steadiness, at)
+    assert (comparison.has_better("a", since=5), comparison.lacks_proof(since=5)) == (has_better, lacks_proof)
 
 
 @pytest.mark.parametrize(

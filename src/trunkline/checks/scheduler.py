@@ -6,6 +6,7 @@ from __future__ import annotations
 import asyncio
 import random
 import time
+from collections import Counter, defaultdict
 from collections.abc import AsyncIterator, Awaitable, Callable, Collection, Iterable, Iterator, Mapping
 from contextlib import asynccontextmanager, contextmanager
 from dataclasses import dataclass
@@ -18,7 +19,7 @@ from trunkline.checks.check_state import CheckState
 from trunkline.checks.local_cause import descriptor_limit
 from trunkline.checks.prober import Prober
 from trunkline.checks.searches import search_lateness
-from trunkline.documents.failover_time import detection_time, lasts
+from trunkline.documents.failover_time import lasts
 from trunkline.documents.monitors.monitor import Monitor
 from trunkline.errors import CannotProbe
 from trunkline.health.assignment import Assignment
@@ -120,7 +121,8 @@ class CheckScheduler:
         """The running checks of IP addresses that have left their hosts."""
         self._unable: dict[Task, str] = {}
         self._clock_steps = ClockSteps()
-        self._comparison = Comparison()
+        self._task_counts: Counter[str] = Counter()  # by monitor
+        self._comparisons: dict[str, Comparison] = defaultdict(Comparison)
         self._last_quick_check = -inf
 
     @property
@@ -269,12 +271,17 @@ class CheckScheduler:
             turn = Turn.CONFIRMS
         check = _Check(task, assignment, state, rules_of(monitor), Tick(now, now), gap, turn)
         self._assigned[task] = check
+        self._task_counts[task.monitor] += 1
         self._enqueue(check, now)
 
     def _remove(self, tasks: Iterable[Task]) -> None:
         for task in tuple(tasks):
             check = self._assigned.pop(task)
             check.removed = True
+            self._task_counts[task.monitor] -= 1
+            if not self._task_counts[task.monitor]:
+                del self._task_counts[task.monitor]
+                self._comparisons.pop(task.monitor, None)
             self._unable.pop(task, None)
             if check.running and check.running not in self._last_checks:
                 check.running.cancel()
@@ -364,7 +371,10 @@ class CheckScheduler:
         self._enqueue(check, now)
 
     def _hasten_if_in_doubt(self, check: _Check, now: float) -> None:
-        if not check.state.steadiness.is_in_doubt(time.time()):
+        steadiness = check.state.steadiness
+        since = now - lasts(check.assignment.monitor)
+        may_prove = not steadiness.first_failed and self._comparison_of(check).lacks_proof(since)
+        if not (may_prove or steadiness.is_in_doubt(time.time())):
             return
         quick_check = max(now + QUICK_CHECK_PAUSE, self._last_quick_check + 1 / MAX_QUICK_CHECKS)
         if quick_check < check.tick.begins:
@@ -384,10 +394,12 @@ class CheckScheduler:
             return []
         now = self._now()
         server = check.task.ip or check.assignment.endpoint
-        has_better = result.ok or self._has_better(server, check.assignment.monitor)
+        comparison = self._comparison_of(check)
+        has_better = result.ok or comparison.has_better(server, time.monotonic() - lasts(check.assignment.monitor))
+        before = state.steadiness
         state.count_own(result, rules, now, has_better=has_better)
         if not state.is_down:
-            self._comparison.note(server, state.steadiness, time.monotonic())
+            comparison.note(server, before, state.steadiness, time.monotonic())
         heirs = []
         for heir_state in heir_states:
             heir = self._assigned.get(heir_state.task)
@@ -396,10 +408,10 @@ class CheckScheduler:
                 heirs.append(heir)
         return heirs
 
-    def _has_better(self, server: str, monitor: Monitor) -> bool:
-        """Compares with the checks since this monitor has last checked all its other servers."""
-        round_seconds = detection_time(monitor.interval, monitor.timeout, 1)
-        return self._comparison.has_better(server, time.monotonic() - round_seconds)
+    def _comparison_of(self, check: _Check) -> Comparison:
+        """Servers are compared within their monitor, or else with all that have a monitor of their own."""
+        monitor = check.task.monitor
+        return self._comparisons[monitor if self._task_counts[monitor] > 1 else ""]
 
     async def _probe(self, check: _Check) -> Observation | Reason:
         """The result of a check, or why the check was not possible."""

@@ -22,6 +22,9 @@ HOLD = 120.0
 LONG_ROW = 16
 """The failures in a row that show a death where failures are common. At 50 %, that is one row in 30,000."""
 
+PROOF = 24
+"""The passed checks in a row that show a better server. If a quarter of all checks fail, that is one row in 1,000."""
+
 KEPT_RESULTS = 40
 """The number of checks that the share of failed checks refers to."""
 
@@ -124,9 +127,12 @@ class Steadiness:
         results = self._with_result(failed=True)
         return Steadiness(results, strikes, grade, self.first_failed or at, self.calm_since, cause)
 
-    def interrupted(self) -> Steadiness:
-        """After a check that says nothing. The failures before it may have been those of the location itself."""
-        return self if self.fails_often else Steadiness(self.results)
+    def interrupted(self, failures: int) -> Steadiness:
+        """After a check that says nothing. The `failures` just before it may have been those of the location itself."""
+        strikes = self.strikes - min(failures, STRIKES_PER_ROW)
+        if self.fails_often:
+            return self
+        return replace(self, strikes=strikes) if strikes > 0 else Steadiness(self.results)
 
     def shifted(self, step: float) -> Steadiness:
         """After the clock has jumped by `step` seconds."""
@@ -146,22 +152,34 @@ UNMEASURED = Steadiness()
 
 
 class Comparison:
-    """Tells a bad server from a bad location. Times are in seconds on a clock that is never adjusted."""
+    """Tells bad servers from a bad location, or from a fault that all servers share.
+
+    At the onset of such a fault, some servers look good only by luck. So once two are shaky, the others must prove that
+    they are better, with PROOF passed checks in a row. Times are in seconds on a clock that is never adjusted.
+    """
 
     def __init__(self) -> None:
-        self._flawless = _LastTwo()
         self._shaky = _LastTwo()
+        self._doubted_at = -inf
+        self._passes = 0
+        """The checks in a row that servers without strikes have passed."""
 
-    def note(self, server: str, steadiness: Steadiness, now: float) -> None:
-        """Notes the result of a check of a server that is not down."""
-        if steadiness.grade is not Grade.STEADY:
+    def note(self, server: str, before: Steadiness, after: Steadiness, now: float) -> None:
+        """Notes a check of a server that is not down."""
+        if after.grade is not Grade.STEADY:
             self._shaky.note(server, now)
-        elif not steadiness.strikes:
-            self._flawless.note(server, now)
+        if after.strikes > 1 and after.grade is not Grade.UNSTEADY:
+            self._doubted_at = now
+        if not before.first_failed:
+            self._passes = 0 if after.last_failed else self._passes + 1
 
     def has_better(self, server: str, since: float) -> bool:
-        """False if, since that time, another server has been found shaky too, and none without strikes."""
-        return self._flawless.last_beside(server) >= since or self._shaky.last_beside(server) < since
+        """Whether no other server has been shaky since that time, or some are proved better."""
+        return self._shaky.last_beside(server) < since or self._passes >= PROOF
+
+    def lacks_proof(self, since: float) -> bool:
+        """Whether more checks of the servers without strikes would help."""
+        return self._passes < PROOF and self._doubted_at >= since
 
 
 class _LastTwo:

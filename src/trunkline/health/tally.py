@@ -72,7 +72,8 @@ class Tally:
 
     def interrupted(self, reason: Reason) -> Tally:
         """The tally after a check that says nothing. The state stays, and the counts begin again."""
-        return replace(self, failures=0, successes=0, reason=reason, steadiness=self.steadiness.interrupted())
+        steadiness = self.steadiness.interrupted(self.failures)
+        return replace(self, failures=0, successes=0, reason=reason, steadiness=steadiness)
 
     def shifted(self, step: float) -> Tally:
         """The tally after the clock has jumped by `step` seconds."""
