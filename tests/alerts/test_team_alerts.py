@@ -6,15 +6,18 @@ from typing import Any
 
 import pytest
 
+from tests.impact.history.site import Site, carrier_config
 from tests.support import given
-from trunkline.alerts.compose import TeamNews, team_alert
+from trunkline.alerts.compose import Situation, TeamNews, alerts_for, team_alert
+from trunkline.alerts.gate import MAX_WAIT, Gate
+from trunkline.alerts.limits import TextLimit
 from trunkline.alerts.recipients import DNS_NAME, concerns_of, recipients
-from trunkline.alerts.text import Alert
+from trunkline.alerts.text import Alert, message_of_all
 from trunkline.documents.config import Config
 from trunkline.documents.contact_group import Channel, ContactGroup, Event
 from trunkline.documents.settings import Settings
 from trunkline.documents.team import Team
-from trunkline.health.events import users_of
+from trunkline.health.events import Message, StatusChange, StatusRecord, users_of
 from trunkline.node.events.log import PROBLEM_DELAY
 from trunkline.node.loops.loop import Now
 from trunkline.node.loops.team_alerts import TeamAlerts
@@ -100,3 +103,37 @@ async def test_a_problem_begins_and_ends_for_each_team_with_its_own_servers() ->
         await loop.step(Now(0.0, number * PROBLEM_DELAY))
         assert [(alert.event, alert.groups[0]) for alert in alerts] == expected, number
         assert all(f"For the team {alert.groups[0]}: address {alert.groups[0]}." in alert.body for alert in alerts)
+
+
+def test_a_team_reads_only_of_its_own_outage_although_another_began_with_it() -> None:
+    teams = ("shop", "video")
+    documents = [document for document in company().documents.values() if isinstance(document, Team | ContactGroup)]
+    for team in teams:
+        servers = [f"{team}-1", f"{team}-2"]
+        documents += given.addresses(*servers, monitors=["web"], team=team)
+        documents += [given.pool(team, servers, team=team), given.domain(f"www.{team}.example.com", [team])]
+    site = Site(carrier_config(*documents, alert_groups=["platform"]))
+    servers = [f"{team}-{number}" for team in teams for number in (1, 2)]
+    gate = Gate()
+
+    def messages_about(event: Event) -> dict[str, Message]:
+        situation = Situation(site.config, site.state.availability, news=site.news)
+        status = site.state.availability.addresses[servers[0]]
+        record = StatusRecord(status.health, status.available, True, status.reason, at=site.now)
+        changes = [StatusChange(event, ("address", server), record) for server in servers]
+        alerts = alerts_for(changes, situation, gate, site.now) or alerts_for((), situation, gate, site.now + MAX_WAIT)
+        by_group = {group: [alert for alert in alerts if group in alert.groups] for group in GROUPS}
+        return {group: message_of_all(own, TextLimit(250, 32768)) for group, own in by_group.items()}
+
+    site.stop_servers(*servers)
+    site.run(30)
+    begin = messages_about(Event.ADDR_ALERT)
+    site.broken = set()
+    site.run(30)
+    end = messages_about(Event.ADDR_RESUME)
+    assert len(site.incidents()) == 1
+    assert "www.shop.example.com and 1 more name are down for all users" in begin["platform"].title
+    for team, other in (teams, teams[::-1]):
+        assert f"www.{team}.example.com is down for all users (failure of {team}-1, {team}-2 at" in begin[team].title
+        assert f"www.{team}.example.com is back after" in end[team].title
+        assert other not in repr([begin[team], end[team]])

@@ -33,6 +33,7 @@ from trunkline.health.events import (
 from trunkline.health.status import Health
 from trunkline.health.utilisation import Overload
 from trunkline.impact.history.news import IncidentNews, UserNews
+from trunkline.impact.history.parts import Parts, Readers
 from trunkline.impact.moved_load import MovedLoad
 from trunkline.lines.catalogue import DEFAULT, chain
 from trunkline.reasons.reason import Reason, reasons_among
@@ -200,7 +201,7 @@ def _alert(change: StatusChange, users: Users, impacts: _Impacts, config: Config
     groups = _subscribed_groups(recipient_groups, event, decision.severity, config)
     alert = Alert.of(next(_temporary_numbers), change.status.at, event, kind, key, message, groups, decision.severity)
     causes = _causing_addresses(change, impacts.events, config)
-    incident = impacts.incident_title(event, [key] if kind == "address" else causes, news)
+    incident = impacts.incident_title(change, [key] if kind == "address" else causes, news)
     not_sent = decision.not_sent
     if not_sent and change.is_planned and not config.silences.keys().isdisjoint(_addresses(change, config)):
         not_sent = Reason("unsent_while_silenced")
@@ -266,7 +267,9 @@ class _Impacts:
         self._changes = changes
         self._situation = situation
         self._missed_pools = cache(self._find_missed_pools)
-        self._headlines = cache(self._find_headline)
+        self._parts = Parts(situation.config)
+        self._news_for = cache(self._find_news_for)
+        self._titles = cache(self._find_title)
         self._is_in_doubt = cache(situation.is_in_doubt)
 
     def of(self, change: StatusChange, users: Users) -> Impact:
@@ -294,7 +297,7 @@ class _Impacts:
 
     def news(self, change: StatusChange) -> UserNews | None:
         """Which users a failure affects, or what a recovery has ended for them."""
-        news = self._situation.news
+        news = self._news_for(self._parts.readers_of([change.subject]))
         if news is None:
             return None
         addresses = _addresses(change, self._situation.config)
@@ -302,18 +305,29 @@ class _Impacts:
             return news.of_failure(addresses, is_in_doubt=self._is_incident_in_doubt)
         return news.of_recovery(addresses, since=change.before.at if change.before else 0.0)
 
-    def incident_title(self, event: Event, addresses: Sequence[str], news: UserNews | None) -> IncidentTitle:
+    def incident_title(self, change: StatusChange, addresses: Sequence[str], news: UserNews | None) -> IncidentTitle:
         """The incident of an alert about these addresses."""
         if news is None:
             return IncidentTitle(self._situation.incident_of(addresses[0]) if addresses else "")
         incident = news.incident
-        if event not in BAD:
+        if change.event not in BAD:
             return IncidentTitle(incident.id, news.headline)
-        return IncidentTitle(incident.id, self._headlines(incident.id) or news.headline, incident.cause_reason)
+        title = self._titles(incident.id, self._parts.readers_of([change.subject]))
+        return title if title.headline else title._replace(headline=news.headline)
 
-    def _find_headline(self, incident: str) -> Reason | None:
+    def _find_news_for(self, readers: Readers) -> IncidentNews | None:
         news = self._situation.news
-        return news.headline_of(incident, is_in_doubt=self._is_incident_in_doubt(incident)) if news else None
+        return news.limited_to(partial(self._parts.part_of, readers=readers)) if news else None
+
+    def _find_title(self, id: str, readers: Readers) -> IncidentTitle:
+        news = self._news_for(readers)
+        part = news.find(id) if news else None
+        incident = self._situation.news.find(id) if self._situation.news else None
+        if not (news and part and incident):
+            return IncidentTitle(id)
+        headline = news.headline_of(id, is_in_doubt=self._is_incident_in_doubt(id))
+        whole = None if part is incident else self._titles(id, self._parts.readers_of_incident(incident))
+        return IncidentTitle(id, headline, part.cause.reason, readers, whole)
 
     def doubtful_replacements(self, change: StatusChange) -> tuple[str, ...]:
         """The servers that clients get in place of a failed address, and whose last check has failed too."""

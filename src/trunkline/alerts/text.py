@@ -6,7 +6,7 @@ The most important part comes first, and the text says what is left out.
 from __future__ import annotations
 
 from bisect import bisect_left
-from collections.abc import Callable, Sequence
+from collections.abc import Callable, Hashable, Sequence
 from dataclasses import dataclass, replace
 from datetime import UTC
 from functools import partial
@@ -39,11 +39,16 @@ class AffectedUsers(NamedTuple):
 
 
 class IncidentTitle(NamedTuple):
-    """For the title of a message about several servers: what it means for users, and what the failures share."""
+    """For the title of a message about several servers: what it means for users, and what the failures share.
+
+    If the incident also concerns others than the `readers` of the alert, that is left out here, and is in `whole`.
+    """
 
     id: str
     headline: Reason | None = None
     cause: Reason | None = None
+    readers: frozenset[Hashable] = frozenset()
+    whole: IncidentTitle | None = None
 
 
 @dataclass(frozen=True, slots=True)
@@ -262,13 +267,23 @@ def _servers_of_first_incident(alerts: Sequence[Alert]) -> list[Alert]:
 def _title_of_servers(servers: Sequence[Alert]) -> Reason:
     """Such as "www.example.com is down for all users (failure of a, b, c at the same time)"."""
     newest_first = sorted(servers, key=lambda alert: -alert.at)
-    incidents = [alert.incident for alert in newest_first if alert.incident]
+    incidents = _widest([alert.incident for alert in newest_first if alert.incident])
     headline = next((incident.headline for incident in incidents if incident.headline), None)
     names = [alert.key for alert in servers]
     code = "servers_fail" if servers[0].event in BAD else "servers_pass"
     listed = Reason(code, names=tuple(names[:MAX_IN_TITLE]), more=len(names[MAX_IN_TITLE:]) or None)
     title = next((incident.cause for incident in incidents if incident.cause), listed)
     return Reason("users_first", headline=headline, title=title) if headline else title
+
+
+def _widest(incidents: Sequence[IncidentTitle]) -> list[IncidentTitle]:
+    """Who gets the alerts of all teams reads of the whole incident. The cause of one part is not that of several."""
+    parts = {incident.readers for incident in incidents if incident.readers}
+    readers = frozenset().union(*parts)
+    wholes = [incident.whole for incident in incidents if incident.whole and incident.whole.readers <= readers]
+    if wholes:
+        return wholes
+    return [incident if incident.readers == readers else incident._replace(cause=None) for incident in incidents]
 
 
 def _as_details(servers: Sequence[Alert]) -> list[Alert]:

@@ -9,6 +9,7 @@ from functools import cache
 from trunkline.documents.config import Key
 from trunkline.impact.history.exposure import Exposure
 from trunkline.impact.history.failures import Failure, Interruption
+from trunkline.impact.history.incident import Incident
 from trunkline.impact.history.summary import described, last_outage_length, users_in_words, with_subject
 from trunkline.impact.history.tracker import IncidentTracker
 from trunkline.impact.typed_names import Naming
@@ -32,9 +33,19 @@ class UserNews:
 
 
 class IncidentNews:
-    """Reads a tracker for the alerts of one moment. What they have in common is computed once."""
+    """Reads a tracker for the alerts of one moment. What they have in common is computed once.
 
-    def __init__(self, tracker: IncidentTracker, now: float, naming: Naming | None = None) -> None:
+    `part_of` returns as much of an incident as the readers of the alerts are to learn.
+    """
+
+    def __init__(
+        self,
+        tracker: IncidentTracker,
+        now: float,
+        naming: Naming | None = None,
+        part_of: Callable[[Incident], Incident] = lambda incident: incident,
+    ) -> None:
+        self._part_of = cache(part_of)
         self._tracker = tracker
         self._naming = naming or Naming()
         self._now = now
@@ -43,6 +54,15 @@ class IncidentNews:
         self._last_outage_length = cache(self._find_last_outage_length)
         self._incident_of_causes = cache(lambda causes: self._newest_incident(self._last_failures(causes)))
 
+    def limited_to(self, part_of: Callable[[Incident], Incident]) -> IncidentNews:
+        """The same news, about only a part of each incident."""
+        return IncidentNews(self._tracker, self._now, self._naming, part_of)
+
+    def find(self, id: str) -> Incident | None:
+        """The incident with this ID, or its part."""
+        incident = self._tracker.incidents.find(id)
+        return self._part_of(incident) if incident else None
+
     def incident_id(self, address: str) -> str:
         """The incident of an address's newest failure, even if it has hurt nobody; empty if there is none."""
         incident = self._tracker.incidents.of_cause(("address", address))
@@ -50,7 +70,7 @@ class IncidentNews:
 
     def headline_of(self, id: str, *, is_in_doubt: bool) -> Reason | None:
         """Who is affected by all lasting failures of an incident; None if no user is."""
-        incident = self._tracker.incidents.find(id)
+        incident = self.find(id)
         failures = [failure for failure in incident.failures if not failure.ended] if incident else []
         periods = (period for failure in failures for period in failure.interruptions)
         lasting = [period for period in periods if not period.ended or period.audience.level == "failover"]
@@ -113,11 +133,11 @@ class IncidentNews:
         return self._incident(max(failures, key=lambda failure: failure.detected).incident) if failures else None
 
     def _find_incident(self, id: str) -> LoggedIncident | None:
-        incident = self._tracker.incidents.find(id)
+        incident = self.find(id)
         return described(incident, (), self._now, self._naming) if incident else None
 
     def _find_last_outage_length(self, id: str) -> Reason:
-        incident = self._tracker.incidents.find(id)
+        incident = self.find(id)
         return last_outage_length(incident.interruptions if incident else (), self._now)
 
     def _unite(self, groups: Iterable[frozenset[str]]) -> tuple[frozenset[str], list[str]]:
