@@ -10,7 +10,13 @@ from trunkline.alerts.grouping import Addressed, Grouping
 from trunkline.alerts.text import IncidentTitle
 from trunkline.documents.contact_group import Event, Severity
 
-PROBLEMS = {"lost": "node_unreachable", "silent": "locations_silent", "disk": "state_file"}
+PROBLEMS = {
+    "lost": "node_unreachable",
+    "silent": "locations_silent",
+    "disk": "state_file",
+    "brake": "brake",
+    "full": "overload",
+}
 
 
 def addressed(word, at):
@@ -64,6 +70,25 @@ STORIES = {
     "a team gets its own first symptom": ({0: "lost:ns2", 9: "silent:m@shop"}, {0: "lost:ns2", 9: "silent:m"}),
     "a later symptom is another cause": ({0: "lost:ns2", 100: "silent:m"}, {0: "lost:ns2", 100: "silent:m"}),
     "a symptom spreads later": ({0: "silent:m", 100: "silent:m,t"}, {0: "silent:m", 100: "silent:m,t"}),
+    "a second node is lost soon": ({0: "lost:ns2", 20: "lost:ns2,ns3"}, {0: "lost:ns2", 20: "lost:ns2,ns3"}),
+    "a second agent is silent soon": ({0: "silent:m", 20: "silent:m,t"}, {0: "silent:m", 20: "silent:m,t"}),
+    "a second node is lost after a warning": (
+        {0: "lost:ns2", 10: "silent:ns2", 15: "silent:ns2,m", 20: "+lost:ns2", 30: "lost:ns3"},
+        {0: "lost:ns2", 30: "silent:ns2 silent:ns2,m +lost:ns2 lost:ns3"},
+    ),
+    "the brake holds the failures": (
+        {0: "brake", 8: "a1 b1", 100: "+brake +a1 +b1"},
+        {8: "brake a1 b1", 130: "+brake +a1 +b1"},
+    ),
+    "a failover overloads the other servers": (
+        {0: "a1", 90: "full", 200: "+a1", 240: "+full"},
+        {0: "a1", 90: "full", 240: "+a1 +full"},
+    ),
+    "the overload ends first": (
+        {0: "a1", 90: "full", 120: "+full", 300: "+a1"},
+        {0: "a1", 90: "full", 330: "+full +a1"},
+    ),
+    "an overload without a failure": ({0: "full", 20: "+full"}, {0: "full", 20: "+full"}),
     "another node is lost after the first is back": (
         {0: "lost:ns2", 20: "+lost:ns2", 100: "lost:ns3"},
         {0: "lost:ns2", 100: "+lost:ns2 lost:ns3"},

@@ -138,8 +138,9 @@ def test_a_server_that_flaps_is_three_messages():
 
 
 def test_a_half_dead_server_is_three_messages():
+    """It stays out for longer than `flapping_seconds`."""
     installation = Installation((on("", "ns1"),), avoid_unsteady=True)
-    messages = messages_of(installation, refuses_some(MOBILE, 0.5).at(10, 200), seconds=700)
+    messages = messages_of(installation, refuses_some(MOBILE, 0.5).at(10, 300), seconds=800)
     assert len(messages) <= 3
 
 
@@ -150,6 +151,5 @@ def test_a_silent_agent_is_one_calm_message_and_its_end():
 
 def test_an_uplink_that_comes_and_goes_ten_times():
     installation = Installation(TWO_NODES, within=90)
-    with patch("tests.simulation.test_messages.FLAPPING_SECONDS", 60):
-        messages = messages_of(installation, loses_uplink("ns1").at(15, 25).repeated(10, pause=15), seconds=500)
+    messages = messages_of(installation, loses_uplink("ns1").at(15, 25).repeated(10, pause=15), seconds=740)
     assert Counter(message.node for message in messages) == {"ns1": 2, "ns2": 2}

@@ -39,7 +39,24 @@ SYMPTOMS = frozenset(
         problem_types.DEMAND_INCOMPLETE,
     )
 )
-"""The node problems that a lost machine or link causes, often several at once. Each other one is a cause of its own."""
+"""The node problems that a lost machine or link causes, often several at once."""
+
+CONSEQUENCES = frozenset(
+    problem_type.code
+    for problem_type in (
+        problem_types.BRAKE,
+        problem_types.OVERLOAD,
+        problem_types.SPILLING,
+        problem_types.CHECKS_OFTEN_FAIL,
+    )
+)
+"""The node problems that failing servers cause. Each one that is neither this nor a symptom is a cause of its own."""
+
+CONSEQUENCE_SPREAD = 180.0
+"""Seconds after a failure in which a consequence belongs to it. Caches must expire before the load is measured."""
+
+CONSEQUENCE_WAIT = MAX_WAIT + 1
+"""Seconds for which a consequence waits for the alerts of its servers."""
 
 SYMPTOM_SPREAD = 60.0
 """Seconds between the beginnings of a symptom and of another failure, up to which they have one cause."""
@@ -75,8 +92,12 @@ class _Cause:
     last_server_change: float = -math.inf
     failing: set[str] = field(default_factory=set)
     """The IDs of the alerts that have not been resolved."""
-    symptoms: set[str] = field(default_factory=set)
-    """The titles of the symptoms so far."""
+    symptoms: dict[str, set[str]] = field(default_factory=dict)
+    """The titles of the symptoms so far, by ID."""
+    flapping: dict[str, Severity] = field(default_factory=dict)
+    """The objects whose last alert says that they are flapping, by ID."""
+    told_ids: set[str] = field(default_factory=set)
+    """The IDs of the alerts that have caused a message."""
     told_of_symptom: set[tuple[str, Severity]] = field(default_factory=set)
     """The contact groups that have been sent a symptom, each with its severity."""
     kept: list[Addressed] = field(default_factory=list)
@@ -121,8 +142,7 @@ class Grouping:
         if not alert.problem:
             cause.last_server_change = now
         if alert.event in BAD:
-            may_follow_server = _is_symptom(alert) and self._gate.holds_failures
-            _note_failure(cause, addressed, due=now + MAX_WAIT if may_follow_server else now)
+            _note_failure(cause, addressed, due=now + self._wait_for_servers(alert))
         else:
             _note_recovery(cause, alert, now)
         cause.kept.append(addressed)
@@ -164,6 +184,16 @@ class Grouping:
         self._forget(now)
         return due_alerts
 
+    def _wait_for_servers(self, alert: Alert) -> float:
+        """The brake is reported before the gate has seen the failures that it holds."""
+        if _code_of(alert) == problem_types.BRAKE.code:
+            return CONSEQUENCE_WAIT
+        if not self._gate.holds_failures:
+            return 0.0
+        if _is_consequence(alert):
+            return CONSEQUENCE_WAIT
+        return MAX_WAIT if _is_symptom(alert) else 0.0
+
     def _due_time(self, cause: _Cause, now: float, flapping_seconds: float) -> float:
         due = min(cause.news.values(), default=math.inf)
         if cause.recoveries:
@@ -181,8 +211,10 @@ class Grouping:
         if alert.event not in BAD:
             cause = known or self._by_incident.get(alert.incident_id)
         elif _is_symptom(alert):
-            has_returned = known and alert.title in known.symptoms and alert.id not in known.failing
+            has_returned = known and alert.title in known.symptoms.get(alert.id, ()) and alert.id not in known.failing
             cause = known if has_returned else _nearest(self._causes, alert)
+        elif _is_consequence(alert):
+            cause = self._failure_before(alert) or known
         elif alert.problem:
             cause = known
         else:
@@ -194,6 +226,12 @@ class Grouping:
             cause.has_servers = True
             self._by_incident[alert.incident_id] = cause
         return cause
+
+    def _failure_before(self, alert: Alert) -> _Cause | None:
+        """The cause of a consequence. If the alerts of its servers still wait, another consequence may have come."""
+        lasting = [cause for cause in self._causes if cause.failing]
+        reported = _nearest((cause for cause in lasting if cause.has_servers), alert, CONSEQUENCE_SPREAD)
+        return reported or _nearest((cause for cause in lasting if cause.news), alert)
 
     def _symptoms_before(self, alert: Alert) -> _Cause | None:
         return _nearest((cause for cause in self._causes if not cause.has_servers), alert)
@@ -222,26 +260,43 @@ class Grouping:
 
 
 def _note_failure(cause: _Cause, addressed: Addressed, due: float) -> None:
-    """Each failure of a server needs a message. Of the symptoms only the first does, and the first critical one."""
+    """Each failure of a server needs a message. Of the symptoms only the first does, the first critical one, and one
+    that has spread, such as to a second node."""
     alert = addressed.alert
     cause.failing.add(alert.id)
     cause.recoveries.pop(alert.id, None)
     if _is_symptom(alert):
-        cause.symptoms.add(alert.title)
+        has_spread = alert.id in cause.symptoms and alert.title not in cause.symptoms[alert.id]
+        cause.symptoms.setdefault(alert.id, set()).add(alert.title)
         told = {(group.name, severity) for group in addressed.groups for severity in (alert.severity, Severity.WARNING)}
-        is_news = not told <= cause.told_of_symptom
+        is_news = not told <= cause.told_of_symptom or (has_spread and _is_worth_repeating(alert, cause))
         cause.told_of_symptom |= told
     else:
-        is_news = True
+        is_news = not _has_stayed_down(cause, alert)
+    if alert.is_flapping:
+        cause.flapping[alert.id] = alert.severity
+    else:
+        cause.flapping.pop(alert.id, None)
     if is_news:
         cause.news[alert.id] = due
-    if _is_symptom(alert) or not alert.problem:
+        cause.told_ids.add(alert.id)
+    if _is_symptom(alert) or not alert.problem or (_is_consequence(alert) and not cause.has_servers):
         cause.last_failure = alert.at - alert.delay
+
+
+def _has_stayed_down(cause: _Cause, alert: Alert) -> bool:
+    """Whether the alert only says that a flapping server now stays out. Contacts know already that it fails."""
+    return not alert.is_flapping and cause.flapping.get(alert.id) in (alert.severity, Severity.CRITICAL)
+
+
+def _is_worth_repeating(alert: Alert, cause: _Cause) -> bool:
+    return alert.id in cause.told_ids or _code_of(alert) == problem_types.UNREACHABLE.code
 
 
 def _note_recovery(cause: _Cause, alert: Alert, now: float) -> None:
     """A failure that is over before its message waits for the others of its incident, as it would if it lasted."""
     cause.failing.discard(alert.id)
+    cause.flapping.pop(alert.id, None)
     cause.recoveries[alert.id] = alert
     if alert.id in cause.news and not alert.problem:
         lasted = max(0.0, alert.at - cause.last_failure)
@@ -250,7 +305,8 @@ def _note_recovery(cause: _Cause, alert: Alert, now: float) -> None:
 
 def _end_wait(cause: _Cause, flapping_seconds: float) -> float:
     """The seconds without a change after which recoveries are sent. A link that comes and goes is one failure."""
-    if cause.symptoms and not _has_server_recovered(cause):
+    awaits_servers = cause.has_servers and cause.failing
+    if (cause.symptoms or awaits_servers) and not _has_server_recovered(cause):
         return max(PARTIAL_END_WAIT if cause.failing else END_WAIT, flapping_seconds)
     if cause.failing:
         return PARTIAL_END_WAIT
@@ -261,15 +317,23 @@ def _has_server_recovered(cause: _Cause) -> bool:
     return any(not recovery.problem for recovery in cause.recoveries.values())
 
 
-def _nearest(causes: Iterable[_Cause], alert: Alert) -> _Cause | None:
+def _nearest(causes: Iterable[_Cause], alert: Alert, spread: float = SYMPTOM_SPREAD) -> _Cause | None:
     """The cause whose newest failure began at about the same time as that of this alert."""
 
     def distance(cause: _Cause) -> float:
         return abs(alert.at - alert.delay - cause.last_failure)
 
-    return min((cause for cause in causes if distance(cause) <= SYMPTOM_SPREAD), key=distance, default=None)
+    return min((cause for cause in causes if distance(cause) <= spread), key=distance, default=None)
 
 
 def _is_symptom(alert: Alert) -> bool:
+    return _code_of(alert) in SYMPTOMS
+
+
+def _is_consequence(alert: Alert) -> bool:
+    return _code_of(alert) in CONSEQUENCES
+
+
+def _code_of(alert: Alert) -> str:
     code, _, _ = alert.problem.partition("/")
-    return code in SYMPTOMS
+    return code
