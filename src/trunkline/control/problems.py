@@ -18,6 +18,7 @@ from trunkline.node.node import Node
 from trunkline.results.answers import Incident, Incidents
 from trunkline.results.checks import TaskState
 from trunkline.results.problems import ListedProblem, ProblemList
+from trunkline.runtime.threads import operation
 from trunkline.snapshot.state import EngineState
 
 
@@ -31,7 +32,8 @@ class ProblemReader:
         """The worst problems of all nodes, at most `limit`. The first `grids` failures of servers have their grids."""
         async with self._lock:
             reports = node.cluster.problem_reports()
-            listed = await asyncio.to_thread(node.problem_lister.list, node.problem_sources)
+            with operation():  # after a large failure, writing its logs would make this take twice as long
+                listed = await asyncio.to_thread(node.problem_lister.list, node.problem_sources)
         if reports:
             listed = with_other_nodes(listed, reports[0], reports[1:])
         problems = tuple(_with_start(node, problem) for problem in listed.problems[:limit])

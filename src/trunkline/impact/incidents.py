@@ -9,7 +9,7 @@ from __future__ import annotations
 from collections import Counter, defaultdict
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence, Set
 from dataclasses import dataclass, field
-from functools import cached_property
+from functools import cached_property, lru_cache
 from heapq import nsmallest
 from itertools import chain
 from typing import NamedTuple
@@ -191,9 +191,9 @@ def _incident(kind: str, name: str, cause: _Cause, effect: Effect, config: Confi
         endpoint=address.endpoint if address else None,
         state=cause.state,
         since=None,
-        because=str(cause.reason),
+        because=_sentence(cause.reason),
         reason=cause.reason,
-        effect=str(reason),
+        effect=_sentence(reason),
         effect_reason=reason,
         access_domains=effect.access_domains,
         unavailable=effect.unavailable,
@@ -201,6 +201,12 @@ def _incident(kind: str, name: str, cause: _Cause, effect: Effect, config: Confi
         changes=effect.changes,
         lines=cause.lines,
     )
+
+
+@lru_cache(maxsize=64)
+def _sentence(reason: Reason) -> str:
+    """Thousands of servers that fail together have the same few reasons."""
+    return str(reason)
 
 
 @dataclass
@@ -232,6 +238,8 @@ class Effect:
     @property
     def changes(self) -> tuple[AnswerEffect, ...]:
         """The most frequent changes."""
+        if not self.counts:
+            return ()
         ordered = sorted(self.counts, key=lambda change: (-self.counts[change], change))
         return tuple(
             AnswerEffect(change.lines, change.before, change.after, self.counts[change], change.servers, change.shares)

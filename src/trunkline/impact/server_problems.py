@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Hashable, Iterable, Iterator, Mapping, Sequence
 from dataclasses import replace
+from functools import lru_cache
 from heapq import nsmallest
 from itertools import islice
 from typing import NamedTuple, TypeVar
@@ -290,9 +291,14 @@ def _failed_by_pool(incidents: Sequence[Incident], config: Config) -> Mapping[st
 
 def _is_answered(incident: Incident) -> bool:
     """Whether users get the failing server. A name that leads nowhere for only some queries stays in answers."""
-    is_answered_dead_end = not incident.changes and not incident.reason.codes.isdisjoint(DEAD_ENDS)
+    is_answered_dead_end = not incident.changes and _is_dead_end(incident.reason)
     stays_in_answers = incident.state in ("degraded", "held") or is_answered_dead_end
     return stays_in_answers and incident.access_domains > 0 and not _is_avoided(incident)
+
+
+@lru_cache(maxsize=64)
+def _is_dead_end(reason: Reason) -> bool:
+    return not reason.codes.isdisjoint(DEAD_ENDS)
 
 
 def _is_avoided(incident: Incident) -> bool:
