@@ -55,7 +55,7 @@ class IncidentNews:
         self._incident_of_causes = cache(lambda causes: self._newest_incident(self._last_failures(causes)))
 
     def limited_to(self, part_of: Callable[[Incident], Incident]) -> IncidentNews:
-        """The same news, about only a part of each incident."""
+        """News that has only a part of each incident."""
         return IncidentNews(self._tracker, self._now, self._naming, part_of)
 
     def find(self, id: str) -> Incident | None:

@@ -39,8 +39,8 @@ class Parts:
         """The incident without the servers and names that concern only others."""
         if self.readers_of_incident(incident) <= readers:
             return incident
-        own = [failure for failure in incident.failures if self._readers_of_object(failure.cause) & readers]
-        return Incident([self._narrowed(failure, readers) for failure in own]) if own else incident
+        failures = [failure for failure in incident.failures if self._readers_of_object(failure.cause) & readers]
+        return Incident([self._narrowed(failure, readers) for failure in failures]) if failures else incident
 
     def _narrowed(self, failure: Failure, readers: Readers) -> Failure:
         if self._readers_of_object(failure.cause) <= readers:
