@@ -1,4 +1,4 @@
-"""An open Home page on a phone: a quiet day, a dead server as a card with a grid, and its drain."""
+"""An open Home page on a phone: a quiet day, a dead server as a card with a grid, its drain, and an unsteady one."""
 
 from __future__ import annotations
 
@@ -10,9 +10,25 @@ from tests.console.conftest import Open
 from tests.console.console_server import TutorialConsole
 from tests.console.steps import EVERY_CHANGE, IS_AS_WIDE_AS_THE_WINDOW, PHONE
 from tests.console.translated_steps import button, in_both_languages
+from tests.support import given
 from trunkline.console.i18n import Translator
+from trunkline.documents.monitors.monitor import Location
 
 UNICOM = {"en": "China Unicom", "zh": "中国联通"}
+TELECOM = {"en": "China Telecom", "zh": "中国电信"}
+
+
+def report_as_unsteady(console: TutorialConsole, server: str) -> None:
+    """An agent's report on a server that has just been repaired. Real checks would need a minute for that."""
+    with console.tutorial.node.client() as client:
+        monitor = given.monitor("far", port=80, interval=600, places=["far"], avoid_unsteady=True)
+        client.apply([Location(name="far"), monitor])
+        client.patch("address", server, {"monitors": ["far"]})
+        task = {"address": server, "monitor": "far", "port": 80}
+        endpoint = client.get("address", server).body["endpoint"]
+        strikes = {"count": 4, "grade": "unsteady", "first_failed": 60, "calm": 1}
+        result = {"state": "ok", "ago": 1, "lasts": 600, "results": 0b1_0110_1100, "strikes": strikes}
+        client.report("far", [{**task, "endpoint": endpoint, **result}])
 
 
 @in_both_languages
@@ -43,3 +59,12 @@ def test_a_dead_server_is_a_column_and_can_be_drained(open_page: Open, console: 
     expect(card).to_contain_text(["new disks"])
     expect(button(card, t("Put back …"))).to_be_visible()
     expect(names.locator(".month .certain").first).to_be_visible()
+
+    report_as_unsteady(console, "server-telecom")
+    card = card.filter(has=page.get_by_role("heading", name="server-telecom"))
+    row = card.get_by_role("row").filter(has_text=TELECOM[t.language])
+    expect(row.get_by_role("cell").first).to_contain_text(t("Unsteady"))
+    button(card, t("Use it now …")).click()
+    page.get_by_label(t("Reason (visible to all users)")).fill("repaired")
+    button(page.get_by_role("dialog"), t("Force up")).click()
+    expect(row.get_by_role("cell").first).to_contain_text(t("Get this"))
