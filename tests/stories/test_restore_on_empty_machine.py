@@ -31,7 +31,7 @@ def test_a_restored_node_answers_from_the_imported_lines(tmp_path: Path) -> None
         assert (refused.returncode, "stop it first" in refused.stderr) == (9, True)
 
     state = tmp_path / "empty"
-    assert "province, branches" in run(["restore", backup, "--state", str(state)], environment(), TIMEOUT).stdout
+    assert "line table: branches" in run(["restore", backup, "--state", str(state)], environment(), TIMEOUT).stdout
     interrupted = state / "restoring" / "new"  # as if the command had been killed before its last step
     interrupted.mkdir(parents=True)
     (state / "store.sqlite").rename(interrupted / "store.sqlite")

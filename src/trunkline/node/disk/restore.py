@@ -20,6 +20,7 @@ from pathlib import Path
 from trunkline.errors import LineTableUnreadable, StoreNotWritable, StoreUnreadable
 from trunkline.line_tables.folder import EMBEDDED, Folder
 from trunkline.line_tables.generation import read_info
+from trunkline.lines.provinces import PROVINCE
 from trunkline.node.disk.backup import LINES, STORE, pack_lines, unpack_lines
 from trunkline.node.disk.delegations_file import DELEGATIONS
 from trunkline.node.disk.documents_file import DOCUMENTS
@@ -180,9 +181,10 @@ def _layers(lines: Path) -> tuple[str, ...]:
     folder = Folder(lines)
     try:
         number = folder.in_use().current
-        return () if number == EMBEDDED else read_info(folder.of(number)).layers
+        names = () if number == EMBEDDED else read_info(folder.of(number)).layers
     except LineTableUnreadable:  # the folder's own table, which stayed
         return ()
+    return tuple(name for name in names if name != PROVINCE)  # every node adds that one at its first start
 
 
 def _finish(state: Path) -> Path | None:
