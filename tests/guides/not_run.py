@@ -71,7 +71,7 @@ NOT_RUN = (
         instead="uv installs the wheel in a new environment, where the tutorial then runs",
     ),
     NotRun(
-        ("/opt/trunkline/bin/pip install git+URL-OF-THIS-REPOSITORY",),
+        ('/opt/trunkline/bin/pip install "git+file://$PWD"',),
         needs="a package registry, and minutes to build the engine",
         checked_by="make test-git-install",
         instead="pip installs the last commit from its file URL in a new environment, where the tutorial then runs",
