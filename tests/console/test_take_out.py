@@ -36,7 +36,9 @@ def client(console: TutorialConsole) -> Iterator[Client]:
 def select(page: Page, dialog: Locator, label: str, option: str) -> None:
     dialog.locator(".q-select").filter(has_text=label).click()
     page.get_by_role("option", name=option, exact=True).click()
-    expect(page.get_by_role("listbox")).to_have_count(0)
+    # A menu is invisible before it has closed. Until then Quasar postpones a change of the focus, which would take the
+    # focus from the next input.
+    expect(page.locator("[id^=q-portal--menu]")).to_have_count(0)
 
 
 @in_both_languages

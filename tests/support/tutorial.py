@@ -36,8 +36,8 @@ class Tutorial:
     """The revision at which the node last had the documents of the file."""
     _layers: set[str] | None = field(default=None, init=False)
     """The imported layers that the line table had at the start."""
-    _last_alert: list[int] = field(default_factory=list, init=False)
-    """The number of the newest alert when failures were last forgotten; empty if there was none."""
+    _last_alert: list[int] | None = field(default_factory=list, init=False)
+    """The number of the newest alert when failures were last forgotten, if any; None after a server was killed."""
 
     def restore(self) -> None:
         """Restores documents, line table and servers, so that every client gets its own carrier's server."""
@@ -46,6 +46,7 @@ class Tutorial:
                 server.resume()
             else:
                 self.servers[carrier] = Server(SERVERS[carrier], self.port)
+                self._last_alert = None  # the alert may still wait for other failures
         self._restore_documents()
         eventually(self._remove_added_layers)
         eventually(self.node.answers, lambda answers: answers == OWN)

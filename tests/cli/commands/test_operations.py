@@ -66,8 +66,11 @@ def test_a_simulation_says_that_the_brake_may_let_the_first_answers_change(run: 
 
 
 def test_a_drain_shows_when_caches_expire(run: Run) -> None:
+    began = time.monotonic()
     output = run("drain", "server-telecom", "--reason", "new disks", "--for", "2h").stdout
-    assert re.search(r"server-telecom is no longer in any answer; it expires from caches in (59|60) s, at ", output)
+    took = time.monotonic() - began
+    (seconds,) = re.findall(r"server-telecom is no longer in any answer; it expires from caches in (\d+) s, at ", output)
+    assert 59 - took <= int(seconds) <= 60
     assert "; browsers may need 60 s more\nthe drain ends at" in output
     assert re.search(r"draining since .*expires from caches at ", run("show", "addresses").stdout)
 
@@ -97,11 +100,13 @@ def test_a_drain_can_wait_until_caches_have_expired(
     monkeypatch.setattr(drain.time, "sleep", slept.append)
     began = time.time()
     monkeypatch.setattr(drain.time, "time", lambda: began + sum(slept))
+    started = time.monotonic()
     ended = run("drain", "server-telecom", "--reason", "new disks", "--wait", *options)
+    took = time.monotonic() - started  # the clock of the node is real
     *_, output, way_back = ended.stdout.splitlines()
     assert output == f"server-telecom is no longer in any answer; caches have expired{ending}"
     assert "trunkline undrain server-telecom" in way_back
-    assert sum(slept) == pytest.approx(seconds, abs=2)
+    assert sum(slept) == pytest.approx(seconds, abs=2 + took)
 
 
 def test_a_drain_does_not_wait_if_the_address_is_still_answered(run: Run, gtm: Client) -> None:
