@@ -69,7 +69,9 @@ def test_a_drain_shows_when_caches_expire(run: Run) -> None:
     began = time.monotonic()
     output = run("drain", "server-telecom", "--reason", "new disks", "--for", "2h").stdout
     took = time.monotonic() - began
-    (seconds,) = re.findall(r"server-telecom is no longer in any answer; it expires from caches in (\d+) s, at ", output)
+    (seconds,) = re.findall(
+        r"server-telecom is no longer in any answer; it expires from caches in (\d+) s, at ", output
+    )
     assert 59 - took <= int(seconds) <= 60
     assert "; browsers may need 60 s more\nthe drain ends at" in output
     assert re.search(r"draining since .*expires from caches at ", run("show", "addresses").stdout)
