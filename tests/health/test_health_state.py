@@ -221,17 +221,6 @@ def test_reports_expire_at_the_same_moment_when_the_clock_is_set_back() -> None:
     assert health_state.reporting_locations(10.0 - 1000) == set()
 
 
-def test_an_old_report_that_another_node_passes_on_does_not_replace_a_later_one() -> None:
-    health_state = HealthState()
-    health_state.expect({LEFT: run_at("there")}, 1.0)
-    old = report(LEFT, TaskState.OK, location="there", checked=1.0)
-    health_state.add_reports([report(LEFT, TaskState.ALERT, location="there", checked=4.0)], 4.0)
-    assert health_state.add_reports([old], 5.0) == set()
-    assert health_state.verdicts[LEFT].state is TaskState.ALERT
-    assert health_state.add_reports([old], 9.5) == set()  # both have expired
-    assert health_state.add_reports([replace(old, expires=20.0)], 9.5) == {"left"}
-
-
 def test_reports_are_still_accepted_when_the_clock_is_set_back() -> None:
     health_state = HealthState()
     health_state.expect({LEFT: run_at("there")}, 1000.0)

@@ -37,6 +37,7 @@ class Reports:
         self.config = given.config(Settings(by_line=True, **settings), places, monitor, address)
         self.health = HealthState()
         self.now = 1000.0
+        self.sequence = 1
         self.health.expect(expected_of(self.config, "here"), self.now)
 
     def send(self, after=0.0, *, others=UP, unable=False, **states):
@@ -46,7 +47,8 @@ class Reports:
             changed |= self.send(2, others=others)
             after -= 2
         self.now += after
-        report = Report(TASK, "", UP, text("seen"), 0.0, self.now + VALID, checked=self.now)
+        self.sequence += 1
+        report = Report(TASK, "", UP, text("seen"), 0.0, self.now + VALID, checked=self.now, sequence=self.sequence)
         local_report = replace(report, unable=True, checked=0.0) if unable else report
         reports = [replace(local_report, place=place, state=state) for place, state in states.items()]
         reports += [replace(report, place=place, state=others) for place in OTHERS if others]
@@ -142,7 +144,7 @@ def test_an_earlier_success_that_another_node_passes_on_does_not_end_it():
     earlier = reports.now
     reports.send(10, m1=DOWN)
     reports.send(100)
-    passed_on = Report(TASK, "m1", UP, text("seen"), 0.0, expires=reports.now, checked=earlier)
+    passed_on = Report(TASK, "m1", UP, text("seen"), 0.0, expires=reports.now, checked=earlier, sequence=1)
     reports.health.add_reports([passed_on], reports.now)
     assert not reports.status().available
 

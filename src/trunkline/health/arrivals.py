@@ -11,7 +11,7 @@ from typing import NamedTuple
 
 from trunkline.health.counting import Deadlines
 from trunkline.health.observation import Report, Task
-from trunkline.health.report_order import is_other_process, is_outdated, sequence_gap
+from trunkline.health.report_order import is_other_process, sequence_gap
 from trunkline.health.tally import RECOVERING
 from trunkline.results.checks import TaskState
 
@@ -56,7 +56,8 @@ class Arrivals:
         last = known.get(report.place)
         back = self._returns.get(report.task, {}).get(report.place)
         is_overtaken = back and back.report and (sequence_gap(back.report, report) or 0) > 0  # its age is wrong then
-        if is_overtaken or (last and is_outdated(report, last, now)):
+        gap = sequence_gap(report, last) if last else None
+        if is_overtaken or (gap is not None and gap <= 0):
             return None
         if last and last.state is not TaskState.NO_DATA:
             is_up_without_pass = report.state is TaskState.OK and report.steadiness.last_failed

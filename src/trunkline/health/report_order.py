@@ -40,16 +40,6 @@ def is_other_process(new: Report, known: Report) -> bool:
     return bool(new.sequence and known.sequence) and sequence_gap(new, known) is None
 
 
-def is_outdated(report: Report, known: Report, now: float) -> bool:
-    """Whether `report` repeats the `known` report of the same location, or is about an earlier check.
-
-    Sequence numbers decide if they can. Otherwise the result is False if `known` has expired and `report` has not.
-    """
-    if (gap := sequence_gap(report, known)) is not None:
-        return gap <= 0
-    return not known.expires <= now < report.expires and 0 < report.checked < known.checked - TIME_TOLERANCE
-
-
 def is_new_report(report: Report, known: Report | None) -> bool:
     """Whether a report that another node relays is later than the `known` report of its location and task."""
     if known is None:
