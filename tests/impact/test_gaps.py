@@ -217,6 +217,7 @@ CLOSED_ELSEWHERE: list[tuple[str, tuple[Plant, ...], str]] = [
     (f"check_passes_4xx:{MONITOR}", (PASSES_404,), "path=PATH"),
     (f"check_passes_3xx:{MONITOR}", (PASSES_301,), "follow_redirects=true same_host_only=true"),
     (f"weak_point:{SERVER}", (put(given.pool("all", [SERVER])), ONE_POOL), f"simulate --address '{SERVER}'"),
+    ("unsteady_servers_kept:agent:mobile", (facts(agents_without_strikes=["mobile"]),), "upgrade the agent"),
     ("too_many_checks:max-checks", (many_names(10), facts(max_checks=5)), "--max-checks 6 "),
     ("too_many_checks:rate", (put(given.monitor("tcp", interval=1, timeout=1)), UNUSED_SERVERS), "below 800 a second"),
     ("carrier_without_location:unicom", (put(without=(("place", "unicom"),)),), "invite agent unicom --line unicom"),

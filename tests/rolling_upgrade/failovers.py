@@ -90,7 +90,12 @@ def upgrade_with_failures(nodes: Sequence[Node], old: Path, folder: Path) -> Non
         _require_patience(nodes, server, [LATER + OLD_AGENT])
         server.fail(LATER_NAMES, every=2)
         _wait_for_answers(nodes, LATER_NAMES.keys() - {LATER + OLD_AGENT}, ADDRESS)
-        print("failovers: the new fields work, and the old agent goes on checking without them")
+        with third.client() as client:
+            about_agents = [
+                gap.id for gap in client.doctor(full=False).gaps if gap.id.startswith("unsteady_servers_kept:agent:")
+            ]
+        assert about_agents == [f"unsteady_servers_kept:agent:{OLD_AGENT}"]
+        print("failovers: the new fields work; the old agent goes on checking without them, and doctor says so")
     for log in folder.glob("*.log"):
         assert "Traceback" not in log.read_text(), log.name
 

@@ -17,6 +17,7 @@ from trunkline.control.line_table.status import age_in_days
 from trunkline.documents.accepted_gap import AcceptedGap, name_for
 from trunkline.documents.config import Config
 from trunkline.errors import NotFound, NotReady, Problem
+from trunkline.health.health_state import ReportsByTask
 from trunkline.health.unexpected_status import find_unexpected
 from trunkline.impact.gaps.aliases import find_aliases
 from trunkline.impact.gaps.installation import Installation, TableLayer
@@ -66,6 +67,7 @@ async def read_installation(
         layers=table_layers(node.table.sources, now),
         aliases=delegations.aliases.last_traces(aliases) if is_searched else None,
         max_checks=node.checks.scheduler.at_once,
+        agents_without_strikes=await asyncio.to_thread(_agents_without_strikes, health.reports.copy(), config, now),
     )
     if not is_searched:
         return installation
@@ -76,6 +78,15 @@ async def read_installation(
             weak_points = await find_weak_points(node, ["server"], rows_of_sort=MAX_ROWS_OF_SORT, seconds=seconds)
         installation = replace(installation, weak_points=weak_points)
     return installation
+
+
+def _agents_without_strikes(reports: ReportsByTask, config: Config, now: float) -> Sequence[str]:
+    """Such agents report their last check, but no share of failed checks."""
+    monitors = {name for name, monitor in config.monitors.items() if monitor.avoid_unsteady}
+    of_monitors = (report for task, known in reports.items() if task.monitor in monitors for report in known.values())
+    current = (report for report in of_monitors if report.checked and report.expires > now)
+    locations = {report.place for report in current if not report.steadiness.checks}
+    return sorted(locations & (config.location_documents.keys() - config.nodes.keys()))
 
 
 def _agents_with_one_node(node: Node) -> Sequence[str]:

@@ -79,6 +79,8 @@ class Installation:
     """The last trace of each alias, if it has one; None if aliases were not searched for."""
     max_checks: int = sys.maxsize
     """The `--max-checks` of the node that examines."""
+    agents_without_strikes: Sequence[str] = ()
+    """The agents of an earlier release that run a monitor without its `avoid_unsteady`."""
 
     @cached_property
     def locations(self) -> frozenset[str]:
