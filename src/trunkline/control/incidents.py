@@ -99,7 +99,9 @@ def record_extent(node: Node) -> RecordExtent:
     since = node.incidents.complete_since(now)
     has_expired = since <= now - (config.settings.retention.switch_days - 1) * DAY
     others = (other for other in config.nodes.values() if other.name != node.place)
-    older = sorted(other.name for other in others if other.joined <= since + MAX_SPREAD)
+    joined = config.nodes[node.place].joined if node.place in config.nodes else since + MAX_SPREAD
+    latest = min(max(since, joined), since + MAX_SPREAD)
+    older = sorted(other.name for other in others if other.joined <= latest)
     return RecordExtent(since, () if has_expired else tuple(older))
 
 

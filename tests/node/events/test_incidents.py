@@ -55,7 +55,8 @@ async def test_nothing_expires_in_the_moment_after_the_clock_has_jumped(tmp_path
 
 async def test_a_node_that_joined_later_names_the_nodes_with_earlier_incidents(tmp_path) -> None:
     async with healthy(NodeHarness(tmp_path)) as harness:
-        nodes = {"older": time.time() - DAY, "younger": time.time() + DAY}
+        now = time.time()
+        nodes = {"older": now - DAY, harness.node.place: now, "next": now + 1, "younger": now + DAY}
         await harness.put(*(ClusterNode(name=name, joined=joined) for name, joined in nodes.items()))
         assert record_extent(harness.node).older_nodes == ("older",)
         with pytest.raises(BadRequest):
