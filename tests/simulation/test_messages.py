@@ -2,6 +2,7 @@
 
 import asyncio
 from collections import Counter
+from functools import partial
 from unittest.mock import patch
 
 import pytest
@@ -25,16 +26,15 @@ from trunkline.documents.settings import AlertSettings, Settings
 from trunkline.replication.cluster_watch import ClusterWatch
 
 NAMES = 100
-FLAPPING_SECONDS = AlertSettings().flapping_seconds
 PROMISE = 10
 """Seconds from the first changed answer to the first message."""
 
 
-def documents_of(installation, addresses):
+def documents_of(installation, addresses, **settings):
     """With many names, and the default of `flapping_seconds`."""
     for document in configuration.documents_of(installation, addresses):
         if isinstance(document, Settings):
-            document = document.model_copy(update={"alerts": AlertSettings(flapping_seconds=FLAPPING_SECONDS)})
+            document = document.model_copy(update={"alerts": AlertSettings(), **settings})
         if isinstance(document, AccessDomain):
             fields = document.model_dump(exclude_defaults=True)
             copies = (fields | {"name": f"www{number}.example.com"} for number in range(1, NAMES))
@@ -51,10 +51,11 @@ async def run_node(*arguments):
         await ClusterWatch(process.node, process.members)._check_nodes()
 
 
-def messages_of(installation, *faults, seconds, seed=0, log=None):
+def messages_of(installation, *faults, seconds, seed=0, log=None, **settings):
     """Plays a story, and checks what holds for all of them."""
     story = Story(installation, faults, seconds, seed)
-    with patch("tests.simulation.play.documents_of", documents_of), patch("tests.simulation.play.run_node", run_node):
+    documents = partial(documents_of, **settings)
+    with patch("tests.simulation.play.documents_of", documents), patch("tests.simulation.play.run_node", run_node):
         record = play(story, log)
     assert record.errors == []
     assert list(_false_messages(story, record)) == []
@@ -120,6 +121,13 @@ def test_a_site_is_lost(server):
     assert servers_in(messages[0]) == {server}
     assert "cannot be reached" in messages[0].body
     assert types_of(messages) == ["failure", "success"]
+
+
+def test_the_brake_is_part_of_the_failure_that_it_holds():
+    brake = Settings.model_validate({"brake": {"per_cent": 1}}).brake
+    begin, end = messages_of(Installation(TWO_NODES), stops(MOBILE).at(10, 30), seconds=90, brake=brake)
+    assert "node/all/brake" in {one["id"] for one in begin.alerts} & {one["id"] for one in end.alerts}
+    assert servers_in(begin) == servers_in(end, "resolved") == {MOBILE}
 
 
 def test_two_unrelated_failures_stay_two():
