@@ -61,7 +61,7 @@ BENCHMARKS = {
         "python -m flatten",
     ),
     "home": Benchmark(
-        "Home with one and with 20,000 failing servers; fails if they take more than 5 s longer",
+        "1, 2,000 and 20,000 failing servers: CPU time, the first alert and Home; fails above a limit",
         "python -m home",
     ),
     "incidents": Benchmark(
