@@ -58,9 +58,10 @@ CASES = {
 
 
 class Outcome(NamedTuple):
-    """Seconds include the TTL. Moves are those of the users who move most, while the fault lasts."""
+    """Seconds include the TTL. While the fault lasts, the answer `changes`, and the unluckiest user `moves`."""
 
     left_after: float
+    changes: int
     moves: int
     late_moves: int
     back_after: float
@@ -68,6 +69,18 @@ class Outcome(NamedTuple):
     def keeps(self, case):
         is_calm = self.left_after <= case.limit and self.moves <= MAX_MOVES if case.limit else not self.late_moves
         return is_calm and self.back_after <= MAX_RETURN
+
+
+def moves_of_a_user(given, changes, ttl):
+    """How often a user can move who has a `given` answer and keeps each for the TTL: each time as early as possible."""
+    moves = 0
+    expires = -inf
+    for (begins, answer), (ends, _) in pairwise([*changes, (inf, None)]):
+        if answer != given and expires < ends:
+            moves += 1
+            given = answer
+            expires = max(begins, expires) + ttl
+    return moves
 
 
 def outcome_of(title, installation, seconds, seed):
@@ -93,7 +106,8 @@ def outcome_of(title, installation, seconds, seed):
             is_back = answers[-1][1] == {server_of(carrier)}
             back_after = max([0.0, *(at + ttl - repaired for at, _ in moves if at > repaired)]) if is_back else inf
             late_moves = sum(at > begins + ONSET for at, _ in during)
-            outcomes.append(Outcome(left_after if carrier == "mobile" else 0.0, len(during), late_moves, back_after))
+            counts = len(during), moves_of_a_user({server_of(carrier)}, during, ttl), late_moves
+            outcomes.append(Outcome(left_after if carrier == "mobile" else 0.0, *counts, back_after))
     return Outcome(*map(max, zip(*outcomes, strict=True)))
 
 
@@ -102,9 +116,9 @@ def _summary(case, outcomes):
         ordered = sorted(values)
         return f"{median(ordered):.0f}, {ordered[round(0.95 * len(ordered)) - 1]:.0f}, {ordered[-1]:.0f}"
 
-    left_after, moves, late_moves, back_after = zip(*outcomes, strict=True)
+    left_after, changes, moves, late_moves, back_after = zip(*outcomes, strict=True)
     first = f"left after {spread(left_after)} s" if case.limit else f"moves after {ONSET} s {spread(late_moves)}"
-    return f"{first}; moves {spread(moves)}; back after {spread(back_after)} s"
+    return f"{first}; changes {spread(changes)}; moves {spread(moves)}; back after {spread(back_after)} s"
 
 
 def main():
