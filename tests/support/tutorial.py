@@ -10,6 +10,7 @@ from tests.support.processes import CLIENTS, MOBILE, SERVERS, TELECOM, UNICOM, N
 from tests.support.waiting import eventually
 from trunkline.client.line_table import run_job
 from trunkline.documents.kind_names import OPERATIONS
+from trunkline.documents.pool import Address
 from trunkline.documents.reading.read import read_texts
 from trunkline.documents.settings import Settings
 from trunkline.results.line_table import JobStatus
@@ -50,8 +51,21 @@ class Tutorial:
         self._restore_documents()
         eventually(self._remove_added_layers)
         eventually(self.node.answers, lambda answers: answers == OWN)
-        eventually(lambda: all(row.tasks[0].state == "ok" for row in self.statuses()))
+        rows = self._wait_for_passed_checks()
+        if any(report.unsteady for row in rows for report in row.tasks[0].places):
+            self._forget_strikes()
         self._forget_failures()
+
+    def _wait_for_passed_checks(self) -> Sequence[AddressStatus]:
+        return eventually(self.statuses, lambda rows: all(row.tasks and row.tasks[0].state == "ok" for row in rows))
+
+    def _forget_strikes(self) -> None:
+        """Begins the checks anew. A server that several tests have stopped in turn would be a problem for minutes."""
+        with self.node.client() as client:
+            client.apply(Address.model_validate({**body, "monitors": ()}) for body in client.list("address").body)
+        eventually(lambda: not any(row.tasks for row in self.statuses()))
+        self._restore_documents()
+        self._wait_for_passed_checks()
 
     def _forget_failures(self) -> None:
         """Turns the detection of flapping off and on, so that the next failure does not count as a relapse."""
