@@ -144,13 +144,20 @@ def _measure(node: Node, client: Client, browser: httpx.Client, count: int) -> F
 def _report(client: Client, servers: Sequence[int], state: str) -> float:
     """Reports this state for the servers, and waits until all answers follow. Returns when the first one did."""
     reason = {"code": "connected", "milliseconds": 1} if state == "ok" else {"code": "no_answer", "seconds": 1}
-    result = {"monitor": "web", "port": 80, "state": state, "reason": reason, "ago": 0, "lasts": 1800}
+    result = {"monitor": "web", "port": 80, "state": state, "reason": reason, "lasts": 1800}
     reports = [{"address": f"s{number}", "endpoint": _endpoint(number), **result} for number in servers]
-    client.report(LOCATION, reports[:REPORTS_PER_REQUEST])
+    began = time.perf_counter()
+
+    def send(first: int) -> None:
+        """All servers have changed at the same moment, however long their reports take."""
+        ago = time.perf_counter() - began
+        client.report(LOCATION, [{**report, "ago": ago} for report in reports[first : first + REPORTS_PER_REQUEST]])
+
+    send(0)
     _await_answer(client, servers[0], state)
     first_change = time.perf_counter()
     for first in range(REPORTS_PER_REQUEST, len(reports), REPORTS_PER_REQUEST):
-        client.report(LOCATION, reports[first : first + REPORTS_PER_REQUEST])
+        send(first)
     _await_answer(client, servers[-1], state)
     return first_change
 
