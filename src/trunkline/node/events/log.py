@@ -41,7 +41,7 @@ from trunkline.results.problem_types import CHECKS_OFTEN_FAIL, LOG_NOT_WRITABLE
 from trunkline.runtime.clock_steps import ClockSteps
 from trunkline.runtime.logs import log
 from trunkline.runtime.supervise import uninterrupted
-from trunkline.runtime.threads import in_background, off_loop
+from trunkline.runtime.threads import MAX_OBJECTS_IN_LOOP, in_background, off_loop, operation
 from trunkline.snapshot.state import EngineState
 from trunkline.store.contract import INCIDENT, STATUS, LogEntry, Store
 
@@ -242,16 +242,23 @@ class EventLog:
 
     async def _create_alerts(self) -> None:
         """Creates the alerts of each publication, in order. Uses a thread, because many addresses may fail at once."""
-        while self._without_alerts:
-            events, changes, situation, state, clock_step = self._without_alerts[0]
-            size = len(situation.config.documents)
-            if clock_step:
-                await self._record_incidents(partial(self._incidents.shift, clock_step), size)
-            record = partial(self._incidents.advance, state, situation.config, events.at)
-            await self._record_incidents(record, size)
-            alerts = await self._alerts_for(changes, situation, events.at)
-            self._without_alerts.popleft()
-            self._send(PendingEvents(events.at, events.statuses, alerts, events.switches))
+        while self._without_alerts and len(self._without_alerts[0].changes) <= MAX_OBJECTS_IN_LOOP:
+            await self._create_next_alerts()
+        if self._without_alerts:
+            with operation():  # the logs of a large failure wait, or its alerts would fall behind by seconds
+                while self._without_alerts:
+                    await self._create_next_alerts()
+
+    async def _create_next_alerts(self) -> None:
+        events, changes, situation, state, clock_step = self._without_alerts[0]
+        size = len(situation.config.documents)
+        if clock_step:
+            await self._record_incidents(partial(self._incidents.shift, clock_step), size)
+        record = partial(self._incidents.advance, state, situation.config, events.at)
+        await self._record_incidents(record, size)
+        alerts = await self._alerts_for(changes, situation, events.at)
+        self._without_alerts.popleft()
+        self._send(PendingEvents(events.at, events.statuses, alerts, events.switches))
 
     async def _alerts_for(self, changes: Sequence[StatusChange], situation: Situation, now: float) -> list[Alert]:
         """The alerts for these changes, and the delayed alerts that are due. Sets the timer for the next due alert."""
