@@ -62,6 +62,10 @@ STORIES = {
     "a failure is over before its message": ({0: "a1 +a1", 5: "b1"}, {5: "a1 +a1 b1"}),
     "an end that no longer holds": ({0: "a1", 10: "+a1", 35: "?a", 43: "a1"}, {0: "a1", 43: "+a1 a1"}),
     "a server fails again in another incident": ({0: "a1", 10: "+a1", 20: "a2"}, {0: "a1", 20: "+a1 a2"}),
+    "a server fails for one line after another": (
+        {0: "a1", 15: "a1", 30: "a1", 45: "b1", 400: "a1"},
+        {0: "a1", 15: "a1", 45: "a1 b1", 400: "a1"},
+    ),
     "a site with a node": (
         {0: "?a", 3: "lost:ns2", 8: "a1", 60: "silent:ns2", 200: "+lost:ns2 +silent:ns2", 205: "+a1"},
         {8: "lost:ns2 a1", 235: "silent:ns2 +lost:ns2 +silent:ns2 +a1"},

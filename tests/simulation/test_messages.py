@@ -2,6 +2,7 @@
 
 import asyncio
 from collections import Counter
+from dataclasses import replace
 from functools import partial
 from unittest.mock import patch
 
@@ -150,6 +151,11 @@ def test_a_half_dead_server_is_three_messages():
     installation = Installation((on("", "ns1"),), avoid_unsteady=True)
     messages = messages_of(installation, refuses_some(MOBILE, 0.5).at(10, 300), seconds=800)
     assert len(messages) <= 3
+
+
+def test_a_half_dead_server_that_locations_find_down_in_turn_is_three_messages():
+    installation = replace(GOING_LIVE, avoid_unsteady=True)
+    assert len(messages_of(installation, refuses_some(MOBILE, 0.5).at(10, 60), seconds=400, seed=1)) <= 3
 
 
 def test_a_silent_agent_is_one_calm_message_and_its_end():

@@ -94,10 +94,13 @@ class _Cause:
     """The IDs of the alerts that have not been resolved."""
     symptoms: dict[str, set[str]] = field(default_factory=dict)
     """The titles of the symptoms so far, by ID."""
-    flapping: dict[str, Severity] = field(default_factory=dict)
-    """The objects whose last alert says that they are flapping, by ID."""
-    told_ids: set[str] = field(default_factory=set)
-    """The IDs of the alerts that have caused a message."""
+    flapping: set[str] = field(default_factory=set)
+    """The IDs of the objects whose last alert says that they are flapping."""
+    told: dict[str, Alert] = field(default_factory=dict)
+    """The last failure of each object that has needed a message, by ID, until its recovery is sent."""
+    messages: int = 0
+    quiet_until: float = -math.inf
+    """After the second message, only what is new or critical needs another before this time."""
     told_of_symptom: set[tuple[str, Severity]] = field(default_factory=set)
     """The contact groups that have been sent a symptom, each with its severity."""
     kept: list[Addressed] = field(default_factory=list)
@@ -142,7 +145,7 @@ class Grouping:
         if not alert.problem:
             cause.last_server_change = now
         if alert.event in BAD:
-            _note_failure(cause, addressed, due=now + self._wait_for_servers(alert))
+            _note_failure(cause, addressed, now, self._wait_for_servers(alert))
         else:
             _note_recovery(cause, alert, now)
         cause.kept.append(addressed)
@@ -172,11 +175,7 @@ class Grouping:
             due = self._due_time(cause, now, flapping_seconds)
             if due <= now:
                 due_alerts += cause.kept
-                if any(map(_is_symptom, cause.recoveries.values())):
-                    cause.told_of_symptom = set()
-                cause.kept = []
-                cause.news = {}
-                cause.recoveries = {}
+                _note_message(cause, quiet_until=now + flapping_seconds)
             elif due < math.inf:
                 due_times.append(due)
             del cause.kept[:-MAX_KEPT]
@@ -229,9 +228,8 @@ class Grouping:
 
     def _failure_before(self, alert: Alert) -> _Cause | None:
         """The cause of a consequence. If the alerts of its servers still wait, another consequence may have come."""
-        lasting = [cause for cause in self._causes if cause.failing]
-        reported = _nearest((cause for cause in lasting if cause.has_servers), alert, CONSEQUENCE_SPREAD)
-        return reported or _nearest((cause for cause in lasting if cause.news), alert)
+        reported = _nearest((cause for cause in self._causes if cause.has_servers), alert, CONSEQUENCE_SPREAD)
+        return reported or _nearest((cause for cause in self._causes if cause.news), alert)
 
     def _symptoms_before(self, alert: Alert) -> _Cause | None:
         return _nearest((cause for cause in self._causes if not cause.has_servers), alert)
@@ -243,6 +241,7 @@ class Grouping:
         if former is cause:
             return
         former.failing.discard(id)
+        former.told.pop(id, None)
         former.news.pop(id, None)
         former.recoveries.pop(id, None)
         cause.kept += [addressed for addressed in former.kept if addressed.alert.id == id]
@@ -259,45 +258,74 @@ class Grouping:
             self._by_id = {id: cause for id, cause in self._by_id.items() if cause not in over}
 
 
-def _note_failure(cause: _Cause, addressed: Addressed, due: float) -> None:
-    """Each failure of a server needs a message. Of the symptoms only the first does, the first critical one, and one
-    that has spread, such as to a second node."""
+def _note_message(cause: _Cause, quiet_until: float) -> None:
+    if any(map(_is_symptom, cause.recoveries.values())):
+        cause.told_of_symptom = set()
+    for id in cause.recoveries:
+        cause.told.pop(id, None)
+    cause.messages += 1
+    if cause.messages > 1 and cause.has_servers:
+        cause.quiet_until = quiet_until
+    cause.kept = []
+    cause.news = {}
+    cause.recoveries = {}
+
+
+def _note_failure(cause: _Cause, addressed: Addressed, now: float, wait: float) -> None:
     alert = addressed.alert
     cause.failing.add(alert.id)
     cause.recoveries.pop(alert.id, None)
     if _is_symptom(alert):
-        has_spread = alert.id in cause.symptoms and alert.title not in cause.symptoms[alert.id]
-        cause.symptoms.setdefault(alert.id, set()).add(alert.title)
-        told = {(group.name, severity) for group in addressed.groups for severity in (alert.severity, Severity.WARNING)}
-        is_news = not told <= cause.told_of_symptom or (has_spread and _is_worth_repeating(alert, cause))
-        cause.told_of_symptom |= told
+        is_news = _note_symptom(cause, addressed)
     else:
-        is_news = not _has_stayed_down(cause, alert)
-    if alert.is_flapping:
-        cause.flapping[alert.id] = alert.severity
-    else:
-        cause.flapping.pop(alert.id, None)
+        is_news = bool(alert.problem) or not _repeats_failure(cause, alert, now)
     if is_news:
-        cause.news[alert.id] = due
-        cause.told_ids.add(alert.id)
+        cause.news[alert.id] = max(now + wait, cause.quiet_until) if _is_mild_consequence(alert) else now + wait
+        cause.told[alert.id] = alert
     if _is_symptom(alert) or not alert.problem or (_is_consequence(alert) and not cause.has_servers):
         cause.last_failure = alert.at - alert.delay
+    if alert.is_flapping:
+        cause.flapping.add(alert.id)
+    else:
+        cause.flapping.discard(alert.id)
 
 
-def _has_stayed_down(cause: _Cause, alert: Alert) -> bool:
-    """Whether the alert only says that a flapping server now stays out. Contacts know already that it fails."""
-    return not alert.is_flapping and cause.flapping.get(alert.id) in (alert.severity, Severity.CRITICAL)
+def _note_symptom(cause: _Cause, addressed: Addressed) -> bool:
+    """Returns whether it needs a message. The first does, the first critical one, and one that has spread, such as to a
+    second node."""
+    alert = addressed.alert
+    has_spread = alert.id in cause.symptoms and alert.title not in cause.symptoms[alert.id]
+    is_watched = alert.id in cause.told or _code_of(alert) == problem_types.UNREACHABLE.code
+    cause.symptoms.setdefault(alert.id, set()).add(alert.title)
+    told = {(group.name, severity) for group in addressed.groups for severity in (alert.severity, Severity.WARNING)}
+    is_first = not told <= cause.told_of_symptom
+    cause.told_of_symptom |= told
+    return is_first or (has_spread and is_watched)
 
 
-def _is_worth_repeating(alert: Alert, cause: _Cause) -> bool:
-    return alert.id in cause.told_ids or _code_of(alert) == problem_types.UNREACHABLE.code
+def _repeats_failure(cause: _Cause, alert: Alert, now: float) -> bool:
+    """Whether contacts know that this object fails, and need not hear it again.
+
+    Locations find a half-dead server down one after the other. In the end it stops flapping, and stays out.
+    """
+    told = cause.told.get(alert.id)
+    if told is None or _harm(alert) > _harm(told):
+        return False
+    has_stayed_out = alert.id in cause.flapping and not alert.is_flapping
+    return has_stayed_out or now < cause.quiet_until
+
+
+def _harm(alert: Alert) -> tuple[bool, bool]:
+    return alert.is_critical, alert.users is not None
 
 
 def _note_recovery(cause: _Cause, alert: Alert, now: float) -> None:
     """A failure that is over before its message waits for the others of its incident, as it would if it lasted."""
     cause.failing.discard(alert.id)
-    cause.flapping.pop(alert.id, None)
+    cause.flapping.discard(alert.id)
     cause.recoveries[alert.id] = alert
+    if _is_consequence(alert) and cause.has_servers:
+        cause.news.pop(alert.id, None)
     if alert.id in cause.news and not alert.problem:
         lasted = max(0.0, alert.at - cause.last_failure)
         cause.news[alert.id] = now + MAX_WAIT - lasted
@@ -306,6 +334,8 @@ def _note_recovery(cause: _Cause, alert: Alert, now: float) -> None:
 def _end_wait(cause: _Cause, flapping_seconds: float) -> float:
     """The seconds without a change after which recoveries are sent. A link that comes and goes is one failure."""
     awaits_servers = cause.has_servers and cause.failing
+    if awaits_servers and all(map(_is_mild_consequence, cause.recoveries.values())):
+        return DAY
     if (cause.symptoms or awaits_servers) and not _has_server_recovered(cause):
         return max(PARTIAL_END_WAIT if cause.failing else END_WAIT, flapping_seconds)
     if cause.failing:
@@ -332,6 +362,10 @@ def _is_symptom(alert: Alert) -> bool:
 
 def _is_consequence(alert: Alert) -> bool:
     return _code_of(alert) in CONSEQUENCES
+
+
+def _is_mild_consequence(alert: Alert) -> bool:
+    return _is_consequence(alert) and alert.severity is Severity.WARNING
 
 
 def _code_of(alert: Alert) -> str:
