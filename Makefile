@@ -13,12 +13,13 @@ ENGINE_SOURCES := engine/Cargo.toml engine/Cargo.lock engine/xdp/Cargo.toml $(sh
 RUST := .cache/rust
 FETCH_RUST := $(BIN)/python scripts/fetch_rust.py $(RUST)
 export PATH := $(CURDIR)/$(RUST)/bin:$(PATH)
-IN_ENGINE := cd engine && cargo
+# Cargo cannot reach the job server that MAKEFLAGS names, and would warn of it.
+IN_ENGINE := cd engine && MAKEFLAGS= cargo
 # Tests and benchmarks start Python hundreds of times: without cached bytecode each would compile all modules again.
 unexport PYTHONDONTWRITEBYTECODE
 LOAD := bench/load/target/release/load
 LOAD_SOURCES := bench/load/Cargo.toml bench/load/Cargo.lock $(shell find bench/load/src engine/xdp/src -name '*.rs')
-IN_LOAD := cd bench/load && cargo
+IN_LOAD := cd bench/load && MAKEFLAGS= cargo
 SITE_VENV := .cache/site-tools
 SITE_TOOLS := $(SITE_VENV)/.installed
 
