@@ -62,6 +62,8 @@ def _local_time_zone() -> str:
 
     setting = os.environ.get("TZ", "").removeprefix(":") or "/etc/localtime"
     if setting.startswith("/"):
+        if not Path(setting).exists():  # as on a minimal system, whose local time is then UTC
+            return "UTC"
         _, _, setting = str(Path(setting).resolve()).partition("/zoneinfo/")
     if find_time_zone(setting) is None:
         raise typer.BadParameter("the name of this machine's time zone is unknown: add --time-zone, such as UTC")

@@ -115,7 +115,7 @@ class TestWithNode:
         ("command", "unknown"),
         [
             ("silence", {"newer_section": []}),
-            ("drain --at 02:00 --repeat daily", {"pools": [{"name": "P", "newer_field": 1}]}),
+            ("drain --at 02:00 --repeat daily --time-zone UTC", {"pools": [{"name": "P", "newer_field": 1}]}),
         ],
     )
     def test_a_node_that_lacks_the_feature_needs_an_upgrade(
@@ -177,13 +177,14 @@ class TestWithNode:
     def test_an_impossible_schedule_is_refused(self, run: Run, options: str, message: str) -> None:
         assert message in run("drain", "server-mobile", "--reason", "x", *shlex.split(options)).stderr
 
+    @pytest.mark.parametrize(("setting", "zone"), [("Europe/Berlin", "Europe/Berlin"), ("/missing/localtime", "UTC")])
     def test_a_series_is_in_the_local_time_zone_by_default(
-        self, run: Run, gtm: Client, monkeypatch: pytest.MonkeyPatch
+        self, run: Run, gtm: Client, monkeypatch: pytest.MonkeyPatch, setting: str, zone: str
     ) -> None:
-        monkeypatch.setenv("TZ", "Europe/Berlin")
+        monkeypatch.setenv("TZ", setting)
         run("drain", "server-mobile", "--reason", "x", "--at", "04:00", "--for", "1h", "--repeat", "daily")
         (planned,) = planned_maintenance(gtm)
-        assert (planned.time_zone, planned.starts.astimezone(planned.zone).hour) == ("Europe/Berlin", 4)
+        assert (planned.time_zone, planned.starts.astimezone(planned.zone).hour) == (zone, 4)
 
     def test_a_silence_is_listed_renamed_exported_and_ended(self, run: Run, gtm: Client) -> None:
         assert run("silence", "server-mobile", "--reason", "known").exit_code == 2  # it needs an end
