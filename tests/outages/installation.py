@@ -125,7 +125,7 @@ class Installation:
 
     def detect_flapping(self, *, is_on):
         seconds = Settings().alerts.flapping_seconds if is_on else 0
-        self.command("ns1", "set", "settings", f"alerts.flapping_seconds={seconds}")
+        self.command("ns1", "set", "settings", "global", f"alerts.flapping_seconds={seconds}")
 
     def _monitors_with_failures(self):
         """The monitor of each address of which a location remembers a failed check."""
