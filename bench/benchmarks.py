@@ -70,7 +70,7 @@ BENCHMARKS = {
         (INSTALL_BROWSER,),
     ),
     "lost-checks": Benchmark(
-        "needless failovers in a simulated day with 1 % of the checks lost; fails above one at --within 30s",
+        "needless failovers in a simulated day with 1 % of the checks lost; fails above 10 at --within 30s",
         "python -m lost_checks",
     ),
     "logs": Benchmark(
