@@ -5,7 +5,7 @@ import pytest
 from tests.support import given
 from trunkline.checks.agent_protocol import CheckReport, previous_tallies
 from trunkline.health.observation import Observation, Report, Task
-from trunkline.health.steadiness import Comparison, Grade
+from trunkline.health.steadiness import UNMEASURED, Comparison, Grade
 from trunkline.health.tally import Rules, Tally
 from trunkline.node.disk.saved_state import SavedState, rows_of, state_of
 from trunkline.reasons.reason import text
@@ -103,7 +103,7 @@ def test_a_server_is_compared_with_the_others(others, has_better, lacks_proof):
     for server, checks, at in histories + [(str(number), checks, 11) for number, checks in enumerate(others)]:
         for count in range(len(checks)):
             comparison.note(server, after(checks[:count]).steadiness, after(checks[: count + 1]).steadiness, at)
-    assert (comparison.has_better("a", since=5), comparison.lacks_proof(since=5)) == (has_better, lacks_proof)
+    assert (comparison.has_better("a", since=5), comparison.awaits(UNMEASURED, since=5)) == (has_better, lacks_proof)
 
 
 @pytest.mark.parametrize(

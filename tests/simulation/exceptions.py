@@ -10,7 +10,7 @@ from trunkline.checks.reach import Reach, ReferenceTests
 from trunkline.checks.scheduler import CheckScheduler
 from trunkline.health import arrivals, counting
 from trunkline.health.arrivals import Arrivals
-from trunkline.health.steadiness import Steadiness
+from trunkline.health.steadiness import Comparison, Steadiness
 from trunkline.health.tally import Tally
 from trunkline.health.verdict import Voting
 from trunkline.node.reference_nodes import ReferenceNodes
@@ -87,6 +87,26 @@ EXCEPTIONS = {
     "which does not become unsteady either": (
         (Steadiness.after_failure, "if has_better", "if True"),
         "the link of an agent loses packets",
+    ),
+    "unless others have passed many checks in a row": (
+        (Comparison.has_better, " or self._passes >= PROOF", ""),
+        "two servers refuse half of their connections",
+    ),
+    "for which those are checked quickly": (
+        (Comparison.awaits, "return not steadiness.first_failed", "return False"),
+        "two servers refuse half of their connections",
+    ),
+    "and so are the bad ones": (
+        (Comparison.awaits, "self._passes > 0", "False"),
+        "two servers refuse half of their connections",
+    ),
+    "which then need not fail again": (
+        (Steadiness.after_pass, "if is_worse", "if False"),
+        "two servers refuse half of their connections",
+    ),
+    "a server that has just gone down is checked quickly too": (
+        (CheckScheduler._is_in_doubt, "check.pace is Pace.USUAL", "False"),
+        "two servers refuse half of their connections",
     ),
     "an agent continues with its ups of a flattened host": (
         (previous_tallies, '"ip_reports"', '""'),

@@ -18,9 +18,8 @@ from tests.simulation.installation import CARRIERS, Installation, on, server_of
 from tests.simulation.knowledge import TTL
 from tests.simulation.play import play
 from tests.simulation.story import Story, link_loses, loses_power, packets_are_lost, refuses_some, stops
-from tests.simulation.written_stories import AGENTS, MOBILE, NODES_BESIDE_SERVERS, SERVERS
+from tests.simulation.written_stories import AGENTS, MOBILE, NODES_BESIDE_SERVERS, SERVERS, TELECOM
 
-MAX_MOVES = 3
 MAX_RETURN = 300
 ONSET = 60
 """Seconds in which a location cannot know yet that all its servers fail alike."""
@@ -35,18 +34,23 @@ INSTALLATIONS = {
 class Case(NamedTuple):
     """Mobile's users must have left for good after `limit` seconds. Without a limit, nobody may move after ONSET.
 
-    With a `period`, the faults come and go every so many seconds.
+    There is one fault for each of the first SERVERS. With a `period`, the faults come and go every so many seconds.
     """
 
     faults: tuple
     limit: float | None
     within: int = 30
     period: float = 0.0
+    moves: int = 3
 
 
 CASES = {
     "half of the requests fail": Case((refuses_some(MOBILE, 0.5),), 90),
     "30 % of the requests fail": Case((refuses_some(MOBILE, 0.3),), 120),
+    "two servers fail half of the requests": Case((refuses_some(MOBILE, 0.5), refuses_some(TELECOM, 0.5)), 90),
+    "two servers fail 30 % of the requests": Case(
+        (refuses_some(MOBILE, 0.3), refuses_some(TELECOM, 0.3)), 120, moves=4
+    ),
     "the uplink loses half of the packets": Case((link_loses(MOBILE, 0.5),), 90),
     "stopped and well for 20 s in turn": Case((stops(MOBILE),), 2 * 40 + 30, period=20),
     "dead and well for 20 s in turn": Case((loses_power(MOBILE),), 2 * 40 + 30, period=20),
@@ -67,7 +71,7 @@ class Outcome(NamedTuple):
     back_after: float
 
     def keeps(self, case):
-        is_calm = self.left_after <= case.limit and self.moves <= MAX_MOVES if case.limit else not self.late_moves
+        is_calm = self.left_after <= case.limit and self.moves <= case.moves if case.limit else not self.late_moves
         return is_calm and self.back_after <= MAX_RETURN
 
 
@@ -95,13 +99,14 @@ def outcome_of(title, installation, seconds, seed):
     record = play(Story(replace(installation, within=case.within), faults, repaired + MAX_RETURN, seed))
     assert not record.errors, record.errors
     ttl = TTL[case.within]
+    bad_servers = set(SERVERS[: len(faults)])
     outcomes = []
     for history in record.answers.values():
         for carrier in CARRIERS:
             answers = [(one.since, one.servers[f"users-{carrier}-beijing"]) for one in history]
             moves = [(at, given) for (_, before), (at, given) in pairwise(answers) if given != before and at > begins]
             during = [(at, given) for at, given in moves if at <= repaired]
-            has_left = during and MOBILE not in during[-1][1]
+            has_left = during and not during[-1][1] & bad_servers
             left_after = during[-1][0] + ttl - begins if has_left else inf
             is_back = answers[-1][1] == {server_of(carrier)}
             back_after = max([0.0, *(at + ttl - repaired for at, _ in moves if at > repaired)]) if is_back else inf

@@ -138,6 +138,13 @@ STORIES = {
         stops(MOBILE).at(10, 20).repeated(3, pause=40),
         users_get=("mobile", TELECOM, 85, 160),
     ),
+    "two servers refuse half of their connections": story(
+        ONE_NODE,
+        refuses_some(MOBILE, 0.5).at(10, 50),
+        refuses_some(TELECOM, 0.5).at(10, 50),
+        users_get=[("mobile", UNICOM, 43, 60), ("telecom", UNICOM, 43, 60)],
+        seed=9,
+    ),
     "the only server that is not dead refuses half of its connections": story(
         ONE_NODE,
         refuses_some(MOBILE, 0.5).at(10, 200),
@@ -254,7 +261,7 @@ STORIES = {
         replace(GOING_LIVE, by_line=False, avoid_unsteady=True),
         refuses_some(MOBILE, 0.5).at(10, 70),
         users_get=("mobile", TELECOM, 30, 80),
-        seed=2,
+        seed=4,
     ),
     "a carrier loses a server that a node beside it still reaches": story(
         GOING_LIVE,

@@ -24,7 +24,7 @@ from trunkline.documents.monitors.monitor import Monitor
 from trunkline.errors import CannotProbe
 from trunkline.health.assignment import Assignment
 from trunkline.health.observation import Observation, Report, Task, predecessors
-from trunkline.health.steadiness import Comparison
+from trunkline.health.steadiness import LONG_ROW, Comparison
 from trunkline.health.succession import Known, Succession
 from trunkline.health.tally import Rules, Tally
 from trunkline.lines.catalogue import DEFAULT
@@ -365,17 +365,24 @@ class CheckScheduler:
         if monitor.retry_interval is not None and check.turn is Turn.CONFIRMS and not state.is_unable:
             failed_at = min(now, began + monitor.timeout)  # a later test of the references is part of the pause
             check.tick = check.tick.no_later_than(failed_at + monitor.retry_interval)
-        if monitor.avoid_unsteady and not (state.is_down or state.is_unable):
-            self._hasten_if_in_doubt(check, now)
+        if monitor.avoid_unsteady and not state.is_unable and self._is_in_doubt(check, now):
+            self._hasten(check, now)
         check.gap = monitor.interval
         self._enqueue(check, now)
 
-    def _hasten_if_in_doubt(self, check: _Check, now: float) -> None:
+    def _is_in_doubt(self, check: _Check, now: float) -> bool:
+        """Whether a few more checks would show if the server is well, unsteady or dead.
+
+        A half-dead server that is down should return and fail again while caches still keep its users away. Checks
+        that hang are not hastened for that: they would fill the slots when a whole site is lost.
+        """
         steadiness = check.state.steadiness
+        if check.state.is_down:
+            return check.pace is Pace.USUAL and steadiness.last_failed and not steadiness.has_failed_in_a_row(LONG_ROW)
         since = now - lasts(check.assignment.monitor)
-        may_prove = not steadiness.first_failed and self._comparison_of(check).lacks_proof(since)
-        if not (may_prove or steadiness.is_in_doubt(time.time())):
-            return
+        return steadiness.is_in_doubt(time.time()) or self._comparison_of(check).awaits(steadiness, since)
+
+    def _hasten(self, check: _Check, now: float) -> None:
         quick_check = max(now + QUICK_CHECK_PAUSE, self._last_quick_check + 1 / MAX_QUICK_CHECKS)
         if quick_check < check.tick.begins:
             check.tick = check.tick.no_later_than(quick_check)
@@ -395,7 +402,7 @@ class CheckScheduler:
         now = self._now()
         server = check.task.ip or check.assignment.endpoint
         comparison = self._comparison_of(check)
-        has_better = result.ok or comparison.has_better(server, time.monotonic() - lasts(check.assignment.monitor))
+        has_better = comparison.has_better(server, time.monotonic() - lasts(check.assignment.monitor))
         before = state.steadiness
         state.count_own(result, rules, now, has_better=has_better)
         if not state.is_down:

@@ -102,7 +102,7 @@ class Steadiness:
             return self.has_failed_in_a_row(STRIKES_PER_ROW) if self.last_failed else now >= self.calm_since + HOLD
         return self.strikes > 0 and (self.grade is Grade.SHAKY or not self.last_failed)
 
-    def after_pass(self, at: float, *, was_down: bool) -> Steadiness:
+    def after_pass(self, at: float, *, was_down: bool, has_better: bool) -> Steadiness:
         if self.results == _ALL_PASSED and not self.first_failed:
             return self
         is_run = self.strikes >= STRIKES_PER_ROW and self._failed_among(PASSES_PER_STRIKE) > 1
@@ -110,8 +110,10 @@ class Steadiness:
         calm_since = at if ends_trouble else min(self.calm_since, at)  # the clock may have been set back
         strikes = max(0.0, self.strikes - 1 / PASSES_PER_STRIKE)
         results = self._with_result(failed=False)
+        is_worse = self.grade is Grade.ALIKE and has_better and strikes > STRIKES_PER_ROW
+        grade = Grade.UNSTEADY if is_worse else self.grade
         if strikes or (self.fails_often and at < calm_since + HOLD):
-            return replace(self, results=results, strikes=strikes, calm_since=calm_since)
+            return replace(self, results=results, strikes=strikes, grade=grade, calm_since=calm_since)
         return Steadiness(results, calm_since=calm_since if at < calm_since + HOLD else 0.0)
 
     def after_failure(self, cause: Reason, at: float, *, goes_down: bool, has_better: bool) -> Steadiness:
@@ -177,9 +179,14 @@ class Comparison:
         """Whether no other server has been shaky since that time, or some are proved better."""
         return self._shaky.last_beside(server) < since or self._passes >= PROOF
 
-    def lacks_proof(self, since: float) -> bool:
-        """Whether more checks of the servers without strikes would help."""
-        return self._passes < PROOF and self._doubted_at >= since
+    def awaits(self, steadiness: Steadiness, since: float) -> bool:
+        """Whether more checks of a server would help: to prove that it is better, or to find it worse than others.
+
+        Bad servers should become unsteady together. Otherwise the users of the first may move to the second.
+        """
+        if steadiness.grade is Grade.ALIKE:
+            return self._passes > 0
+        return not steadiness.first_failed and self._passes < PROOF and self._doubted_at >= since
 
 
 class _LastTwo:

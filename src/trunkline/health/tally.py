@@ -67,7 +67,7 @@ class Tally:
         delay = _recovery_delay(successes, at - good_since, rules) if self.state is TaskState.ALERT else None
         state = TaskState.ALERT if delay else TaskState.OK
         since = self.since if state is self.state else at
-        steadiness = self.steadiness.after_pass(at, was_down=self.state is TaskState.ALERT)
+        steadiness = self.steadiness.after_pass(at, was_down=self.state is TaskState.ALERT, has_better=has_better)
         return Tally(state, 0, since, delay or observation.reason, successes, good_since, at, steadiness)
 
     def interrupted(self, reason: Reason) -> Tally:
