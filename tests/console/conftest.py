@@ -8,7 +8,7 @@ from typing import Any
 
 import pytest
 from chromium import MISSING, find_chromium
-from playwright.sync_api import Browser, Page, expect, sync_playwright
+from playwright.sync_api import Browser, BrowserContext, Page, expect, sync_playwright
 
 from tests.console.console_server import TutorialConsole, running_console
 from tests.console.recorded_day import record_day
@@ -19,8 +19,15 @@ from tests.support.waiting import eventually
 
 CHROMIUM = find_chromium(windowless=True)
 
-BROWSER_OPTIONS = ["--no-sandbox", "--disable-dev-shm-usage", "--js-flags=--max-opt=1"]
-"""The last one switches off the optimizing compilers of JavaScript: a page closes before their work pays off."""
+BROWSER_OPTIONS = [
+    "--no-sandbox",
+    "--disable-dev-shm-usage",
+    "--js-flags=--max-opt=1",  # a page closes before the work of the optimizing compilers pays off
+    "--process-per-site",  # the pages of a context share their compiled scripts
+    "--disable-gpu",  # or the browser would emulate one
+    "--disable-software-rasterizer",
+    "--in-process-gpu",
+]
 
 Open = Callable[..., Page]
 
@@ -75,32 +82,49 @@ def console(shared_console: TutorialConsole) -> TutorialConsole:
     return shared_console
 
 
+@pytest.fixture(scope="package")
+def spare_contexts() -> dict[str, BrowserContext]:
+    """By locale. Each has no cookies, and only a first page that keeps its process and caches alive."""
+    return {}
+
+
 @pytest.fixture
-def open_page(console: TutorialConsole, browser: Browser) -> Iterator[Open]:
+def open_page(console: TutorialConsole, browser: Browser, spare_contexts: dict[str, BrowserContext]) -> Iterator[Open]:
     """`open_page("/zones")` is that page as a person sees it who logged in; each call is another person's browser.
 
     `role` gives the person a token of that role, named `some-ROLE`, until the test ends, also when it fails: later
     tests share the node. What else is given goes to the browser: `locale`, `viewport` …
+    A browser with no other option than `locale` is used again, which saves a quarter of the time.
     """
-    contexts = []
+    contexts: list[tuple[BrowserContext, str | None]] = []
     tokens: dict[str, str] = {}
 
     def open_it(path: str = "/", *, role: str | None = None, token: str | None = None, **browser_options: Any) -> Page:
         if role is not None and role not in tokens:
             with console.tutorial.node.client() as admin:
                 tokens[role] = admin.create_token(f"some-{role}", role=role).secret
-        context = browser.new_context(
-            base_url=console.url, **{"locale": "en-US", "reduced_motion": "reduce", **browser_options}
-        )
-        contexts.append(context)
-        context.set_default_timeout(TIMEOUT)
+        options = {"locale": "en-US", "reduced_motion": "reduce", **browser_options}
+        locale = options["locale"] if browser_options.keys() <= {"locale"} else None
+        context = spare_contexts.pop(locale, None)
+        if context is None:
+            context = browser.new_context(base_url=console.url, **options)
+            context.set_default_timeout(TIMEOUT)
+            if locale:
+                context.new_page().goto("/style.css")
+        contexts.append((context, locale))
         page = context.new_page()
         console.open_page_as(page, path, tokens[role] if role else token or console.token)
         return page
 
     yield open_it
-    for context in contexts:
-        context.close()
+    for context, locale in contexts:
+        if locale is None or locale in spare_contexts:
+            context.close()
+            continue
+        for page in context.pages[1:]:
+            page.close()
+        context.clear_cookies()
+        spare_contexts[locale] = context
     with console.tutorial.node.client() as admin:
         for role in tokens:
             admin.revoke_token(f"some-{role}")

@@ -35,7 +35,7 @@ def client(console: TutorialConsole) -> Iterator[Client]:
 
 def home_with_counter(open_page: Open) -> Page:
     page = open_page("/")
-    page.context.add_init_script(COUNT_CLICKS)
+    page.add_init_script(COUNT_CLICKS)
     page.evaluate(COUNT_CLICKS)
     return page
 

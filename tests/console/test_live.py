@@ -72,7 +72,7 @@ def test_other_reasons_for_old_answers_are_shown_separately() -> None:
 
 
 def test_ages_are_updated_without_new_data(open_page: Open) -> None:
-    page = open_page("/")
+    page = open_page("/", timezone_id="UTC")  # not a browser that other tests use: its clock is replaced
     passed = page.locator(".recent time").first
     expect(passed).to_have_text(re.compile(r"^\d+ (s|min) ago$"))
     page.clock.install()
