@@ -27,10 +27,13 @@ from trunkline.lines.embedded import embedded, with_provinces
 
 MODULES = (
     "trunkline.serve.assembly",
+    "trunkline.agents.agent",
+    "trunkline.cli.zone_files",
     "trunkline.line_tables.worker",
     "httpcore",
     "socketio",
     "uvicorn.protocols.websockets.auto",
+    "tests.support.built_models",
 )
 """What commands load only when they run."""
 
