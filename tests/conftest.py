@@ -16,6 +16,7 @@ from hypothesis import settings
 
 from tests.support import cpu_time
 from tests.support.forked_worker import fork_workers
+from tests.support.marks import runs
 from tests.support.memory_folder import keep_files_in_memory
 from tests.support.normal_priority import keep_priority
 from trunkline.runtime import supervise
@@ -30,7 +31,7 @@ gc.disable()  # until the tests are collected: what their modules load stays in 
 os.environ["TRUNKLINE_RESOLVER"] = "127.0.0.1:9"  # no node or agent of a test asks the resolver of this machine
 keep_priority()
 fork_workers()
-settings.register_profile("trunkline", deadline=None, derandomize=True)  # the same examples in every run
+settings.register_profile("trunkline", deadline=None, derandomize=True, max_examples=runs(100))  # always the same ones
 settings.load_profile("trunkline")
 
 
@@ -39,7 +40,7 @@ def pytest_addoption(parser: pytest.Parser) -> None:
 
 
 def pytest_configure(config: pytest.Config) -> None:
-    if _is_quick_run(config):
+    if config.option.markexpr in ("not slow", "not repeated"):
         keep_files_in_memory(config)
     if group := config.getoption("--cpu-time", None):
         config.pluginmanager.register(cpu_time.CpuTime(group))

@@ -25,6 +25,7 @@ from schemathesis.specs.openapi.checks import (
 
 from tests.api.fuzzed_node import SECRET, fuzzed_node
 from tests.support.given import tutorial_config
+from tests.support.marks import runs
 from trunkline.api.app import create_bare_app
 
 pytestmark = pytest.mark.slow
@@ -34,7 +35,7 @@ EXAMPLES = int(os.environ.get("TRUNKLINE_FUZZ", "0"))
 """Requests of each route; 0 is a few, always the same ones."""
 
 FUZZ_SETTINGS = settings(
-    max_examples=EXAMPLES or 6,
+    max_examples=EXAMPLES or runs(6),
     derandomize=not EXAMPLES,
     database=None,
     deadline=None,

@@ -11,6 +11,7 @@ from hypothesis import HealthCheck, given, settings
 from hypothesis import strategies as st
 
 from tests.support.hosting import Host, header, wire
+from tests.support.marks import runs
 
 QUESTION = wire("www.example.com") + b"\x00\x01\x00\x01"
 SUBNET = b"\x00\x08\x00\x07\x00\x01\x18\x00\x0a\x01\x02"
@@ -90,7 +91,7 @@ def is_well_formed(response: bytes, id: bytes) -> bool:
 
 
 fixture_is_constant = settings(
-    max_examples=500, deadline=None, derandomize=True, suppress_health_check=[HealthCheck.function_scoped_fixture]
+    max_examples=runs(500), deadline=None, derandomize=True, suppress_health_check=[HealthCheck.function_scoped_fixture]
 )
 
 

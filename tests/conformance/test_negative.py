@@ -10,6 +10,7 @@ from hypothesis import HealthCheck, given, settings
 from hypothesis import strategies as st
 
 from tests.support.hosting import Host, change, client_table, is_authoritative, zone
+from tests.support.marks import runs
 from trunkline.engine import Engine
 from trunkline.snapshot.snapshot import Change
 
@@ -116,7 +117,7 @@ labels = st.sampled_from(
 
 
 @settings(
-    max_examples=300, deadline=None, derandomize=True, suppress_health_check=[HealthCheck.function_scoped_fixture]
+    max_examples=runs(300), deadline=None, derandomize=True, suppress_health_check=[HealthCheck.function_scoped_fixture]
 )
 @given(below=st.lists(labels, min_size=1, max_size=3), above=st.lists(labels, min_size=1, max_size=3))
 def test_names_below_a_nonexistent_name_do_not_exist(host: Host, below: list[str], above: list[str]) -> None:

@@ -61,7 +61,10 @@ FORMS = {
 
 VIEWS = [
     *(("laptop", path) for path in PATHS),
-    *(pytest.param("phone", path, marks=() if path in SHOWN | FORMS else pytest.mark.repeated) for path in PATHS),
+    *(
+        pytest.param("phone", path, marks=() if path in ("/", "/events", *FORMS) else pytest.mark.repeated)
+        for path in PATHS
+    ),
 ]
 """The laptop's run also tries the width of a phone and both themes, so the phone's adds mainly the Chinese texts."""
 

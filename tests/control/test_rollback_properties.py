@@ -17,6 +17,7 @@ from hypothesis import strategies as st
 from tests.support import given
 from tests.support.changes import apply, delete, put, rollback
 from tests.support.in_process_node import NodeHarness, NodeWithoutLoops
+from tests.support.marks import runs
 from tests.support.memory_store import MemoryStore
 from trunkline.control.documents.prune import belongs_in_file
 from trunkline.control.documents.rollback import config_at, revision_at
@@ -96,7 +97,7 @@ def split(config: Config) -> tuple[dict[Key, Document], dict[Key, Document]]:
     return declared, {key: document for key, document in config.documents.items() if key not in declared}
 
 
-@settings(max_examples=60)
+@settings(max_examples=runs(60))
 @for_all(story=st.lists(steps, max_size=10))
 def test_every_revision_can_be_read_again(story: list[Step]) -> None:
     async def look() -> None:
@@ -107,7 +108,7 @@ def test_every_revision_can_be_read_again(story: list[Step]) -> None:
     asyncio.run(look())
 
 
-@settings(max_examples=60)
+@settings(max_examples=runs(60))
 @for_all(story=st.lists(steps, min_size=2, max_size=10), data=st.data())
 def test_a_rollback_restores_declared_documents_and_keeps_the_others(story: list[Step], data: st.DataObject) -> None:
     async def look() -> None:
@@ -126,7 +127,7 @@ def test_a_rollback_restores_declared_documents_and_keeps_the_others(story: list
     asyncio.run(look())
 
 
-@settings(max_examples=60)
+@settings(max_examples=runs(60))
 @for_all(before=st.lists(steps, max_size=6), step=steps, after=st.lists(steps, max_size=3))
 def test_a_repeated_request_returns_the_first_result(before: list[Step], step: Step, after: list[Step]) -> None:
     async def look() -> None:

@@ -12,6 +12,7 @@ import pytest
 from hypothesis import given, settings
 
 from tests.support.given import carriers
+from tests.support.marks import runs
 from tests.support.random_configs import ALIAS, NAMES, Situation, changes, downs, situations
 from trunkline.control.diagnostics.sticky import for_network
 from trunkline.documents.config import Config
@@ -85,7 +86,7 @@ def selections(pool: ChosenPool) -> list[frozenset[str]]:
 
 
 @pytest.mark.slow
-@settings(max_examples=100, deadline=None, derandomize=True)
+@settings(max_examples=runs(100), deadline=None, derandomize=True)
 @given(situation=situations(), change=changes, down=downs)
 def test_the_engine_answers_what_was_chosen_before_and_after_a_change(
     engine: Engine, situation: Situation, change: Document, down: frozenset[str]

@@ -9,6 +9,7 @@ from hypothesis import given, settings
 from hypothesis import strategies as st
 
 from tests.support.hosting import answer, change, client_table, data, group, names, steered, wire, zone
+from tests.support.marks import runs
 from trunkline.engine import Engine
 from trunkline.errors import SnapshotUnreadable
 from trunkline.snapshot.format import encode
@@ -120,7 +121,7 @@ def test_an_invalid_change_is_refused_and_has_no_effect(engine: Engine, bad: Cha
     assert query(engine, "www.example.com") == ["192.0.2.1"]
 
 
-@settings(max_examples=300, deadline=None, derandomize=True)
+@settings(max_examples=runs(300), deadline=None, derandomize=True)
 @given(edits=st.lists(st.tuples(st.floats(0, 0.999), st.integers(0, 255)), max_size=4), keep=st.floats(0, 1))
 def test_damaged_bytes_are_read_or_refused(edits: list[tuple[float, int]], keep: float) -> None:
     encoded = bytearray(encode(change(client_table({"10.0.0.0/8": 1}), [ZONE], [steered("a", answer(), plan=(0, 0))])))
@@ -144,7 +145,7 @@ zone_names = st.sampled_from(
 steps = st.lists(st.tuples(zone_names, st.sampled_from(sorted(MEMBERS)), st.booleans()), max_size=12)
 
 
-@settings(max_examples=100, deadline=None, derandomize=True)
+@settings(max_examples=runs(100), deadline=None, derandomize=True)
 @given(steps=steps)
 def test_successive_changes_equal_a_whole_snapshot(steps: list[tuple[str, str, bool]]) -> None:
     one_by_one = Engine()

@@ -9,6 +9,7 @@ from hypothesis import given, settings
 from hypothesis import strategies as st
 
 from tests.support.given import KNOWN_LINES, pool
+from tests.support.marks import runs
 from tests.support.random_configs import Situation, downs, drawn, situations
 from trunkline.documents.access_domain import AccessDomain
 from trunkline.documents.check import check
@@ -46,7 +47,7 @@ def test_generated_documents_are_valid(situation: Situation) -> None:
     assert check(situation.config, KNOWN_LINES) == []
 
 
-@settings(max_examples=300)
+@settings(max_examples=runs(300))
 @given(situations(), client_lines)
 def test_a_choice_never_has_a_disabled_address_or_pool(situation: Situation, line: str) -> None:
     for _, choice in choices(situation, line):
@@ -72,7 +73,7 @@ def test_an_answer_is_empty_only_if_all_is_down_and_that_is_configured(situation
             assert not any(situation.availability.pools[ref.pool].available for ref in domain.pools)
 
 
-@settings(max_examples=300)
+@settings(max_examples=runs(300))
 @given(situations(), client_lines)
 def test_only_available_addresses_are_chosen_unless_there_are_none(situation: Situation, line: str) -> None:
     availability = situation.availability
@@ -88,7 +89,7 @@ def test_only_available_addresses_are_chosen_unless_there_are_none(situation: Si
             )
 
 
-@settings(max_examples=300)
+@settings(max_examples=runs(300))
 @given(situations(), client_lines)
 def test_when_all_is_down_the_configured_fallback_answers(situation: Situation, line: str) -> None:
     for domain, choice in choices(situation, line):
@@ -103,7 +104,7 @@ def test_when_all_is_down_the_configured_fallback_answers(situation: Situation, 
         assert choice.rule != "last_good" or (remembered and _names(choice) <= set(remembered.addresses))
 
 
-@settings(max_examples=300)
+@settings(max_examples=runs(300))
 @given(situations(), client_lines)
 def test_as_if_up_answers_as_with_healthy_servers_and_changes_no_other_answer(situation: Situation, line: str) -> None:
     config = situation.config
@@ -121,7 +122,7 @@ def test_as_if_up_answers_as_with_healthy_servers_and_changes_no_other_answer(si
             assert choice == choose(original, lines, config, situation.availability)
 
 
-@settings(max_examples=300)
+@settings(max_examples=runs(300))
 @given(situations(), client_lines)
 def test_as_if_up_keeps_clients_on_their_lines_and_the_status_names_these(situation: Situation, line: str) -> None:
     config = situation.config

@@ -10,6 +10,7 @@ from random import Random
 import pytest
 
 from tests.support import given
+from tests.support.marks import runs
 from tests.support.random_configs import ADDRESSES, HOSTS, random_situation
 from trunkline.documents.config import Config
 from trunkline.documents.settings import Settings
@@ -65,7 +66,7 @@ def lowest_possible_peak(rates, capacities):
 
 
 def test_every_client_gets_one_of_its_addresses_and_the_fullest_is_as_empty_as_possible():
-    for seed in range(1500):
+    for seed in range(runs(1500)):
         rates, capacities, division = random_division(seed)
         for clients in rates:
             parts = division.parts[clients]
@@ -77,7 +78,7 @@ def test_every_client_gets_one_of_its_addresses_and_the_fullest_is_as_empty_as_p
 
 
 def test_no_client_is_at_an_overloaded_server_while_it_could_get_a_less_full_one():
-    for seed in range(1500):
+    for seed in range(runs(1500)):
         rates, capacities, division = random_division(seed)
         used = utilisation_of(rates, capacities, division)
         for clients in (clients for clients, rate in rates.items() if rate >= 10):
@@ -87,7 +88,7 @@ def test_no_client_is_at_an_overloaded_server_while_it_could_get_a_less_full_one
 
 
 def test_own_clients_stay_if_they_fit_and_the_displaced_can_go_anywhere():
-    for seed in range(500):
+    for seed in range(runs(500)):
         chance = Random(seed)
         capacities = {address: chance.randint(50, 100) for address in SERVERS}
         rates = {}

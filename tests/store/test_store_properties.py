@@ -11,6 +11,7 @@ import pytest
 from hypothesis import HealthCheck, given, settings
 from hypothesis import strategies as st
 
+from tests.support.marks import runs
 from trunkline.errors import Conflict
 from trunkline.store.contract import STATUS, Contents, Edit, LogEntry, Store, StoredDocument
 from trunkline.store.contract import Write as StoredWrite
@@ -75,7 +76,7 @@ entries = st.builds(
     st.dictionaries(st.text(max_size=2), st.text(max_size=2), max_size=1),
 )
 
-each_store = settings(max_examples=60, deadline=None, suppress_health_check=[HealthCheck.function_scoped_fixture])
+each_store = settings(max_examples=runs(60), deadline=None, suppress_health_check=[HealthCheck.function_scoped_fixture])
 
 
 @each_store

@@ -1,6 +1,13 @@
-"""Marks that tests of several folders share."""
+"""How tests of several folders tell the long form from the short one."""
+
+import os
 
 import pytest
 
 LONG_RUN = (pytest.mark.slow, pytest.mark.repeated)
 """For the larger case of a test that also has a small one. The scheduled workflow runs it, and `.ci/run` does not."""
+
+
+def runs(count: int) -> int:
+    """The number of examples or seeds for a property: `count` in the long form of `make test-all`, or else a third."""
+    return count if os.environ.get("LONG_RUNS") else count // 3

@@ -1,7 +1,7 @@
-"""Keeps the temporary files of the quick tests in memory.
+"""Keeps the temporary files of the quick tests, and of the short form of all tests, in memory.
 
-A store waits for the disk at every write, which takes a quarter of the time of the tests that have one. `make test-all`
-runs the same tests on the disk.
+A store waits for the disk at every write, which takes a quarter of the time of the tests that have one. The long form
+of `make test-all` runs the same tests on the disk.
 """
 
 from __future__ import annotations

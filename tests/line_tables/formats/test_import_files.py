@@ -16,11 +16,12 @@ from hypothesis import strategies as st
 
 import trunkline.line_tables.formats
 from tests.support.generated_files import by_range, rows, write_mmdb, write_text, write_xdb
+from tests.support.marks import runs
 from trunkline.errors import LayerRefused
 from trunkline.line_tables.formats import ImportOptions, formats, open_rows, sniff, text
 from trunkline.lines.layer import NO_FACTS, Facts
 
-unhurried = settings(deadline=None, derandomize=True, max_examples=200)
+unhurried = settings(deadline=None, derandomize=True, max_examples=runs(200))
 
 MADE: dict[str, Callable[[Path], Path]] = {
     "cidr": lambda path: write_text(path, "# ours", "1.0.0.0/24 telecom", "2400::/12 unicom"),

@@ -15,12 +15,13 @@ from hypothesis import given, settings
 from hypothesis import strategies as st
 
 from tests.support.generated_files import by_range, rows, write_mmdb
+from tests.support.marks import runs
 from trunkline.errors import LayerRefused
 from trunkline.line_tables.formats.mmdb import SEPARATOR, Tree, facts_of_record, leaves
 from trunkline.lines.layer import NO_CARRIER, NO_FACTS, Facts
 from trunkline.lines.networks import to_address
 
-unhurried = settings(deadline=None, derandomize=True, max_examples=60)
+unhurried = settings(deadline=None, derandomize=True, max_examples=runs(60))
 
 RECORDS: list[tuple[str, dict[str, Any], Facts]] = [
     (

@@ -14,6 +14,7 @@ import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
+from tests.support.marks import runs
 from tests.support.memory_store import MemoryStore
 from trunkline.store.contract import ALERT, DELIVERY, STATUS, SWITCH, LogEntry, Store
 from trunkline.store.sqlite import groups as sqlite_groups
@@ -52,7 +53,7 @@ async def seen(store: Store, query: dict[str, Any]) -> list[Any]:
 
 
 @pytest.mark.slow
-@settings(max_examples=60, deadline=None)
+@settings(max_examples=runs(60), deadline=None)
 @given(
     st.lists(st.lists(entries, max_size=8), max_size=4), st.lists(queries, min_size=1, max_size=4), st.integers(0, 4)
 )
