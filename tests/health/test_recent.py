@@ -50,12 +50,23 @@ def test_counts_include_all_checks_of_an_address() -> None:
     recent.note(checked(10.0, None, TaskState.ALERT, "beijing"))
     assert recent.counts() == {
         "server-1": (
-            2 * MAX_RECENT_CHECKS + 1,
-            2 * MAX_RECENT_CHECKS,
+            1000 * (2 * MAX_RECENT_CHECKS + 1),
+            1000 * 2 * MAX_RECENT_CHECKS,
             2 * MAX_RECENT_CHECKS,
             0.25 * 2 * MAX_RECENT_CHECKS,
         )
     }
+
+
+def test_quick_checks_count_for_less_time_and_a_pause_for_five_minutes() -> None:
+    recent = Recent()
+    for at in (100, 160, 220):
+        recent.note(checked(at))
+    for at in range(221, 231):
+        recent.note(checked(at, None, TaskState.ALERT))
+    recent.note(checked(9000))
+    counts = recent.counts()["server-1"]
+    assert (counts.checked, counts.up) == (431_000, 421_000)
 
 
 def test_checks_of_removed_tasks_are_removed() -> None:

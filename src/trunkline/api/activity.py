@@ -122,9 +122,9 @@ async def read_series(
     within: Annotated[Range, Query(alias="range", description="the time until now")] = DEFAULT_RANGE,
 ) -> Day:
     """The values that this node has recorded, in steps of a minute (1h), five minutes (24h), an hour (7d) or four hours
-    (30d). Queries are per second; latency is the mean in seconds; uptime is the share of checks after which the address
-    was up. A value is null where nothing was counted, and a series without any data is left out. Of each kind, the node
-    keeps the 1,000 series with the most queries. It keeps the checks of the first 1,000 addresses by name."""
+    (30d). Queries are per second; latency is the mean in seconds; uptime is the share of the time in which checks found
+    the address up. A value is null where nothing was counted, and a series without any data is left out. Of each kind,
+    the node keeps the 1,000 series with the most queries. It keeps the checks of the first 1,000 addresses by name."""
     return await asyncio.to_thread(node.recorder.tables[within].read, kind, key or (), limit)
 
 

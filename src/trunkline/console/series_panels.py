@@ -319,8 +319,8 @@ def changes(log: Iterable[LoggedSwitch], t: Translator) -> list[Mark]:
 def uptime_strip(t: Translator, uptime: Values) -> tuple[Markup, ...]:
     """A coloured strip of the uptime, and a sentence with the uptime as a percentage.
 
-    The strip follows the time axis of the chart above it. The percentage is the share of checks after which the address
-    was up.
+    The strip follows the time axis of the chart above it. The percentage is the share of the time in which checks
+    found the address up.
     """
     measured_values = [value for value in uptime if value is not None]
     share = 100 * sum(measured_values) / len(measured_values) if measured_values else 0.0

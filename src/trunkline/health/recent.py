@@ -21,15 +21,19 @@ SAME_CHECK_TOLERANCE = 0.05
 CHECKS_IN_MEDIAN = 9
 """The response time of a task is the median over this many recent checks."""
 
+MAX_SECONDS_PER_CHECK = 300
+"""For the uptime, the first check after a longer pause stands only for this much of it."""
+
 _STATES = tuple(TaskState)
 
 
 class CheckCounts(NamedTuple):
     """Sums over all checks of an address since this process started."""
 
-    checks: int = 0
+    checked: int = 0
+    """The milliseconds that the checks stand for: each for those since the one before, as some follow more quickly."""
     up: int = 0
-    """Checks after which the task was not down."""
+    """The same for the checks after which the task was not down."""
     answered: int = 0
     """Checks with a response."""
     latency: float = 0.0
@@ -103,9 +107,11 @@ class _Checks:
         self.counts = CheckCounts()
 
     def add(self, at: float, latency: float | None, state: TaskState, *, failed: bool) -> None:
-        up = 0 if state is TaskState.ALERT else 1
+        seconds = min(abs(at - self.at[-1]), MAX_SECONDS_PER_CHECK) if self.at else 1
+        checked = round(1000 * seconds)
+        up = 0 if state is TaskState.ALERT else checked
         answered = 0 if latency is None else 1
-        self.counts = self.counts.plus(CheckCounts(checks=1, up=up, answered=answered, latency=latency or 0.0))
+        self.counts = self.counts.plus(CheckCounts(checked, up, answered, latency or 0.0))
         if len(self.at) == MAX_RECENT_CHECKS:
             del self.at[0], self.latencies[0], self.states[0]
         self.at.append(at)

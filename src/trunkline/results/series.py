@@ -19,7 +19,7 @@ class SeriesKind(StrEnum):
     """What a series shows.
 
     A series of queries is in queries per second. A series of latency has the mean, in seconds. A series of uptime has
-    the share of checks after which the address was up.
+    the share of the time in which checks found the address up.
 
     The two kinds with "total" are sums over several nodes. They have no value while the figures of a node are missing.
     All other kinds are counted at this node.

@@ -73,7 +73,7 @@ def test_a_name_that_was_not_among_the_busiest_counts_from_its_second_sample_on(
     assert query_sums(replace(before, others=0), after)[DOMAINS] == {"www/A": (60, 60), "api/A": (80, 60)}
 
 
-def test_latency_is_the_mean_of_the_responses_and_uptime_a_share_of_the_checks() -> None:
+def test_latency_is_the_mean_of_the_responses_and_uptime_a_share_of_the_time() -> None:
     before = {"a": CheckCounts(10, 10, 10, 1.0), "fewer monitors": CheckCounts(50, 50, 50, 5.0)}
     after = {"a": CheckCounts(14, 13, 12, 1.5), "fewer monitors": CheckCounts(20, 20, 20, 2.0)}
     assert check_sums(before, after) == {

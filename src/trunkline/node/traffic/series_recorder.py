@@ -223,7 +223,7 @@ def check_sums(before: Mapping[str, CheckCounts], after: Mapping[str, CheckCount
     increases = dict(_increases(before, after))
     return {
         SeriesKind.ADDRESS_LATENCY: {name: (counts.latency, counts.answered) for name, counts in increases.items()},
-        SeriesKind.ADDRESS_UPTIME: {name: (counts.up, counts.checks) for name, counts in increases.items()},
+        SeriesKind.ADDRESS_UPTIME: {name: (counts.up, counts.checked) for name, counts in increases.items()},
     }
 
 
@@ -234,7 +234,7 @@ def _increases(
     for name in sorted(after)[:MAX_SERIES]:
         counts_before = before.get(name, CheckCounts())
         increase = CheckCounts(*map(sub, after[name], counts_before))
-        if increase.checks and min(increase) >= 0:
+        if increase.checked and min(increase) >= 0:
             yield name, increase
 
 
