@@ -84,7 +84,7 @@ def console(shared_console: TutorialConsole) -> TutorialConsole:
 
 @pytest.fixture(scope="package")
 def spare_contexts() -> dict[str, BrowserContext]:
-    """By locale. Each has no cookies, and only a first page that keeps its process and caches alive."""
+    """By console and locale. Each has no cookies, and only a first page that keeps its process and caches alive."""
     return {}
 
 
@@ -104,27 +104,27 @@ def open_page(console: TutorialConsole, browser: Browser, spare_contexts: dict[s
             with console.tutorial.node.client() as admin:
                 tokens[role] = admin.create_token(f"some-{role}", role=role).secret
         options = {"locale": "en-US", "reduced_motion": "reduce", **browser_options}
-        locale = options["locale"] if browser_options.keys() <= {"locale"} else None
-        context = spare_contexts.pop(locale, None)
+        key = f"{console.url} {options['locale']}" if browser_options.keys() <= {"locale"} else None
+        context = spare_contexts.pop(key, None)
         if context is None:
             context = browser.new_context(base_url=console.url, **options)
             context.set_default_timeout(TIMEOUT)
-            if locale:
+            if key:
                 context.new_page().goto("/style.css")
-        contexts.append((context, locale))
+        contexts.append((context, key))
         page = context.new_page()
         console.open_page_as(page, path, tokens[role] if role else token or console.token)
         return page
 
     yield open_it
-    for context, locale in contexts:
-        if locale is None or locale in spare_contexts:
+    for context, key in contexts:
+        if key is None or key in spare_contexts:
             context.close()
             continue
         for page in context.pages[1:]:
             page.close()
         context.clear_cookies()
-        spare_contexts[locale] = context
+        spare_contexts[key] = context
     with console.tutorial.node.client() as admin:
         for role in tokens:
             admin.revoke_token(f"some-{role}")
