@@ -35,7 +35,7 @@ EXAMPLES = int(os.environ.get("TRUNKLINE_FUZZ", "0"))
 """Requests of each route; 0 is a few, always the same ones."""
 
 FUZZ_SETTINGS = settings(
-    max_examples=EXAMPLES or runs(6),
+    max_examples=EXAMPLES or runs(9),
     derandomize=not EXAMPLES,
     database=None,
     deadline=None,
