@@ -103,7 +103,20 @@ def test_a_server_is_compared_with_the_others(others, has_better, lacks_proof):
     for server, checks, at in histories + [(str(number), checks, 11) for number, checks in enumerate(others)]:
         for count in range(len(checks)):
             comparison.note(server, after(checks[:count]).steadiness, after(checks[: count + 1]).steadiness, at)
-    assert (comparison.has_better("a", since=5), comparison.awaits(UNMEASURED, since=5)) == (has_better, lacks_proof)
+    assert comparison.has_better("a", since=5, has_passed=False) == has_better
+    assert comparison.awaits(UNMEASURED, since=5) == lacks_proof
+
+
+@pytest.mark.parametrize(("later", "goes_too"), [("", False), ("+", False), ("-", True), ("-+", True)])
+def test_a_server_that_passes_goes_with_another_only_if_that_has_failed_since_the_proof(later, goes_too):
+    comparison = Comparison()
+    for server, checks, known in [("bad", HALF_DEAD, 0), ("good", "+" * 24, 0), ("bad", HALF_DEAD + later, 15)]:
+        for count in range(known, len(checks)):
+            before, now = (after(checks[:end], has_better=False).steadiness for end in (count, count + 1))
+            comparison.note(server, before, now, 10)
+    has_better = comparison.has_better("other", since=5, has_passed=True)
+    tally = after(HALF_DEAD, has_better=False).add(Observation(True, text("+")), AVOIDING, 1015, has_better=has_better)
+    assert tally.steadiness.grade == ("unsteady" if goes_too else "alike")
 
 
 @pytest.mark.parametrize(

@@ -101,7 +101,7 @@ EXCEPTIONS = {
         "two servers refuse half of their connections",
     ),
     "which then need not fail again": (
-        (Steadiness.after_pass, "if is_worse", "if False"),
+        (Steadiness.after_pass, "if has_better and", "if False and"),
         "two servers refuse half of their connections",
     ),
     "a server that has just gone down is checked quickly too": (

@@ -24,7 +24,7 @@ from trunkline.documents.monitors.monitor import Monitor
 from trunkline.errors import CannotProbe
 from trunkline.health.assignment import Assignment
 from trunkline.health.observation import Observation, Report, Task, predecessors
-from trunkline.health.steadiness import LONG_ROW, Comparison
+from trunkline.health.steadiness import Comparison
 from trunkline.health.succession import Known, Succession
 from trunkline.health.tally import Rules, Tally
 from trunkline.lines.catalogue import DEFAULT
@@ -50,6 +50,9 @@ took. This keeps checks on time while other threads compute, which makes an iter
 
 QUICK_CHECK_PAUSE = 1.0
 """Seconds from a check to the next while it is in doubt whether the server is unsteady."""
+
+JUST_DOWN = 10.0
+"""Seconds for which that is in doubt after a server has gone down."""
 
 MAX_QUICK_CHECKS = 50
 """The maximum number of such checks in a second. Thousands of servers may recover together."""
@@ -376,9 +379,10 @@ class CheckScheduler:
         A half-dead server that is down should return and fail again while caches still keep its users away. Checks
         that hang are not hastened for that: they would fill the slots when a whole site is lost.
         """
+        tally = check.state.tally
         steadiness = check.state.steadiness
-        if check.state.is_down:
-            return check.pace is Pace.USUAL and steadiness.last_failed and not steadiness.has_failed_in_a_row(LONG_ROW)
+        if tally and check.state.is_down:
+            return check.pace is Pace.USUAL and steadiness.last_failed and tally.checked - tally.since < JUST_DOWN
         since = now - lasts(check.assignment.monitor)
         return steadiness.is_in_doubt(time.time()) or self._comparison_of(check).awaits(steadiness, since)
 
@@ -402,7 +406,8 @@ class CheckScheduler:
         now = self._now()
         server = check.task.ip or check.assignment.endpoint
         comparison = self._comparison_of(check)
-        has_better = comparison.has_better(server, time.monotonic() - lasts(check.assignment.monitor))
+        since = time.monotonic() - lasts(check.assignment.monitor)
+        has_better = comparison.has_better(server, since, has_passed=result.ok)
         before = state.steadiness
         state.count_own(result, rules, now, has_better=has_better)
         if not state.is_down:

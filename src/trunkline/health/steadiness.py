@@ -84,6 +84,11 @@ class Steadiness:
         return self.grade is Grade.UNSTEADY or (self.grade is Grade.SHAKY and self.strikes >= 2)
 
     @property
+    def awaits_better(self) -> bool:
+        """Whether the server would be unsteady if others were better, and its failures are recent."""
+        return self.grade is Grade.ALIKE and self.strikes > STRIKES_PER_ROW
+
+    @property
     def is_half_dead(self) -> bool:
         """Whether the server fails often, and the last checks show neither its death nor its repair."""
         return self.fails_often and self._failed_among(KEPT_RESULTS // 2) > 0 and not self.has_failed_in_a_row(LONG_ROW)
@@ -103,6 +108,7 @@ class Steadiness:
         return self.strikes > 0 and (self.grade is Grade.SHAKY or not self.last_failed)
 
     def after_pass(self, at: float, *, was_down: bool, has_better: bool) -> Steadiness:
+        """`has_better` is true if this location has just found that not all servers fail alike."""
         if self.results == _ALL_PASSED and not self.first_failed:
             return self
         is_run = self.strikes >= STRIKES_PER_ROW and self._failed_among(PASSES_PER_STRIKE) > 1
@@ -110,8 +116,7 @@ class Steadiness:
         calm_since = at if ends_trouble else min(self.calm_since, at)  # the clock may have been set back
         strikes = max(0.0, self.strikes - 1 / PASSES_PER_STRIKE)
         results = self._with_result(failed=False)
-        is_worse = self.grade is Grade.ALIKE and has_better and strikes > STRIKES_PER_ROW
-        grade = Grade.UNSTEADY if is_worse else self.grade
+        grade = Grade.UNSTEADY if has_better and self.awaits_better else self.grade
         if strikes or (self.fails_often and at < calm_since + HOLD):
             return replace(self, results=results, strikes=strikes, grade=grade, calm_since=calm_since)
         return Steadiness(results, calm_since=calm_since if at < calm_since + HOLD else 0.0)
@@ -165,6 +170,8 @@ class Comparison:
         self._doubted_at = -inf
         self._passes = 0
         """The checks in a row that servers without strikes have passed."""
+        self._passes_at_failure = 0
+        """How many of those had passed when a server that fails often last failed."""
 
     def note(self, server: str, before: Steadiness, after: Steadiness, now: float) -> None:
         """Notes a check of a server that is not down."""
@@ -174,9 +181,16 @@ class Comparison:
             self._doubted_at = now
         if not before.first_failed:
             self._passes = 0 if after.last_failed else self._passes + 1
+        if after.last_failed and (after.fails_often or not self._passes):
+            self._passes_at_failure = self._passes
 
-    def has_better(self, server: str, since: float) -> bool:
-        """Whether no other server has been shaky since that time, or some are proved better."""
+    def has_better(self, server: str, since: float, *, has_passed: bool) -> bool:
+        """Whether no other server has been shaky since that time, or some are proved better.
+
+        If the server's check `has_passed`, another must have failed since the proof. Or the fault may just have ended.
+        """
+        if has_passed:
+            return self._passes_at_failure >= PROOF
         return self._shaky.last_beside(server) < since or self._passes >= PROOF
 
     def awaits(self, steadiness: Steadiness, since: float) -> bool:
@@ -184,7 +198,7 @@ class Comparison:
 
         Bad servers should become unsteady together. Otherwise the users of the first may move to the second.
         """
-        if steadiness.grade is Grade.ALIKE:
+        if steadiness.awaits_better:
             return self._passes > 0
         return not steadiness.first_failed and self._passes < PROOF and self._doubted_at >= since
 
