@@ -8,7 +8,7 @@ from typing import Any
 
 import pytest
 import yaml
-from hypothesis import given
+from hypothesis import example, given
 from hypothesis import strategies as st
 
 from trunkline.documents.reading.read import read_texts
@@ -68,6 +68,7 @@ def errors_of(text: str) -> str:
 @pytest.mark.slow
 @pytest.mark.parametrize("place", PLACES)
 @given(value=WRONG)
+@example(value={"name": f"{MARK}/\u200b"})
 def test_no_secret_in_errors_about_values(place: str, value: Any) -> None:
     errors = errors_of(json.dumps(PLACES[place](value), ensure_ascii=False))
     assert MARK not in errors

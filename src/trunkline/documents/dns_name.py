@@ -26,6 +26,9 @@ MAX_LABEL_LENGTH = 63
 MAX_NAME_LENGTH = 253
 """The maximum number of characters in the ASCII form of a name (RFC 1035 section 2.3.4)."""
 
+_LABEL_IN_ERROR = re.compile(r""" (?:of |in )?['"].*['"]""", re.DOTALL)
+"""IDNA errors repeat the label, which may be a secret that was typed into the wrong field."""
+
 _NORMALIZED = re.compile(r"[a-z0-9_*-]{1,63}(?:\.[a-z0-9_*-]{1,63})*")
 """Matches normalized names without escapes. Most names are like this, and need no parser unless they are too long."""
 
@@ -38,7 +41,7 @@ def normalize_name(text: str) -> str:
     try:
         return to_text(dns.name.from_text(text))
     except (dns.exception.DNSException, UnicodeError) as error:
-        cause = _why_invalid(text) or Reason("text", text=str(error))
+        cause = _why_invalid(text) or Reason("text", text=_LABEL_IN_ERROR.sub("", str(error)))
         raise ValueError(Reason("not_a_domain_name", given=_quoted_excerpt(text), cause=cause)) from None
 
 
