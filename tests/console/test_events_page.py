@@ -62,6 +62,8 @@ def test_a_drain_alerts_nobody_and_is_found_later_by_its_words_and_local_time(
         (alert,) = eventually(lambda: client.log(LoggedAlert, key="Telecom", since=since))
         expect(entry(pages[0], "pool Telecom is no longer")).to_contain_text("Not sent: planned maintenance")
         expect(entry(pages[1], "地址池 Telecom 不再可用")).to_contain_text("未发送：计划内维护")
+        for page in pages:
+            page.goto("about:blank")  # or each write would draw them again
         for number in range(35):
             client.put(Location(name="filler", city=str(number)), why=f"filler {number}")
     local = f"{datetime.fromtimestamp(alert.at, SHANGHAI):%Y-%m-%d %H:%M:%S}"
