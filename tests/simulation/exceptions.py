@@ -104,10 +104,6 @@ EXCEPTIONS = {
         (Steadiness.after_pass, "if has_better and", "if False and"),
         "two servers refuse half of their connections",
     ),
-    "a server that has just gone down is checked quickly too": (
-        (CheckScheduler._is_in_doubt, "check.pace is Pace.USUAL", "False"),
-        "two servers refuse half of their connections",
-    ),
     "an agent continues with its ups of a flattened host": (
         (previous_tallies, '"ip_reports"', '""'),
         "an agent starts again during a tie about a flattened host",

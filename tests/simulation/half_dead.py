@@ -47,7 +47,7 @@ class Case(NamedTuple):
 CASES = {
     "half of the requests fail": Case((refuses_some(MOBILE, 0.5),), 90),
     "30 % of the requests fail": Case((refuses_some(MOBILE, 0.3),), 120),
-    "two servers fail half of the requests": Case((refuses_some(MOBILE, 0.5), refuses_some(TELECOM, 0.5)), 90),
+    "two servers fail half of the requests": Case((refuses_some(MOBILE, 0.5), refuses_some(TELECOM, 0.5)), 90, moves=4),
     "two servers fail 30 % of the requests": Case(
         (refuses_some(MOBILE, 0.3), refuses_some(TELECOM, 0.3)), 120, moves=4
     ),

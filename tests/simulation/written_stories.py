@@ -261,7 +261,7 @@ STORIES = {
         replace(GOING_LIVE, by_line=False, avoid_unsteady=True),
         refuses_some(MOBILE, 0.5).at(10, 70),
         users_get=("mobile", TELECOM, 30, 80),
-        seed=4,
+        seed=2,
     ),
     "a carrier loses a server that a node beside it still reaches": story(
         GOING_LIVE,

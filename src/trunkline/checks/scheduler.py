@@ -51,9 +51,6 @@ took. This keeps checks on time while other threads compute, which makes an iter
 QUICK_CHECK_PAUSE = 1.0
 """Seconds from a check to the next while it is in doubt whether the server is unsteady."""
 
-JUST_DOWN = 10.0
-"""Seconds for which that is in doubt after a server has gone down."""
-
 MAX_QUICK_CHECKS = 50
 """The maximum number of such checks in a second. Thousands of servers may recover together."""
 
@@ -368,25 +365,16 @@ class CheckScheduler:
         if monitor.retry_interval is not None and check.turn is Turn.CONFIRMS and not state.is_unable:
             failed_at = min(now, began + monitor.timeout)  # a later test of the references is part of the pause
             check.tick = check.tick.no_later_than(failed_at + monitor.retry_interval)
-        if monitor.avoid_unsteady and not state.is_unable and self._is_in_doubt(check, now):
-            self._hasten(check, now)
+        if monitor.avoid_unsteady and not (state.is_down or state.is_unable):
+            self._hasten_if_in_doubt(check, now)
         check.gap = monitor.interval
         self._enqueue(check, now)
 
-    def _is_in_doubt(self, check: _Check, now: float) -> bool:
-        """Whether a few more checks would show if the server is well, unsteady or dead.
-
-        A half-dead server that is down should return and fail again while caches still keep its users away. Checks
-        that hang are not hastened for that: they would fill the slots when a whole site is lost.
-        """
-        tally = check.state.tally
+    def _hasten_if_in_doubt(self, check: _Check, now: float) -> None:
         steadiness = check.state.steadiness
-        if tally and check.state.is_down:
-            return check.pace is Pace.USUAL and steadiness.last_failed and tally.checked - tally.since < JUST_DOWN
         since = now - lasts(check.assignment.monitor)
-        return steadiness.is_in_doubt(time.time()) or self._comparison_of(check).awaits(steadiness, since)
-
-    def _hasten(self, check: _Check, now: float) -> None:
+        if not (self._comparison_of(check).awaits(steadiness, since) or steadiness.is_in_doubt(time.time())):
+            return
         quick_check = max(now + QUICK_CHECK_PAUSE, self._last_quick_check + 1 / MAX_QUICK_CHECKS)
         if quick_check < check.tick.begins:
             check.tick = check.tick.no_later_than(quick_check)
