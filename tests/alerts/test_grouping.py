@@ -60,6 +60,8 @@ STORIES = {
     "servers return one after the other": ({0: "a1 b1", 50: "+a1", 90: "+b1"}, {0: "a1 b1", 120: "+a1 +b1"}),
     "one of them stays down": ({0: "a1 b1", 50: "+a1"}, {0: "a1 b1", 110: "+a1"}),
     "a failure is over before its message": ({0: "a1 +a1", 5: "b1"}, {5: "a1 +a1 b1"}),
+    "so is a later one": ({0: "a1", 8: "a1 +a1"}, {0: "a1", 38: "a1 +a1"}),
+    "and the server fails again": ({0: "a1", 8: "a1 +a1", 20: "a1"}, {0: "a1", 20: "a1 +a1 a1"}),
     "an end that no longer holds": ({0: "a1", 10: "+a1", 35: "?a", 43: "a1"}, {0: "a1", 43: "+a1 a1"}),
     "a server fails again in another incident": ({0: "a1", 10: "+a1", 20: "a2"}, {0: "a1", 20: "+a1 a2"}),
     "a server fails for one line after another": (

@@ -320,13 +320,21 @@ def _harm(alert: Alert) -> tuple[bool, bool]:
 
 
 def _note_recovery(cause: _Cause, alert: Alert, now: float) -> None:
-    """A failure that is over before its message waits for the others of its incident, as it would if it lasted."""
+    """A failure that is over before its message waits for the others of its incident, as it would if it lasted.
+
+    If contacts know the cause already, it waits for the end: a half-dead server is up for a moment again and again.
+    """
     cause.failing.discard(alert.id)
     cause.flapping.discard(alert.id)
     cause.recoveries[alert.id] = alert
     if _is_consequence(alert) and cause.has_servers:
         cause.news.pop(alert.id, None)
-    if alert.id in cause.news and not alert.problem:
+    if alert.problem or alert.id not in cause.news:
+        return
+    if cause.messages:
+        del cause.news[alert.id]
+        cause.told.pop(alert.id, None)
+    else:
         lasted = max(0.0, alert.at - cause.last_failure)
         cause.news[alert.id] = now + MAX_WAIT - lasted
 
