@@ -52,7 +52,7 @@ def interrupt(*_):
 
 
 def run_batch(runs, subject, setup_turn, results):
-    """Sends an outcome for each run, until the installation does not recover. `subject` is a peer or `Programs`.
+    """Sends an outcome for each run, until a new installation is needed. `subject` is a peer or `Programs`.
 
     Setting up needs much CPU time, so only the holder of `setup_turn` does it.
     """
@@ -75,6 +75,12 @@ def run_batch(runs, subject, setup_turn, results):
                 _report(run, outcome, Path(folder), results)
                 return
             _report(run, outcome, Path(folder), results)
+            if _may_flap(run) and any(map(_may_flap, runs[runs.index(run) + 1 :])):
+                return  # its next failure would continue the incident
+
+
+def _may_flap(run):
+    return run.judges_incidents and any(step.is_half_dead for step in ROWS[run.row].steps)
 
 
 def _install(world, layout, within, subject):
@@ -87,7 +93,7 @@ def _measure(run, world, installation, outcome):
     row = ROWS[run.row]
     chance = random.Random(f"Run(row={run.row!r}, within={run.within}, seed={run.seed})")
     ttl = world.ttl()
-    may_flap = run.judges_incidents and any(step.is_half_dead for step in row.steps)
+    may_flap = _may_flap(run)
     if may_flap:
         installation.detect_flapping(is_on=True)
     if row.before:
