@@ -33,7 +33,7 @@ class CheckCounts(NamedTuple):
     checked: int = 0
     """The milliseconds that the checks stand for: each for those since the one before, as some follow more quickly."""
     up: int = 0
-    """The same for the checks after which the task was not down."""
+    """The milliseconds of the checks after which the task was not down."""
     answered: int = 0
     """Checks with a response."""
     latency: float = 0.0
