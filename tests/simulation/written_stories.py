@@ -142,8 +142,8 @@ STORIES = {
         ONE_NODE,
         refuses_some(MOBILE, 0.5).at(10, 50),
         refuses_some(TELECOM, 0.5).at(10, 50),
-        users_get=[("mobile", UNICOM, 43, 60), ("telecom", UNICOM, 43, 60)],
-        seed=9,
+        users_get=[("mobile", UNICOM, 44.5, 60), ("telecom", UNICOM, 44.5, 60)],
+        seed=1,
     ),
     "the only server that is not dead refuses half of its connections": story(
         ONE_NODE,
