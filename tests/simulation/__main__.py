@@ -8,14 +8,19 @@ from collections import Counter
 from concurrent.futures import ProcessPoolExecutor
 
 from tests.simulation.drawing import draw_story
-from tests.simulation.judge import PROPERTIES, judge
-from tests.simulation.play import play
+from tests.simulation.floor import HELD
+from tests.simulation.judge import PROPERTIES, play_and_judge
 from trunkline.runtime.memory import tune_gc
 
+LONG_RUN = 1000
+"""The stories from which the sums over all of them are judged too."""
 
-def violations_of(seed):
-    story = draw_story(seed)
-    return judge(story, play(story))
+MIN_HELD_SHARE = 0.9
+"""The share of the lasting deaths that a long run should hold to the floor. Otherwise it excuses too much."""
+
+
+def verdict_on(seed):
+    return play_and_judge(draw_story(seed))
 
 
 def print_story(seed, violations):
@@ -24,8 +29,7 @@ def print_story(seed, violations):
 
 def repeat(seed):
     """Prints one story with the logs of its nodes and agents."""
-    story = draw_story(seed)
-    violations = judge(story, play(story, log=print))
+    violations = play_and_judge(draw_story(seed), log=print).violations
     print()
     print_story(seed, violations)
     return bool(violations)
@@ -33,19 +37,34 @@ def repeat(seed):
 
 def search(seeds, workers):
     began = time.monotonic()
-    broken = Counter()
+    verdicts = []
     with ProcessPoolExecutor(workers) as pool:
-        for seed, violations in zip(seeds, pool.map(violations_of, seeds), strict=True):
+        for seed, verdict in zip(seeds, pool.map(verdict_on, seeds), strict=True):
+            verdicts.append(verdict)
             if seed % 100 == 0:
                 print(f"{seed} …", file=sys.stderr, flush=True)
-            if violations:
-                print_story(seed, violations)
-                broken.update(violation.property for violation in violations)
-    for number, text in PROPERTIES.items():
-        print(f"{broken[number]:5} of {len(seeds)} stories break: {text}")
+            if verdict.violations:
+                print_story(seed, verdict.violations)
+    has_failed = summarise(verdicts)
     cpu_seconds = os.times().children_user + os.times().children_system
     print(f"{time.monotonic() - began:.0f} s, and {cpu_seconds:.0f} s of CPU time")
-    return bool(broken)
+    return has_failed
+
+
+def summarise(verdicts):
+    """Returns whether the product has failed."""
+    broken = Counter(violation.property for verdict in verdicts for violation in verdict.violations)
+    for number, text in PROPERTIES.items():
+        print(f"{broken[number]:5} of {len(verdicts)} stories break: {text}")
+    deaths = sum((verdict.deaths for verdict in verdicts), Counter())
+    for kind, count in deaths.most_common():
+        print(f"{count:5} of {deaths.total()} lasting deaths are {kind}")
+    refusals = [verdict.needs_failover for verdict in verdicts if verdict.deaths]
+    print(f"{sum(refusals):5} of {len(refusals)} stories with such a death refuse nodes that never fail over")
+    lost, lost_without_field = map(sum, zip(*(verdict.lost for verdict in verdicts), strict=True))
+    print(f"users lose {lost:.0f} s of requests with avoid_unsteady, and {lost_without_field:.0f} s without it")
+    is_long = len(verdicts) >= LONG_RUN
+    return bool(broken) or (is_long and (lost >= lost_without_field or deaths[HELD] < MIN_HELD_SHARE * deaths.total()))
 
 
 def main():

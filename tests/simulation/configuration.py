@@ -51,7 +51,8 @@ class Addresses:
 
 def documents_of(installation, addresses):
     """What the store of each node has, once all members have joined."""
-    settings = {"by_line": installation.by_line, "tie": installation.tie, "alerts": {"flapping_seconds": 0}}
+    alerts = {"flapping_seconds": installation.flapping_seconds}
+    settings = {"by_line": installation.by_line, "tie": installation.tie, "alerts": alerts}
     return [
         Settings.model_validate({**settings, "alert_groups": ["on call"]}),
         ContactGroup.model_validate({"name": "on call", "channels": [{"title": "hook", "url": "json://localhost/"}]}),
@@ -67,18 +68,22 @@ def monitors_of(installation, locations=()):
     fields = TIMINGS[installation.within].monitor_fields()
     fields |= {"failure_rate": installation.failure_rate, "recovery_count": installation.recovery_count}
     fields["evaluation_count"] = installation.evaluation_count or fields["evaluation_count"]
-    fields["avoid_unsteady"] = installation.avoid_unsteady
+    fields |= {"avoid_unsteady": installation.avoid_unsteady, "fail_back_delay": installation.fail_back_delay}
     ports = {"web": 80, "tls": 443} if installation.second_monitor else {"web": 80}
+    if installation.apart:
+        ports["apart"] = 80
     return [given.monitor(name, port=port, places=locations, **fields) for name, port in ports.items()]
 
 
 def _servers(installation, addresses):
-    monitors = monitors_of(installation)
-    yield from monitors
-    checked = {"monitors": [monitor.name for monitor in monitors], "judgement": installation.second_monitor or "any_ok"}
+    yield from monitors_of(installation)
+    monitors = ["web", "tls"] if installation.second_monitor else ["web"]
+    checked = {"monitors": monitors, "judgement": installation.second_monitor or "any_ok"}
     for server in installation.servers:
         if server == installation.standby:
             yield given.address(server, addresses.of[server])
+        elif server == installation.apart:
+            yield given.address(server, addresses.of[server], monitors=["apart"])
         elif installation.ip_lifetime and server == installation.servers[0]:
             yield given.address(server, CDN_HOST, flatten=True, **checked)
         else:

@@ -5,10 +5,16 @@ from random import Random
 
 from tests.simulation import story
 from tests.simulation.installation import CARRIERS, PROVINCES, Installation, Location, server_of
+from tests.simulation.knowledge import MAX_RETURN
 
 FIRST_FAULT = 45
-LAST_REPAIR = 480
-"""Seconds. The two minutes after it show whether everything comes back."""
+LAST_REPAIR = 420
+"""Seconds."""
+
+AFTERMATH = 120
+"""Seconds after the last repair that show whether everything comes back. With `avoid_unsteady`, it is MAX_RETURN."""
+
+WHOLE_STORY = 3600
 
 
 def draw_story(seed):
@@ -17,10 +23,14 @@ def draw_story(seed):
     # Faults that meet are the interesting ones, so one server and one location get more than their share.
     servers = [*installation.servers, *[chance.choice(installation.servers)] * 2]
     locations = [*installation.locations, *[chance.choice(installation.nodes)] * len(installation.locations)]
-    faults = []
-    for _ in range(chance.randint(1, 5)):
+    servers = [server for server in servers if server != installation.standby]
+    plot = _pick(chance, PLOTS)
+    faults = list(plot(chance, installation, [server for server in installation.servers if server in servers]))
+    for _ in range(chance.randint(0, 2) if faults else chance.randint(1, 5)):
         faults += _faults(chance, installation, servers, locations)
-    return story.Story(installation, tuple(faults), seed=seed)
+    repaired = max(ends for fault in faults for _, ends in fault.spans if ends < WHOLE_STORY)
+    seconds = round(repaired + (MAX_RETURN + 1 if installation.avoid_unsteady else AFTERMATH))
+    return story.Story(installation, (*faults, *_closed_paths(chance, installation)), seconds, seed)
 
 
 def _pick(chance, weights):
@@ -28,7 +38,7 @@ def _pick(chance, weights):
 
 
 def _installation(chance):
-    carriers = tuple(chance.sample(CARRIERS, _pick(chance, {2: 2, 3: 1})))
+    carriers = tuple(chance.sample(CARRIERS, _pick(chance, {2: 1, 3: 1})))
     references = _pick(chance, {("",): 5, ("working",): 3, ("", "working", "not permitted"): 2})
 
     def location(name, carrier, share_beside_server):
@@ -62,7 +72,82 @@ def _installation(chance):
         second_monitor=_pick(chance, {"": 18, "any_ok": 1, "all_ok": 1}),
         has_mail_server=chance.random() < 0.2,
         ip_lifetime=_pick(chance, {0: 27, 5: 1, 20: 1, 60: 1}),
+        flapping_seconds=chance.choice([0, 300]),
+        **{_pick(chance, {"apart": 3, "standby": 1}): server_of(carriers[-1]) if chance.random() < 0.3 else ""},
     )
+
+
+def _closed_paths(chance, installation):
+    """Agents that reach only some nodes, so that the nodes must relay their reports."""
+    for agent in installation.agents if len(installation.nodes) > 1 and chance.random() < 0.3 else ():
+        yield story.firewall_blocks(agent.name, chance.choice(installation.nodes).name).at(0, WHOLE_STORY)
+
+
+def _time(chance, earliest, latest):
+    return round(chance.uniform(earliest, latest), 1)
+
+
+def _death(chance, installation, servers, begins):
+    """It lasts for more than twice the promise."""
+    dies = chance.choice([story.stops, story.loses_power, story.site_loses_power])
+    return dies(chance.choice(servers)).at(begins, 2 * installation.within + _time(chance, 10, 100))
+
+
+def _nothing_planned(chance, installation, servers):
+    return ()
+
+
+def _deployments_and_a_death(chance, installation, servers):
+    """A deployment, its rollback, and perhaps a second attempt."""
+    seconds, pause = _time(chance, 8, 25), _time(chance, 2, 10)
+    begins = _time(chance, FIRST_FAULT, FIRST_FAULT + 10)
+    for _ in range(_pick(chance, {1: 1, 2: 3, 3: 1})):
+        yield from story.deployment(servers, begins, seconds, pause)
+        begins += len(servers) * (seconds + pause) + _time(chance, 0, 20)
+    if chance.random() < 0.7:
+        yield _death(chance, installation, servers, begins)
+
+
+def _partial_failures(chance, installation, servers):
+    """Of one server, of all but the last, or of all, as when their database is slow. One may then die."""
+    share = chance.choice([0.05, 0.1, 0.15, 0.3, 0.3, 0.5, 0.5, 0.7])
+    begins, seconds = _time(chance, FIRST_FAULT, FIRST_FAULT + 10), _time(chance, 40, 330)
+    count = chance.choice([1, len(installation.servers) - 1, len(installation.servers) - 1, len(servers)])
+    yield from (story.refuses_some(server, share).at(begins, seconds) for server in servers[:count])
+    if chance.random() < 0.5:
+        yield _death(chance, installation, servers, begins + _time(chance, 30, min(seconds + 30, 180)))
+
+
+def _overload(chance, installation, servers):
+    """Nothing can tell that a standby without a monitor is overloaded."""
+    if not installation.standby:
+        yield story.reserves_are_small().at(0, WHOLE_STORY)
+        dies = chance.choice([story.stops, story.loses_power])
+        yield dies(chance.choice(servers)).at(_time(chance, FIRST_FAULT, FIRST_FAULT + 10), _time(chance, 20, 120))
+
+
+def _rate_limits(chance, installation, servers):
+    burst = chance.choice([2, 5])
+    yield from (story.limits_requests(server, burst).at(0, WHOLE_STORY) for server in servers)
+    yield story.stops(chance.choice(servers)).at(_time(chance, FIRST_FAULT, FIRST_FAULT + 10), _time(chance, 3, 40))
+
+
+def _server_and_location(chance, installation, servers):
+    """The server refuses, which the others find before they miss the location."""
+    begins, seconds = _time(chance, FIRST_FAULT, 120), 2 * installation.within + _time(chance, 10, 100)
+    yield story.stops(chance.choice(servers)).at(begins, seconds)
+    yield story.loses_power(chance.choice(installation.locations).name).at(begins, seconds)
+
+
+PLOTS = {
+    _nothing_planned: 9,
+    _deployments_and_a_death: 3,
+    _partial_failures: 4,
+    _overload: 2,
+    _rate_limits: 1,
+    _server_and_location: 2,
+}
+"""What happens in a story besides its random faults, with the weights."""
 
 
 def _faults(chance, installation, servers, locations):
@@ -102,7 +187,7 @@ def _fault(chance, installation, server, location):
         story.references_fail(location): 1,
         story.freezes(location): 1,
         story.clock_is_wrong(location, chance.choice([-28_800, -30, 30, 28_800])): 1,
-        story.refuses_some(server, chance.choice([0.1, 0.5])): 1,
+        story.refuses_some(server, chance.choice([0.05, 0.1, 0.3, 0.5])): 1,
         story.packets_are_lost(chance.choice([0.01, 0.05]), in_bursts=chance.random() < 0.3): 2,
     }
     if others:

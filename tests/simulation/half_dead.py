@@ -14,15 +14,14 @@ from random import Random
 from statistics import median
 from typing import NamedTuple
 
-from tests.simulation.installation import CARRIERS, Installation, on, server_of
-from tests.simulation.knowledge import TTL
+from tests.simulation.installation import CARRIERS, TTL, Installation, on, server_of
+from tests.simulation.knowledge import MAX_RETURN
 from tests.simulation.play import play
 from tests.simulation.story import Story, link_loses, loses_power, packets_are_lost, refuses_some, stops
 from tests.simulation.written_stories import AGENTS, MOBILE, NODES_BESIDE_SERVERS, SERVERS, TELECOM
 
-MAX_RETURN = 300
-ONSET = 60
-"""Seconds in which a location cannot know yet that all its servers fail alike."""
+MAX_MOVES = 5
+"""Users leave twice for what looks like a death, and then for good."""
 
 INSTALLATIONS = {
     "one node": Installation((on("", "ns1"),), avoid_unsteady=True),
@@ -32,7 +31,7 @@ INSTALLATIONS = {
 
 
 class Case(NamedTuple):
-    """Mobile's users must have left for good after `limit` seconds. Without a limit, nobody may move after ONSET.
+    """Mobile's users must have left for good after `limit` seconds. Without a limit, no server is better for them.
 
     There is one fault for each of the first SERVERS. With a `period`, the faults come and go every so many seconds.
     """
@@ -41,16 +40,14 @@ class Case(NamedTuple):
     limit: float | None
     within: int = 30
     period: float = 0.0
-    moves: int = 3
 
 
 CASES = {
     "half of the requests fail": Case((refuses_some(MOBILE, 0.5),), 90),
+    "70 % of the requests fail": Case((refuses_some(MOBILE, 0.7),), 90),
     "30 % of the requests fail": Case((refuses_some(MOBILE, 0.3),), 120),
-    "two servers fail half of the requests": Case((refuses_some(MOBILE, 0.5), refuses_some(TELECOM, 0.5)), 90, moves=4),
-    "two servers fail 30 % of the requests": Case(
-        (refuses_some(MOBILE, 0.3), refuses_some(TELECOM, 0.3)), 120, moves=4
-    ),
+    "two servers fail half of the requests": Case((refuses_some(MOBILE, 0.5), refuses_some(TELECOM, 0.5)), 90),
+    "two servers fail 30 % of the requests": Case((refuses_some(MOBILE, 0.3), refuses_some(TELECOM, 0.3)), 120),
     "the uplink loses half of the packets": Case((link_loses(MOBILE, 0.5),), 90),
     "stopped and well for 20 s in turn": Case((stops(MOBILE),), 2 * 40 + 30, period=20),
     "dead and well for 20 s in turn": Case((loses_power(MOBILE),), 2 * 40 + 30, period=20),
@@ -67,12 +64,11 @@ class Outcome(NamedTuple):
     left_after: float
     changes: int
     moves: int
-    late_moves: int
     back_after: float
 
     def keeps(self, case):
-        is_calm = self.left_after <= case.limit and self.moves <= case.moves if case.limit else not self.late_moves
-        return is_calm and self.back_after <= MAX_RETURN
+        has_left = not case.limit or (self.left_after <= case.limit and self.moves <= MAX_MOVES)
+        return has_left and self.back_after <= MAX_RETURN
 
 
 def moves_of_a_user(given, changes, ttl):
@@ -110,8 +106,7 @@ def outcome_of(title, installation, seconds, seed):
             left_after = during[-1][0] + ttl - begins if has_left else inf
             is_back = answers[-1][1] == {server_of(carrier)}
             back_after = max([0.0, *(at + ttl - repaired for at, _ in moves if at > repaired)]) if is_back else inf
-            late_moves = sum(at > begins + ONSET for at, _ in during)
-            counts = len(during), moves_of_a_user({server_of(carrier)}, during, ttl), late_moves
+            counts = len(during), moves_of_a_user({server_of(carrier)}, during, ttl)
             outcomes.append(Outcome(left_after if carrier == "mobile" else 0.0, *counts, back_after))
     return Outcome(*map(max, zip(*outcomes, strict=True)))
 
@@ -121,14 +116,15 @@ def _summary(case, outcomes):
         ordered = sorted(values)
         return f"{median(ordered):.0f}, {ordered[round(0.95 * len(ordered)) - 1]:.0f}, {ordered[-1]:.0f}"
 
-    left_after, changes, moves, late_moves, back_after = zip(*outcomes, strict=True)
-    first = f"left after {spread(left_after)} s" if case.limit else f"moves after {ONSET} s {spread(late_moves)}"
-    return f"{first}; changes {spread(changes)}; moves {spread(moves)}; back after {spread(back_after)} s"
+    left_after, changes, moves, back_after = zip(*outcomes, strict=True)
+    first = f"left after {spread(left_after)} s; " if case.limit else ""
+    return f"{first}changes {spread(changes)}; moves {spread(moves)}; back after {spread(back_after)} s"
 
 
 def main():
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--seeds", type=int, default=40)
+    parser.add_argument("--first", type=int, default=1, help="the first seed")
     parser.add_argument("--minutes", type=float, default=30, help="how long the faults last")
     parser.add_argument("--cases", nargs="+", default=[""], help="parts of their titles")
     parser.add_argument("--installations", nargs="+", choices=INSTALLATIONS, default=list(INSTALLATIONS))
@@ -142,7 +138,7 @@ def main():
                 if case.limit is None and case.faults[1:] == () and name != "going live":
                     continue  # the others have no agent that decides alone
                 outcome = partial(outcome_of, title, INSTALLATIONS[name], 60 * options.minutes)
-                outcomes = list(pool.map(outcome, range(1, options.seeds + 1)))
+                outcomes = list(pool.map(outcome, range(options.first, options.first + options.seeds)))
                 kept = sum(one.keeps(case) for one in outcomes)
                 has_missed |= kept < 0.95 * len(outcomes)
                 print(f"{title}, {name}: {kept} of {len(outcomes)}; {_summary(case, outcomes)}", flush=True)

@@ -7,6 +7,11 @@ from typing import Literal
 CARRIERS = ("mobile", "telecom", "unicom")
 PROVINCES = ("beijing", "guangdong")
 
+TTL = {10: 4, 30: 15, 90: 60}
+INTERVAL = {10: 1, 30: 5, 90: 10}
+TIMEOUT = {10: 1, 30: 2, 90: 5}
+"""Seconds, by the promise, as the manual has them."""
+
 REFERENCE = "reference"
 """A machine of the provider, which a location reaches for as long as it has an uplink."""
 
@@ -66,7 +71,8 @@ class Installation:
     """Each of the `carriers` has a server. Users get that of their carrier, or else the first that is up.
 
     `second_monitor` is the `judgement` of addresses that have two monitors. With `ip_lifetime`, the first server is a
-    flattened host, which has other IP addresses after that many seconds. The server `standby` has no monitor.
+    flattened host, which has other IP addresses after that many seconds. The server `standby` has no monitor, and
+    the server `apart` has one of its own.
     """
 
     nodes: tuple[Location, ...]
@@ -84,6 +90,9 @@ class Installation:
     ip_lifetime: int = 0
     avoid_unsteady: bool = False
     standby: str = ""
+    apart: str = ""
+    fail_back_delay: int = 0
+    flapping_seconds: int = 0
 
     @cached_property
     def servers(self):

@@ -3,12 +3,17 @@
 Users have caches of every age, so whatever a node answers at any moment is what some user keeps for the whole TTL.
 """
 
-from bisect import bisect_right
-from itertools import combinations, pairwise, product
+from collections import Counter
+from dataclasses import replace
+from itertools import combinations, groupby, pairwise, product
 from typing import NamedTuple
 
-from tests.simulation.knowledge import Knowledge, View
+from tests.simulation.floor import HELD, Floor
+from tests.simulation.knowledge import Doubt, Knowledge, View
+from tests.simulation.play import play
+from tests.simulation.regret import lost_seconds, regrets
 from tests.simulation.story import CLONE
+from tests.simulation.traffic import Traffic
 
 PROPERTIES = {
     1: "users who can reach a working server get one in time",
@@ -16,11 +21,21 @@ PROPERTIES = {
     3: "no dead server returns",
     4: "operators are told the truth",
     5: "nodes agree, and all servers come back",
+    6: "avoiding unsteady servers saves requests",
     0: "nothing crashes",
 }
 
 PROBLEM_TIME = 75
 """Seconds for which a disagreement or a clone must have lasted until the operator knows of it."""
+
+AGREEMENT = 5
+"""Seconds for which nodes in contact may give different answers."""
+
+HALF_DEAD_PROMISES = 4
+"""Users must have left a server that fails half of its requests after this many times the promise."""
+
+AFTERMATH = 60
+"""Seconds after the last repair for which the story without `avoid_unsteady` is played."""
 
 OFTEN_FAIL = "many checks fail"
 
@@ -37,83 +52,108 @@ class Violation(NamedTuple):
         return f"{self.at:6.1f} s: {self.text} (property {self.property}: {PROPERTIES[self.property]})"
 
 
+class Verdict(NamedTuple):
+    """`deaths` counts the lasting deaths by how they were judged. With `avoid_unsteady`, `lost` has the failed requests
+    of all users, with the field and without it. `needs_failover` says that nodes would fail which never change their
+    first answers."""
+
+    violations: list[Violation]
+    deaths: Counter
+    needs_failover: bool
+    lost: tuple[float, float] = (0.0, 0.0)
+
+
 def judge(story, record):
-    """The first violation of each property."""
-    first = {}
-    for violation in sorted(_Judge(story, record).violations()):
-        first.setdefault(violation.property, violation)
-    return list(first.values())
+    """The first violation of each property that one run can show."""
+    return _Judge(story, record).verdict().violations
+
+
+def play_and_judge(story, log=None):
+    """Plays a story that has `avoid_unsteady` also without it."""
+    record = play(story, log)
+    verdict = _Judge(story, record).verdict()
+    if not story.installation.avoid_unsteady:
+        return verdict
+    plain_installation = replace(story.installation, avoid_unsteady=False)
+    last = story.worlds[-1]
+    plain_story = replace(story, installation=plain_installation, seconds=min(last.begins + AFTERMATH, last.ends))
+    lost = lost_seconds(story, record)
+    plain_lost = lost_seconds(plain_story, play(plain_story))
+    for users in regrets(lost, plain_lost, story.installation.within)[:1]:
+        text = f"{users} lose {lost[users]:.0f} s of requests, and {plain_lost[users]:.0f} s without the field"
+        verdict.violations.append(Violation(story.seconds, 6, text))
+    return verdict._replace(lost=(lost.total(), plain_lost.total()))
 
 
 class _Judge:
     def __init__(self, story, record):
+        story = Traffic(story, record.answers).story_with_overloads()
+        self._story = story
         self._installation = story.installation
         self._worlds = story.worlds
         self._record = record
         self._known = Knowledge(story)
+        self._floor = Floor(story, record, self._known)
         self._nodes = [node.name for node in story.installation.nodes]
         self._node_alerts = [alert for alert in record.alerts if not alert.subject]
+
+    def verdict(self):
+        first = {}
+        for violation in sorted(self.violations()):
+            first.setdefault(violation.property, violation)
+        return Verdict(list(first.values()), self._floor.deaths(), self._needs_failover())
+
+    def _needs_failover(self):
+        first_answers = {node: history[:1] for node, history in self._record.answers.items()}
+        floor = Floor(self._story, replace(self._record, answers=first_answers), self._known)
+        groups = product(first_answers, self._installation.users, self._installation.servers)
+        return any(next(floor.late_moves(*group), None) for group in groups)
 
     def violations(self):
         yield from (Violation(0.0, 0, error) for error in self._record.errors)
         for position, world in enumerate(self._worlds):
             running = [node for node in self._nodes if world.runs(node)]
             for node, users in product(running, self._installation.users):
-                yield from self._late_moves(position, node, users)
                 yield from self._needless_moves(position, node, users)
             for node in running:
                 yield from self._untold_disagreements(position, node)
                 yield from self._untold_clones(position, node)
-            for pair in combinations(running, 2):
-                yield from self._differences(position, *pair)
+        for node, users, server in product(self._nodes, self._installation.users, self._installation.servers):
+            for at in self._floor.late_moves(node, users, server):
+                yield Violation(at, 1, f"{node} gives {users.name} {server}, which they cannot reach")
+            yield from self._untold_outages(node, users, server)
+            yield from self._half_dead_servers_that_stay(node, users, server)
+        for pair in combinations(self._nodes, 2):
+            yield from self._differences(*pair)
         yield from self._false_alerts()
         for node in self._nodes:
             yield from self._dead_servers_that_return(node)
             yield from self._servers_that_stay_out(node)
 
-    def _answers(self, node, begins, ends):
-        """What a node answered between two times, each with the time from which it did."""
-        history = self._record.answers[node]
-        first = max(0, bisect_right(history, begins, key=lambda answers: answers.since) - 1)
-        return [(max(begins, one.since), one) for one in history[first:] if max(begins, one.since) < ends]
+    def _display_after(self, node, time):
+        """What an operator sees at the first look from that time on; None if the node does not run then."""
+        looks = (at for name, at in self._record.displays if name == node and at >= time)
+        return self._record.displays.get((node, min(looks, default=None)))
 
-    def _is_single_failure(self, position, node, server):
-        """Whether all was quiet before this state, nobody had doubts about the server, and no location has just
-        come back. Packets may be lost only if the promise is for 30 s or more."""
+    def _half_dead_servers_that_stay(self, node, users, server):
+        """While another server works, users must have left. A lucky one may get them back for a moment."""
         known = self._known
-        earlier = known.recent(position)[:-1]
-        is_quiet = len(earlier) == 1 and earlier[0] == position - 1 and self._worlds[position - 1].runs(node)
-        is_quiet = is_quiet and self._worlds[position - 1].begins + known.settling <= self._worlds[position].begins
-        if not is_quiet or known.doubters(earlier, node, server):
-            return False
-        has_returned = known.views(position, node, server).keys() - known.views(position - 1, node, server).keys()
-        return not has_returned
 
-    def _late_moves(self, position, node, users):
-        known = self._known
-        world = self._worlds[position]
-        for server in self._installation.servers:
-            if not known.must_be_out(position, node, users, server):
-                continue
-            is_single = self._is_single_failure(position, node, server)
-            is_promised = is_single and self._has_server(known.recent(position), node, users)
-            if not (is_promised or self._has_server((position,), node, users)):
-                continue
-            due = world.begins + (known.detection if is_promised else known.settling)
-            if self._may_be_held(position, server) and not is_promised:
-                due += known.long_row
-            for at, answers in self._answers(node, due, world.ends):
-                if server in answers.servers[users.name]:
-                    yield Violation(at, 1, f"{node} gives {users.name} {server}, which they cannot reach")
-                    return
-            if is_promised and self._worlds[position - 1].serves(server, users.name):
-                yield from self._untold_outage(position, node, users, server)
+        def must_leave(position):
+            world = self._worlds[position]
+            others = set(self._installation.servers) - {server}
+            views = set(known.views(position, node, server).values())
+            is_bad = world.refused_shares.get(server, 0) >= 0.5 and views == {View.HALF_DEAD}
+            return is_bad and any(known.must_be_in((position,), node, users, other) for other in others)
 
-    def _may_be_held(self, position, server, at=None):
-        return self._installation.avoid_unsteady and bool(self._known.find_unsteady(position, server, at))
-
-    def _has_server(self, positions, node, users):
-        return any(self._known.must_be_in(positions, node, users, server) for server in self._installation.servers)
+        for is_due, run in groupby(range(len(self._worlds)), must_leave) if self._installation.avoid_unsteady else ():
+            *_, last = positions = list(run)
+            begins = max(self._worlds[positions[0]].begins, known.contact_gained_at(last, node))
+            due = begins + HALF_DEAD_PROMISES * self._installation.within
+            spans = list(self._record.spans(node, due, self._worlds[last].ends))
+            given = sum(until - at for at, until, answers in spans if server in answers.servers[users.name])
+            if is_due and given > known.detection:
+                yield Violation(due, 6, f"{node} gives {users.name} the half-dead {server} for another {given:.0f} s")
 
     def _needless_moves(self, position, node, users):
         world = self._worlds[position]
@@ -121,7 +161,7 @@ class _Judge:
         spans = [(self._known.recent(position), world.begins, settled), ((position,), settled, world.ends)]
         preferences = self._installation.preferences(users)
         for positions, begins, ends in spans:
-            for at, answers in self._answers(node, begins, ends):
+            for at, _, answers in self._record.spans(node, begins, ends):
                 given = answers.servers[users.name]
                 worst = max(map(preferences.index, given), default=len(preferences))
                 for server in preferences[:worst]:
@@ -139,32 +179,56 @@ class _Judge:
                     if all(world.is_dead(server) for world in worlds):
                         yield Violation(after.since, 3, f"{node} finds the dead {server} up again for {users}")
 
-    def _untold_outage(self, position, node, users, server):
-        world = self._worlds[position]
-        if world.ends < world.begins + self._known.settling:
-            return
-        history = self._answers(node, world.begins, world.ends)
-        moved = next(at for at, answers in history if server not in answers.servers[users.name])
-        if moved == world.begins:
-            return
-        if not any(alert.subject == server and world.begins <= alert.at <= world.ends for alert in self._record.alerts):
-            yield Violation(world.ends, 4, f"no alert says that {users.name} have lost {server}")
+    def _untold_outages(self, node, users, server):
+        """Judges the failures that are held to the floor, hurt these users, and last while the members keep contact."""
+        known = self._known
+        duties = [self._floor.duty(position, node, users, server) for position in range(len(self._worlds))]
+        for since, run in groupby(range(len(duties)), lambda position: duties[position].since):
+            *_, last = positions = list(run)
+            ends = self._worlds[last].ends
+            is_held = all(duties[position].kind == HELD for position in positions)
+            if not is_held or ends < since + known.settling or known.contact_lost_at(last, node) > since:
+                continue
+            moved = self._floor.left_at(node, users, server, since)
+            if not since < moved < ends or not self._worlds[positions[0] - 1].serves(server, users.name):
+                continue
+            _, _, answers = next(self._record.spans(node, moved, ends))
+            if server in answers.down[users.name]:  # otherwise they have left for another reason, before any check
+                yield from self._untold_outage(node, users, server, since, moved, ends)
+
+    def _untold_outage(self, node, users, server, since, moved, ends):
+        alerts = [alert for alert in self._record.alerts if alert.subject == server and alert.at <= ends]
+        is_told = alerts and (alerts[-1].at >= since or alerts[-1].is_failure)
+        is_first = not any(alert.at < since for alert in alerts)
+        if not is_told and (is_first or ends >= since + self._known.settling + PROBLEM_TIME):
+            yield Violation(ends, 4, f"no alert says that {users.name} have lost {server}")
+        display = self._display_after(node, ends)
         lines = {"any", users.carrier if users.carrier in self._installation.carriers else "default", users.carrier}
-        may_continue = bool(self._known.find_unsteady(position - 1, server, world.begins))
-        for period in self._record.displays[node, world.ends].periods:
-            latest = world.ends if may_continue else period.latest
-            has_beginning = period.earliest - DELIVERY <= world.begins <= latest + DELIVERY
+        may_continue = self._known.doubters(self._known.recent(self._story.position_at(since))[:-1], node, server)
+        may_continue |= self._known.may_avoid(self._story.position_at(since) - 1, server, since)
+        for period in display.periods if display else ():
+            latest = ends if may_continue else period.latest
+            has_beginning = period.earliest - DELIVERY <= since <= latest + DELIVERY
             has_end = period.ended is None or period.ended >= moved + self._known.ttl
             if period.line in lines and has_beginning and has_end:
                 return
-        yield Violation(world.ends, 4, f"no incident at {node} has the time in which {users.name} had no service")
+        yield Violation(
+            ends, 4, f"no incident at {node} has the time from {since:.1f} s without service for {users.name}"
+        )
+
+    def _lasting_problems(self, position, node):
+        """The codes of the problems at the end of a state; None if it is too short for them, or nobody looked."""
+        world = self._worlds[position]
+        display = self._record.displays.get((node, world.ends))
+        return (
+            display.problems if display and world.ends >= world.begins + self._known.settling + PROBLEM_TIME else None
+        )
 
     def _untold_disagreements(self, position, node):
         world = self._worlds[position]
-        if world.ends < world.begins + self._known.settling + PROBLEM_TIME:
+        if (problems := self._lasting_problems(position, node)) is None:
             return
-        *_, (_, answers) = self._answers(node, world.begins, world.ends)
-        problems = self._record.displays[node, world.ends].problems
+        *_, (_, _, answers) = self._record.spans(node, world.begins, world.ends)
         for server in self._installation.servers:
             views = set(self._known.views(position, node, server).values())
             is_shown = any(server in down for down in answers.down.values())
@@ -174,46 +238,61 @@ class _Judge:
 
     def _untold_clones(self, position, node):
         world = self._worlds[position]
-        if world.ends < world.begins + self._known.settling + PROBLEM_TIME:
+        if (problems := self._lasting_problems(position, node)) is None:
             return
         for clone in world.clones:
             machines = clone, clone.removeprefix(CLONE)
             are_heard = all(world.runs(machine) and world.connects(machine, node) for machine in machines)
-            if are_heard and "agent_runs_twice" not in self._record.displays[node, world.ends].problems:
+            if are_heard and "agent_runs_twice" not in problems:
                 yield Violation(world.ends, 4, f"{node} does not notice the {clone}")
 
     def _false_alerts(self):
         """While only servers have been dead for a long time, no alert may blame a node, an agent or their network."""
         servers = set(self._installation.servers)
         for alert in self._node_alerts:
-            position = bisect_right(self._worlds, alert.at, key=lambda world: world.begins) - 1
-            if OFTEN_FAIL in alert.title and any(self._known.find_unsteady(position, server) for server in servers):
+            position = self._story.position_at(alert.at)
+            if OFTEN_FAIL in alert.title and any(self._known.may_avoid(position, server) for server in servers):
                 continue
             since = alert.at - self._known.settling - PROBLEM_TIME
             worlds = [world for world in self._worlds if world.ends > since and world.begins <= alert.at]
             if not any(world.has_network_fault or (world.off | world.stopped) - servers for world in worlds):
                 yield Violation(alert.at, 4, f"{alert.node} sends a false alert: {alert.title}")
 
-    def _differences(self, position, node, other):
+    def _differences(self, node, other):
+        """Once two nodes have been in contact for a while, they agree within seconds, whatever the servers do."""
         known = self._known
-        world = self._worlds[position]
-        views = (view for server in self._installation.servers for view in known.views(position, node, server).values())
-        if other not in known.circle(position, node) or View.UNSTEADY in views:
-            return
-        if any(self._may_be_held(position, server) for server in self._installation.servers):
-            return
-        settled = world.begins + known.settling
-        for at, _ in self._answers(node, settled, world.ends) + self._answers(other, settled, world.ends):
-            ((_, answers),) = self._answers(node, at, at + 1e-9)
-            ((_, others),) = self._answers(other, at, at + 1e-9)
-            if answers.servers != others.servers:
-                yield Violation(at, 5, f"{node} and {other} are in contact, and give different answers")
+        differences = []
+        for position, world in enumerate(self._worlds):
+            if other not in known.circle(position, node):
+                continue
+            changed = max(known.contact_gained_at(position, node), known.contact_lost_at(position, node), 0)
+            for begins, ends, answers in self._record.spans(
+                node, max(world.begins, changed + known.settling), world.ends
+            ):
+                spans = self._record.spans(other, begins, ends)
+                differences += ((at, until) for at, until, others in spans if others.servers != answers.servers)
+        since = last_end = None
+        for begins, ends in differences:
+            since = since if begins == last_end else begins
+            last_end = ends
+            if ends > since + AGREEMENT:
+                yield Violation(since, 5, f"{node} and {other} are in contact, and give different answers")
 
     def _servers_that_stay_out(self, node):
-        last = self._worlds[-1]
-        is_repaired = not (last.off or last.stopped or last.has_network_fault)
-        if is_repaired and last.ends >= last.begins + self._known.settling:
-            history = self._record.answers[node]
-            down = set().union(*history[-1].down.values()) if history else self._installation.servers
-            if not all(self._may_be_held(len(self._worlds) - 1, server, last.ends) for server in down):
-                yield Violation(last.ends, 5, f"all is repaired, but {node} does not have all servers")
+        position = len(self._worlds) - 1
+        last = self._worlds[position]
+        if last.off or last.stopped or last.refused_shares or last.ends < last.begins + self._known.settling:
+            return
+        if any(
+            self._known.doubters((position,), node, server, Doubt.BY_CHANCE) for server in self._installation.servers
+        ):
+            return
+        history = self._record.answers[node]
+        down = set().union(*history[-1].down.values()) if history else self._installation.servers
+        avoided = [server for server in down if self._known.may_avoid(position, server, last.ends)]
+        if len(down) > len(avoided) * self._installation.avoid_unsteady:
+            yield Violation(last.ends, 5, f"all is repaired, but {node} does not have all servers")
+        is_heard = self._known.views(position, node, self._installation.servers[0]).keys()
+        problems = self._lasting_problems(position, node) or ()
+        if len(is_heard) == len(self._installation.locations) and "locations_silent" in problems:
+            yield Violation(last.ends, 4, f"all locations report, but {node} says that one is silent")

@@ -1,25 +1,17 @@
 """What each node can know in each state of the world, and what must follow for users. It uses no code of trunkline."""
 
-from enum import Enum
+from enum import Enum, IntEnum
 from functools import cache
 from math import inf
 
-from tests.simulation.installation import MAIL_SERVER, REFERENCE
+from tests.simulation.installation import INTERVAL, MAIL_SERVER, REFERENCE, TIMEOUT, TTL
 from tests.simulation.story import CLONE
-
-TTL = {10: 4, 30: 15, 90: 60}
-INTERVAL = {10: 1, 30: 5, 90: 10}
-DETECTION = {10: 5, 30: 15, 90: 30}
-TIMEOUT = {10: 1, 30: 2, 90: 5}
-"""Seconds, by the promise, as the manual has them."""
 
 RECONNECTION = 8
 """Seconds in which members are in contact again after a repair: a request times out, and TCP repeats the next."""
 
-MEMORY = 120 + 60
-"""Seconds for which a location may hold a server unsteady: two minutes, and then the checks that confirm it."""
-
-LONG_ROW = 16
+MAX_RETURN = 300
+"""Seconds after its last failure for which users may be kept from a server that has failed more than once."""
 
 
 class View(Enum):
@@ -27,7 +19,20 @@ class View(Enum):
 
     UP = "up"
     DOWN = "down"
-    UNSTEADY = "either, by chance"
+    HALF_DEAD = "either, because it fails some requests"
+    LOSSY = "either, because packets are lost"
+
+
+class Doubt(IntEnum):
+    """Why a location may hold something against a server. Each includes those before it."""
+
+    DOWN = 1
+    BY_REFUSALS = 2
+    BY_CHANCE = 3
+    BY_MEMORY = 4
+
+
+_LEAST_DOUBT = {View.DOWN: Doubt.DOWN, View.HALF_DEAD: Doubt.BY_REFUSALS, View.LOSSY: Doubt.BY_CHANCE}
 
 
 class Knowledge:
@@ -39,18 +44,21 @@ class Knowledge:
         self.installation = installation
         self.worlds = story.worlds
         self.ttl = TTL[within]
-        self.detection = DETECTION[within]
+        self.detection = within - self.ttl
         """Seconds from a failure until the answer must have changed, so that the youngest cache keeps the promise."""
         expiry = 3 * INTERVAL[within] + TIMEOUT[within]
         recovery = (installation.recovery_count - 1) * INTERVAL[within] * 1.1
+        recovery += installation.fail_back_delay
         self.settling = RECONNECTION + expiry + self.detection + recovery
         """Seconds after any change until nothing is left of the state before it."""
+        self.returning = RECONNECTION + self.detection
+        """Seconds after a member has come back until it has taken part in a detection."""
         self._locations = {location.name: location for location in installation.locations}
         self.views = cache(self._views)
         self.circle = cache(self._circle)
         self.ranks = cache(self._ranks)
-        self.long_row = LONG_ROW * (TIMEOUT[within] + 1)
-        """Seconds that a location needs to find a server down where failures are common."""
+        self.must_be_out = cache(self._must_be_out)
+        self._contacts = cache(self._contacts_of)
         self._troubled_until = cache(self._trouble_of)
         self._doubters = cache(self._doubters_of)
 
@@ -70,13 +78,31 @@ class Knowledge:
             }
         return frozenset(circle)
 
+    def _contacts_of(self, position, node):
+        """The nodes of its circle, and the connections on which the locations report to them."""
+        world = self.worlds[position]
+        circle = self.circle(position, node)
+        senders = [name for name in self._locations if world.runs(name)]
+        senders = [name for name in senders if not world.checking or name in world.checking]
+        connections = {(sender, receiver) for sender in senders for receiver in circle}
+        return {*circle, *(pair for pair in connections if world.connects(*pair))}
+
+    def contact_gained_at(self, position, node):
+        """When this node last began to run, or to hear a location on a further connection."""
+        gains = (at for at in range(position, 0, -1) if self._contacts(at, node) - self._contacts(at - 1, node))
+        return next((self.worlds[at].begins for at in gains), -inf)
+
+    def contact_lost_at(self, position, node):
+        losses = (at for at in range(position, 0, -1) if self._contacts(at - 1, node) - self._contacts(at, node))
+        return next((self.worlds[at].begins for at in losses), -inf)
+
     def _views(self, position, node, server):
         """The view of each location that can check and that this node hears."""
         views = {name: self._view(position, node, server, name) for name in self._locations}
         for name, view in views.items():
             clone_view = self._view(position, node, server, CLONE + name)
             if clone_view not in (None, view) and not self._is_held_up(position, node, server, name):
-                views[name] = View.UNSTEADY
+                views[name] = View.HALF_DEAD
         return {name: view for name, view in views.items() if view}
 
     def _is_held_up(self, position, node, server, agent):
@@ -97,44 +123,43 @@ class Knowledge:
         return self._own_view(world, server, machine)
 
     def _own_view(self, world, server, machine):
-        has_lossy_link = machine in world.link_losses or server in world.link_losses
-        if world.has_bursts or has_lossy_link or (world.loss and self.installation.within == 10):
-            return View.UNSTEADY
+        if server == self.installation.standby:
+            return View.UP
         if not world.serves(server, machine):
             is_late = self._locations[machine.removeprefix(CLONE)].max_checks
-            return View.UNSTEADY if is_late else View.DOWN
-        return View.UNSTEADY if server in world.refused_shares else View.UP
+            return View.HALF_DEAD if is_late else View.DOWN
+        if server in world.refused_shares or machine in world.link_losses or server in world.link_losses:
+            return View.HALF_DEAD
+        return View.LOSSY if world.has_bursts or (world.loss and self.installation.within == 10) else View.UP
 
-    def find_unsteady(self, position, server, at=None):
-        """The locations that may find the server unsteady in this state: at its beginning, or from the time `at` on."""
+    def may_avoid(self, position, server, at=None):
+        """The locations that may avoid the server in this state: at its beginning, or from the time `at` on."""
         at = at or self.worlds[position].begins
         return {name for name in self._locations if self._troubled_until(position, server, name) > at}
 
     def _trouble_of(self, position, server, name):
-        """Until when a location may find a server unsteady, if it has failed there in more than one row."""
-        rows = 0
-        last_failure = until = -inf
+        """Until when a location may avoid a server, if it has failed there in part, or more than once."""
+        failures = 0
+        until = -inf
         was_down = False
         for world in self.worlds[: position + 1]:
             views = {self._own_view(world, server, machine) for machine in (name, CLONE + name) if world.runs(machine)}
             if not views or world.is_dead(name):
-                # A location that does not run forgets nothing, and sees the same outage on both sides of its pause.
-                until += world.ends - world.begins
-                last_failure += world.ends - world.begins
+                until += world.ends - world.begins  # a location that does not run forgets nothing
             elif views == {View.UP}:
                 was_down = False
             else:
-                rows = rows if world.begins < last_failure + MEMORY else 0
-                rows += 2 if View.UNSTEADY in views or world.loss else not was_down
+                failures += 2 if views != {View.DOWN} or world.loss else not was_down
                 was_down = True
-                last_failure = world.ends
-                until = last_failure + MEMORY if rows > 1 else until
+                until = world.ends + MAX_RETURN if failures > 1 else until
         return until
 
     def _knows_itself_cut_off(self, world, machine, location):
         """A location can tell by its reference addresses, or else if it reaches neither a node nor a server."""
         if location.references == "working":
             return not world.connects(machine, REFERENCE)
+        if self.installation.standby and location in self.installation.nodes:
+            return False  # it would rather move users to the standby
         nodes = [node.name for node in self.installation.nodes if node.name != machine]
         servers = [*self.installation.servers, *[MAIL_SERVER] * self.installation.has_mail_server]
         return bool(nodes) and not any(world.connects(machine, other) for other in (*nodes, *servers))
@@ -155,48 +180,53 @@ class Knowledge:
                 ranks.append(group)
         return (*(frozenset(location.name for location in rank) for rank in ranks if rank), everybody)
 
-    def _doubters_of(self, position, node, server):
+    def _doubters_of(self, position, node, server, doubt):
         """The locations that may find the server down. One that has fallen silent may have done so just before."""
         views = self.views(position, node, server)
-        doubters = {name for name, view in views.items() if view is not View.UP}
-        if self.installation.avoid_unsteady:
-            doubters |= self.find_unsteady(position, server)
+        doubters = {name for name, view in views.items() if _LEAST_DOUBT.get(view, inf) <= doubt}
+        if self.installation.avoid_unsteady and doubt is Doubt.BY_MEMORY:
+            doubters |= self.may_avoid(position, server)
         for name in self._locations.keys() - views.keys():
             heard = [earlier for earlier in range(position) if name in self.views(earlier, node, server)]
-            if heard and name in self.doubters(self.recent(heard[-1]), node, server):
+            silent_doubt = max(doubt, Doubt.BY_CHANCE)
+            if heard and name in self.doubters(self.recent(heard[-1]), node, server, silent_doubt):
                 doubters.add(name)
         return doubters
 
-    def doubters(self, positions, node, server):
-        return set().union(*(self._doubters(position, node, server) for position in positions))
+    def doubters(self, positions, node, server, doubt=Doubt.BY_MEMORY):
+        return set().union(*(self._doubters(position, node, server, doubt) for position in positions))
 
-    def must_be_out(self, position, node, users, server):
+    def _must_be_out(self, position, node, users, server):
         """Whether these users cannot reach the server, and the locations that stand for them say so."""
         if self.worlds[position].serves(server, users.name):
             return False
         views = self.views(position, node, server)
         for rank in self.ranks(users):
             if voters := rank & views.keys():
-                is_steady = not any(views[name] is View.UNSTEADY for name in voters)
-                return is_steady and self._is_enough({name for name in voters if views[name] is View.DOWN}, len(voters))
+                is_steady = all(views[name] in (View.UP, View.DOWN) for name in voters)
+                failing = {name for name in voters if views[name] is View.DOWN}
+                return self._is_enough(failing, len(voters)) and (is_steady or not self._is_tie(failing, len(voters)))
         return False
 
-    def must_be_in(self, positions, node, users, server):
+    def is_seen_to_fail(self, position, users, server):
+        return any(self.must_be_out(position, node.name, users, server) for node in self.installation.nodes)
+
+    def must_be_in(self, positions, node, users, server, doubt=Doubt.BY_MEMORY):
         """Whether these users reach the server in all these states, and too few locations can have found otherwise."""
         if not all(self.worlds[position].serves(server, users.name) for position in positions):
             return False
-        doubters = self.doubters(positions, node, server)
+        doubters = self.doubters(positions, node, server, doubt)
         always_heard = set(self._locations).intersection(*(self.views(at, node, server) for at in positions))
         for rank in self.ranks(users):
             against = rank & doubters
             in_favour = rank & always_heard - doubters
-            if against and self._may_be_enough(against, in_favour, positions[-1], node, server):
+            if against and self._may_be_enough(against, in_favour, positions[-1], node, server, doubt):
                 return False
             if in_favour:
                 return True
         return True
 
-    def _may_be_enough(self, against, in_favour, position, node, server):
+    def _may_be_enough(self, against, in_favour, position, node, server, doubt):
         """A tie keeps a server up only if nobody who is in favour has ever been against it, or unheard."""
         count = len(against) + len(in_favour)
         if self._is_enough(against, count):
@@ -205,7 +235,7 @@ class Knowledge:
             return False
         past = range(position + 1)
         were_heard = all(in_favour <= self.views(earlier, node, server).keys() for earlier in past)
-        return not (were_heard and self.doubters(past, node, server) <= against)
+        return not (were_heard and self.doubters(past, node, server, max(doubt, Doubt.BY_CHANCE)) <= against)
 
     def _is_tie(self, failing, count):
         return self.installation.failure_rate == 50 and 2 * len(failing) == count

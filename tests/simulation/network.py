@@ -5,9 +5,11 @@ import errno
 from contextlib import suppress
 from hashlib import blake2s
 from itertools import chain, count
+from math import inf
 
-from tests.simulation.installation import REFERENCE
+from tests.simulation.installation import INTERVAL, REFERENCE
 from tests.simulation.story import CLONE
+from tests.simulation.traffic import OVERLOAD_FAILURES
 from trunkline.checks.host_query import HostResponse, LookupFailed
 from trunkline.checks.local_cause import LocalCause
 from trunkline.documents.monitors.requests import PingReply, TcpReply
@@ -21,11 +23,14 @@ LAST_RESEND = 60.0
 
 BURST_SECONDS = 2.0
 
+RATE_LIMIT = 2.5
+"""The requests that a server with a rate limit allows a client in each interval of the checks."""
+
 
 class Network:
     """`world` is the present state. `processes` has the running program of each node and agent, by machine."""
 
-    def __init__(self, story, timeline, addresses):
+    def __init__(self, story, timeline, addresses, traffic):
         self.world = story.worlds[0]
         self.processes = {}
         self._machines = story.installation.machines
@@ -35,6 +40,9 @@ class Network:
         self._seed = story.seed
         self._timeline = timeline
         self._addresses = addresses
+        self._traffic = traffic
+        self._excesses = {}
+        """For each client of a rate limit: its requests beyond the rate, and the time of the last one."""
         self._open_requests = {}
         self._delays = {}
 
@@ -46,7 +54,8 @@ class Network:
     async def connect(self, target):
         """Replaces `transports.connect`. Linux repeats a SYN after 1, 3 and 7 s, and trunkline earlier if it must."""
         source = self._here
-        server = self._addresses.machines[await target.address()]
+        address = await target.address()
+        server = self._addresses.machines[address]
         if (source, server) in self.world.unrouted:
             raise OSError(errno.ENETUNREACH, "no route")
         needs_proxy = server in self._nodes and self._machine(source).has_proxy
@@ -57,10 +66,27 @@ class Network:
                 break
             await asyncio.sleep(pause)
         await asyncio.sleep(2 * self._delay(source, server))
-        refused_share = self.world.refused_shares.get(server)
-        if server in self.world.stopped or (refused_share and self._chance(source, server) < refused_share):
+        is_refused = server in self.world.stopped or self._exceeds_limit(server, (source, address, target.port))
+        if is_refused or self._fails_by_chance(source, server):
             raise ConnectionRefusedError(111, "refused")
         return TcpReply(self._timeline.now - began)
+
+    def _fails_by_chance(self, source, server):
+        share = self.world.refused_shares.get(server, 0.0)
+        if self._traffic.is_overloaded(server, int(self._timeline.now)):
+            share = max(share, OVERLOAD_FAILURES)
+        return bool(share) and self._chance(source, server) < share
+
+    def _exceeds_limit(self, server, client):
+        if server not in self.world.bursts_allowed:
+            return False
+        now = self._timeline.now
+        excess, last_request = self._excesses.get(client, (0.0, -inf))
+        excess = max(0.0, excess + 1 - (now - last_request) * RATE_LIMIT / INTERVAL[self._within])
+        if excess > self.world.bursts_allowed[server]:
+            return True
+        self._excesses[client] = excess, now
+        return False
 
     def has_route(self, address):
         return (self._here, self._addresses.machines[address]) not in self.world.unrouted

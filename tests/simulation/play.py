@@ -2,6 +2,7 @@
 
 import random
 import socket
+from bisect import bisect_right
 from collections import defaultdict
 from contextlib import ExitStack, contextmanager
 from dataclasses import dataclass, field
@@ -19,6 +20,7 @@ from tests.simulation.members import HealthNode, for_ever, report_by_release, ru
 from tests.simulation.network import Network
 from tests.simulation.processes import FIRST_DAY, Process, Timeline
 from tests.simulation.story import CLONE
+from tests.simulation.traffic import Traffic
 from tests.support.in_process_node import FragileStore
 from trunkline.alerts.delivery import Delivery
 from trunkline.alerts.grouping import Grouping
@@ -51,6 +53,7 @@ class Alert(NamedTuple):
     node: str
     subject: str
     title: str
+    is_failure: bool = False
 
 
 class Message(NamedTuple):
@@ -91,6 +94,15 @@ class Record:
     displays: dict[tuple[str, float], Display] = field(default_factory=dict)
     errors: list[str] = field(default_factory=list)
 
+    def spans(self, node, begins, ends):
+        """What a node answered between two times, each with the times from and until which it did."""
+        history = self.answers[node]
+        first = max(0, bisect_right(history, begins, key=lambda answers: answers.since) - 1)
+        changes = [*(answers.since for answers in history[first + 1 :]), ends]
+        for answers, until in zip(history[first:], changes, strict=False):
+            if max(begins, answers.since) < min(until, ends):
+                yield max(begins, answers.since), min(until, ends), answers
+
 
 def play(story, log=None):
     """`log` is called with each line that a member logs."""
@@ -106,8 +118,8 @@ class _Stage:
         self._log = log
         self._timeline = Timeline()
         self._addresses = Addresses(story.installation)
-        self._network = Network(story, self._timeline, self._addresses)
         self._record = Record()
+        self._network = Network(story, self._timeline, self._addresses, Traffic(story, self._record.answers))
         self._is_recording = True
         self._stores = {node.name: FragileStore() for node in self._installation.nodes}
         self._started = []
@@ -222,9 +234,10 @@ class _Stage:
             message = write(TextLimit(250, 32_768))
             title = message.title.removeprefix("trunkline: ")
             self._record.messages.append(Message(now, node, title, message.body, message_type, message.alerts))
-            self._record.alerts += (
-                Alert(now, node, one["key"], title) for one in message.alerts if one["kind"] != "node"
-            )
+            for one in message.alerts:
+                is_failure = one["state"] == "failing" and "flapping" not in title
+                if one["kind"] != "node":
+                    self._record.alerts.append(Alert(now, node, one["key"], title, is_failure))
             if self._log:
                 self._log(f"{now:7.2f} {node} sends: {title}")
         sent = self._timeline.current.create_future()

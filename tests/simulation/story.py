@@ -1,5 +1,6 @@
 """A story is an installation and its faults. The true state of the world at each moment follows from it."""
 
+from bisect import bisect_right
 from collections.abc import Callable
 from dataclasses import dataclass, field, replace
 from functools import cached_property
@@ -28,6 +29,10 @@ class World:
     """Blocked pairs in which the first machine has no route to the second."""
     clones: set[str] = field(default_factory=set)
     refused_shares: dict[str, float] = field(default_factory=dict)
+    has_little_reserve: bool = False
+    """Whether servers fail under the load of others; see `traffic`."""
+    bursts_allowed: dict[str, int] = field(default_factory=dict)
+    """For each server with a rate limit: how many requests a client may send beyond the rate."""
     loss: float = 0.0
     """The share of the packets between carriers that are lost."""
     has_bursts: bool = False
@@ -44,6 +49,10 @@ class World:
         """Whether anything is wrong but that machines are dead, or clocks wrong."""
         has_bad_path = self.blocked or self.loss or self.link_losses or self.request_delays
         return bool(has_bad_path or self.frozen or self.clones or self.refused_shares)
+
+    @property
+    def may_fail_requests(self):
+        return bool(self.off or self.stopped or self.blocked or self.refused_shares or self.has_little_reserve)
 
     def cut(self, machines, others):
         self.blocked.update(product(machines, others), product(others, machines))
@@ -201,6 +210,27 @@ def refuses_some(server, share):
     return Fault(f"{server} refuses {share:.0%} of its connections", apply)
 
 
+def reserves_are_small():
+    def apply(world):
+        world.has_little_reserve = True
+
+    return Fault("each server fails half of its requests while it has the users of another", apply)
+
+
+def limits_requests(server, burst):
+    """As nginx does. Each client may send two and a half times as many requests as the usual checks need."""
+
+    def apply(world):
+        world.bursts_allowed[server] = burst
+
+    return Fault(f"{server} limits the rate of each client, with a burst of {burst}", apply)
+
+
+def deployment(servers, begins, seconds, pause):
+    """Each server restarts in turn."""
+    return tuple(stops(server).at(begins + turn * (seconds + pause), seconds) for turn, server in enumerate(servers))
+
+
 def link_loses(machine, share):
     def apply(world):
         world.link_losses[machine] = share
@@ -237,6 +267,13 @@ class Story:
                     fault.apply(world)
             worlds.append(world)
         return worlds
+
+    def position_at(self, time):
+        """The position of the state of the world at that time."""
+        return bisect_right(self.worlds, time, key=lambda world: world.begins) - 1
+
+    def world_at(self, time):
+        return self.worlds[self.position_at(time)]
 
     def __str__(self):
         faults = sorted(self.faults, key=lambda fault: fault.spans)

@@ -1,0 +1,136 @@
+"""The floor: users leave a server that fails all their requests, whatever happened before.
+
+While another server works, they must have left within the promise. If the others fail in part, they have twice the
+promise, and may then get the dead server for a part of the time, because a half-dead one sometimes looks dead.
+"""
+
+from collections import Counter
+from functools import cache
+from itertools import groupby, product
+from math import inf
+from typing import NamedTuple
+
+from tests.simulation.knowledge import Doubt, View
+
+HELD = "held to the floor"
+UNSEEN = "excused: too few of the locations that the node hears can see it"
+NO_OTHER = "excused: the locations may find no other server up"
+JUST_BACK = "held to a later time: the node or a location has just come back"
+JUST_LOST = "held to a later time: a location is lost meanwhile"
+
+MAX_DEAD_SHARE = 0.25
+"""The part of the time for which users may get a dead server while the others fail in part."""
+
+
+class Duty(NamedTuple):
+    """From `due` on, users must not get a server that has failed for them `since` that time.
+
+    `kind` is HELD, or the excuse that makes it later than promised. It `is_strict` if another server never looks dead.
+    """
+
+    kind: str
+    since: float = inf
+    due: float = inf
+    is_strict: bool = False
+
+
+class Floor:
+    def __init__(self, story, record, known):
+        self._story = story
+        self._installation = story.installation
+        self._worlds = story.worlds
+        self._record = record
+        self._known = known
+        self.duty = cache(self._duty)
+
+    def late_moves(self, node, users, server):
+        """The times at which a node still gives these users a server that they should have left."""
+        duties = [self.duty(position, node, users, server) for position in range(len(self._worlds))]
+        for since, run in groupby(zip(self._worlds, duties, strict=True), lambda pair: pair[1].since):
+            judged_seconds = given_seconds = 0.0
+            for world, duty in run:
+                for begins, ends, answers in self._record.spans(node, max(world.begins, duty.due), world.ends):
+                    judged_seconds += ends - begins
+                    if server not in answers.servers[users.name]:
+                        continue
+                    given_seconds += ends - begins
+                    is_too_often = given_seconds > self._known.detection + MAX_DEAD_SHARE * judged_seconds
+                    if duty.is_strict or self.left_at(node, users, server, since) > begins:
+                        yield begins
+                    elif is_too_often and self._installation.avoid_unsteady:
+                        yield ends
+
+    def left_at(self, node, users, server, since):
+        """When these users first get another answer."""
+        spans = self._record.spans(node, since, self._story.seconds)
+        return next((begins for begins, _, answers in spans if server not in answers.servers[users.name]), inf)
+
+    def deaths(self):
+        """Counts the servers that are dead for longer than the promise while another runs, by how they are judged.
+
+        A death is held to the floor only if it is for all users, and at all nodes that run when the promise is due.
+        """
+        kinds = Counter()
+        for server in self._installation.servers:
+            for is_dead, run in groupby(self._worlds, lambda world, server=server: world.is_dead(server)):
+                worlds = list(run)
+                begins = worlds[0].begins
+                if is_dead and worlds[-1].ends - begins > self._installation.within:
+                    kinds.update(self._kind_of_death(server, begins))
+        return kinds
+
+    def _kind_of_death(self, server, begins):
+        """Nothing if no users have both another server and a node that they can ask."""
+        position = self._story.position_at(begins + self._known.detection)
+        world = self._worlds[position]
+        others = set(self._installation.servers) - {server}
+        served = [users for users in self._installation.users if any(world.serves(one, users.name) for one in others)]
+        nodes = [node.name for node in self._installation.nodes if world.runs(node.name)]
+        asking = [(node, users) for node in nodes for users in served if world.connects(users.name, node)]
+        kinds = {self.duty(position, node, users, server).kind for node, users in asking}
+        return [kind for kind in (UNSEEN, NO_OTHER, JUST_BACK, JUST_LOST, HELD) if kind in kinds][:1]
+
+    def _duty(self, position, node, users, server):
+        known = self._known
+        if not known.must_be_out(position, node, users, server):
+            return Duty(UNSEEN)
+        first = position
+        while first and self._continues(first, node, users, server):
+            first -= 1
+        since = self._worlds[first].begins
+        duties = []
+        for doubt, seconds in ((Doubt.BY_CHANCE, 0), (Doubt.BY_REFUSALS, 0), (Doubt.DOWN, self._installation.within)):
+            dues = [
+                (since + known.detection + seconds, HELD),
+                (self._other_server_at(position, node, users, server, doubt) + seconds, HELD),
+                (known.contact_gained_at(position, node) + known.returning + seconds, JUST_BACK),
+                (known.contact_lost_at(position, node) + known.detection + seconds, JUST_LOST),
+            ]
+            due, kind = max(dues, key=lambda pair: pair[0])
+            duties.append(Duty(kind, since, due, is_strict=doubt is Doubt.BY_CHANCE))
+        duty = min(duties, key=lambda duty: max(duty.due, self._worlds[position].begins))
+        return duty if duty.due < inf else Duty(NO_OTHER)
+
+    def _continues(self, position, node, users, server):
+        """Whether the server has failed just before this state too, at the same locations."""
+
+        def failing(at):
+            return {name for name, view in self._known.views(at, node, server).items() if view is View.DOWN}
+
+        is_same = self._worlds[position - 1].is_dead(server) or failing(position) <= failing(position - 1)
+        return is_same and self._known.must_be_out(position - 1, node, users, server)
+
+    def _other_server_at(self, position, node, users, server, doubt):
+        """From when the node must know of another server that works for these users until now."""
+        times = [inf]
+        is_dead = self._worlds[position].is_dead(server)
+        witnesses = {users, self._installation.users[-1]} if is_dead else {users}  # then all locations may vouch
+        for other, witness in product(set(self._installation.servers) - {server}, witnesses):
+            first = position + 1
+            while first and self._worlds[first - 1].serves(other, users.name):
+                if not self._known.must_be_in(range(first - 1, position + 1), node, witness, other, doubt):
+                    break
+                first -= 1
+            if first <= position:
+                times.append(self._worlds[first].begins + self._known.detection)
+        return min(times)
