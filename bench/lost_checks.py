@@ -15,7 +15,7 @@ from math import inf
 from statistics import fmean
 
 from trunkline.checks.check_queue import Tick
-from trunkline.checks.scheduler import QUICK_CHECK_PAUSE, rules_of
+from trunkline.checks.scheduler import quick_pause, rules_of
 from trunkline.documents.monitors.monitor import Monitor
 from trunkline.health.counting import Deadlines
 from trunkline.health.observation import Observation, Report, Task
@@ -111,7 +111,8 @@ def _changes(monitor: Monitor, path: _Path, chance: random.Random) -> Iterator[T
         observation = LOST
         ended = due
         while due < DAY:
-            ended = max(ended, tick.begins) + (0.0 if observation.ok else monitor.timeout)
+            began = max(ended, tick.begins)
+            ended = began + (0.0 if observation.ok else monitor.timeout)
             before = tally
             tally = tally.add(observation, rules, ended)
             if _outline(tally) != _outline(before):
@@ -121,14 +122,14 @@ def _changes(monitor: Monitor, path: _Path, chance: random.Random) -> Iterator[T
                 break
             if tally.state is TaskState.OK and not observation.ok and monitor.retry_interval:
                 tick = tick.no_later_than(ended + monitor.retry_interval)
-            if tally.state is TaskState.OK and tally.steadiness.is_in_doubt(ended):
-                tick = tick.no_later_than(ended + QUICK_CHECK_PAUSE)
+            if tally.steadiness.is_in_doubt:
+                tick = tick.no_later_than(began + quick_pause(monitor))
             observation = LOST if path.loses(max(ended, tick.begins)) else PASSED
         due = tick.due
 
 
 def _outline(tally: Tally) -> object:
-    return tally.state, tally.steadiness.fails_often, tally.steadiness.is_suspect
+    return tally.state, tally.steadiness.grade
 
 
 def _count_failovers(checks: Checks, voting: Voting) -> int:

@@ -1,4 +1,5 @@
 # Runs all tests each week with the newest versions of the Python dependencies, beyond the bounds in pyproject.toml.
+# It also plays the simulation, with other stories each week.
 name: newest
 
 on:
@@ -27,3 +28,23 @@ jobs:
       - run: make tools install
       - run: .venv/bin/python scripts/install_newest.py
       - run: make test-all
+
+  simulation:
+    runs-on: ubuntu-latest
+    timeout-minutes: 180
+    container:
+      image: rust:1-bookworm
+      options: --init
+    strategy:
+      fail-fast: false
+      matrix:
+        options:
+          - FIRST=${{ github.run_number }}0000
+          - HALF_DEAD=1 OPTIONS=--first=${{ github.run_number }}00
+          - MISTAKES=1
+    steps:
+      - uses: actions/checkout@v6
+        with:
+          persist-credentials: false
+      - run: apt-get update && apt-get install --yes --no-install-recommends python3-venv python3-pip
+      - run: make simulation ${{ matrix.options }}

@@ -1,29 +1,31 @@
 """The grade unsteady, from the checks of one location to the answers. `tests/simulation` has whole stories."""
 
+from dataclasses import replace
+
 import pytest
 
 from tests.support import given
 from trunkline.checks.agent_protocol import CheckReport, previous_tallies
 from trunkline.health.observation import Observation, Report, Task
-from trunkline.health.steadiness import UNMEASURED, Comparison, Grade
+from trunkline.health.status import Rank
+from trunkline.health.steadiness import Grade
 from trunkline.health.tally import Rules, Tally
 from trunkline.node.disk.saved_state import SavedState, rows_of, state_of
 from trunkline.reasons.reason import text
-from trunkline.results.checks import TaskState
 
 TASK = Task("a", "web", 80)
-AVOIDING = Rules(3, avoids_unsteady=True)
+RULES = Rules(3)
 HALF_DEAD = "+" + "-+" * 7
 
 
-def after(checks, rules=AVOIDING, *, has_better=True):
+def after(checks, rules=RULES):
     """One check a second: + passes, - fails, and ? says nothing."""
     tally = Tally()
     for at, check in enumerate(checks, 1000):
         if check == "?":
             tally = tally.interrupted(text("cut off"))
         else:
-            tally = tally.add(Observation(check == "+", text(check)), rules, at, has_better=has_better)
+            tally = tally.add(Observation(check == "+", text(check)), rules, at)
     return tally
 
 
@@ -37,20 +39,21 @@ def report_of(checks, place="here", **options):
     [
         ("+" + "-" * 500, "alert", "steady"),
         ("+" + "-" * 500 + "+", "ok", "steady"),
-        ("+" + ("-" + "+" * 9) * 50, "ok", "steady"),
-        ("+-+-+", "ok", "shaky"),
+        ("+" + ("-" + "+" * 16) * 50, "ok", "steady"),
+        ("+-+-+-+", "ok", "shaky"),
         (HALF_DEAD, "ok", "unsteady"),
         ("+" + "-++" * 8, "ok", "unsteady"),
-        ("+---" + "+" * 100 + "---+", "ok", "unsteady"),
-        ("+---" + "+" * 130 + "---+", "ok", "steady"),
+        ("+" + "-----+" * 2, "ok", "shaky"),
+        ("+" + "-----++++" * 3, "ok", "unsteady"),
         ("+" + "--?+" * 20, "ok", "steady"),
-        ("+-+-+?+", "ok", "shaky"),
+        ("+-+-+-+?+", "ok", "shaky"),
         (HALF_DEAD + "?+", "ok", "unsteady"),
-        (HALF_DEAD + "-" * 15, "ok", "unsteady"),
-        (HALF_DEAD + "-" * 16, "alert", "unsteady"),
-        (HALF_DEAD + "+" * 119, "ok", "unsteady"),
+        (HALF_DEAD + "--", "ok", "unsteady"),
+        (HALF_DEAD + "---", "alert", "unsteady"),
+        (HALF_DEAD + "+" * 118, "ok", "unsteady"),
+        (HALF_DEAD + "+" * 119, "ok", "shaky"),
         (HALF_DEAD + "+" * 120, "ok", "steady"),
-        (HALF_DEAD + "+" * 10 + "-" + "+" * 109, "ok", "steady"),
+        (HALF_DEAD + "+" * 10 + "-" + "+" * 119, "ok", "unsteady"),
     ],
 )
 def test_the_grade_follows_from_the_checks(checks, state, grade):
@@ -59,25 +62,27 @@ def test_the_grade_follows_from_the_checks(checks, state, grade):
 
 
 @pytest.mark.parametrize(
-    ("checks", "state", "grade"),
+    ("checks", "is_in_doubt"),
     [
-        ("+---", "alert", "steady"),
-        ("+-+---", "alert", "shaky"),
-        ("+-+-+---", "ok", "shaky"),
-        (HALF_DEAD, "ok", "alike"),
-        ("+-+-+" + "-" * 16, "alert", "shaky"),
+        ("+-+", True),
+        ("+--" + "+" * 15, True),
+        ("+--" + "+" * 16, False),
+        ("+---+", False),
+        ("+---++---+", True),
+        ("+-+-+" + "-" * 8, False),
+        ("+---+-+", True),
+        (HALF_DEAD, False),
     ],
 )
-def test_among_equally_bad_servers_only_a_clean_death_is_quick(checks, state, grade):
-    tally = after(checks, has_better=False)
-    assert (tally.state, tally.steadiness.grade) == (state, grade)
+def test_checks_are_quicker_only_after_a_short_failure(checks, is_in_doubt):
+    assert after(checks).steadiness.is_in_doubt is is_in_doubt
 
 
-@pytest.mark.parametrize("has_better", [True, False])
-def test_without_the_field_failures_are_measured_but_change_nothing(has_better):
-    tally = after(HALF_DEAD + "---", Rules(3), has_better=has_better)
-    assert (tally.state, tally.steadiness.failed, tally.steadiness.checks) == (TaskState.ALERT, 10, 18)
-    assert given.voting("here").verdict([report_of(HALF_DEAD, rules=Rules(3))], 1200).state is TaskState.OK
+def test_without_the_field_failures_are_measured_but_change_nothing():
+    report = report_of(HALF_DEAD)
+    assert (report.steadiness.failed, report.steadiness.checks) == (7, 15)
+    verdict = given.voting("here").verdict([report], 1200)
+    assert (verdict.rank, verdict.comparable_to) == (Rank.UP, Rank.UP)
 
 
 def test_the_share_is_that_of_the_last_forty_checks():
@@ -85,72 +90,72 @@ def test_the_share_is_that_of_the_last_forty_checks():
     assert Tally().steadiness.failed_share is None
 
 
-@pytest.mark.parametrize(
-    ("others", "has_better", "lacks_proof"),
-    [
-        ([], True, True),
-        (["+-"], True, True),
-        (["+-+-"], False, True),
-        (["+-+-", "+" * 22], False, True),
-        (["+-+-", "+" * 24], True, False),
-        (["+-+-", "+" * 12, "+" * 12], True, False),
-        (["+-+-", "+" * 24, "+-"], False, True),
-    ],
-)
-def test_a_server_is_compared_with_the_others(others, has_better, lacks_proof):
-    comparison = Comparison()
-    histories = [("long ago", "+-+-", 1), ("a", "+" * 30 + "-+-", 10)]
-    for server, checks, at in histories + [(str(number), checks, 11) for number, checks in enumerate(others)]:
-        for count in range(len(checks)):
-            comparison.note(server, after(checks[:count]).steadiness, after(checks[: count + 1]).steadiness, at)
-    assert comparison.has_better("a", since=5, has_passed=False) == has_better
-    assert comparison.awaits(UNMEASURED, since=5) == lacks_proof
-
-
-@pytest.mark.parametrize(("later", "goes_too"), [("", False), ("+", False), ("-", True), ("-+", True)])
-def test_a_server_that_passes_goes_with_another_only_if_that_has_failed_since_the_proof(later, goes_too):
-    comparison = Comparison()
-    for server, checks, known in [("bad", HALF_DEAD, 0), ("good", "+" * 24, 0), ("bad", HALF_DEAD + later, 15)]:
-        for count in range(known, len(checks)):
-            before, now = (after(checks[:end], has_better=False).steadiness for end in (count, count + 1))
-            comparison.note(server, before, now, 10)
-    has_better = comparison.has_better("other", since=5, has_passed=True)
-    tally = after(HALF_DEAD, has_better=False).add(Observation(True, text("+")), AVOIDING, 1015, has_better=has_better)
-    assert tally.steadiness.grade == ("unsteady" if goes_too else "alike")
+def verdict_of(*locations, **options):
+    reports = [report_of(checks, str(number), **options) for number, checks in enumerate(locations)]
+    return given.voting(*(report.place for report in reports), avoids_unsteady=True).verdict(reports, 1200)
 
 
 @pytest.mark.parametrize(
-    ("locations", "verdict"),
+    ("locations", "rank"),
     [
-        ([HALF_DEAD], "unsteady"),
-        ([HALF_DEAD, "+", "+"], "up"),
-        ([HALF_DEAD, HALF_DEAD, "+"], "unsteady"),
-        ([HALF_DEAD, "---", "+"], "unsteady"),
-        ([HALF_DEAD, "+-+-+-", "+"], "unsteady"),
-        (["+-+-+-", "+-+-+-", "+"], "up"),
-        ([HALF_DEAD, "---", "---"], "down"),
+        ([HALF_DEAD], Rank.FAILING_OFTEN),
+        ([HALF_DEAD + "+" * 7], Rank.PASSING),
+        ([HALF_DEAD + "---"], Rank.FAILING_IN_A_ROW),
+        ([HALF_DEAD + "-" * 8], Rank.DOWN),
+        ([HALF_DEAD, "+", "+"], Rank.UP),
+        ([HALF_DEAD, HALF_DEAD, "+"], Rank.FAILING_OFTEN),
+        ([HALF_DEAD, "+-+-+-", "+"], Rank.FAILING_OFTEN),
+        ([HALF_DEAD, "+-+-+-" + "+" * 20, "+"], Rank.PASSING),
+        (["+-+-+-", "+-+-+-", "+"], Rank.UP),
+        ([HALF_DEAD, "---", "---"], Rank.DOWN),
     ],
 )
-def test_locations_vote_on_it(locations, verdict):
-    reports = [report_of(checks, str(number)) for number, checks in enumerate(locations)]
-    voting = given.voting(*(report.place for report in reports), avoids_unsteady=True)
-    result = voting.verdict(reports, 1200)
-    assert {("ok", False): "up", ("alert", True): "unsteady", ("alert", False): "down"}[
-        result.state, result.unsteady
-    ] == verdict
+def test_locations_vote_on_the_rank(locations, rank):
+    verdict = verdict_of(*locations)
+    assert (verdict.rank, verdict.unsteady) == (rank, Rank.UP < rank < Rank.DOWN)
 
 
-def test_a_server_that_is_dead_for_one_line_and_unsteady_for_the_other_is_a_last_resort():
+@pytest.mark.parametrize("rules", [Rules(3, recovery_count=3), Rules(3, fail_back_delay=30)])
+def test_a_server_that_waits_for_its_recovery_is_passing(rules):
+    assert verdict_of("+---+", rules=rules).rank is Rank.PASSING
+    assert verdict_of("+---+-", rules=rules).rank is Rank.DOWN
+
+
+@pytest.mark.parametrize(
+    ("checks", "rank"),
+    [
+        ("+-+-+", Rank.UP),
+        ("+---" + "+" * 15, Rank.FAILING_OFTEN),
+        ("+---" + "+" * 16, Rank.PASSING),
+        ("+---" + "+" * 38, Rank.UP),
+    ],
+)
+def test_a_server_that_is_up_again_is_no_better_than_a_held_one_at_first(checks, rank):
+    assert verdict_of(checks).comparable_to is rank
+
+
+def by_line(*reports):
     lines = tuple((line, frozenset([line])) for line in ("mobile", "telecom"))
-    voting = given.voting("mobile", "telecom", lines=lines, avoids_unsteady=True)
-    assert voting.verdict([report_of("---", "mobile"), report_of(HALF_DEAD, "telecom")], 1200).unsteady
+    return given.voting("mobile", "telecom", lines=lines, avoids_unsteady=True, stale_seconds=3600).verdict(
+        reports, 1200
+    )
+
+
+def test_each_line_has_its_own_rank():
+    verdict = by_line(report_of("---", "mobile"), report_of(HALF_DEAD, "telecom"))
+    assert [verdict.on([line]).rank for line in ("mobile", "telecom")] == [Rank.DOWN, Rank.FAILING_OFTEN]
+
+
+def test_a_silent_line_does_not_vouch_for_a_server_that_has_died_since():
+    silent = replace(report_of(HALF_DEAD + "+" * 10, "telecom"), checked=1100, expires=1117)
+    assert by_line(replace(report_of("---", "mobile"), expires=1217), silent).on(["telecom"]).rank is Rank.DOWN
 
 
 def test_a_clock_that_was_set_back_does_not_prolong_the_hold():
     tally = after(HALF_DEAD).shifted(3600)
     for at in range(1020, 1141):
-        tally = tally.add(Observation(True, text("+")), AVOIDING, at)
-    assert tally.steadiness.grade is Grade.STEADY
+        tally = tally.add(Observation(True, text("+")), RULES, at)
+    assert not tally.steadiness.fails_often
 
 
 def test_it_outlasts_messages_and_restarts():

@@ -1,6 +1,7 @@
 """The exceptions of the rule for who is down, each with an edit that removes it and a story that then fails."""
 
 import inspect
+from contextlib import contextmanager
 from textwrap import dedent
 
 from trunkline.checks import reach
@@ -8,12 +9,13 @@ from trunkline.checks.agent_protocol import CheckReport, previous_tallies
 from trunkline.checks.check_state import CheckState
 from trunkline.checks.reach import Reach, ReferenceTests
 from trunkline.checks.scheduler import CheckScheduler
-from trunkline.health import arrivals, counting
+from trunkline.health import arrivals, counting, verdict
 from trunkline.health.arrivals import Arrivals
-from trunkline.health.steadiness import Comparison, Steadiness
+from trunkline.health.steadiness import Steadiness
 from trunkline.health.tally import Tally
 from trunkline.health.verdict import Voting
 from trunkline.node.reference_nodes import ReferenceNodes
+from trunkline.steering import held_out
 
 EXCEPTIONS = {
     "reference addresses show that a location is cut off": (
@@ -68,41 +70,9 @@ EXCEPTIONS = {
         (CheckScheduler._now, "state.tally.shifted(step)", "state.tally"),
         "an agent's clock is set back during a tie",
     ),
-    "checks follow quickly while a server may be unsteady": (
-        (Steadiness.is_in_doubt, "return self.strikes > 0", "return False"),
-        "a server refuses half of its connections, and five locations vote",
-    ),
-    "a second outage makes a server unsteady": (
-        (Steadiness.after_failure, "if goes_down and", "if False and"),
-        "a server is dead and well in turn",
-    ),
-    "an unsteady server is down only after a long row": (
-        (Tally._after_failure, "self.steadiness.grade is Grade.UNSTEADY or ", ""),
-        "the only server that is not dead refuses half of its connections",
-    ),
-    "and so is one among servers that fail alike": (
-        (Tally._after_failure, "and not has_better", "and False"),
-        "the link of an agent loses packets",
-    ),
-    "which does not become unsteady either": (
-        (Steadiness.after_failure, "if has_better", "if True"),
-        "the link of an agent loses packets",
-    ),
-    "unless others have passed many checks in a row": (
-        (Comparison.has_better, " or self._passes >= PROOF", ""),
-        "two servers refuse half of their connections",
-    ),
-    "for which those are checked quickly": (
-        (Comparison.awaits, "return not steadiness.first_failed", "return False"),
-        "two servers refuse half of their connections",
-    ),
-    "and so are the bad ones": (
-        (Comparison.awaits, "self._passes > 0", "False"),
-        "two servers refuse half of their connections",
-    ),
-    "which then need not fail again": (
-        (Steadiness.after_pass, "if has_better and", "if False and"),
-        "two servers refuse half of their connections",
+    "a server is checked twice as often after a short failure": (
+        (Steadiness.is_in_doubt.fget, "not self.has_failed_lately", "True"),
+        "a server refuses a third of its connections",
     ),
     "an agent continues with its ups of a flattened host": (
         (previous_tallies, '"ip_reports"', '""'),
@@ -168,9 +138,9 @@ EXCEPTIONS = {
         (Voting._of_line, "voter.place in heard", "True"),
         "a site is lost with its agent",
     ),
-    "locations with some strikes count with one that finds a server unsteady": (
-        (Voting._why_unsteady, "voter.steadiness.is_suspect", "self._is_unsteady(voter)"),
-        "a server refuses half of its connections, and five locations vote",
+    "locations that find a server shaky count with one that finds it unsteady": (
+        (Voting._why_unsteady, "voter.steadiness.grade is not Grade.STEADY", "self._is_unsteady(voter)"),
+        "a server refuses a tenth of its connections, and five locations vote",
     ),
     "a tie keeps the state": (
         (Voting._decides, "self._keeps_tie(against)", "False"),
@@ -184,14 +154,28 @@ EXCEPTIONS = {
         (Voting._keeps_tie, "report.has_references", "False"),
         "the same, but that node has reference addresses",
     ),
+    "a held server keeps its users while the others have failed lately too": (
+        (held_out.tolerated_ranks, "median_high(replacements or [Rank.UP])", "Rank.UP"),
+        "a failover overloads the next server",
+    ),
+    "a row of failures of an unsteady server may be chance": (
+        (verdict._held_rank, "is_unsteady and not voter.steadiness.is_dead_now", "False"),
+        "the only server that is not dead refuses half of its connections",
+    ),
 }
 """For each exception: the edit of a function that removes it, and the story that needs it."""
 
 
-def code_without(function, text, replacement):
-    """The code of a function after an edit of its source."""
-    source = dedent(inspect.getsource(function))
-    assert text in source, "the function has changed: edit the table of exceptions"
-    edited = {}
-    exec(f"from __future__ import annotations\n{source.replace(text, replacement)}", function.__globals__, edited)
-    return edited[function.__name__].__code__
+@contextmanager
+def edited(function, text, replacement):
+    """Within the context, the function runs as it would after an edit of its source."""
+    source = dedent(inspect.getsource(function)).removeprefix("@property\n")
+    assert text in source, "the function has changed: edit the table"
+    names = {}
+    exec(f"from __future__ import annotations\n{source.replace(text, replacement)}", function.__globals__, names)
+    original = function.__code__
+    function.__code__ = names[function.__name__].__code__
+    try:
+        yield
+    finally:
+        function.__code__ = original

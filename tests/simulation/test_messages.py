@@ -155,7 +155,7 @@ def test_a_half_dead_server_is_three_messages():
 
 def test_a_half_dead_server_that_locations_find_down_in_turn_is_three_messages():
     installation = replace(GOING_LIVE, avoid_unsteady=True)
-    assert len(messages_of(installation, refuses_some(MOBILE, 0.5).at(10, 60), seconds=400, seed=1)) <= 3
+    assert len(messages_of(installation, refuses_some(MOBILE, 0.5).at(10, 60), seconds=530, seed=1)) <= 3
 
 
 def test_a_silent_agent_is_one_calm_message_and_its_end():

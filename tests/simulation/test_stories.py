@@ -5,7 +5,7 @@ from dataclasses import replace
 import pytest
 
 from tests.simulation.drawing import draw_story
-from tests.simulation.exceptions import EXCEPTIONS, code_without
+from tests.simulation.exceptions import EXCEPTIONS, edited
 from tests.simulation.judge import judge
 from tests.simulation.play import play
 from tests.simulation.written_stories import STORIES
@@ -46,9 +46,9 @@ def test_a_story_is_the_same_each_time():
 
 
 @pytest.mark.parametrize("exception", EXCEPTIONS)
-def test_a_story_fails_without_this_exception(monkeypatch, exception):
-    (function, *edit), title = EXCEPTIONS[exception]
-    monkeypatch.setattr(function, "__code__", code_without(function, *edit))
-    faults = faults_of(STORIES[title])
+def test_a_story_fails_without_this_exception(exception):
+    edit, title = EXCEPTIONS[exception]
+    with edited(*edit):
+        faults = faults_of(STORIES[title])
     assert faults
     assert not any("property 0" in fault for fault in faults)

@@ -9,8 +9,10 @@ from tests.simulation.story import (
     carrier_loses,
     checks_move_to,
     clock_is_wrong,
+    deployment,
     freezes,
     is_cloned,
+    limits_requests,
     link_loses,
     loses_power,
     loses_uplink,
@@ -18,6 +20,7 @@ from tests.simulation.story import (
     path_breaks,
     refuses_some,
     requests_are_stuck,
+    reserves_are_small,
     route_disappears,
     site_loses_power,
     stops,
@@ -133,30 +136,35 @@ STORIES = {
         stops("ns1").at(100, 5),
         users_get=("mobile", TELECOM, 85, 120),
     ),
+    "a server refuses a third of its connections": story(
+        ONE_NODE,
+        refuses_some(MOBILE, 0.3).at(10, 110),
+        users_get=("mobile", TELECOM, 115, 120),
+        seed=7,
+    ),
     "a server is dead and well in turn": story(
         ONE_NODE,
-        stops(MOBILE).at(10, 20).repeated(3, pause=40),
-        users_get=("mobile", TELECOM, 85, 160),
+        stops(MOBILE).at(10, 20).repeated(4, pause=20),
+        users_get=("mobile", TELECOM, 105, 160),
     ),
-    "two servers refuse half of their connections": story(
+    "a deployment and its rollback, and then a server dies": story(
         ONE_NODE,
-        refuses_some(MOBILE, 0.5).at(10, 50),
-        refuses_some(TELECOM, 0.5).at(10, 50),
-        users_get=[("mobile", UNICOM, 44.5, 60), ("telecom", UNICOM, 44.5, 60)],
-        seed=1,
+        *deployment(SERVERS, 10, seconds=12, pause=3),
+        *deployment(SERVERS, 60, seconds=12, pause=3),
+        loses_power(TELECOM).at(110, 30),
+        users_get=[("mobile", MOBILE, 78, 140), ("telecom", MOBILE, 125, 140)],
     ),
-    "the only server that is not dead refuses half of its connections": story(
+    "all servers refuse some connections, and then one dies": story(
         ONE_NODE,
-        refuses_some(MOBILE, 0.5).at(10, 200),
-        stops(TELECOM).at(80, 130),
-        stops(UNICOM).at(80, 130),
-        users_get=("unicom", MOBILE, 95, 210),
+        *(refuses_some(server, 0.3).at(10, 80) for server in SERVERS),
+        loses_power(MOBILE).at(90, 30),
+        users_get=("mobile", TELECOM, 105, 120),
     ),
-    "the link of an agent loses packets": story(
-        replace(ONE_NODE, agents=AGENTS[:1], by_line=True, within=10),
-        link_loses("mobile", 0.3).at(5, 55),
-        users_get=("mobile", MOBILE, 1, 60),
-        seed=6,
+    "a server restarts behind a rate limit": story(
+        ONE_NODE,
+        *(limits_requests(server, burst=2).at(0, 90) for server in SERVERS),
+        stops(MOBILE).at(10, 15),
+        users_get=[("mobile", MOBILE, 31, 90), *stay(90)[1:]],
     ),
     # Which reports count
     "a node starts again after a server has died": story(
@@ -257,10 +265,10 @@ STORIES = {
         users_get=stay(70),
     ),
     # Who decides
-    "a server refuses half of its connections, and five locations vote": story(
+    "a server refuses a tenth of its connections, and five locations vote": story(
         replace(GOING_LIVE, by_line=False, avoid_unsteady=True),
-        refuses_some(MOBILE, 0.5).at(10, 70),
-        users_get=("mobile", TELECOM, 30, 80),
+        refuses_some(MOBILE, 0.1).at(10, 190),
+        users_get=("mobile", TELECOM, 140, 200),
         seed=2,
     ),
     "a carrier loses a server that a node beside it still reaches": story(
@@ -313,5 +321,25 @@ STORIES = {
         path_breaks("ns2", MOBILE).at(10, 70),
         stops("ns2").at(40, 40),
         users_get=("mobile", TELECOM, 25, 80),
+    ),
+    # What clients get
+    "a failover overloads the next server": story(
+        ONE_NODE,
+        reserves_are_small().at(0, 200),
+        stops(MOBILE).at(10, 50),
+        users_get=[(carrier, server, 100, 200) for carrier, server in zip(CARRIERS, SERVERS, strict=True)],
+    ),
+    "two servers refuse most connections, and the standby has another monitor": story(
+        replace(ONE_NODE, apart=UNICOM),
+        refuses_some(MOBILE, 0.7).at(10, 100),
+        refuses_some(TELECOM, 0.7).at(10, 100),
+        users_get=[("mobile", UNICOM, 85, 110), ("telecom", UNICOM, 85, 110)],
+    ),
+    "the only server that is not dead refuses half of its connections": story(
+        ONE_NODE,
+        refuses_some(UNICOM, 0.5).at(10, 200),
+        stops(MOBILE).at(80, 130),
+        stops(TELECOM).at(80, 130),
+        users_get=("mobile", UNICOM, 95, 210),
     ),
 }

@@ -1,4 +1,4 @@
-"""A client gets the best grade that it has: up before unsteady before down."""
+"""A client gets the best that it has: up, then held out, then down."""
 
 from dataclasses import replace
 
@@ -13,6 +13,7 @@ from trunkline.health.availability import Availability, domain_status
 from trunkline.health.demand import Demand
 from trunkline.health.observation import Task
 from trunkline.health.resolution import HostResult, Resolution, Resolutions
+from trunkline.health.status import Rank
 from trunkline.health.verdict import Verdict
 from trunkline.reasons.reason import Reason, text
 from trunkline.results.checks import TaskState
@@ -21,9 +22,15 @@ from trunkline.snapshot.advance import advance_health
 from trunkline.steering.flatten import answered_ips
 
 CARRIERS = ("mobile", "telecom", "unicom")
+UP = Verdict(TaskState.OK, text("connected"))
+HALF_DEAD = Verdict(TaskState.ALERT, Reason("unsteady", cause=text("HTTP 502")), unsteady=True)
 GRADES = {
-    "+": Verdict(TaskState.OK, text("connected")),
-    "~": Verdict(TaskState.ALERT, Reason("unsteady", cause=text("HTTP 502")), unsteady=True),
+    "+": UP,
+    "e": replace(UP, comparable_to=Rank.PASSING),  # it has failed earlier
+    "j": replace(UP, comparable_to=Rank.FAILING_OFTEN),  # it has just failed
+    "p": replace(HALF_DEAD, held_as=Rank.PASSING),
+    "~": replace(HALF_DEAD, held_as=Rank.FAILING_OFTEN),
+    "r": replace(HALF_DEAD, held_as=Rank.FAILING_IN_A_ROW),
     "-": Verdict(TaskState.ALERT, text("refused")),
 }
 
@@ -56,6 +63,17 @@ def servers(compiled, line):
         ("+++", "~++", "telecom"),
         ("+++", "-~-", "telecom"),
         ("+++", "~--", "mobile"),
+        ("p++", None, "telecom"),
+        ("pe+", None, "mobile"),
+        ("~e+", None, "telecom"),
+        ("~j+", None, "mobile"),
+        ("rjj", None, "telecom"),
+        ("~p-", None, "mobile"),
+        ("r~-", None, "telecom"),
+        ("-r-", None, "telecom"),
+        ("-p-", None, "telecom"),
+        ("pee", "-ee", "telecom"),
+        ("pp-", "-p-", "telecom"),
     ],
 )
 def test_the_server_of_mobiles_users(all_down, grades, on_mobile, expected):
@@ -73,6 +91,24 @@ def test_the_last_unsteady_server_is_no_working_server_for_operators():
     assert str(choice.reason).startswith("only unsteady servers are left")
     assert domain_status(config.access_domains[KEY], config, availability.pools).because == str(choice.steps[0])
     assert line_state(LineStatus("any", choice.answers, choice.rule, choice.rule_name, "", choice.reason)) is UNSTEADY
+
+
+@pytest.mark.parametrize(("grades", "step"), [("p--", "held_but_passing"), ("~j+", "unsteady_kept")])
+def test_a_held_server_beside_no_better_one_is_no_outage(grades, step):
+    installation = three_sites()
+    config = installation.config
+    availability = Availability.of(config, verdicts(grades))
+    choice = choice_on(installation.compiler.compile(config, availability), "mobile")
+    assert (choice.lacks_server, choice.steps[0].code) == (False, step)
+    assert domain_status(config.access_domains[KEY], config, availability.pools).available
+
+
+def test_a_hold_ends_when_the_replacement_begins_to_fail():
+    state = given.state(three_sites().config)
+    state = advance_health(state, verdicts("p++"), CARRIERS, now=0, monotonic=0).state
+    assert servers(state.compiled, "mobile") == {"telecom"}
+    state = advance_health(state, verdicts("pj+"), ["telecom"], now=0, monotonic=0).state
+    assert servers(state.compiled, "mobile") == {"mobile"}
 
 
 def test_a_drained_server_stays_out_although_it_is_the_last_that_works_at_all():

@@ -184,7 +184,7 @@ def _alert(change: StatusChange, users: Users, impacts: _Impacts, config: Config
     is_critical = impact.without_server or is_held_failure or impacts.reaches_users(change)
     severity = Severity.CRITICAL if is_critical else Severity.WARNING
     decision = gate.decide(change, severity, flapping_window)
-    announces_flapping = decision.is_flapping and not decision.not_sent
+    announces_flapping = decision.is_flapping and not (decision.not_sent or change.stays_down)
     message = alert_message(change, config, users, impact, flapping_window if announces_flapping else None)
     news = impacts.news(change)
     if doubtful := impacts.doubtful_replacements(change):
@@ -407,7 +407,7 @@ class _Impacts:
         names = [ref.pool for ref in settings.pools if ref.pool in statuses]
         available = {name for name in names if statuses[name].anywhere.available}
         if is_problem:
-            return missed_pools(settings, config, available)
+            return missed_pools(settings, config, {name for name in names if statuses[name].has_service})
         recovered = {name for name in available if (("pool", name), Event.ADDR_POOL_AVAILABLE) in self.events}
         if not recovered:
             return frozenset()

@@ -39,6 +39,9 @@ MAX_WAIT = 8.0
 MAX_LATER_WAIT = 60.0
 """Seconds for which failures wait at most if the beginning of their incident has just been reported."""
 
+STAYS_DOWN = 45.0
+"""Seconds for which a flapping server must be down until that is told. A restart is over sooner."""
+
 MAX_IN_FIRST_MESSAGE = 500
 """If more objects fail together, the others follow in a second message. Writing their alerts takes seconds."""
 
@@ -69,6 +72,8 @@ class _Sent:
     recovered: float = -math.inf
     """The time of its last recovery."""
     is_flapping: bool = False
+    has_stayed_down: bool = False
+    """Whether an alert has said so since it began to flap."""
 
     def note(self, is_problem: bool, severity: Severity, at: float) -> Severity:
         """Records an alert that is sent. Returns the worst severity since the failure."""
@@ -123,6 +128,8 @@ class Gate:
         """The latest wait of each recent incident."""
         self._flapping: dict[SubjectKey, _Delayed] = {}
         """The last change of each flapping subject. It is sent when the subject has become stable."""
+        self._down: dict[SubjectKey, _Delayed] = {}
+        """The failure of each flapping address that is down. It is sent if it lasts."""
         self._flaps: dict[SubjectKey, Flaps] = {}
         """Each subject's latest series of changes. A series ends after a whole flapping window without a change."""
         self._last_events: dict[SubjectKey, Event] = {}
@@ -147,7 +154,7 @@ class Gate:
     def next_due(self) -> float | None:
         """The time at which the next delayed change is due, so that `ready` returns it; None if no change is
         delayed."""
-        delayed_changes = [*self._delayed.values(), *self._flapping.values()]
+        delayed_changes = [*self._delayed.values(), *self._flapping.values(), *self._down.values()]
         return min((delayed.wait.due for delayed in delayed_changes), default=None)
 
     def holds_failure(self, kind: str, name: str) -> bool:
@@ -192,6 +199,7 @@ class Gate:
     def _take(self, change: StatusChange, config: Config, now: float, incident_of: IncidentOf) -> list[StatusChange]:
         """Delays a change, or returns it. A failure that ends while it waits is returned with its end."""
         kind, _ = change.subject
+        self._down.pop(change.subject, None)
         short_failure = []
         if delayed := self._delayed.pop(change.subject, None):
             # The delayed change was never reported, so the event is derived from the status before that change.
@@ -291,7 +299,7 @@ class Gate:
         if config is self._config:
             return
         self._config = config
-        for by_subject in (self._sent, self._delayed, self._flapping, self._flaps, self._last_events):
+        for by_subject in (self._sent, self._delayed, self._flapping, self._down, self._flaps, self._last_events):
             for subject in list(by_subject):
                 document = config.documents.get(subject)
                 if not getattr(document, "enabled", False):
@@ -315,6 +323,20 @@ class Gate:
             at = change.status.at if _is_failure(change) and not is_stable else now
             status = replace(change.status, at=at, planned=in_maintenance(*subject, config, availability))
             yield replace(change, status=status, is_stable=is_stable)
+        yield from self._staying_down(config, availability, now)
+
+    def _staying_down(self, config: Config, availability: Availability, now: float) -> Iterator[StatusChange]:
+        """The failures of flapping addresses that have lasted. An unsteady one is out, but not dead."""
+        for subject, (wait, change) in list(self._down.items()):
+            _, name = subject
+            if subject not in self._flapping:
+                del self._down[subject]
+            elif wait.is_over(now) and availability.addresses[name].is_unsteady_somewhere:
+                self._down[subject] = _Delayed(_Wait(now, now + STAYS_DOWN), change)
+            elif wait.is_over(now):
+                del self._down[subject]
+                status = replace(change.status, at=now, planned=in_maintenance(*subject, config, availability))
+                yield replace(change, status=status, stays_down=True)
 
     def _take_delayed(self, now: float) -> dict[SubjectKey, StatusChange]:
         """Removes and returns the delayed changes that are due, but only as many as a first message may have."""
@@ -356,6 +378,7 @@ class Gate:
         within `window` seconds after a recovery, and is stable again after `window` seconds without a change.
         """
         sent = self._sent.setdefault(change.subject, _Sent())
+        self._down.pop(change.subject, None)
         at = change.status.at
         is_problem = change.event in BAD
         is_critical = severity is Severity.CRITICAL
@@ -373,8 +396,14 @@ class Gate:
         is_relapse = is_new_failure and at - sent.recovered < window and not change.is_drill
         if is_relapse:
             sent.is_flapping = True
+            sent.has_stayed_down &= was_flapping
+        if change.stays_down:
+            sent.has_stayed_down = True
+            return Decision(sent.note(is_problem, severity, at), is_flapping=True)
         if sent.is_flapping:
             self._flapping[change.subject] = _Delayed(_Wait(at, at + window), change)
+        if sent.is_flapping and change.event is Event.ADDR_ALERT and _is_failure(change) and not sent.has_stayed_down:
+            self._down[change.subject] = _Delayed(_Wait(at, at + STAYS_DOWN), change)
         has_become_critical = is_problem and is_critical and sent.severity is not Severity.CRITICAL
         if was_flapping and not has_become_critical:
             return Decision(severity, Reason("unsent_while_flapping"), is_flapping=True)

@@ -309,7 +309,8 @@ def _repeats_failure(cause: _Cause, alert: Alert, now: float) -> bool:
     Locations find a half-dead server down one after the other. In the end it stops flapping, and stays out.
     """
     told = cause.told.get(alert.id)
-    if told is None or _harm(alert) > _harm(told):
+    stays_down = alert.reasons is not None and "stays_down" in alert.reasons.body.codes
+    if told is None or _harm(alert) > _harm(told) or stays_down:
         return False
     has_stayed_out = alert.id in cause.flapping and not alert.is_flapping
     return has_stayed_out or now < cause.quiet_until

@@ -103,14 +103,14 @@ class CheckState:
         self._heirs = ()
         return heirs
 
-    def count(self, observation: Observation, rules: Rules, now: float, *, has_better: bool = True) -> None:
-        """Adds the result of a check. For `has_better`, see Tally.add.
+    def count(self, observation: Observation, rules: Rules, now: float) -> None:
+        """Adds the result of a check.
 
         An IP address that has returned needs only one success, because it may leave again before it could have more.
         """
         if self.has_returned:
-            rules = Rules(rules.evaluation_count, avoids_unsteady=rules.avoids_unsteady)
-        self.tally = (self.tally or Tally()).add(observation, rules, now, has_better=has_better)
+            rules = Rules(rules.evaluation_count)
+        self.tally = (self.tally or Tally()).add(observation, rules, now)
         # After one failure the previous load is kept: a busy server may miss a check just when its load matters.
         if self.tally.failures != 1:
             self.load = observation.load
@@ -120,9 +120,9 @@ class CheckState:
         if not self.is_unconfirmed:
             self.is_remembered = False
 
-    def count_own(self, observation: Observation, rules: Rules, now: float, *, has_better: bool = True) -> None:
+    def count_own(self, observation: Observation, rules: Rules, now: float) -> None:
         """Adds the result of a check of the task's own server."""
-        self.count(observation, rules, now, has_better=has_better)
+        self.count(observation, rules, now)
         if not self.is_unconfirmed:
             self.is_inherited = False
 

@@ -6,7 +6,6 @@ from __future__ import annotations
 import asyncio
 import random
 import time
-from collections import Counter, defaultdict
 from collections.abc import AsyncIterator, Awaitable, Callable, Collection, Iterable, Iterator, Mapping
 from contextlib import asynccontextmanager, contextmanager
 from dataclasses import dataclass
@@ -24,7 +23,6 @@ from trunkline.documents.monitors.monitor import Monitor
 from trunkline.errors import CannotProbe
 from trunkline.health.assignment import Assignment
 from trunkline.health.observation import Observation, Report, Task, predecessors
-from trunkline.health.steadiness import Comparison
 from trunkline.health.succession import Known, Succession
 from trunkline.health.tally import Rules, Tally
 from trunkline.lines.catalogue import DEFAULT
@@ -48,11 +46,8 @@ SECONDS_PER_EXTRA_START = 0.0005
 """Each iteration of the event loop starts one check, plus one more for each period of this length that the iteration
 took. This keeps checks on time while other threads compute, which makes an iteration take milliseconds."""
 
-QUICK_CHECK_PAUSE = 1.0
-"""Seconds from a check to the next while it is in doubt whether the server is unsteady."""
-
-MAX_QUICK_CHECKS = 50
-"""The maximum number of such checks in a second. Thousands of servers may recover together."""
+MIN_QUICK_PAUSE = 1.0
+"""Seconds from a check to the next at least, while a server in doubt is checked twice as often."""
 
 MAX_STARTED = 64
 """The maximum number of checks that are started in one iteration of the event loop."""
@@ -121,9 +116,6 @@ class CheckScheduler:
         """The running checks of IP addresses that have left their hosts."""
         self._unable: dict[Task, str] = {}
         self._clock_steps = ClockSteps()
-        self._task_counts: Counter[str] = Counter()  # by monitor
-        self._comparisons: dict[str, Comparison] = defaultdict(Comparison)
-        self._last_quick_check = -inf
 
     @property
     def tallies(self) -> Tallies:
@@ -271,17 +263,12 @@ class CheckScheduler:
             turn = Turn.CONFIRMS
         check = _Check(task, assignment, state, rules_of(monitor), Tick(now, now), gap, turn)
         self._assigned[task] = check
-        self._task_counts[task.monitor] += 1
         self._enqueue(check, now)
 
     def _remove(self, tasks: Iterable[Task]) -> None:
         for task in tuple(tasks):
             check = self._assigned.pop(task)
             check.removed = True
-            self._task_counts[task.monitor] -= 1
-            if not self._task_counts[task.monitor]:
-                del self._task_counts[task.monitor]
-                self._comparisons.pop(task.monitor, None)
             self._unable.pop(task, None)
             if check.running and check.running not in self._last_checks:
                 check.running.cancel()
@@ -365,20 +352,10 @@ class CheckScheduler:
         if monitor.retry_interval is not None and check.turn is Turn.CONFIRMS and not state.is_unable:
             failed_at = min(now, began + monitor.timeout)  # a later test of the references is part of the pause
             check.tick = check.tick.no_later_than(failed_at + monitor.retry_interval)
-        if monitor.avoid_unsteady and not (state.is_down or state.is_unable):
-            self._hasten_if_in_doubt(check, now)
+        if monitor.avoid_unsteady and state.steadiness.is_in_doubt and not state.is_unable:
+            check.tick = check.tick.no_later_than(began + quick_pause(monitor))
         check.gap = monitor.interval
         self._enqueue(check, now)
-
-    def _hasten_if_in_doubt(self, check: _Check, now: float) -> None:
-        steadiness = check.state.steadiness
-        since = now - lasts(check.assignment.monitor)
-        if not (self._comparison_of(check).awaits(steadiness, since) or steadiness.is_in_doubt(time.time())):
-            return
-        quick_check = max(now + QUICK_CHECK_PAUSE, self._last_quick_check + 1 / MAX_QUICK_CHECKS)
-        if quick_check < check.tick.begins:
-            check.tick = check.tick.no_later_than(quick_check)
-            self._last_quick_check = quick_check
 
     async def _check(self, check: _Check, rules: Rules) -> list[_Check]:
         """Runs a check and counts its result. Returns the new IP addresses for which the result has counted too."""
@@ -392,26 +369,14 @@ class CheckScheduler:
             state.note_unable(result)
             return []
         now = self._now()
-        server = check.task.ip or check.assignment.endpoint
-        comparison = self._comparison_of(check)
-        since = time.monotonic() - lasts(check.assignment.monitor)
-        has_better = comparison.has_better(server, since, has_passed=result.ok)
-        before = state.steadiness
-        state.count_own(result, rules, now, has_better=has_better)
-        if not state.is_down:
-            comparison.note(server, before, state.steadiness, time.monotonic())
+        state.count_own(result, rules, now)
         heirs = []
         for heir_state in heir_states:
             heir = self._assigned.get(heir_state.task)
             if heir and heir.state is heir_state:
-                heir_state.count(result, rules, now, has_better=has_better)
+                heir_state.count(result, rules, now)
                 heirs.append(heir)
         return heirs
-
-    def _comparison_of(self, check: _Check) -> Comparison:
-        """Servers are compared within their monitor, or else with all that have a monitor of their own."""
-        monitor = check.task.monitor
-        return self._comparisons[monitor if self._task_counts[monitor] > 1 else ""]
 
     async def _probe(self, check: _Check) -> Observation | Reason:
         """The result of a check, or why the check was not possible."""
@@ -460,6 +425,9 @@ def rules_of(monitor: Monitor, waited: float = 0.0) -> Rules:
     this process is overloaded does not count towards that gap: otherwise no server could recover on a busy node.
     """
     max_gap = lasts(monitor) + waited
-    return Rules(
-        monitor.evaluation_count, monitor.recovery_count, monitor.fail_back_delay, max_gap, monitor.avoid_unsteady
-    )
+    return Rules(monitor.evaluation_count, monitor.recovery_count, monitor.fail_back_delay, max_gap)
+
+
+def quick_pause(monitor: Monitor) -> float:
+    """Seconds between the checks of a server in doubt. Quicker checks would trip rate limits, and fail for that."""
+    return max(MIN_QUICK_PAUSE, monitor.interval / 2)

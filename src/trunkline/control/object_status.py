@@ -22,7 +22,6 @@ from trunkline.documents.pool import Address, Pool
 from trunkline.health.address_status import Verdicts, checked_endpoints, tasks_of
 from trunkline.health.observation import Report, Task
 from trunkline.health.status import Health, Status
-from trunkline.health.steadiness import Grade
 from trunkline.health.tally import CANNOT_CHECK
 from trunkline.health.unexpected_status import find_unexpected, warning_of
 from trunkline.health.utilisation import figure_of
@@ -357,7 +356,7 @@ def _report(report: Report, document: Monitor | None, counts: bool, now: float) 
         utilisation=utilisation,
         checks=steadiness.checks,
         failed=steadiness.failed,
-        unsteady=steadiness.grade is Grade.UNSTEADY,
+        unsteady=steadiness.fails_often,
         returns_at=steadiness.returns_at,
         last_failed=steadiness.last_failed,
     )

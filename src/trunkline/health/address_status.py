@@ -1,4 +1,4 @@
-"""Step 4 of the rule: the tasks of an address, and the status for each client that follows from their verdicts."""
+"""The tasks of an address, and the status for each client that follows from their verdicts."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ from trunkline.documents.silence import Silence
 from trunkline.health.host_status import flattened_health
 from trunkline.health.observation import Task
 from trunkline.health.resolution import NOTHING_RESOLVED, Resolutions
-from trunkline.health.status import DISABLED, Health, Status, split_status
+from trunkline.health.status import DISABLED, HELD_RANKS, Health, Status, split_status
 from trunkline.health.tally import CANNOT_CHECK
 from trunkline.health.verdict import UNKNOWN, Verdict
 from trunkline.reasons.reason import Reason, several
@@ -94,22 +94,30 @@ def address_status(
     address: Address, config: Config, verdicts: Verdicts, resolutions: Resolutions = NOTHING_RESOLVED
 ) -> Status:
     """The status of an address. If the status differs between lines, it includes the status for each line."""
+    status = _health_of(address, config, verdicts, resolutions)
+    if silence := config.silences.get(address.name):
+        status = _as_silenced(status, silence)
+    if not address.enabled or address.mode != "auto" or address.name in config.overrides:
+        return _as_set_by_operator(address, config, status)
+    if status.is_available_everywhere:
+        return status
+    own = {task: verdicts.get(task, UNKNOWN) for task in tasks_of(address, config, resolutions)}
+    if not any(verdict.is_held_somewhere for verdict in own.values()):
+        return status
+    tolerant = ({task: verdict.tolerating(rank) for task, verdict in own.items()} for rank in HELD_RANKS)
+    return replace(status, tolerated=tuple(_health_of(address, config, assumed, resolutions) for assumed in tolerant))
+
+
+def _health_of(address: Address, config: Config, verdicts: Verdicts, resolutions: Resolutions) -> Status:
+    """The status without the decisions of operators."""
     if address.flatten:
         by_ip = _tasks_by_ip(address, config, resolutions)
         status_by_ip = {ip: _checked_status(address, tasks, verdicts) for ip, tasks in by_ip.items()}
         unchecked_status = _NOT_CHECKED if address.monitors else UNMONITORED_ADDRESS
-        checked_status = flattened_health(config.hosts_of(address), resolutions, status_by_ip, unchecked_status)
-    elif address.name in config.cname_addresses and (dead_end := config.why_no_address(address.endpoint)):
-        checked_status = Status(Health.EXCEPTIONAL, False, dead_end)
-    elif address.monitors:
-        checked_status = _checked_status(address, tasks_of(address, config), verdicts)
-    else:
-        checked_status = UNMONITORED_ADDRESS
-    if silence := config.silences.get(address.name):
-        checked_status = _as_silenced(checked_status, silence)
-    if address.enabled and address.mode == "auto" and address.name not in config.overrides:
-        return checked_status
-    return _as_set_by_operator(address, config, checked_status)
+        return flattened_health(config.hosts_of(address), resolutions, status_by_ip, unchecked_status)
+    if address.name in config.cname_addresses and (dead_end := config.why_no_address(address.endpoint)):
+        return Status(Health.EXCEPTIONAL, False, dead_end)
+    return _checked_status(address, tasks_of(address, config), verdicts) if address.monitors else UNMONITORED_ADDRESS
 
 
 def _checked_status(address: Address, tasks: Sequence[Task], verdicts: Verdicts) -> Status:
@@ -172,7 +180,7 @@ def _status_of(address: Address, verdicts: Sequence[tuple[Task, Verdict]]) -> St
     else:
         cause = _notable_result(verdicts) or first_verdict.reason
     if not failing:
-        return Status(Health.OK, True, cause)
+        return Status(Health.OK, True, cause, comparable_to=max(verdict.comparable_to for _, verdict in verdicts))
     passing_count = len(verdicts) - len(failing)
     if address.judgement.met(passing_count, len(verdicts)):
         return Status(Health.OK_ALERT, True, Reason("judgement_met", cause=cause, judgement=str(address.judgement)))

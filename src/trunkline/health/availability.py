@@ -19,7 +19,7 @@ from trunkline.documents.index import names_by_kind
 from trunkline.documents.pool import Address, Pool
 from trunkline.health.address_status import Verdicts, address_status
 from trunkline.health.resolution import NOTHING_RESOLVED, Resolutions
-from trunkline.health.status import DISABLED, Health, Status, split_status
+from trunkline.health.status import DISABLED, HELD_RANKS, Health, Rank, Status, split_status
 from trunkline.lines.catalogue import DEFAULT, ancestors, canonical
 from trunkline.policies import find_policy
 from trunkline.policies.policy import down_reason
@@ -77,6 +77,10 @@ class Availability:
         """A view in which an address or a pool counts as available if it is available for at least one line."""
         return self._view(lambda status: status.anywhere)
 
+    def tolerating(self, rank: Rank) -> Availability:
+        """A view in which servers of this rank or a better one count as up."""
+        return self._view(lambda status: status.tolerating(rank)) if rank else self
+
     def _view(self, select: Callable[[Status], Status]) -> Availability:
         return Availability(_StatusView(self.addresses, select), _StatusView(self.pools, select), self.resolutions)
 
@@ -131,6 +135,14 @@ def pool_status(pool: Pool, config: Config, addresses: Mapping[str, Status]) -> 
     """The status of a pool. If the status differs between lines, it includes the status for each line."""
     if _is_healthy(pool, config, addresses):
         return HEALTHY_POOL
+    status = _pool_status_by_line(pool, config, addresses)
+    if not any(addresses[ref.address].tolerated for ref in pool.addresses):
+        return status
+    tolerant = (Availability(addresses).tolerating(rank).addresses for rank in HELD_RANKS)
+    return replace(status, tolerated=tuple(_pool_status_by_line(pool, config, assumed) for assumed in tolerant))
+
+
+def _pool_status_by_line(pool: Pool, config: Config, addresses: Mapping[str, Status]) -> Status:
     record_type = TYPE_OF_POOL.get(pool.type, "CNAME")
     statuses = {ref.address: addresses[ref.address].of_type(record_type) for ref in pool.addresses}
     status = _pool_status(pool, config, statuses)
@@ -204,7 +216,8 @@ def domain_status(domain: SteeringSettings, config: Config, pools: Mapping[str, 
     """The status of an access domain. If no pool is available, the fallback answers."""
     up = {ref.pool for ref in domain.pools if pools[ref.pool].anywhere.available}
     split_pools = [ref.pool for ref in domain.pools if pools[ref.pool].lines]
-    if not up:
+    passing = {ref.pool for ref in domain.pools if pools[ref.pool].has_service}
+    if not passing:
         health = Health.EXCEPTIONAL
     elif split_pools or len(up) < len(domain.pools):
         health = Health.OK_ALERT
@@ -216,12 +229,14 @@ def domain_status(domain: SteeringSettings, config: Config, pools: Mapping[str, 
         return Status(health, False, Reason("no_pool"))
     if not any(can_serve(config.pools[ref.pool], config) for ref in domain.pools):
         return Status(health, False, steps(NO_ENABLED_ADDRESS, Reason("zone_records")))
-    if not up and any(pools[ref.pool].unsteady for ref in domain.pools):
+    if not passing and any(pools[ref.pool].tolerating(HELD_RANKS[-1]).anywhere.available for ref in domain.pools):
         return Status(health, False, Reason("only_unsteady"), unsteady=True)
-    if not up:
+    if not passing:
         return Status(health, False, Reason("fallback_active"))
-    if lines := lines_without_pool(domain, config, up):
+    if lines := lines_without_pool(domain, config, passing):
         return Status(Health.EXCEPTIONAL, False, _fallback_for(lines))
+    if not up:
+        return Status(health, True, Reason("held_but_passing"))
     down = tuple(ref.pool for ref in domain.pools if ref.pool not in up)
     reasons = [Reason("some_pools_down", pools=down)] if down else []
     reasons += (Reason("pool_down_for", pool=name, lines=pools[name].down_lines) for name in split_pools)

@@ -83,6 +83,8 @@ class StatusChange:
     before: StatusRecord | None = None
     is_stable: bool = False
     """Whether the subject was flapping, and has been stable since this change."""
+    stays_down: bool = False
+    """Whether the subject is flapping, and this failure has lasted for longer than a restart."""
 
     @property
     def is_planned(self) -> bool:
@@ -255,6 +257,8 @@ def alert_message(
         title = Reason("and_stable", title=title)
     elif change.is_stable:
         sentences.append(Reason("stable_again"))
+    elif change.stays_down:
+        sentences.append(Reason("stays_down"))
     sentences += _status_sentences(change)
     sentences += _related_object_sentences(kind, key, config, users)
     return AlertReasons(title, Reason("message", sentences=tuple(sentences)))

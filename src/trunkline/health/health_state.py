@@ -339,7 +339,8 @@ def _outline(verdict: Verdict) -> tuple[object, ...]:
         kind = _kind_of(verdict.reason)
     else:
         kind = verdict.reason.code == "failing_at"  # a minority of the locations sees a failure
-    return verdict.state, kind, *((line, _outline(on_line)) for line, on_line in verdict.lines)
+    of_lines = ((line, _outline(on_line)) for line, on_line in verdict.lines)
+    return verdict.state, verdict.rank, verdict.comparable_to, kind, *of_lines
 
 
 def _kind_of(reason: Reason) -> tuple[object, ...]:

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass, replace
-from enum import StrEnum
+from enum import IntEnum, StrEnum
 
 from trunkline.health.by_line import ByLine, for_all_clients, for_client, main_lines
 from trunkline.lines.catalogue import DEFAULT
@@ -21,6 +21,21 @@ class Health(StrEnum):
     OK_ALERT = "ok_alert"
     OK_NO_MONITOR = "ok_no_monitor"
     EXCEPTIONAL = "exceptional"
+
+
+class Rank(IntEnum):
+    """How well a server is doing, the best first. Those between UP and DOWN are held out: see `steering.held_out`."""
+
+    UP = 0
+    PASSING = 1
+    """It passes its checks now, but is unsteady or waits for its recovery."""
+    FAILING_OFTEN = 2
+    FAILING_IN_A_ROW = 3
+    """It is unsteady, and has passed a recent check, so that the row may be chance."""
+    DOWN = 4
+
+
+HELD_RANKS = (Rank.PASSING, Rank.FAILING_OFTEN, Rank.FAILING_IN_A_ROW)
 
 
 @dataclass(frozen=True, slots=True)
@@ -42,6 +57,14 @@ class Status:
     same clients."""
     unsteady: bool = False
     """Whether the object is unavailable only because it is half dead. Clients get it if they have nothing better."""
+    comparable_to: Rank = Rank.UP
+    """For an address that is up but has failed lately: the rank of the held servers that are doing no worse."""
+    tolerated: tuple[Status, ...] = ()
+    """If a server is held out: for each of HELD_RANKS, the status if servers up to that rank count as up."""
+
+    def tolerating(self, rank: Rank) -> Status:
+        """The status if servers of this rank or a better one count as up."""
+        return self.tolerated[rank - 1] if rank and self.tolerated else self
 
     def of_type(self, record_type: str) -> Status:
         """The status in answers of this record type."""
@@ -55,6 +78,11 @@ class Status:
     def anywhere(self) -> Status:
         """The status on the first line for which the object is available. Without such a line, this status itself."""
         return next((status for _, status in self.lines if status.available), self)
+
+    @property
+    def has_service(self) -> bool:
+        """Whether the object is available for some line, or would be with the held servers that pass their checks."""
+        return self.tolerating(Rank.PASSING).anywhere.available
 
     @property
     def is_available_everywhere(self) -> bool:
@@ -79,14 +107,19 @@ class Status:
 
     def steers_as(self, other: Status) -> bool:
         """Whether this status and `other` make the object available to exactly the same clients."""
+        ranks = HELD_RANKS if self.tolerated or other.tolerated else ()
+        pairs = [(self, other), *((self.tolerating(rank), other.tolerating(rank)) for rank in ranks)]
+        return all(own._is_available_like(others) for own, others in pairs)
+
+    def _is_available_like(self, other: Status) -> bool:
         if self.types or other.types:
-            return all(self.of_type(type_).steers_as(other.of_type(type_)) for type_ in ("A", "AAAA"))
+            return all(self.of_type(type_)._is_available_like(other.of_type(type_)) for type_ in ("A", "AAAA"))
         if not (self.is_split or other.is_split):
-            return (self.available, self.unsteady) == (other.available, other.unsteady)
+            return self.available == other.available
         return self._availability_by_line() == other._availability_by_line()
 
-    def _availability_by_line(self) -> list[tuple[str, bool, bool]]:
-        return [(line, status.available, status.unsteady) for line, status in self.lines]
+    def _availability_by_line(self) -> list[tuple[str, bool]]:
+        return [(line, status.available) for line, status in self.lines]
 
     @property
     def because(self) -> str:

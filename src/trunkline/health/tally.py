@@ -10,7 +10,7 @@ from dataclasses import dataclass, field, replace
 from math import ceil, inf
 
 from trunkline.health.observation import Observation
-from trunkline.health.steadiness import LONG_ROW, STRIKES_PER_ROW, UNMEASURED, Grade, Steadiness
+from trunkline.health.steadiness import UNMEASURED, Steadiness
 from trunkline.reasons.reason import Reason
 from trunkline.results.checks import TaskState
 
@@ -35,8 +35,6 @@ class Rules:
     """How long all checks must have succeeded before the task is up again."""
     max_gap: float = inf
     """If more time than this passes between two checks, the count of successes starts again."""
-    avoids_unsteady: bool = False
-    """Whether only a long row of failures takes the task down where failures are common."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -56,18 +54,18 @@ class Tally:
     checked: float = 0.0
     steadiness: Steadiness = field(default=UNMEASURED, compare=False)
 
-    def add(self, observation: Observation, rules: Rules, at: float, *, has_better: bool = True) -> Tally:
-        """The tally after one more check. `has_better` is false if the other servers fail as well from here.
+    def add(self, observation: Observation, rules: Rules, at: float) -> Tally:
+        """The tally after one more check.
 
         Only a task that is down has to wait for several successes. The first success of a new task counts at once.
         """
         if not observation.ok:
-            return self._after_failure(observation.reason, rules, at, has_better=has_better)
+            return self._after_failure(observation.reason, rules, at)
         successes, good_since = self._success_streak(rules, at)
         delay = _recovery_delay(successes, at - good_since, rules) if self.state is TaskState.ALERT else None
         state = TaskState.ALERT if delay else TaskState.OK
         since = self.since if state is self.state else at
-        steadiness = self.steadiness.after_pass(at, was_down=self.state is TaskState.ALERT, has_better=has_better)
+        steadiness = self.steadiness.after_pass(at)
         return Tally(state, 0, since, delay or observation.reason, successes, good_since, at, steadiness)
 
     def interrupted(self, reason: Reason) -> Tally:
@@ -81,16 +79,11 @@ class Tally:
         shifted = replace(self, since=self.since + step, good_since=self.good_since + step, checked=checked)
         return replace(shifted, steadiness=self.steadiness.shifted(step))
 
-    def _after_failure(self, reason: Reason, rules: Rules, at: float, *, has_better: bool) -> Tally:
+    def _after_failure(self, reason: Reason, rules: Rules, at: float) -> Tally:
         failures = self.failures + 1
-        earlier_strikes = self.steadiness.strikes - min(self.failures, STRIKES_PER_ROW)
-        are_failures_common = self.steadiness.grade is Grade.UNSTEADY or (earlier_strikes > 1 and not has_better)
-        is_chance = rules.avoids_unsteady and are_failures_common and failures < LONG_ROW
-        state = TaskState.ALERT if failures >= rules.evaluation_count and not is_chance else self.state
-        goes_down = state is not self.state
-        may_relapse = goes_down and rules.avoids_unsteady  # for other monitors, that is flapping
-        steadiness = self.steadiness.after_failure(reason, at, goes_down=may_relapse, has_better=has_better)
-        return Tally(state, failures, at if goes_down else self.since, reason, checked=at, steadiness=steadiness)
+        state = TaskState.ALERT if failures >= rules.evaluation_count else self.state
+        since = self.since if state is self.state else at
+        return Tally(state, failures, since, reason, checked=at, steadiness=self.steadiness.after_failure(reason, at))
 
     def _success_streak(self, rules: Rules, at: float) -> tuple[int, float]:
         """The number of successes in a row, including the new success, and the time of the first.

@@ -5,15 +5,17 @@ A verdict follows from the reports and the time alone, so nodes that have the sa
 
 from __future__ import annotations
 
-from collections.abc import Collection, Sequence
+from collections.abc import Callable, Collection, Sequence
 from dataclasses import dataclass, replace
+from functools import partial
 from typing import Literal
 
 from trunkline.health.by_line import ByLine, for_client
 from trunkline.health.counting import Deadlines, counting_reports
 from trunkline.health.observation import Report
-from trunkline.health.steadiness import Grade
-from trunkline.health.tally import NOT_CHECKED
+from trunkline.health.status import HELD_RANKS, Rank
+from trunkline.health.steadiness import OUTAGE_ROW, Grade
+from trunkline.health.tally import NOT_CHECKED, RECOVERING
 from trunkline.lines.catalogue import ancestors
 from trunkline.reasons.reason import Reason
 from trunkline.results.checks import TaskState
@@ -29,8 +31,8 @@ Tie = Literal["down", "keep", "keep_without_references"]
 class Verdict:
     """Whether a task is up or down, and why. The verdict is `stale` if no location that made it still checks.
 
-    `lines` has the verdict of the locations on each line. It is empty if all lines agree with `state`. An
-    `unsteady` task counts as down, except that clients get it if they have nothing better.
+    `lines` has the verdict of the locations on each line. It is empty if all lines have the same `rank`. An `unsteady`
+    task counts as down. If its checks have lately passed, it is `held_as` a better rank. See also Status.
     """
 
     state: TaskState
@@ -38,6 +40,22 @@ class Verdict:
     stale: bool = False
     lines: ByLine[Verdict] = ()
     unsteady: bool = False
+    held_as: Rank = Rank.DOWN
+    comparable_to: Rank = Rank.UP
+
+    @property
+    def rank(self) -> Rank:
+        return self.held_as if self.state is TaskState.ALERT else Rank.UP
+
+    @property
+    def is_held_somewhere(self) -> bool:
+        return self.rank in HELD_RANKS or any(of_line.rank in HELD_RANKS for _, of_line in self.lines)
+
+    def tolerating(self, rank: Rank) -> Verdict:
+        """The verdict if a task of this rank or a better one counts as up."""
+        state = TaskState.OK if Rank.UP < self.rank <= rank else self.state
+        lines = tuple((line, of_line.tolerating(rank)) for line, of_line in self.lines)
+        return replace(self, state=state, lines=lines)
 
     def on(self, lines: Sequence[str]) -> Verdict:
         """The verdict for a client on these lines, the most specific first."""
@@ -81,13 +99,17 @@ class Voting:
             unable = [report for report in reports if report.unable]
             return Verdict(TaskState.NO_DATA, unable[0].reason) if unable else UNKNOWN
         overall = self._vote(voters, reports, now)
-        agreeing = (overall.state, TaskState.NO_DATA)
-        if not self.lines or all(report.state in agreeing and not self._is_unsteady(report) for report in reports):
+        if not self.lines or all(self._is_plain(report, overall) for report in reports):
             return overall
         lines = self._verdicts_of_lines(reports, {voter.place for voter in voters}, now)
-        if any(of_line.state is not overall.state for _, of_line in lines):
-            return replace(overall, lines=lines)
-        return next((of_line for _, of_line in lines if of_line.unsteady), overall)  # it beats `all_down`
+        return (
+            replace(overall, lines=lines) if any(of_line.rank is not overall.rank for _, of_line in lines) else overall
+        )
+
+    def _is_plain(self, report: Report, overall: Verdict) -> bool:
+        """Whether a report agrees with the verdict of all locations, and gives no reason to hold the task out."""
+        is_held = self._is_unsteady(report) or report.reason.code in RECOVERING
+        return report.state in (overall.state, TaskState.NO_DATA) and not is_held
 
     def _verdicts_of_lines(self, reports: Collection[Report], heard: set[str], now: float) -> ByLine[Verdict]:
         """A node is on a carrier because its data centre is, often beside the servers, so it knows little of the paths
@@ -126,7 +148,7 @@ class Voting:
         last_check = max(map(self.deadlines.checked_at, voters))
         if now - last_check >= self.stale_seconds:
             return None
-        return replace(verdict, reason=Reason("stale_verdict", cause=verdict.reason, at=last_check))
+        return replace(verdict, reason=Reason("stale_verdict", cause=verdict.reason, at=last_check), held_as=Rank.DOWN)
 
     def _vote(self, voters: Sequence[Report], reports: Collection[Report], now: float) -> Verdict:
         """Down if at least one of the voters, and at least `failure_rate` per cent of them, find the task down."""
@@ -135,12 +157,29 @@ class Voting:
         if is_down is None:
             is_down = self._was_down_before_tie(voters, reports)
         is_fresh = any(voter.expires > now and not voter.unable and voter.place in self.places for voter in voters)
-        if not is_down and (cause := self._why_unsteady(voters)):
-            return Verdict(TaskState.ALERT, Reason("unsteady", cause=cause), stale=not is_fresh, unsteady=True)
+        unsteady_cause = self._why_unsteady(voters)
+        rank = Rank.UP
+        if is_down or unsteady_cause:
+            rank = self._rank(voters, partial(_held_rank, is_unsteady=bool(unsteady_cause)))
+            rank = rank if is_down else min(rank, Rank.FAILING_OFTEN)
+        if unsteady_cause and rank is not Rank.DOWN:
+            reason = Reason("unsteady", cause=unsteady_cause)
+            return Verdict(TaskState.ALERT, reason, stale=not is_fresh, unsteady=True, held_as=rank)
         reason = _first_reason(failed or voters)
         if failed and len(voters) > 1:
             reason = Reason("failing_at", cause=reason, failing=len(failed), count=len(voters))
-        return Verdict(TaskState.ALERT if is_down else TaskState.OK, reason, stale=not is_fresh)
+        if is_down:
+            return Verdict(TaskState.ALERT, reason, stale=not is_fresh, held_as=rank)
+        comparable_to = self._rank(voters, _comparable_rank) if self.avoids_unsteady else Rank.UP
+        return Verdict(TaskState.OK, reason, stale=not is_fresh, comparable_to=comparable_to)
+
+    def _rank(self, voters: Sequence[Report], rank_at: Callable[[Report], Rank]) -> Rank:
+        """The worst rank that enough voters give the task. A tie decides for the worse one."""
+        ranks = [(voter, rank_at(voter)) for voter in voters]
+        for rank in sorted({given for _, given in ranks} - {Rank.UP}, reverse=True):
+            if self._decides([voter for voter, given in ranks if given >= rank], voters) is not False:
+                return rank
+        return Rank.UP
 
     def _decides(self, against: Sequence[Report], voters: Sequence[Report]) -> bool | None:
         """Whether these of the voters are enough to take a task out; None for a tie that changes nothing."""
@@ -149,18 +188,16 @@ class Voting:
         return bool(against) and len(against) * 100 >= self.failure_rate * len(voters)
 
     def _why_unsteady(self, voters: Sequence[Report]) -> Reason | None:
-        """A failed check, if enough voters find the task unsteady. If one does, those that find it down or have several
-        strikes count too. Otherwise the verdict would turn with each of their short outages."""
+        """A failed check, if a voter finds the task unsteady, and enough find it at least shaky. Each voter gives and
+        ends the grade at its own time, so counting only those that have it would make the verdict come and go."""
         unsteady = [voter for voter in voters if self._is_unsteady(voter)]
-        if not unsteady:
-            return None
-        against = [voter for voter in voters if voter.state is TaskState.ALERT or voter.steadiness.is_suspect]
-        if self._decides(against, voters):
+        shaky = [voter for voter in voters if voter.steadiness.grade is not Grade.STEADY]
+        if unsteady and self._decides(shaky, voters):
             return min(unsteady, key=lambda voter: voter.place).steadiness.cause or NOT_CHECKED
         return None
 
     def _is_unsteady(self, report: Report) -> bool:
-        return self.avoids_unsteady and report.steadiness.grade is Grade.UNSTEADY
+        return self.avoids_unsteady and report.steadiness.fails_often
 
     def _keeps_tie(self, failed: Sequence[Report]) -> bool:
         if self.tie == "keep_without_references":
@@ -179,6 +216,20 @@ class Voting:
                 events.append((lost_at, report.state is TaskState.ALERT))
         _, was_down = max(events)
         return was_down
+
+
+def _held_rank(voter: Report, *, is_unsteady: bool) -> Rank:
+    """What the last checks of one location show of a task that is out."""
+    if voter.state is TaskState.ALERT and voter.reason.code not in RECOVERING:
+        return Rank.FAILING_IN_A_ROW if is_unsteady and not voter.steadiness.is_dead_now else Rank.DOWN
+    return Rank.FAILING_OFTEN if is_unsteady and not voter.steadiness.passes_now else Rank.PASSING
+
+
+def _comparable_rank(voter: Report) -> Rank:
+    """What the last checks of one location show of a task that is up. Single lost checks do not count."""
+    if voter.steadiness.failed < OUTAGE_ROW:
+        return Rank.UP
+    return Rank.FAILING_OFTEN if voter.steadiness.has_failed_lately else Rank.PASSING
 
 
 def _first_reason(reports: Sequence[Report]) -> Reason:

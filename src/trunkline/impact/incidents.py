@@ -27,7 +27,7 @@ from trunkline.results.shares import ClientShare
 from trunkline.snapshot.compile import Choices, Compiled
 from trunkline.snapshot.spill import SpillOver
 from trunkline.steering.candidates import AnswerKey, answer_key
-from trunkline.steering.choice import Choice
+from trunkline.steering.choice import UNSTEADY_KEPT, Choice
 from trunkline.steering.choose import choose_for_each
 from trunkline.steering.spill_choices import Portions
 
@@ -335,7 +335,7 @@ class EffectFinder:
         affected_pools = {pool for name in names for pool in config.pools_of_address.get(name, ())}
         for number, group in enumerate(self._groups(affected_pools | empty)):
             pool_names = group.domain.settings.pool_names
-            available_pools = {name for name in pool_names if self._availability.pools[name].anywhere.available}
+            available_pools = {name for name in pool_names if self._availability.pools[name].has_service}
             missed = self._addresses_in(missed_pools(group.domain, config, available_pools))
             examined = number < MAX_GROUPS
             for name, changes in self._changes(group, missed, is_detailed=examined).items():
@@ -422,7 +422,7 @@ class EffectFinder:
             names = set(_names(before)) & suspects
             if not group.is_held:
                 names -= self._held_by_brake - self._served
-            names |= self._served.intersection(_names(current))
+            names |= (self._down if UNSTEADY_KEPT in current.steps else self._served).intersection(_names(current))
             if current.hold:
                 names |= self._down.intersection(current.hold.servers, _names(current))
             if names:

@@ -87,7 +87,7 @@ def _without_server(groups: Iterable[list[str]], compiled: Compiled, availabilit
 def _missed(domain: AccessDomain, config: Config, availability: Availability) -> set[str]:
     """The addresses that could serve the lines that get the fallback. This includes standbys, which cannot be found by
     looking at the answers."""
-    available = {name for name in domain.settings.pool_names if availability.pools[name].anywhere.available}
+    available = {name for name in domain.settings.pool_names if availability.pools[name].has_service}
     pools = [config.pools[name] for name in missed_pools(domain, config, available)]
     return {ref.address for pool in pools if pool.enabled for ref in pool.addresses}
 

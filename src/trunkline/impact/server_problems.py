@@ -292,7 +292,10 @@ def _failed_by_pool(incidents: Sequence[Incident], config: Config) -> Mapping[st
 def _is_answered(incident: Incident) -> bool:
     """Whether users get the failing server. A name that leads nowhere for only some queries stays in answers."""
     is_answered_dead_end = not incident.changes and _is_dead_end(incident.reason)
-    stays_in_answers = incident.state in ("degraded", "held") or is_answered_dead_end
+    is_kept = (
+        any(incident.name in change.servers for change in incident.changes) and "unsteady" in incident.reason.codes
+    )
+    stays_in_answers = incident.state in ("degraded", "held") or is_answered_dead_end or is_kept
     return stays_in_answers and incident.access_domains > 0 and not _is_avoided(incident)
 
 

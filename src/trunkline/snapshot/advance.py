@@ -25,6 +25,7 @@ from trunkline.snapshot.changes import FirstChanges, first_answer_changes
 from trunkline.snapshot.moves import Change, MoveFinder, Moves
 from trunkline.snapshot.state import EngineState
 from trunkline.steering.brake import Frozen, HeldAnswers, frozen_statuses, refusal
+from trunkline.steering.held_out import has_held_server
 
 MAX_CHANGES = 10_000
 """The maximum number of changed answers that a step lists. The others are only counted."""
@@ -259,8 +260,18 @@ def _domains_with_other_status(
     names: Iterable[str], config: Config, before: Availability, after: Availability
 ) -> Mapping[str, None]:
     """The keys of the access domains whose answers or reasons may change with the status of these addresses."""
-    decisive = [name for name in names if _is_decisive(before.addresses.get(name), after.addresses.get(name))]
-    return config.dependent_names((Address.kind, name) for name in decisive).get(AccessDomain.kind, {})
+    statuses = [(name, before.addresses.get(name), after.addresses.get(name)) for name in names]
+    decisive = {name for name, old, new in statuses if _is_decisive(old, new)}
+    compared = {name for name, old, new in statuses if old and new and old.comparable_to is not new.comparable_to}
+    keys = {**_domains_using(decisive, config)}
+    for key in _domains_using(compared - decisive, config):
+        if has_held_server(config.access_domains[key], after):
+            keys[key] = None
+    return keys
+
+
+def _domains_using(addresses: Iterable[str], config: Config) -> Mapping[str, None]:
+    return config.dependent_names((Address.kind, name) for name in sorted(addresses)).get(AccessDomain.kind, {})
 
 
 def _is_decisive(before: Status | None, after: Status | None) -> bool:

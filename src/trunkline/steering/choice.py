@@ -30,8 +30,16 @@ FALLBACK_TO_OTHER_LINES = frozenset(("parent_line", "F1", "Q2", "Q3"))
 """The rules that apply when nothing is available on the client's own line, but other lines have an available member."""
 
 NOTHING_FOR_LINE = Reason("nothing_for_line")
-ONLY_UNSTEADY = Reason("only_unsteady")
 """The first step of the explanation if the client gets servers that are down for its line, but up for other lines."""
+
+ONLY_UNSTEADY = Reason("only_unsteady")
+"""The first step if no server is up for the client, and it gets one that fails often."""
+
+UNSTEADY_KEPT = Reason("unsteady_kept")
+"""The first step if the client gets such a server because those that are up have just failed too."""
+
+HELD_BUT_PASSING = Reason("held_but_passing")
+"""The first step if the client gets a server that is held out, but passes its checks now."""
 
 Down = tuple[tuple[str, Reason], ...]
 """The addresses of an access domain that are not available for some clients, each with the reason."""
@@ -198,6 +206,10 @@ class Choice:
     def lacks_server(self) -> bool:
         """Whether nothing is available for the clients that get this choice."""
         return self.rule in FALLBACK_RULES or NOTHING_FOR_LINE in self.steps or ONLY_UNSTEADY in self.steps
+
+    @property
+    def has_only_available_servers(self) -> bool:
+        return not (self.lacks_server or UNSTEADY_KEPT in self.steps or HELD_BUT_PASSING in self.steps)
 
     @property
     def fallback_line(self) -> str | None:

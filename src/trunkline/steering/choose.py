@@ -19,7 +19,7 @@ from trunkline.documents.config import Config
 from trunkline.documents.line_names import lines_in
 from trunkline.documents.reference import Share
 from trunkline.health.availability import Availability, pool_status, stays_on_lines
-from trunkline.health.status import Status
+from trunkline.health.status import HELD_RANKS, Rank, Status
 from trunkline.lines.catalogue import DEFAULT
 from trunkline.policies import find_policy
 from trunkline.policies.policy import Member, Members, Picked
@@ -33,9 +33,11 @@ from trunkline.steering.candidates import (
     ranking_of,
 )
 from trunkline.steering.choice import (
+    FALLBACK_RULES,
     FALLBACK_TO_OTHER_LINES,
     NOTHING_FOR_LINE,
     ONLY_UNSTEADY,
+    UNSTEADY_KEPT,
     Choice,
     ChosenAddress,
     ChosenPool,
@@ -47,8 +49,8 @@ from trunkline.steering.fallback import (
     all_up_availabilities,
     fallback_choice,
     last_good_availability,
-    with_unsteady,
 )
+from trunkline.steering.held_out import tolerated_ranks, why_tolerated
 
 Lines = Sequence[str]
 """The lines of a client, the most specific first."""
@@ -89,9 +91,9 @@ def split_lines(domain: AccessDomain, config: Config, availability: Availability
     """The lines on which an address of this access domain has a separate status. An address has such statuses while it
     is up for some lines and down for others."""
     lines: set[str] = set()
-    for status in _statuses_by_line(domain, config, _for_type(domain, config, availability)):
-        if status.is_split:
-            for code, _ in status.lines:
+    for rank in {Rank.UP, *tolerated_ranks(domain, config, availability)}:
+        for status in _statuses_by_line(domain, config, _for_type(domain, config, availability.tolerating(rank))):
+            for code, _ in status.lines if status.is_split else ():
                 lines.update(lines_in(code))
     return lines
 
@@ -117,6 +119,45 @@ def choose_for_each(
     `earlier` has choices that were made for the same configuration. With health by line, clients keep their earlier
     choice if the same addresses are still down for them.
     """
+    best_rank, *worse_ranks = tolerated_ranks(domain, config, availability)
+    if best_rank is Rank.UP:
+        choices = _choose_among_up(domain, views, config, availability, earlier)
+    else:
+        choices = _choose_tolerating(best_rank, domain, views, config, availability, UNSTEADY_KEPT)
+    for rank in worse_ranks:
+        unserved = [view for view, choice in choices.items() if _shortfall(choice)]
+        for view, choice in _choose_tolerating(rank, domain, unserved, config, availability, ONLY_UNSTEADY).items():
+            if _shortfall(choice) < _shortfall(choices[view]):
+                choices[view] = choice
+    return choices
+
+
+def _choose_tolerating(
+    rank: Rank, domain: AccessDomain, views: Iterable[Lines], config: Config, real: Availability, if_failing: Reason
+) -> Choices:
+    """Chooses as if the servers up to this rank were up. A choice that has such a server says so in its first step."""
+    choices = _choose_among_up(domain, views, config, real.tolerating(rank))
+    shared: dict[tuple[int, tuple[Reason, ...]], Choice] = {}
+    explained = Choices()
+    for view, choice in choices.items():
+        first_steps = () if _shortfall(choice) else why_tolerated(choice, view, real, if_failing)
+        with_steps = replace(choice, steps=first_steps + choice.steps, down=None)
+        explained[view] = shared.setdefault((id(choice), first_steps), with_steps)
+    return explained
+
+
+def _shortfall(choice: Choice) -> int:
+    """0 if the clients get a server that works for them, 1 for one that works for others, and 2 for `all_down`."""
+    return 2 if choice.rule in FALLBACK_RULES else int(NOTHING_FOR_LINE in choice.steps)
+
+
+def _choose_among_up(
+    domain: AccessDomain,
+    views: Iterable[Lines],
+    config: Config,
+    availability: Availability,
+    earlier: Mapping[tuple[str, ...], Choice] | None = None,
+) -> Choices:
     availability = _for_type(domain, config, availability)
     members = pool_members(domain, config, availability.pools)
     if not members:
@@ -135,14 +176,16 @@ def choose_for_each(
 def seen_by(lines: Lines, domain: AccessDomain, config: Config, availability: Availability) -> Availability:
     """The availability of the addresses and pools of an access domain for a client on these lines.
 
-    If no pool is available or unsteady on the client's lines, the pools that are available on other lines count as
+    If no pool is available or held out on the client's lines, the pools that are available on other lines count as
     available. The fault may lie with the locations that check from the client's lines, not with the servers.
     """
+    tolerant = _for_type(domain, config, availability.tolerating(HELD_RANKS[-1]))
     availability = _for_type(domain, config, availability)
     if on_own_lines := _seen_on_own_lines(lines, domain, config, availability):
         return on_own_lines
-    seen = availability.seen_from(lines)
-    return seen if with_unsteady(domain, config, seen) else availability.anywhere
+    return (
+        availability.seen_from(lines) if _seen_on_own_lines(lines, domain, config, tolerant) else availability.anywhere
+    )
 
 
 def _for_type(domain: AccessDomain, config: Config, availability: Availability) -> Availability:
@@ -205,8 +248,6 @@ def _choose_by_line(
         if on_own_lines := _seen_on_own_lines(similar_views[0], domain, config, availability):
             members = pool_members(domain, config, on_own_lines.pools)
             choices |= _choose_available(domain, members, similar_views, config, on_own_lines, down)
-        elif half_working := with_unsteady(domain, config, availability.seen_from(similar_views[0])):
-            choices |= _choose_unsteady(domain, similar_views, config, half_working)
         else:
             anywhere = availability.anywhere
             members = pool_members(domain, config, anywhere.pools)
@@ -264,13 +305,6 @@ def _choose_available(
     return choices
 
 
-def _choose_unsteady(
-    domain: AccessDomain, views: Iterable[Lines], config: Config, half_working: Availability
-) -> Choices:
-    members = pool_members(domain, config, half_working.pools)
-    return _choose_available(domain, members, views, config, half_working, first_steps=(ONLY_UNSTEADY,))
-
-
 def _choose_fallback(
     domain: AccessDomain, members: Members, views: Iterable[Lines], config: Config, availability: Availability
 ) -> Choices:
@@ -278,8 +312,6 @@ def _choose_fallback(
     if domain.all_down == "as_if_up":
         choices = _choose_as_if_up(domain, views, config, availability)
         return _as_fallback(choices, "as_if_up", (NOTHING_AVAILABLE, AS_IF_UP))
-    if half_working := with_unsteady(domain, config, availability.anywhere):
-        return _choose_unsteady(domain, views, config, half_working)
     last_available = last_good_availability(domain, config) if domain.all_down == "last_good" else None
     if last_available is None:
         return dict.fromkeys(map(tuple, views), fallback_choice(domain, members, config))

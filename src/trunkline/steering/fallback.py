@@ -41,19 +41,6 @@ def fallback_choice(domain: AccessDomain, pools: Members, config: Config) -> Cho
             return _whole_pool(domain, pools, config)
 
 
-def with_unsteady(domain: AccessDomain, config: Config, seen: Availability) -> Availability | None:
-    """The availability that a client has `seen`, with the unsteady addresses up. None if that gives it no pool."""
-    pools = [config.pools[ref.pool] for ref in domain.pools]
-    statuses = {ref.address: seen.addresses[ref.address] for pool in pools for ref in pool.addresses}
-    unsteady = {
-        name: Status(Health.OK_ALERT, True, status.reason) for name, status in statuses.items() if status.unsteady
-    }
-    if not unsteady:
-        return None
-    availability = _with_pools(statuses | unsteady, pools, config)
-    return availability if any(status.available for status in availability.pools.values()) else None
-
-
 def last_good_availability(domain: AccessDomain, config: Config) -> Availability | None:
     """An availability in which only the stored `last_good` addresses are up. An address that an operator has taken out
     since then stays down. None if no addresses are stored, or if they make no pool available now."""
@@ -77,11 +64,8 @@ def all_up_availabilities(domain: AccessDomain, config: Config, real: Availabili
     3. The addresses that operators took out are up.
     4. Flattened hosts without IP addresses are up.
 
-    So in the last availability, every enabled pool with an enabled address is available. If there are unsteady
-    addresses, an availability with those comes before all four.
+    So in the last availability, every enabled pool with an enabled address is available.
     """
-    if half_working := with_unsteady(domain, config, real.anywhere):
-        yield half_working
     pools = [config.pools[ref.pool] for ref in domain.pools]
     names = {ref.address for pool in pools for ref in pool.addresses}
     all_up = dict.fromkeys(names, ASSUMED_UP)

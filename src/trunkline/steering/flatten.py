@@ -15,7 +15,7 @@ from trunkline.documents.host import TYPE_OF_POOL, Alias, Host
 from trunkline.documents.line_names import lines_in
 from trunkline.health.availability import Availability
 from trunkline.health.resolution import HostResult, Resolution
-from trunkline.health.status import Status
+from trunkline.health.status import HELD_RANKS, Rank, Status
 from trunkline.lines.catalogue import DEFAULT
 from trunkline.reasons.reason import Reason
 from trunkline.steering.choice import ALIAS_RECORD, Choice, ChosenAddress, ChosenPool, Draw
@@ -115,7 +115,7 @@ def _status(address: ChosenAddress, choice: Choice, availability: Availability) 
 def answered_ips(
     resolution: Resolution, result: HostResult, status: Status | None, client_lines: Sequence[str]
 ) -> tuple[str, ...]:
-    """The IP addresses of the client's `result` that are up, or else those that are unsteady. `status` is the status of
+    """The IP addresses of the client's `result` that are up, or else the best that are held out. `status` is that of
     the flattened address; None for an ALIAS record.
 
     An address can be chosen although it is down for the client, if nothing else is available. The client then gets the
@@ -124,8 +124,8 @@ def answered_ips(
     """
     if status is None:
         return result.ips if result.exists else ()
-    down = {ip for ip, ip_status in status.down_ips if not ip_status.on(client_lines).available}
-    unsteady = {ip for ip, ip_status in status.down_ips if ip_status.on(client_lines).unsteady}
+    ranked = (status.tolerating(rank).down_ips for rank in (Rank.UP, *HELD_RANKS))
+    down_by_rank = [{ip for ip, of_ip in down_ips if not of_ip.on(client_lines).available} for down_ips in ranked]
     is_up = status.on(client_lines).available
     if is_up:  # if the brake or an operator keeps the address up without records, its last IP addresses stay too
         own_ips = result.ips or result.former_ips
@@ -137,6 +137,7 @@ def answered_ips(
         return ()  # there is no record of this type for the line
     ips_of_all_lines = [other.ips for _, other in reversed(resolution.results) if other.exists]
     for candidates in (own_ips, *ips_of_all_lines):
-        if working := [ip for ip in candidates if ip not in down] or [ip for ip in candidates if ip in unsteady]:
-            return tuple(working)
+        for down in down_by_rank:
+            if working := [ip for ip in candidates if ip not in down]:
+                return tuple(working)
     return own_ips

@@ -179,7 +179,7 @@ def task_state(task: TaskStatus | LocationReport) -> State:
 
 def line_state(row: LineStatus) -> State:
     """The state of a line, from the rule and the steps of its answer."""
-    if "only_unsteady" in step_codes(row.reason):
+    if not {"only_unsteady", "unsteady_kept"}.isdisjoint(step_codes(row.reason)):
         return UNSTEADY
     return BY_EFFECT[line_effect(row.rule_name, row.reason, spills=bool(row.shares))]
 

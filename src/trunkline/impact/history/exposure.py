@@ -11,7 +11,7 @@ from trunkline.documents.config import Config, Key
 from trunkline.documents.kind_names import ACCESS_DOMAIN_TYPES
 from trunkline.documents.line_names import lines_in
 from trunkline.health.by_line import category_of, main_lines
-from trunkline.health.status import Health, Status
+from trunkline.health.status import Health, Rank, Status
 from trunkline.impact.dead_ends import DeadEnds
 from trunkline.impact.incidents import ANY, keys_by_choices, widest_lines
 from trunkline.impact.outages import Outage, names_of, outages_among
@@ -19,7 +19,7 @@ from trunkline.lines.catalogue import DEFAULT, Category, ancestors, chain
 from trunkline.results.incidents import Level
 from trunkline.snapshot.state import EngineState
 from trunkline.snapshot.views import View, view_of
-from trunkline.steering.choice import Choice, ChosenAddress
+from trunkline.steering.choice import ONLY_UNSTEADY, Choice, ChosenAddress
 from trunkline.steering.choose import configured_lines
 
 MAX_TIMELINES = 8
@@ -107,7 +107,17 @@ def caught_users(before: EngineState, failed: Statuses) -> list[Exposure]:
     """The users who were given one of these addresses until its failure became known."""
     pools = {pool for name in failed for pool in before.config.pools_of_address.get(name, ())}
     groups = keys_by_choices(before.compiled, pools)
-    return _exposures(_given_failing(groups, before, "failover", failed, known=before.current.addresses), before)
+    known = before.current.tolerating(Rank.PASSING).addresses
+    failing = {name: status.tolerating(Rank.PASSING) for name, status in failed.items()}
+    return _exposures(_given_failing(groups, before, "failover", failing, known), before)
+
+
+def has_relapsed(before: Status | None, now: Status) -> bool:
+    """Whether an address that was held out while it passed its checks, and so may have had users, fails again."""
+    if before is None or not before.tolerated:
+        return False
+    passing = now.tolerating(Rank.PASSING)
+    return _fails(passing) and is_worse(before.tolerating(Rank.PASSING), passing)
 
 
 def unserved_users(state: EngineState, keys: Iterable[str], answered: Statuses, dead_ends: DeadEnds) -> list[Exposure]:
@@ -141,15 +151,20 @@ def _is_kept_by_operator(status: Status | None) -> bool:
 
 def _without_server(outage: Outage, state: EngineState) -> list[_Effect]:
     """The names of an outage share a cause, but each has its own lines."""
-    keys_by_line: defaultdict[str, list[str]] = defaultdict(list)
+    keys_by_audience: defaultdict[Audience, list[str]] = defaultdict(list)
     for keys in _by_choices(outage.keys, state):
         for line in (ANY, *_main_lines_of_name(state.config.access_domains[keys[0]], state.config)):
-            keys_by_line[line] += keys
+            keys_by_audience[Audience("down", line, _works_in_part(keys[0], state))] += keys
     for keys in _by_choices(outage.partial_keys, state):
         for line in _lines_without_server(state.config.access_domains[keys[0]], state):
-            keys_by_line[line] += keys
-    causes = frozenset(outage.causes)
-    return [_Effect(Audience("down", line), keys, causes) for line, keys in keys_by_line.items()]
+            keys_by_audience[Audience("down", line, _works_in_part(keys[0], state))] += keys
+    return [_Effect(audience, keys, frozenset(outage.causes)) for audience, keys in keys_by_audience.items()]
+
+
+def _works_in_part(key: str, state: EngineState) -> bool:
+    """Whether all clients of an access domain who lack a server that is up get an unsteady one."""
+    lacking = [choice for choice in state.compiled.choices[key].values() if choice.lacks_server]
+    return bool(lacking) and all(ONLY_UNSTEADY in choice.steps for choice in lacking)
 
 
 def _by_choices(keys: Iterable[str], state: EngineState) -> Iterable[list[str]]:

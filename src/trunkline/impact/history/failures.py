@@ -157,10 +157,11 @@ def _failure_time(reports: Iterable[Report], gaps: Iterable[ReportGap], config: 
     That was by the first failed check, and after the last one that would have found it earlier. If the reporting
     location or this node was silent just before, they may have begun at any time in that gap.
     """
-    failed = (report for report in reports if report.state is TaskState.ALERT)
-    findings = [_Finding(report, config.monitors[report.task.monitor]) for report in failed]
-    if not findings:
-        return Bounds(now, now)
+    all_findings = [_Finding(report, config.monitors[report.task.monitor]) for report in reports]
+    findings = [finding for finding in all_findings if finding.report.state is TaskState.ALERT]
+    if not findings:  # fewer failures have made it unsteady
+        failed = (finding for finding in all_findings if finding.report.steadiness.last_failed)
+        return Bounds(now - max(map(_detection_time, failed), default=0.0), now)
     newest = max(report.since for report, _ in findings)
     # A location that has found the address down for much longer has seen another failure.
     findings = [finding for finding in findings if newest - finding.report.since <= 2 * _detection_time(finding)]
@@ -169,6 +170,12 @@ def _failure_time(reports: Iterable[Report], gaps: Iterable[ReportGap], config: 
     locations = {"", *(report.place for report, _ in findings)}
     before = [gap.since for gap in gaps if gap.location in locations and gap.since < low <= (gap.until or now)]
     return Bounds(min(before, default=low), high)
+
+
+def relapse_onset(address: str, config: Config, now: float) -> Onset:
+    """When a held address that passed its checks until `now` has failed again. Its first failed checks show that."""
+    monitors = [config.monitors[reference.monitor] for reference in config.addresses[address].monitors]
+    return Onset(Bounds(now - max(map(monitor_detection_time, monitors), default=0), now))
 
 
 def recovery_time(cause: Key, config: Config, known: Statuses) -> float:

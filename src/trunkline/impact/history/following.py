@@ -15,7 +15,7 @@ from trunkline.documents.config import Config, Key, affected_domains, difference
 from trunkline.documents.copy_on_write import changed_keys
 from trunkline.documents.kind_names import ACCESS_DOMAIN_TYPES
 from trunkline.documents.pool import Address, Pool
-from trunkline.health.status import Status
+from trunkline.health.status import Rank, Status
 from trunkline.impact.analyses import dead_ends_of
 from trunkline.impact.dead_ends import DeadEnds
 from trunkline.impact.history.exposure import Exposure, is_failing, is_kept, unserved_users
@@ -85,7 +85,7 @@ class Follower:
             return has_failed
         self.failing[name] = state.current.addresses[name]
         if is_kept(name, state):
-            self._kept[name] = self.failing[name]
+            self._kept[name] = self.failing[name].tolerating(Rank.PASSING)
         return True
 
     def _forget(self, names: frozenset[str]) -> None:

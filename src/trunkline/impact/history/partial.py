@@ -9,7 +9,7 @@ from typing import NamedTuple
 from trunkline.documents.config import Config
 from trunkline.documents.failover_time import JITTER
 from trunkline.health.observation import Report
-from trunkline.health.steadiness import PASSES_PER_STRIKE, STRIKES_PER_ROW, Grade
+from trunkline.health.steadiness import OUTAGE_ROW, PASSES_PER_STRIKE, Grade
 from trunkline.results.checks import TaskState
 
 MIN_SHARE = 0.2
@@ -19,7 +19,7 @@ MAX_SHARE = 0.5
 MISS_CHANCE = 0.01
 """How likely it may be that a partial failure began before its earliest beginning, and passed all checks until then."""
 
-_CALM = "0" * 2 * PASSES_PER_STRIKE
+_CALM = "0" * PASSES_PER_STRIKE
 
 
 class PartialFailure(NamedTuple):
@@ -41,7 +41,7 @@ class _Trouble(NamedTuple):
     @property
     def short_rows(self) -> int:
         """The number of runs of failures that were over at once."""
-        return sum(0 < len(row) < STRIKES_PER_ROW for row in self.results.split("0")[:-1])
+        return sum(0 < len(row) < OUTAGE_ROW for row in self.results.split("0")[:-1])
 
     @property
     def is_partial(self) -> bool:
@@ -51,7 +51,7 @@ class _Trouble(NamedTuple):
     @property
     def is_certain(self) -> bool:
         is_down = self.report.state is TaskState.ALERT
-        return self.report.steadiness.fails_often and (self.short_rows >= STRIKES_PER_ROW or not is_down)
+        return self.report.steadiness.fails_often and (self.short_rows >= OUTAGE_ROW or not is_down)
 
 
 def partial_failure(reports: Sequence[Report], config: Config) -> PartialFailure | None:

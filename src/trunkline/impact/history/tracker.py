@@ -24,9 +24,10 @@ from trunkline.impact.history.exposure import (
     cut_lines,
     fails_in,
     further_parts,
+    has_relapsed,
     is_worse,
 )
-from trunkline.impact.history.failures import Failure, FailureId, Interruption, Onset, recovery_time
+from trunkline.impact.history.failures import Failure, FailureId, Interruption, Onset, recovery_time, relapse_onset
 from trunkline.impact.history.following import Difference, Follower
 from trunkline.impact.history.grouping import Incidents
 from trunkline.impact.incidents import ANY, MAX_IN_SENTENCE
@@ -60,7 +61,7 @@ class _Step:
     """A new state. `known` has the statuses of addresses before it, and `began` the addresses that have got worse."""
 
     def __init__(
-        self, state: EngineState, known: Statuses, difference: Difference, at: float, began: Mapping[Key, Onset]
+        self, state: EngineState, known: Statuses, difference: Difference, at: float, began: dict[Key, Onset]
     ) -> None:
         self.state = state
         self.at = at
@@ -130,6 +131,10 @@ class IncidentTracker:
         for name in changed.keys() - worse.keys():
             if changed[name].is_unsteady_somewhere:
                 self._note_share(("address", name), onset_of(name))
+        for name in changed.keys() - worse.keys():
+            if has_relapsed(known.get(name), changed[name]) and self.incidents.lasting_of(("address", name)):
+                worse[name] = changed[name]
+                step.began["address", name] = relapse_onset(name, state.config, at)
         if before and worse:
             self._add_failovers(caught_users(before, worse), step)
         self._begin_interruptions(self._end_interruptions(step), step)

@@ -45,7 +45,7 @@ def steering_of(status: Status) -> Hashable:
     """A key that is equal for statuses that make an address available to the same clients."""
     by_line = tuple((line, steering_of(on_line)) for line, on_line in status.lines) if status.is_split else ()
     by_type = tuple((type_, steering_of(of_type)) for type_, of_type in status.types)
-    return status.available, status.unsteady, by_line, by_type
+    return status.available, status.comparable_to, by_line, by_type, *map(steering_of, status.tolerated)
 
 
 @dataclass(eq=False)
@@ -207,7 +207,7 @@ class Layout:
         return Trial(choices, lines, self._positions, self._clients, partial(self._reachable, availability), before)
 
     def _reachable(self, availability: Availability, view: View, choice: Choice) -> Iterator[tuple[list[str], float]]:
-        if self._order is None or choice.lacks_server:
+        if self._order is None or not choice.has_only_available_servers:
             yield from (([share.address], share.part) for share in shares(choice))
             return
         seen = seen_by(view, self.example, self._config, availability)

@@ -13,7 +13,6 @@ from trunkline.health.blind_spots import BlindSpots, Unchecked, find_blind_spots
 from trunkline.health.by_line import lines_of_location
 from trunkline.health.health_state import HealthState
 from trunkline.health.observation import Report, Task
-from trunkline.health.steadiness import Grade
 from trunkline.health.verdict import UNKNOWN
 from trunkline.lines.catalogue import DEFAULT
 from trunkline.node.loops.check_problems import CLEAR_DELAY
@@ -288,8 +287,6 @@ class BlindSpotWatch(Loop):
 
 def _why_users_stay(report: Report, config: Config) -> Reason:
     monitor = config.monitors.get(report.task.monitor)
-    if report.steadiness.grade is Grade.ALIKE:
-        return Reason("all_servers_alike")
     if monitor and not monitor.avoid_unsteady:
         return Reason("unsteady_not_avoided", monitor=monitor.name, name=shell_arguments(monitor.name))
     return Reason("unsteady_outvoted")
