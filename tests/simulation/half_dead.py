@@ -21,7 +21,7 @@ from tests.simulation.story import Story, link_loses, loses_power, packets_are_l
 from tests.simulation.written_stories import AGENTS, MOBILE, NODES_BESIDE_SERVERS, SERVERS, TELECOM
 
 MAX_MOVES = 5
-"""Users leave twice for what looks like a death, and then for good."""
+"""Users may leave twice for what looks like a death, and then for good."""
 
 INSTALLATIONS = {
     "one node": Installation((on("", "ns1"),), avoid_unsteady=True),

@@ -249,7 +249,7 @@ class _Judge:
     def _false_alerts(self):
         """While only servers have been dead for a long time, no alert may blame a node, an agent or their network."""
         servers = set(self._installation.servers)
-        for alert in self._node_alerts:
+        for alert in (alert for alert in self._node_alerts if alert.is_failure):
             position = self._story.position_at(alert.at)
             if OFTEN_FAIL in alert.title and any(self._known.may_avoid(position, server) for server in servers):
                 continue

@@ -26,6 +26,7 @@ from trunkline.alerts.delivery import Delivery
 from trunkline.alerts.grouping import Grouping
 from trunkline.alerts.limits import TextLimit
 from trunkline.control.incidents import list_incidents
+from trunkline.documents.contact_group import BAD
 from trunkline.engine import Engine
 from trunkline.results.incidents import LoggedIncident
 from trunkline.store.document_codec import edit_of
@@ -225,7 +226,8 @@ class _Stage:
     def _note_node_alert(self, alert):
         """It is judged when it arises, even if it waits for a later message."""
         if self._is_recording and alert.kind == "node":
-            self._record.alerts.append(Alert(self._timeline.now, self._timeline.current.machine, "", alert.title))
+            node = self._timeline.current.machine
+            self._record.alerts.append(Alert(self._timeline.now, node, "", alert.title, alert.event in BAD))
 
     def _send(self, send, url, write, message_type):
         """Replaces the thread that sends a message. A node reaches its channel even without an uplink."""

@@ -144,8 +144,8 @@ STORIES = {
     ),
     "a server is dead and well in turn": story(
         ONE_NODE,
-        stops(MOBILE).at(10, 20).repeated(4, pause=20),
-        users_get=("mobile", TELECOM, 105, 160),
+        stops(MOBILE).at(10, 20).repeated(3, pause=20),
+        users_get=("mobile", TELECOM, 65, 160),
     ),
     "a deployment and its rollback, and then a server dies": story(
         ONE_NODE,

@@ -1,7 +1,7 @@
 """Finds half-dead servers: those that fail many checks at a location, but seldom enough in a row to be down.
 
-Each failed check is a strike, at most two for one row, and 16 passed checks remove one. So neither a deployment with its
-rollback adds up, nor do rare lost checks. The figures are chosen with `tests/simulation` and `bench/lost_checks.py`.
+Each failed check is a strike, and passed checks remove them slowly. So rare lost checks do not add up. The figures are
+chosen with `tests/simulation` and `bench/lost_checks.py`.
 """
 
 from __future__ import annotations
@@ -11,8 +11,11 @@ from enum import StrEnum
 
 from trunkline.reasons.reason import Reason
 
-STRIKES_PER_ROW = 2
+STRIKES_PER_ROW = 2.4
+"""The most that one outage counts. Two are enough only with at most eight passed checks between them."""
+
 PASSES_PER_STRIKE = 16
+SHAKY_STRIKES = 2.5
 UNSTEADY_STRIKES = 4.25
 MAX_STRIKES = 6
 
@@ -76,7 +79,9 @@ class Steadiness:
 
     @property
     def passes_now(self) -> bool:
-        return self._failed_among(RECENT_CHECKS) == 0
+        """One passed check shows that an outage is over. After scattered failures, it may be luck."""
+        has_only_outages = all(len(row) >= OUTAGE_ROW for row in self._rows[1:] if row)  # the first may be cut off
+        return self._failed_among(1 if has_only_outages else RECENT_CHECKS) == 0
 
     @property
     def has_failed_lately(self) -> bool:
@@ -101,7 +106,7 @@ class Steadiness:
         """Whether more checks would help to find the server unsteady: it has just failed, but not in one outage."""
         if self.fails_often or self.is_dead_now or not self.has_failed_lately:
             return False
-        last_row = f"{self.results:b}"[1:].rstrip("0").rpartition("0")[2]
+        *_, last_row = filter(None, self._rows)
         return len(last_row) < OUTAGE_ROW or self.grade is Grade.SHAKY
 
     @property
@@ -121,12 +126,12 @@ class Steadiness:
         return after if strikes else Steadiness(after.results)
 
     def after_failure(self, cause: Reason, at: float) -> Steadiness:
-        is_strike = self._failed_among(STRIKES_PER_ROW) < STRIKES_PER_ROW
-        strikes = min(MAX_STRIKES, self.strikes + is_strike)
+        left_for_row = max(0.0, STRIKES_PER_ROW - len(self._rows[-1]))
+        strikes = min(MAX_STRIKES, self.strikes + min(1.0, left_for_row))
         grade = self.grade
         if strikes > UNSTEADY_STRIKES:
             grade = Grade.UNSTEADY
-        elif strikes > STRIKES_PER_ROW and grade is Grade.STEADY:
+        elif strikes > SHAKY_STRIKES and grade is Grade.STEADY:
             grade = Grade.SHAKY
         return Steadiness(self._with_result(failed=True), strikes, grade, self.first_failed or at, at, cause)
 
@@ -141,6 +146,11 @@ class Steadiness:
         """After the clock has jumped by `step` seconds."""
         first_failed = self.first_failed and self.first_failed + step
         return replace(self, first_failed=first_failed, calm_since=self.calm_since and self.calm_since + step)
+
+    @property
+    def _rows(self) -> list[str]:
+        """The failed checks before, between and after the passed ones, each as a 1."""
+        return f"{self.results:b}"[1:].split("0")
 
     def _failed_among(self, count: int) -> int:
         """How many of the last so many checks have failed."""
