@@ -43,8 +43,9 @@ TEXTS = {
         "{count} 个接入域名重新有了可用的服务器",
     ),
     "flapping_pause": Text(
-        "It failed again soon after it recovered. The next alert follows when it has been stable for {seconds} s",
-        "恢复后不久再次异常。状态稳定 {seconds} 秒后才会发送下一条告警",
+        "It failed again soon after it recovered. The next alert follows if it stays down, or when it has been stable "
+        "for {seconds} s",
+        "恢复后不久再次异常。持续异常，或状态稳定 {seconds} 秒后，才会发送下一条告警",
     ),
     "stable_again": Text("It is no longer flapping", "状态已不再抖动"),
     "stays_down": Text("It was flapping, and now stays down", "此前状态抖动，现已持续不可用"),
