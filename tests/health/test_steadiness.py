@@ -55,6 +55,7 @@ def report_of(checks, place="here", **options):
         (HALF_DEAD + "+" * 119, "ok", "shaky"),
         (HALF_DEAD + "+" * 120, "ok", "steady"),
         (HALF_DEAD + "+" * 10 + "-" + "+" * 119, "ok", "unsteady"),
+        (HALF_DEAD + "+" * 50 + "-" + "+" * 68, "ok", "shaky"),
     ],
 )
 def test_the_grade_follows_from_the_checks(checks, state, grade):
@@ -127,13 +128,15 @@ def test_a_server_that_waits_for_its_recovery_is_passing(rules):
     ("checks", "rank"),
     [
         ("+-+-+", Rank.UP),
-        ("+---" + "+" * 15, Rank.FAILING_OFTEN),
-        ("+---" + "+" * 16, Rank.PASSING),
-        ("+---" + "+" * 38, Rank.UP),
+        ("+---" + "+" * 59, Rank.FAILING_OFTEN),
+        ("+---" + "+" * 60, Rank.PASSING),
+        ("+---" + "+" * 239, Rank.PASSING),
+        ("+---" + "+" * 240, Rank.UP),
     ],
 )
 def test_a_server_that_is_up_again_is_no_better_than_a_held_one_at_first(checks, rank):
-    assert verdict_of(checks).comparable_to is rank
+    report = replace(report_of(checks), checked=after(checks).checked)
+    assert given.voting("here", avoids_unsteady=True).verdict([report], 1200).comparable_to is rank
 
 
 def by_line(*reports):

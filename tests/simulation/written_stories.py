@@ -329,6 +329,12 @@ STORIES = {
         stops(MOBILE).at(10, 50),
         users_get=[(carrier, server, 100, 200) for carrier, server in zip(CARRIERS, SERVERS, strict=True)],
     ),
+    "the same, with a check each second": story(
+        replace(ONE_NODE, within=10, carriers=CARRIERS[:2]),
+        reserves_are_small().at(0, 190),
+        stops(MOBILE).at(5, 20),
+        users_get=[("mobile", MOBILE, 35, 190), ("telecom", TELECOM, 35, 190)],
+    ),
     "two servers refuse most connections, and the standby has another monitor": story(
         replace(ONE_NODE, apart=UNICOM),
         refuses_some(MOBILE, 0.7).at(10, 100),

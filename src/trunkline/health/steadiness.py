@@ -20,7 +20,11 @@ UNSTEADY_STRIKES = 4.25
 MAX_STRIKES = 6
 
 HOLD = 120.0
-"""Seconds without a failed check after which a server is no longer unsteady."""
+"""Seconds of calm after which a server is no longer unsteady."""
+
+MEMORY = 2 * HOLD
+"""Seconds for which failures are remembered at least. Otherwise the first server to leave its hold would get the users
+of all that have failed with it, and be overloaded."""
 
 RECENT_CHECKS = 8
 """The number of checks that show how a server is doing now."""
@@ -56,9 +60,9 @@ class Steadiness:
     first_failed: float = 0.0
     """The time of the first of the strikes; 0 if there are none."""
     calm_since: float = 0.0
-    """The time of the last failed check; 0 if there are no strikes."""
+    """The time of the last failure, apart from single lost checks; 0 if it is forgotten."""
     cause: Reason | None = None
-    """Why that check failed."""
+    """Why the last failed check failed."""
 
     @property
     def checks(self) -> int:
@@ -115,7 +119,7 @@ class Steadiness:
         return self.calm_since + HOLD if self.fails_often and not self.last_failed else None
 
     def after_pass(self, at: float) -> Steadiness:
-        if self.results == _ALL_PASSED and not self.first_failed:
+        if self.results == _ALL_PASSED and not (self.first_failed or self.calm_since):
             return self
         strikes = max(0.0, self.strikes - 1 / PASSES_PER_STRIKE)
         calm_since = min(self.calm_since, at)  # the clock may have been set back
@@ -123,7 +127,7 @@ class Steadiness:
         if self.fails_often:
             has_recovered = after.passes_now and at >= calm_since + HOLD
             return replace(after, grade=Grade.SHAKY) if has_recovered else after
-        return after if strikes else Steadiness(after.results)
+        return after if strikes else Steadiness(after.results, calm_since=calm_since if at < calm_since + MEMORY else 0)
 
     def after_failure(self, cause: Reason, at: float) -> Steadiness:
         left_for_row = max(0.0, STRIKES_PER_ROW - len(self._rows[-1]))
@@ -133,7 +137,8 @@ class Steadiness:
             grade = Grade.UNSTEADY
         elif strikes > SHAKY_STRIKES and grade is Grade.STEADY:
             grade = Grade.SHAKY
-        return Steadiness(self._with_result(failed=True), strikes, grade, self.first_failed or at, at, cause)
+        calm_since = at if self.failed + 1 >= OUTAGE_ROW else self.calm_since
+        return Steadiness(self._with_result(failed=True), strikes, grade, self.first_failed or at, calm_since, cause)
 
     def interrupted(self, failures: int) -> Steadiness:
         """After a check that says nothing. The `failures` just before it may have been those of the location itself."""

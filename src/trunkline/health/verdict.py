@@ -14,7 +14,7 @@ from trunkline.health.by_line import ByLine, for_client
 from trunkline.health.counting import Deadlines, counting_reports
 from trunkline.health.observation import Report
 from trunkline.health.status import HELD_RANKS, Rank
-from trunkline.health.steadiness import OUTAGE_ROW, Grade
+from trunkline.health.steadiness import Grade
 from trunkline.health.tally import NOT_CHECKED, RECOVERING
 from trunkline.lines.catalogue import ancestors
 from trunkline.reasons.reason import Reason
@@ -22,6 +22,9 @@ from trunkline.results.checks import TaskState
 
 HALF_IN_PER_CENT = 50
 """The only failure rate at which a tie is possible: exactly half of the locations find a task down."""
+
+MIN_CALM = 60.0
+"""Seconds after its failures for which a server is no better than one that fails often, however quick its checks."""
 
 Tie = Literal["down", "keep", "keep_without_references"]
 """What a tie means. With the last value it is down if a location that finds the task down has reference addresses."""
@@ -226,10 +229,12 @@ def _held_rank(voter: Report, *, is_unsteady: bool) -> Rank:
 
 
 def _comparable_rank(voter: Report) -> Rank:
-    """What the last checks of one location show of a task that is up. Single lost checks do not count."""
-    if voter.steadiness.failed < OUTAGE_ROW:
+    """What the last checks of one location show of a task that is up."""
+    steadiness = voter.steadiness
+    if not steadiness.calm_since:
         return Rank.UP
-    return Rank.FAILING_OFTEN if voter.steadiness.has_failed_lately else Rank.PASSING
+    has_just_failed = steadiness.has_failed_lately or voter.checked < steadiness.calm_since + MIN_CALM
+    return Rank.FAILING_OFTEN if has_just_failed else Rank.PASSING
 
 
 def _first_reason(reports: Sequence[Report]) -> Reason:
