@@ -9,6 +9,8 @@ from pydantic import ValidationError
 from tests.checks.web_servers import Answer, responding, serve
 from trunkline.checks.prober import NetworkProber
 from trunkline.documents.monitors.http import HttpMonitor
+from trunkline.documents.monitors.monitor import Monitor
+from trunkline.documents.monitors.requests import HttpReply
 from trunkline.errors import CannotProbe
 
 pytestmark = pytest.mark.anyio
@@ -172,3 +174,29 @@ async def test_redirect_without_a_valid_target_fails_with_a_clear_message(locati
         seen = await NetworkProber().check(web(follow_redirects=True), "127.0.0.1", port)
     assert not seen.ok
     assert seen.detail.startswith(message)
+
+
+@pytest.mark.parametrize(
+    ("host", "location", "next_host", "port"),
+    [
+        ("www.example.com", "https://www.example.com:443/", "www.example.com", 443),
+        ("www.example.com", "http://other.example.com:80/", "other.example.com", 80),
+        ("www.example.com", "https://[::1]:443/", "[::1]", 443),
+        ("www.example.com", "https://www.example.com:80/", "www.example.com:80", 80),
+        ("www.example.com", "http://www.example.com:80/new", "www.example.com", 8080),
+        ("www.example.com:80", "/new", "www.example.com:80", 8080),
+    ],
+)
+async def test_a_redirect_puts_no_default_port_into_the_host_header(
+    monkeypatch: pytest.MonkeyPatch, host: str, location: str, next_host: str, port: int
+) -> None:
+    hops = []
+
+    async def send(hop: Any, *_: object) -> HttpReply:
+        hops.append((hop.host, hop.port))
+        return HttpReply(301, 0.0, {"location": location}) if len(hops) == 1 else HttpReply(200, 0.0)
+
+    monkeypatch.setattr("trunkline.checks.http._send", send)
+    monitor = Monitor.model_validate({"name": "web", "protocol": "http", "host": host, "follow_redirects": True})
+    await NetworkProber().check(monitor, "127.0.0.1", 8080)
+    assert hops == [(host, 8080), (next_host, port)]

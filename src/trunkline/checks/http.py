@@ -229,8 +229,9 @@ def _next_hop(hop: _Hop, first: _Hop, reply: HttpReply) -> _Hop:
         url = _redirect_url(hop, reply)
         default_port = DEFAULT_PORT[url.scheme]
         host, name = _host_of(url)
-        is_same_server = url.scheme == hop.scheme and host == hop.host
-        port = hop.port if is_same_server else (url.port or default_port)  # the Host header may not have the real port
+        port = url.port or default_port
+        if url.scheme == hop.scheme and (host, name) == _host_of(urlsplit(hop.url)):
+            host, port = hop.host, hop.port  # the Host header may not have the real port
     except (KeyError, ValueError):
         raise BadReply(Reason("redirect_invalid")) from None
     if not name:
@@ -269,7 +270,7 @@ def _host_of(url: SplitResult) -> tuple[str, str]:
     normal_name = normal_host_name(unquoted_name)
     name = written_name if normal_name == unquoted_name else normal_name
     host = _bracketed(name)
-    if url.port:
+    if url.port and url.port != DEFAULT_PORT.get(url.scheme):  # proxies may compare the header as text
         host += f":{url.port}"
     return host, name
 
