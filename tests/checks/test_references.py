@@ -11,6 +11,7 @@ import pytest
 from trunkline.checks import reach
 from trunkline.checks.reach import Checked, Reach, Reference
 from trunkline.errors import CannotProbe
+from trunkline.runtime import proxies
 
 ROUTER = Reference("192.0.2.1")
 LEFT = Checked("192.0.2.10", 80, "web")
@@ -64,6 +65,7 @@ async def test_check_does_not_wait_for_the_next_reference_check_beyond_its_timeo
 
 PING = Reference("192.0.2.2")
 NODE = ["https://ns2.example"]
+DIRECT = "10.0.0.0/8"
 
 
 @pytest.mark.anyio
@@ -74,6 +76,8 @@ NODE = ["https://ns2.example"]
         ([], NODE, [RIGHT.server], "", ""),
         ([], NODE, [], "", "no other server or node responds either"),
         ([], NODE, [], "http://127.0.0.1:3128", ""),
+        ([], NODE, [], "ftp://unusable", ""),
+        ([], ["https://10.0.0.1:8443"], [], "http://127.0.0.1:3128", "no other server or node responds either"),
         ([], [], [], "", ""),
         ([ROUTER], NODE, [ROUTER.address], "", ""),
         ([ROUTER], NODE, ["ns2.example", RIGHT.server], "", "the reference address 192.0.2.1 does not respond either"),
@@ -92,7 +96,7 @@ async def test_a_failure_counts_only_if_something_responds_after_the_check_began
 
     monkeypatch.setattr(reach, "_test", query)
     monkeypatch.setattr(reach, "NODES_HEAD_START", 0.0)
-    monkeypatch.setattr(reach, "getproxies", lambda: {"https": proxy} if proxy else {})
+    monkeypatch.setattr(proxies, "getproxies_environment", lambda: {"https": proxy, "no": DIRECT} if proxy else {})
     location = Reach(references, lambda: urls)
     location.note_response(LEFT, 300)
     location.note_response(RIGHT, 300)

@@ -16,7 +16,6 @@ from math import inf
 from time import monotonic
 from typing import NamedTuple
 from urllib.parse import urlsplit
-from urllib.request import getproxies, proxy_bypass
 
 from trunkline.checks.errors import describe_error, is_unreachable
 from trunkline.checks.local_cause import LocalCause
@@ -29,6 +28,7 @@ from trunkline.errors import CannotProbe
 from trunkline.reasons.reason import Reason
 from trunkline.runtime.destinations import DEFAULT, Destinations
 from trunkline.runtime.logs import log
+from trunkline.runtime.proxies import has_proxy
 
 REFERENCE_TEST_GAP = 1.0
 """Seconds between two tests of the references. All checks that fail in between share the next test. It comes sooner
@@ -218,7 +218,7 @@ def _as_references(urls: Iterable[str]) -> list[Reference]:
     """The hosts and ports of nodes. There are none if a proxy may be the only way to a node."""
     references = []
     for url in map(urlsplit, urls):
-        if getproxies().keys() & {url.scheme, "all"} and not proxy_bypass(url.hostname or ""):
+        if has_proxy(url.geturl()):
             return []
         if url.hostname:
             references.append(Reference(url.hostname, url.port or (443 if url.scheme == "https" else 80)))

@@ -8,37 +8,54 @@ from __future__ import annotations
 
 from contextlib import suppress
 from ipaddress import ip_address, ip_network
+from typing import TYPE_CHECKING
+from urllib.parse import SplitResult, urlsplit
 from urllib.request import getproxies_environment
-
-import httpx
 
 from trunkline.errors import Unreachable
 from trunkline.reasons.reason import Reason
 from trunkline.runtime.destinations import is_local
 from trunkline.runtime.trust import trusting_context
 
+if TYPE_CHECKING:
+    import httpx
+
 DEFAULT_PORTS = {"http": 80, "https": 443}
 
 
 def proxy_for(url: str) -> httpx.Proxy | None:
     """The proxy for requests to this URL, or None. Raises Unreachable if its variable cannot be used."""
-    try:
-        target = httpx.URL(url)
-    except httpx.InvalidURL:  # the request reports it
+    import httpx  # imported late, so that a starting node answers DNS sooner
+
+    scheme = _proxy_scheme(url)
+    if scheme is None:
         return None
-    proxies = getproxies_environment()
-    scheme = target.scheme if target.scheme in proxies else "all"
-    exceptions = proxies.get("no", "").lower().replace(",", " ").split()
-    if scheme not in proxies or is_local(url) or any(_matches(exception, target) for exception in exceptions):
-        return None
-    address = proxies[scheme]
+    address = getproxies_environment()[scheme]
     with suppress(ValueError, httpx.InvalidURL):  # their messages could contain the proxy's password
         proxy = httpx.Proxy(address if "://" in address else f"http://{address}")
         if proxy.url.scheme == "https":
             proxy.ssl_context = trusting_context()
         if proxy.url.host:
             return proxy
-    raise Unreachable(Reason("proxy_unusable", variable=f"{scheme.upper()}_PROXY", host=target.host))
+    raise Unreachable(Reason("proxy_unusable", variable=f"{scheme.upper()}_PROXY", host=urlsplit(url).hostname or url))
+
+
+def has_proxy(url: str) -> bool:
+    """Whether requests to this URL are meant to go through a proxy, even if its variable cannot be used."""
+    return _proxy_scheme(url) is not None
+
+
+def _proxy_scheme(url: str) -> str | None:
+    """The scheme of the variable that has the proxy for this URL, such as `https` or `all`; None if there is none."""
+    proxies = getproxies_environment()
+    exceptions = proxies.get("no", "").lower().replace(",", " ").split()
+    try:
+        target = urlsplit(url)
+        is_direct = is_local(url) or any(_matches(exception, target) for exception in exceptions)
+    except ValueError:  # the request reports an invalid URL
+        return None
+    scheme = target.scheme if target.scheme in proxies else "all"
+    return scheme if scheme in proxies and not is_direct else None
 
 
 def name_of(proxy: httpx.Proxy) -> str:
@@ -46,11 +63,12 @@ def name_of(proxy: httpx.Proxy) -> str:
     return f"{proxy.url.scheme}://{proxy.url.netloc.decode()}"
 
 
-def _matches(exception: str, target: httpx.URL) -> bool:
+def _matches(exception: str, target: SplitResult) -> bool:
     """Whether an entry of NO_PROXY covers the URL: *, an address, a network, or a domain with optional port."""
+    host = target.hostname or ""
     with suppress(ValueError):
-        return ip_address(target.host) in ip_network(exception.strip("[]"), strict=False)
+        return ip_address(host) in ip_network(exception.strip("[]"), strict=False)
     name = exception.removeprefix(f"{target.scheme}://").rstrip("/")
     name = name.removesuffix(f":{target.port or DEFAULT_PORTS.get(target.scheme)}")
     name = name.strip("[]").lstrip("*.")
-    return exception == "*" or target.host == name or target.host.endswith(f".{name}")
+    return exception == "*" or host == name or host.endswith(f".{name}")
