@@ -5,15 +5,18 @@ A reason becomes a sentence only for display. Each language has a template for e
 
 from __future__ import annotations
 
+import math
 import re
+from collections import Counter
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from dataclasses import dataclass, field
 from datetime import UTC
 from functools import cache
 from string import Formatter
+from types import UnionType
 from typing import TYPE_CHECKING, Any, NamedTuple
 
-from trunkline.reasons.catalogue import TEMPLATES
+from trunkline.reasons.catalogue import CHINESE_TEMPLATES, TEMPLATES
 from trunkline.reasons.shell import shell_arguments
 from trunkline.reasons.times import date_of
 
@@ -22,6 +25,9 @@ if TYPE_CHECKING:
 
 MAX_DEPTH = 32
 """The deepest nesting of reasons and lists that is decoded from JSON. Real reasons have up to about 20 levels."""
+
+MAX_REPEATED_DEPTH = 4
+"""The same within a parameter that a template shows twice. Each such level doubles the length of the sentence."""
 
 _OPTIONAL = re.compile(r"\[([^\]{]*\{.*?)\]", re.DOTALL)
 """An optional part of a template: text in square brackets that contains a parameter."""
@@ -130,6 +136,17 @@ def required_names(template: str) -> frozenset[str]:
     return names_in(_OPTIONAL.sub("", template))
 
 
+@cache
+def _repeated_names(code: str) -> frozenset[str]:
+    """The parameters that are written more than once in any language. So are the arguments of commands."""
+    repeated: set[str] = set()
+    for template in TEMPLATES[code], CHINESE_TEMPLATES[code]:
+        counts = Counter(name for _, name, _, _ in Formatter().parse(template) if name)
+        repeated.update(name for name, count in counts.items() if count > 1)
+        repeated.update(form_of(template, set(counts)).arguments)
+    return frozenset(repeated)
+
+
 def form_of(template: str, present: set[str], *, in_brackets: bool = False) -> Form:
     """Prepares a template for a reason that has the parameters named in `present`.
 
@@ -228,7 +245,7 @@ class Language:
         if isinstance(value, int):
             singular, _, plural = style.partition("|")
             if not plural:
-                return format(value, style)
+                return f"{value:,}" if style == "," else str(value)
             return f"{value} {singular if value == 1 else plural}"
         if isinstance(value, float):
             return f"{value:.10g}"
@@ -267,6 +284,19 @@ ENGLISH = Language(
 Parameter = str | int | float | Reason | tuple[str | Reason, ...]
 """What a reason can have as a parameter."""
 
+_WORDS = ("carrier", "judgement", "kind", "kinds", "line", "lines", "location", "noun", "places", "state", "why")
+
+_TYPES: Mapping[str, type | UnionType] = {
+    "at": int | float,
+    "date": str,
+    "days": int | float,
+    "remedy": str | Reason,
+}
+"""The parameters that a language formats, or that code computes with, each with the type that it must have."""
+
+_MEMBER_TYPES: Mapping[str, type | UnionType] = {**dict.fromkeys(_WORDS, str), "error": str | Reason}
+"""The same for parameters that may also be lists of that type."""
+
 
 def text(sentence: str, remedy: str = "") -> Reason:
     """A reason that is only text, such as a message of another program or an earlier release."""
@@ -291,10 +321,10 @@ def steps(*reasons: Reason) -> Reason:
 
 def read_reason(body: Any, sentence: str, remedy: str = "") -> Reason:
     """Decodes a reason from JSON. If `body` is missing or malformed, or this release does not know its code, the result
-    is a plain text reason with `sentence` and `remedy`."""
+    is a plain text reason with `sentence` and `remedy`. So the result can be shown in every language, and sent on."""
     try:
         return _from_json(body, MAX_DEPTH)
-    except (AttributeError, KeyError, TypeError, ValueError):
+    except (AttributeError, KeyError, OverflowError, TypeError, ValueError):
         return text(sentence, remedy)
 
 
@@ -307,12 +337,27 @@ def _as_json(value: Any) -> Any:
 def _from_json(body: Any, depth: int) -> Reason:
     """Decodes a reason, and ignores parameters that its template does not use. `depth` is how many more levels of
     nesting are allowed."""
-    template = TEMPLATES[body["code"]]
+    code = body["code"]
+    template = TEMPLATES[code]
     if depth <= 0 or not required_names(template) <= body.keys():
-        raise ValueError(body["code"])
+        raise ValueError(code)
     known_names = {*names_in(template), "remedy"}
-    parameters = {name: _value_from_json(value, depth) for name, value in body.items() if name in known_names}
-    return Reason(body["code"], **parameters)
+    parameters = {}
+    for name, value in body.items():
+        if name in known_names:
+            allowed_depth = min(depth, MAX_REPEATED_DEPTH) if name in _repeated_names(code) else depth
+            parameters[name] = _value_from_json(value, allowed_depth)
+            _require_type(name, parameters[name])
+    return Reason(code, **parameters)
+
+
+def _require_type(name: str, value: Any) -> None:
+    if name in _TYPES and not isinstance(value, _TYPES[name]):
+        raise TypeError(name)
+    if name in _MEMBER_TYPES:
+        members = value if isinstance(value, tuple) else (value,)
+        if not all(isinstance(member, _MEMBER_TYPES[name]) for member in members):
+            raise TypeError(name)
 
 
 def _value_from_json(value: Any, depth: int) -> Any:
@@ -322,6 +367,8 @@ def _value_from_json(value: Any, depth: int) -> Any:
         if depth <= 0:
             raise ValueError("lists are nested too deeply")
         return tuple([_value_from_json(member, depth - 1) for member in value])
-    if isinstance(value, str | int | float):
-        return value
-    raise TypeError(value)
+    if isinstance(value, str):
+        value.encode()  # raises a ValueError for half of a surrogate pair, which JSON can have but UTF-8 cannot
+    elif not math.isfinite(value):  # raises a TypeError for null
+        raise ValueError(value)
+    return value
