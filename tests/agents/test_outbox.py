@@ -126,3 +126,9 @@ def test_an_unknown_monitor_of_a_newer_node_is_skipped_with_a_warning() -> None:
     known, unknown = decode_assignments({**sent, "tasks": [*sent["tasks"], {**sent["tasks"][0], "monitor": "mail"}]})
     assert {task.monitor for task in known} == {"web"}
     assert [sentence.split(":")[0] for sentence in unknown] == ["monitor mail cannot be run by this version"]
+
+
+def test_a_report_that_cannot_be_sent_does_not_block_the_others(outbox: Outbox) -> None:
+    outbox.put(report(LEFT, reason=Reason("no_answer")))
+    outbox.put(report(RIGHT))
+    assert sent(outbox) == [("right", "ok")]

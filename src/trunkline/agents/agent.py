@@ -48,6 +48,7 @@ from trunkline.reasons.reason import text
 from trunkline.results.checks import TaskState
 from trunkline.runtime.destinations import Destinations, shown_url
 from trunkline.runtime.logs import log, set_up_logs
+from trunkline.runtime.supervise import skipped_on_error
 from trunkline.runtime.threads import in_daemon_thread
 from trunkline.runtime.trusted_authority import TrustedAuthority
 
@@ -399,7 +400,8 @@ class Outbox:
             report = self._latest[task]
             if report.expires > now:
                 endpoint = self._assignments[task].endpoint
-                bodies.append(CheckReport.of(report, endpoint, now, with_reason=self.with_reasons).model_dump())
+                with skipped_on_error("sending a report"):
+                    bodies.append(CheckReport.of(report, endpoint, now, with_reason=self.with_reasons).model_dump())
         return tasks, bodies
 
     def put_back(self, tasks: Iterable[Task], hosts: Iterable[Host] = ()) -> None:

@@ -32,6 +32,7 @@ from trunkline.health.events import (
 from trunkline.health.status import Health
 from trunkline.reasons.flapping import Flaps
 from trunkline.reasons.reason import Reason
+from trunkline.runtime.supervise import skipped_on_error
 
 MAX_WAIT = 8.0
 """Seconds for which the first failure of an incident waits for others at most. The message is then out within 10 s."""
@@ -186,9 +187,10 @@ class Gate:
                 sent.recovered = -math.inf
         ready_changes = []
         for change in changes:
-            self._count(change.subject, change.event, change.status.at, config)
-            ready_changes += self._take(change, config, now, incident_of)
-            self._hasten_first_outage(change, config, availability, now)
+            with skipped_on_error("delaying an alert"):
+                self._count(change.subject, change.event, change.status.at, config)
+                ready_changes += self._take(change, config, now, incident_of)
+                self._hasten_first_outage(change, config, availability, now)
         ready_subjects = {change.subject for change in ready_changes}
         due_changes = list(self._due(config, availability, now, incident_of))
         self.holds_failures = not all(wait.is_over(now) for wait in self._waits.values())

@@ -51,7 +51,7 @@ from trunkline.replication.history import (
 from trunkline.replication.members import StatusOrigin
 from trunkline.replication.membership import join_with_replica
 from trunkline.replication.promote import roles_of
-from trunkline.replication.remote_node import DIFFS_HEADER, MEMBER, PROMOTION, REPORTS, SINCE_HEADER, TAKE_OVER_HEADER
+from trunkline.replication.remote_node import DIFFS_HEADER, MEMBER, PROMOTION, RELAYED, SINCE_HEADER, TAKE_OVER_HEADER
 from trunkline.replication.source import SENT_REQUEST, Copy, DiffRequest, SentWrite, Writes
 from trunkline.replication.unwritten_messages import changes_to_send, take_changes
 from trunkline.results.nodes import Member, NodeRole
@@ -231,7 +231,7 @@ async def take_relayed_reports(
     request: Request, node: ThisNode, name: Annotated[str, Query(description="the name of the sending node")]
 ) -> None:
     """The body has one message for each location. This node passes on the reports that are new to it."""
-    accept_relayed(node, await _read(request, REPORTS), name)
+    accept_relayed(node, await _read(request, RELAYED), name)
 
 
 @router.add(

@@ -43,6 +43,11 @@ SequenceNumber = Annotated[
 ]
 
 
+def _age(at: float, now: float) -> float:
+    """The seconds since a time, within the limits that the receiver accepts."""
+    return min(max(0.0, now - at), MAX_SECONDS)
+
+
 def _drop_if_too_long(reason: dict[str, Any] | None) -> dict[str, Any] | None:
     """Replaces a structured reason that is too long with None. A report still has the reason as text, in `detail`."""
     if reason is not None and len(json.dumps(reason)) > MAX_REASON_LENGTH:
@@ -94,8 +99,8 @@ class Strikes(Message):
         return cls.model_construct(
             count=steadiness.strikes,
             grade=steadiness.grade,
-            first_failed=max(0.0, now - steadiness.first_failed) if steadiness.first_failed else None,
-            calm=max(0.0, now - steadiness.calm_since) if steadiness.calm_since else None,
+            first_failed=_age(steadiness.first_failed, now) if steadiness.first_failed else None,
+            calm=_age(steadiness.calm_since, now) if steadiness.calm_since else None,
             cause=steadiness.cause.as_json() if steadiness.cause else None,
         )
 
@@ -142,13 +147,13 @@ class CheckReport(AssignedCheck):
             ip=task.ip,
             state=report.state.value,
             detail=report.detail[:MAX_REASON_LENGTH],
-            ago=min(max(0.0, now - report.since), MAX_SECONDS),
+            ago=_age(report.since, now),
             lasts=max(0.0, report.expires - now),
             late=report.late if with_reason else 0,
             retries=report.retries,
             unable=report.unable,
             has_references=report.has_references,
-            checked=max(0.0, now - report.checked) if report.checked else None,
+            checked=_age(report.checked, now) if report.checked else None,
             latency=report.latency,
             reason=report.reason.as_json() if with_reason else None,
             load=report.load,
@@ -245,8 +250,8 @@ class LookupReport(AssignedHost):
             ignores_subnet=lookup.ignores_subnet,
             denied=lookup.denied,
             failure=lookup.failure.as_json() if lookup.failure else None,
-            resolved=max(0.0, now - lookup.resolved) if lookup.resolved else None,
-            attempted=max(0.0, now - lookup.attempted),
+            resolved=_age(lookup.resolved, now) if lookup.resolved else None,
+            attempted=_age(lookup.attempted, now),
             sequence=lookup.sequence,
         )
 

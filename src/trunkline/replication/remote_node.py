@@ -19,6 +19,7 @@ from trunkline.node.sent_changes import SENT_CHANGES, SentChange
 from trunkline.reasons.reason import Reason
 from trunkline.replication.demand_messages import DEMAND_NEWS, KNOWN_DEMAND, DemandNews, KnownDemand
 from trunkline.replication.diffs import large_keys, request_with_diffs, stored_texts
+from trunkline.replication.relayed_reports import RelayedReports
 from trunkline.replication.same_name import PROCESS_HEADER
 from trunkline.replication.source import (
     COPY,
@@ -81,6 +82,7 @@ PROMOTION: TypeAdapter[Promotion | None] = TypeAdapter(Promotion | None)
 WRITE_LIST = TypeAdapter(tuple[Write, ...])
 SENT_WRITES = TypeAdapter(tuple[SentWrite, ...])
 REPORTS = TypeAdapter(tuple[Reports, ...])
+RELAYED = TypeAdapter(tuple[RelayedReports, ...])
 
 
 class RemoteNode:
@@ -267,7 +269,7 @@ class RemoteNode:
         With `anew`, it also returns the results that were already sent.
         """
         query = {"name": name, "anew": anew, "wait": LONG_POLL_SECONDS}
-        return await self._request(self._long_poll, REPORTS, "GET", "/reports", params=query)
+        return await self._request(self._long_poll, RELAYED, "GET", "/reports", params=query)
 
     async def demand_news(self, known: KnownDemand) -> DemandNews:
         """The other node's demand figures that are newer than `known`; waits for some time if there are none yet."""

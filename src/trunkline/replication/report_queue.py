@@ -18,6 +18,7 @@ from trunkline.health.observation import Report, Task
 from trunkline.node.health_checks import HealthChecks, News
 from trunkline.node.host_lookups import HostLookups
 from trunkline.results.checks import TaskState
+from trunkline.runtime.supervise import skipped_on_error
 
 
 class ReportQueue:
@@ -72,17 +73,19 @@ class ReportQueue:
     def _take_lookups(self, now: float) -> Mapping[str, list[LookupReport]]:
         by_location: dict[str, list[LookupReport]] = defaultdict(list)
         for lookup in self._lookups.values():
-            by_location[lookup.location].append(LookupReport.of(lookup, now))
+            with skipped_on_error("relaying a lookup"):
+                by_location[lookup.location].append(LookupReport.of(lookup, now))
         self._lookups.clear()
         return by_location
 
     def _take_reports(self, config: Config, now: float) -> Mapping[str, list[CheckReport]]:
         by_location: dict[str, list[CheckReport]] = defaultdict(list)
         for (location, task), report in self._reports.items():
-            endpoint = endpoint_of(task, config)
-            if endpoint and len(by_location[location]) < MAX_REPORTS:
-                sent = replace(report, expires=_expiry_at_others(report, config))
-                by_location[location].append(CheckReport.of(sent, endpoint, now, with_reason=True))
+            with skipped_on_error("relaying a report"):
+                endpoint = endpoint_of(task, config)
+                if endpoint and len(by_location[location]) < MAX_REPORTS:
+                    sent = replace(report, expires=_expiry_at_others(report, config))
+                    by_location[location].append(CheckReport.of(sent, endpoint, now, with_reason=True))
         self._reports.clear()
         return by_location
 

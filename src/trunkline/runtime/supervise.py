@@ -3,7 +3,8 @@
 from __future__ import annotations
 
 import asyncio
-from collections.abc import Awaitable, Callable, Coroutine
+from collections.abc import Awaitable, Callable, Coroutine, Iterator
+from contextlib import contextmanager
 from typing import Any, TypeVar
 
 from trunkline.documents.field_problem import internal_error
@@ -47,6 +48,15 @@ def note_internal_error(work: str, error: Exception) -> Reason:
     """
     log.error(f"internal error in {work}; everything else continues", exc_info=error)
     return internal_error(error)
+
+
+@contextmanager
+def skipped_on_error(work: str) -> Iterator[None]:
+    """Logs an internal error in the work on one entry of a queue, so that the entry does not block the others."""
+    try:
+        yield
+    except Exception as error:
+        note_internal_error(work, error)
 
 
 async def uninterrupted(work: Coroutine[Any, Any, T]) -> T:

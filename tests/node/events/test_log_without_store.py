@@ -14,6 +14,8 @@ import pytest
 from tests.support import given
 from tests.support.memory_store import MemoryStore
 from tests.support.waiting import wait_until
+from trunkline.alerts.gate import Gate
+from trunkline.alerts.grouping import Grouping
 from trunkline.alerts.text import Alert
 from trunkline.documents.contact_group import Channel, ContactGroup
 from trunkline.documents.settings import AlertSettings, Settings
@@ -243,3 +245,56 @@ async def test_short_node_problem_raises_no_alert() -> None:
     setup.event_log.node_problem(lasting_problem, True)  # its alert is due after that of the short problem
     await wait_until(lambda: setup.sent)
     assert [alert.body for alert in setup.sent] == ["the disk is full"]
+
+
+def fail_once(monkeypatch: pytest.MonkeyPatch, owner: type, method: str) -> list[Exception]:
+    """Makes the next call of a method end with an internal error. The result is empty after that call."""
+    errors: list[Exception] = [TypeError("an internal error")]
+    original = getattr(owner, method)
+
+    def failing(*arguments: object) -> object:
+        if errors:
+            raise errors.pop()
+        return original(*arguments)
+
+    monkeypatch.setattr(owner, method, failing)
+    return errors
+
+
+async def test_a_publication_whose_alerts_cannot_be_created_does_not_block_the_next(
+    monkeypatch: pytest.MonkeyPatch,
+) -> None:
+    fail_once(monkeypatch, Gate, "ready")
+    setup = Setup()
+    for down in [], ["a"], [], ["a"]:
+        setup.publish(*down)
+    await wait_until(lambda: "addr_alert" in setup.events)
+
+
+@pytest.mark.parametrize(("owner", "method"), [(Gate, "_take"), (Grouping, "add"), (Setup, "take")])
+async def test_an_alert_that_causes_an_internal_error_does_not_block_a_simultaneous_one(
+    monkeypatch: pytest.MonkeyPatch, owner: type, method: str
+) -> None:
+    config = CONFIG.changed([given.address("b", monitors=["web"])], [], 2)
+    errors = fail_once(monkeypatch, owner, method)
+    setup = Setup()
+    for down in [], ["a", "b"]:
+        judged = Availability.of(config, given.verdicts(config, down))
+        setup.event_log.take(EngineUpdate(time.time(), config, judged, (), (), (), config.documents))
+    await wait_until(lambda: setup.sent)
+    assert ([alert.key for alert in setup.sent], errors) == (["b"], [])
+
+
+async def test_an_entry_that_cannot_be_written_does_not_block_the_others() -> None:
+    class StoreWithoutStatuses(MemoryStore):
+        async def record(self, entries: Sequence[LogEntry]) -> tuple[int, ...]:
+            if any(entry.log == STATUS for entry in entries):
+                raise TypeError("an internal error")
+            return await super().record(entries)
+
+    setup = Setup()
+    store = StoreWithoutStatuses()
+    await setup.fail()
+    async with running(setup, store):
+        await entries_of(store, ALERT, 1)
+    assert await logged_events(store) == ["addr_alert"]

@@ -20,6 +20,7 @@ from trunkline.alerts.text import Alert
 from trunkline.documents.config import Config
 from trunkline.documents.contact_group import BAD, ContactGroup
 from trunkline.node.events.entries import alert_of
+from trunkline.runtime.supervise import skipped_on_error
 from trunkline.store.contract import ALERT, DELIVERY, LogEntry, Store
 
 RESEND_WINDOW = 3600.0
@@ -112,21 +113,25 @@ class AlertSender:
         now = time.monotonic()
         has_added = False
         for addressed in alerts:
-            alert = addressed.alert
-            self._sent[_id(alert)] = None
-            is_for_all_nodes = alert.kind != NODE or alert.key == ALL_NODES
-            ends_own_message = alert.event not in BAD and self._grouping.is_failing(alert)
-            if is_for_all_nodes and not (ends_own_message or is_sender()):
-                self._held.append(addressed)
-            elif addressed.groups:
-                self._grouping.add(addressed, now)
-                has_added = True
-                continue
-            has_added |= self._grouping.note_unsent(alert, now)
+            with skipped_on_error("sending an alert"):
+                has_added |= self._add(addressed, is_sender, now)
         for oldest in list(islice(self._sent, max(0, len(self._sent) - MAX_REMEMBERED_ALERTS))):
             del self._sent[oldest]
         if has_added:
             self._deliver_due()
+
+    def _add(self, addressed: Addressed, is_sender: Callable[[], bool], now: float) -> bool:
+        """Keeps an alert for its message, or for another node. Returns whether a message may have become due."""
+        alert = addressed.alert
+        self._sent[_id(alert)] = None
+        is_for_all_nodes = alert.kind != NODE or alert.key == ALL_NODES
+        ends_own_message = alert.event not in BAD and self._grouping.is_failing(alert)
+        if is_for_all_nodes and not (ends_own_message or is_sender()):
+            self._held.append(addressed)
+        elif addressed.groups:
+            self._grouping.add(addressed, now)
+            return True
+        return self._grouping.note_unsent(alert, now)
 
     def _deliver_due(self) -> None:
         """Delivers the messages that are due, and sets a timer for the next."""
@@ -136,7 +141,8 @@ class AlertSender:
         now = time.monotonic()
         for alert, groups in self._grouping.take_due(now, settings.alerts.flapping_seconds):
             self._newest_sent = max(self._newest_sent, alert.at)
-            self._delivery.take(replace(alert, time_zone=time_zone, console_url=console), groups)
+            with skipped_on_error("sending an alert"):
+                self._delivery.take(replace(alert, time_zone=time_zone, console_url=console), groups)
         oldest_unsent = min(self._grouping.oldest_kept, self._gate.oldest_failure)
         self.last = min(self._newest_sent, oldest_unsent - SHARED_PROBLEM_SPREAD)
         if self._timer:

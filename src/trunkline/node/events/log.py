@@ -40,13 +40,13 @@ from trunkline.results.logs import DeliveryResult
 from trunkline.results.problem_types import CHECKS_OFTEN_FAIL, LOG_NOT_WRITABLE
 from trunkline.runtime.clock_steps import ClockSteps
 from trunkline.runtime.logs import log
-from trunkline.runtime.supervise import uninterrupted
+from trunkline.runtime.supervise import note_internal_error, skipped_on_error, uninterrupted
 from trunkline.runtime.threads import MAX_OBJECTS_IN_LOOP, in_background, off_loop, operation
 from trunkline.snapshot.state import EngineState
 from trunkline.store.contract import INCIDENT, STATUS, LogEntry, Store
 
 RETRY_DELAY = 5.0
-"""Seconds until the next attempt to write the logs after an error."""
+"""Seconds until the next attempt to write the logs, or to create the delayed alerts, after an error."""
 
 PROBLEM_DELAY = 5.0
 """Seconds for which a problem must last before an alert is sent."""
@@ -218,10 +218,8 @@ class EventLog:
     async def _record_incidents(self, work: Callable[[], Sequence[LogEntry]], size: int) -> None:
         """Changes the record of incidents. An internal error in it must not prevent alerts."""
         async with self._using_gate:
-            try:
+            with skipped_on_error("recording an incident"):
                 self._log_incidents(await off_loop(work, size))
-            except Exception:
-                log.exception("internal error: an incident cannot be recorded")
 
     def _log_incidents(self, entries: Sequence[LogEntry]) -> None:
         if entries:
@@ -265,12 +263,17 @@ class EventLog:
         async with self._using_gate:
             if not changes and (self._gate.is_empty or not situation.config.documents):
                 return []
-            situation = replace(situation, news=IncidentNews(self._incidents.tracker, now, self._incidents.naming()))
-            alerts = await asyncio.to_thread(alerts_for, changes, situation, self._gate, now)
-            self._note_flapping(self._gate.flapping_addresses)
+            alerts: list[Alert] = []
+            try:
+                news = IncidentNews(self._incidents.tracker, now, self._incidents.naming())
+                alerts = await asyncio.to_thread(alerts_for, changes, replace(situation, news=news), self._gate, now)
+                self._note_flapping(self._gate.flapping_addresses)
+                due = self._gate.next_due
+            except Exception as error:  # must not block the later publications
+                note_internal_error("creating alerts", error)
+                due = time.time() + RETRY_DELAY
             if self._gate_timer:
                 self._gate_timer.cancel()
-            due = self._gate.next_due
             if due is not None:
                 self._gate_timer = asyncio.get_running_loop().call_later(due - time.time(), self._release_due_alerts)
             return alerts
@@ -348,7 +351,7 @@ class EventLog:
         incident_entries = dict(islice(self._incident_entries.items(), ROWS_AT_ONCE))
         entries += incident_entries.values()
         try:
-            numbers = await store.record(entries) if entries else ()
+            numbers = await _record(store, entries) if entries else ()
         except StoreUnreadable as error:
             self._pending.put_back(events)
             self._delivered.extendleft(reversed(delivered))
@@ -380,6 +383,20 @@ class EventLog:
         while len(self._numbers) > MAX_ROWS:
             oldest = next(iter(self._numbers))
             del self._numbers[oldest]
+
+
+async def _record(store: Store, entries: Sequence[LogEntry]) -> Sequence[int]:
+    """Writes the entries, and returns their numbers. One that causes an internal error is left out, and gets -1."""
+    try:
+        return await store.record(entries)
+    except StoreUnreadable:
+        raise
+    except Exception as error:
+        if len(entries) == 1:
+            note_internal_error("writing a log entry", error)
+            return [-1]
+    middle = len(entries) // 2
+    return [*await _record(store, entries[:middle]), *await _record(store, entries[middle:])]
 
 
 class NodeAlerts:
