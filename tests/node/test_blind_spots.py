@@ -34,6 +34,7 @@ RESULTS = {
     "-": replace(REPORT, state=TaskState.ALERT),
     "?": replace(REPORT, unable=True, reason=NO_PING),
     "z": replace(REPORT, unable=True, reason=Reason("cannot_check", cause=Reason("process_paused", cause="refused"))),
+    "l": replace(REPORT, unable=True, reason=Reason("cannot_check", cause=Reason("http_rate_limited"))),
 }
 
 
@@ -75,6 +76,8 @@ CASES = {
     "no location can check an address": ((), 2, LEFT_LOST, ["cannot_check"]),
     "for a moment": ((), 1, LEFT_LOST, []),
     "a paused process is given time": ((), 30, {"m": "z+", "t": "z+"}, []),
+    "a rate limit refuses some checks": ((), 30, {"m": "l+", "t": "l+"}, []),
+    "it refuses all of them": ((), 62, {"m": "l+", "t": "l+"}, ["cannot_check"]),
     "another location can": ((), 100, {"m": "??", "t": "++"}, []),
     "but not for that line": ((BY_LINE,), 2, {"m": "??", "t": "++"}, ["cannot_check"]),
     "the address is drained": ((given.override("left", "drain"),), 100, LEFT_LOST, []),

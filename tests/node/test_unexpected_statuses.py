@@ -149,3 +149,32 @@ async def test_listing_the_status_ends_the_warning_before_the_next_check() -> No
     assert await watch.warning()
     watch.config = Watch(status_codes=[404]).config
     assert await watch.warning() == ""
+
+
+@pytest.mark.parametrize(
+    ("age", "cache_control", "is_warned"),
+    [
+        ("3800", "max-age=60", True),
+        ("3800", 'public, MAX-AGE="60"', True),
+        ("30", "max-age=60", False),
+        ("65", "max-age=60", False),
+        ("3800", "max-age=60, s-maxage=7200", False),
+        ("3800", "max-age=60, stale-while-revalidate=7200", False),
+        ("3800", "max-age=60, stale-if-error=7200", True),
+        ("3800", "public", False),
+        ("9" * 5000, "max-age=60", False),
+        ("old", "max-age=60", False),
+    ],
+    ids=lambda value: str(value)[:20],
+)
+async def test_a_copy_that_has_long_expired_in_a_cache_is_a_warning(
+    age: str, cache_control: str, is_warned: bool
+) -> None:
+    watch = Watch()
+    result = watch.monitor.request(0).judge(HttpReply(200, 0.003, {"age": age, "cache-control": cache_control}))
+    watch.report(result.reason)
+    warning = (
+        "monitor web passes on left only with an expired copy from a cache, so a failure of the site may go unnoticed "
+        "(check the server behind the cache, and set the monitor's path to a page that is not cached)"
+    )
+    assert (result.ok, await watch.warning()) == (True, warning if is_warned else "")

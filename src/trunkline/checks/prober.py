@@ -44,7 +44,7 @@ class Prober(Protocol):
         With `ip`, the check connects to that IP address of the domain name.
 
         If `port` is None, the port of the monitor is used, or else the default port of the protocol. Raises CannotProbe
-        if this machine is the cause of a failure. All other failures are returned as an Observation.
+        if this machine, a rate limit or a firewall's challenge prevents a result. Failures are an Observation.
         """
         ...
 
@@ -216,6 +216,8 @@ async def _check(monitor: Monitor, target: Target, limit: TimeLimit, seconds: fl
             latency = reply.latency
         case _:
             raise CannotProbe(Reason("no_transport", protocol=monitor.protocol, kind=type(request).__name__))
+    if finding.says_nothing:
+        raise CannotProbe(finding.reason)
     if latency is None and not finding.ok:
         raise NoAnswer(finding.reason)
     return Observation(finding.ok, finding.reason, latency, finding.load)

@@ -1,6 +1,6 @@
-"""Finds HTTP checks that pass with a 3xx or 4xx status that their monitor does not ask for.
+"""Finds HTTP checks that pass with a 3xx or 4xx status that their monitor does not ask for, or with an expired copy.
 
-Such a check usually reaches a redirect, the wrong virtual host or a missing page, so it stays up while the site fails.
+Such a check reaches a redirect, the wrong virtual host, a missing page or a cache, so it stays up while the site fails.
 The status is read from the reports and compared with the present monitor, so agents of any release can provide it.
 """
 
@@ -33,6 +33,8 @@ class UnexpectedStatus(NamedTuple):
     """The locations that get the status; empty if all passing checks get it."""
     can_follow: bool = False
     """Whether the status is a redirect, and the monitor follows none."""
+    is_expired_copy: bool = False
+    """Whether the status itself is expected, but comes from a cache in which it has expired."""
 
 
 def find_unexpected(
@@ -67,6 +69,8 @@ def warning_of(statuses_by_task: Mapping[Task, Iterable[UnexpectedStatus]]) -> R
     causes = tuple(_cause(status, addresses_by_status[status]) for status in statuses[:MAX_NAMED])
     first = statuses[0]
     warning = Reason("unexpected_status", causes=causes, more=len(statuses[MAX_NAMED:]) or None, status=first.status)
+    if first.is_expired_copy:
+        return warning.with_remedy(Reason("bypass_cache"))
     if first.can_follow:
         return warning.with_remedy(Reason("follow_redirect", name=first.monitor, status=first.status))
     return warning
@@ -79,13 +83,12 @@ def named_servers(addresses: Iterable[str]) -> Reason:
 
 
 def _cause(unexpected: UnexpectedStatus, addresses: Iterable[str]) -> Reason:
-    return Reason(
-        "passes_with_status",
-        monitor=unexpected.monitor,
-        status=unexpected.status,
-        servers=named_servers(addresses),
-        places=unexpected.locations or None,
-    )
+    servers = named_servers(addresses)
+    locations = unexpected.locations or None
+    if unexpected.is_expired_copy:
+        return Reason("passes_with_copy", monitor=unexpected.monitor, servers=servers, places=locations)
+    status = unexpected.status
+    return Reason("passes_with_status", monitor=unexpected.monitor, status=status, servers=servers, places=locations)
 
 
 def reports_of_up(task: Task, health: HealthState, now: float) -> list[Report]:
@@ -94,18 +97,19 @@ def reports_of_up(task: Task, health: HealthState, now: float) -> list[Report]:
 
 
 def _unexpected_in(reports: Iterable[Report], monitor: WebMonitor) -> list[UnexpectedStatus]:
-    locations_by_status: dict[int, list[str]] = {}
+    locations_by_response: dict[tuple[int, bool], list[str]] = {}
     for report in reports:
         if status := _passed_status(report.reason):
-            locations_by_status.setdefault(status, []).append(report.place)
-    locations_differ = len(locations_by_status) > 1
-    return [
-        UnexpectedStatus(
-            monitor.name, status, tuple(locations) if locations_differ else (), _can_follow(monitor, status)
-        )
-        for status, locations in locations_by_status.items()
-        if monitor.passes_unasked(status)
-    ]
+            is_expired_copy = "http_expired_copy" in report.reason.codes
+            locations_by_response.setdefault((status, is_expired_copy), []).append(report.place)
+    unexpected = []
+    for (status, is_expired_copy), locations in locations_by_response.items():
+        named = tuple(locations) if len(locations_by_response) > 1 else ()
+        if monitor.passes_unasked(status):
+            unexpected.append(UnexpectedStatus(monitor.name, status, named, _can_follow(monitor, status)))
+        elif is_expired_copy:
+            unexpected.append(UnexpectedStatus(monitor.name, status, named, is_expired_copy=True))
+    return unexpected
 
 
 def _can_follow(monitor: WebMonitor, status: int) -> bool:

@@ -12,6 +12,7 @@ from pydantic import AfterValidator, Field, StringConstraints, field_validator, 
 
 from trunkline.documents.document import HEADER_VALUE, PATH
 from trunkline.documents.field_problem import FieldProblems
+from trunkline.documents.monitors.fronts import is_challenge, seconds_expired
 from trunkline.documents.monitors.host import Host, host_problems
 from trunkline.documents.monitors.load_header import load_text
 from trunkline.documents.monitors.page_text import contains, in_utf8
@@ -37,6 +38,12 @@ DECODED = ("", "identity", "gzip", "x-gzip", "deflate")
 """Values of Content-Encoding that the HTTP client decodes."""
 
 DAY = 86_400
+
+REFRESH_TIME = 60
+"""Seconds that a cache may need to replace an expired copy, after the next check has asked for it."""
+
+TURNED_AWAY = frozenset({"http_rate_limited", "http_challenged"})
+"""The reason codes of checks that say nothing, because a rate limit or a firewall has responded."""
 
 HEADER_VARIABLES = "TRUNKLINE_HEADER_"
 """The prefix of the environment variables that headers may use. Any operator can write a monitor, so without this limit
@@ -151,9 +158,20 @@ class WebMonitor(PatternMonitor):
 
     def judge(self, reply: HttpReply) -> CheckResult:
         """Evaluates the response, and adds a note if the certificate has expired or expires soon."""
+        if obstacle := self._obstacle(reply):
+            return CheckResult(False, obstacle, says_nothing=True)
         result = self._judge_response(reply)
         expiry = self._expiry(reply)
         return replace(result, reason=several([result.reason, expiry])) if expiry else result
+
+    def _obstacle(self, reply: HttpReply) -> Reason | None:
+        """Why the response says nothing about the server; None if it counts."""
+        if is_challenge(reply.headers):
+            return Reason("http_challenged", status=reply.status)
+        is_limited = reply.status == HTTPStatus.TOO_MANY_REQUESTS and self.passes_unasked(reply.status)
+        if is_limited and not self._pattern_failure(reply):  # a pattern may be a rule about the status
+            return Reason("http_rate_limited")
+        return None
 
     def _expiry(self, reply: HttpReply) -> Reason | None:
         seconds_left = reply.certificate_left
@@ -170,7 +188,7 @@ class WebMonitor(PatternMonitor):
 
     def _judge_response(self, reply: HttpReply) -> CheckResult:
         """The check passes if the status code is accepted, the body begins, and it satisfies all texts and patterns."""
-        failure = self._status_failure(reply.status) or self._text_failure(reply) or self._pattern_failure(reply)
+        failure = self._status_failure(reply) or self._text_failure(reply) or self._pattern_failure(reply)
         if failure:
             return CheckResult(False, failure)
         if reply.is_late and reply.lacks_body:
@@ -179,6 +197,8 @@ class WebMonitor(PatternMonitor):
             # The forbidden text may be in the part of the body that did not arrive in time.
             return CheckResult(False, Reason("http_body_late", status=reply.status, seconds=self.timeout))
         reason = Reason("http_ok", status=reply.status, milliseconds=round_milliseconds(reply.latency))
+        if seconds_expired(reply.headers) > self.interval + REFRESH_TIME:
+            reason = several([reason, Reason("http_expired_copy")])
         load = load_text(reply, self.load_header) if self.load_header else None
         return CheckResult(True, reason, load)
 
@@ -187,12 +207,16 @@ class WebMonitor(PatternMonitor):
         is_asked_for = bool(self.status_codes) or str(status) in (self.pattern or "")
         return HTTPStatus.MULTIPLE_CHOICES <= status < self.status_threshold and not is_asked_for
 
-    def _status_failure(self, status: int) -> Reason | None:
-        if self.status_codes and not is_listed(status, self.status_codes):
+    def _status_failure(self, reply: HttpReply) -> Reason | None:
+        status = reply.status
+        passes = is_listed(status, self.status_codes) if self.status_codes else status < self.status_threshold
+        if passes:
+            return None
+        if status == HTTPStatus.SERVICE_UNAVAILABLE and "retry-after" in reply.headers:
+            return Reason("http_retry_later")  # a failure all the same: users may get the same response
+        if self.status_codes:
             return Reason("http_status_unlisted", status=status, codes=tuple(map(str, self.status_codes)))
-        if not self.status_codes and status >= self.status_threshold:
-            return Reason("http_status", status=status, threshold=self.status_threshold)
-        return None
+        return Reason("http_status", status=status, threshold=self.status_threshold)
 
     def _text_failure(self, reply: HttpReply) -> Reason | None:
         status = reply.status
@@ -238,7 +262,7 @@ class WebMonitor(PatternMonitor):
 
     def _is_decided(self, reply: HttpReply) -> bool:
         """Whether the result of the check is certain, so that the rest of the body need not be read."""
-        if self._status_failure(reply.status):
+        if self._status_failure(reply):
             return True
         return bool(self.body_text) and not self._needs_whole_body and self._has_text(reply)
 

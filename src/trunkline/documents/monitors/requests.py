@@ -22,6 +22,8 @@ class CheckResult:
     reason: Reason
     load: str | None = None
     """The value of the monitor's `load_header`; empty if the response lacks it, None if it was not read."""
+    says_nothing: bool = False
+    """Whether a rate limit or a firewall has responded in place of the server. The check then has no result."""
 
 
 @dataclass(frozen=True, slots=True)

@@ -105,7 +105,8 @@ def _passes_unasked(installation: Installation, codes: range, remedy_code: str) 
     config = installation.config
     first_cases: dict[str, tuple[str, UnexpectedStatus]] = {}
     for task, statuses in installation.unexpected_statuses.items():
-        for case in ((task.address, unexpected) for unexpected in statuses if unexpected.status in codes):
+        unasked = [unexpected for unexpected in statuses if not unexpected.is_expired_copy]
+        for case in ((task.address, unexpected) for unexpected in unasked if unexpected.status in codes):
             first_cases[task.monitor] = min(case, first_cases.get(task.monitor, case))
     for name, (address, unexpected) in sorted(first_cases.items()):
         monitor = config.monitors[name]

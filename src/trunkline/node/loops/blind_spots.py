@@ -7,6 +7,7 @@ from collections.abc import Callable, Collection, Hashable, Mapping, Sequence
 
 from trunkline.documents.config import Config
 from trunkline.documents.failover_time import detection_time
+from trunkline.documents.monitors.http import TURNED_AWAY
 from trunkline.documents.monitors.monitor import Monitor
 from trunkline.documents.pool import Address
 from trunkline.health.blind_spots import BlindSpots, Unchecked, find_blind_spots
@@ -158,7 +159,7 @@ class BlindSpotWatch(Loop):
         if spot.report is None:
             return FIRST_REPORT_TIMEOUT
         if _reports_unable(spot, now):
-            is_temporary = "process_paused" in spot.report.reason.codes
+            is_temporary = not spot.report.reason.codes.isdisjoint({"process_paused", *TURNED_AWAY})
             return FIRST_REPORT_TIMEOUT if is_temporary else UNABLE_DELAY
         return FIRST_REPORT_TIMEOUT if spot.place == self._location else SILENT_DELAY
 

@@ -75,6 +75,29 @@ TEXTS = {
         "monitor {monitor} passes on {servers} only with HTTP {status}[ (from {places:, })]",
         "监控 {monitor} 检查 {servers} 时收到 HTTP {status}[（探测点：{places:、}）]，但仍判为正常",
     ),
+    "passes_with_copy": Text(
+        "monitor {monitor} passes on {servers} only with an expired copy from a cache[ (from {places:, })]",
+        "监控 {monitor} 检查 {servers} 时收到的是已过期的缓存副本[（探测点：{places:、}）]，但仍判为正常",
+    ),
+    "bypass_cache": Text(
+        "check the server behind the cache, and set the monitor's path to a page that is not cached",
+        "请排查缓存后面的源站，并将监控的 path 设为不被缓存的页面",
+    ),
+    "http_expired_copy": Text("the response is an expired copy from a cache", "该响应是已过期的缓存副本"),
+    "http_retry_later": Text(
+        "HTTP 503 with Retry-After: maintenance, overload or a rate limit",
+        "HTTP 503 并带有 Retry-After：正在维护、过载或触发了限流",
+    ),
+    "http_rate_limited": Text(
+        "HTTP 429: a rate limit has refused the check | "
+        "exempt the locations' IP addresses from the limit, or raise the monitor's interval",
+        "HTTP 429：检查请求被限流 | 请将探测点的 IP 地址加入限流白名单，或增大监控的 interval",
+    ),
+    "http_challenged": Text(
+        "HTTP {status}: a firewall has challenged the check | "
+        "exempt the locations' IP addresses or the monitor's path from the challenge",
+        "HTTP {status}：防火墙要求检查请求通过人机验证 | 请将探测点的 IP 地址或监控的 path 加入防火墙白名单",
+    ),
     "http_status": Text("HTTP {status} (expected below {threshold})", "HTTP {status}（预期低于 {threshold}）"),
     "http_without_text": Text(
         "HTTP {status}, but the text {wanted} is not in the first 64 KiB",

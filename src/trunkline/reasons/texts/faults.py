@@ -24,7 +24,7 @@ TEXTS = {
     "fault_agent_runs_twice": Text("an agent runs twice[: {places:, }]", "同一个探测点运行了两份[：{places:、}]"),
     "fault_monitors_skipped": Text("agents skip monitors[: {places:, }]", "探测点跳过了部分监控[：{places:、}]"),
     "fault_unexpected_status": Text(
-        "health checks pass with a 3xx or 4xx status", "健康检查在 3xx 或 4xx 状态码下仍然通过"
+        "health checks pass with an unexpected response", "健康检查收到非预期的响应，但仍判为正常"
     ),
     "fault_server_certificate_expired": Text("a server's certificate has expired", "服务器证书已过期"),
     "fault_server_certificate_expires": Text("a server's certificate expires soon", "服务器证书即将过期"),
