@@ -19,7 +19,7 @@ from tests.outages.installation import THIS_PROGRAM, Programs
 from tests.outages.judge import Outcome
 from tests.outages.peers import PEERS
 from tests.outages.report import print_table, progress_line, save_figures
-from tests.outages.rows import HALF_DEAD_SECONDS, PEER_ROWS, ROWS
+from tests.outages.rows import PEER_ROWS, ROWS
 from tests.outages.world import PROGRAM_PATH
 from trunkline.scenarios.within import TIMINGS
 
@@ -45,8 +45,8 @@ def read_options():
     options = parser.parse_args()
     if options.program not in PEERS and not shutil.which(options.program):
         parser.error(f"{options.program} is no program: give the path of a trunkline, or one of: {', '.join(PEERS)}")
-    if options.program in PEERS and any(ROWS[row].layout.has_cdn for row in options.rows or ()):
-        parser.error("the rows with a CDN are only for trunkline")
+    if options.program in PEERS and any(ROWS[row].layout.needs_trunkline for row in options.rows or ()):
+        parser.error("the rows with a CDN or a second monitor are only for trunkline")
     if options.save and options.program not in (THIS_PROGRAM, *PEERS):
         parser.error("the page Performance has no figures of another trunkline: leave out SAVE or PROGRAM")
     return options
@@ -64,8 +64,8 @@ def obstacle():
 def _usual_seconds(run):
     """About how long a run takes, with the recovery."""
     steps = ROWS[run.row].steps
-    if any(step.is_half_dead for step in steps):
-        return 1.5 * HALF_DEAD_SECONDS
+    if seconds := sum(step.seconds for step in steps):
+        return 1.5 * seconds
     return (run.within + 5) * (len(steps) + 1)
 
 
@@ -145,7 +145,7 @@ def main():
     judges_incidents = options.program == THIS_PROGRAM and not options.only_service
     choices = product(options.within, rows, options.seeds)
     runs = [Run(row, PROMISES[within], seed, judges_incidents) for within, row, seed in choices]
-    runs = [run for run in dict.fromkeys(runs) if run.within >= ROWS[run.row].shortest_promise]
+    runs = [run for run in dict.fromkeys(runs) if ROWS[run.row].suits(run.within)]
     results = results_of(runs, subject, options.networks)
     for _ in range(MAX_REPEATS if options.save else 0):
         unjudged_runs = [run for run, outcome in results.items() if outcome.is_too_slow]

@@ -16,9 +16,9 @@ from network import NAME
 from tests.outages.incidents import alert_problems, are_all_resolved, incident_problems
 from tests.outages.installation import Installation
 from tests.outages.judge import Outcome, judge
-from tests.outages.messages import count_problems, messages_since
+from tests.outages.messages import blame_problems, count_problems, messages_since
 from tests.outages.peers import PEERS
-from tests.outages.rows import HALF_DEAD_SECONDS, ROWS
+from tests.outages.rows import ROWS
 from tests.outages.users import start_users
 from tests.outages.world import NotReadyError, World, wait_until
 
@@ -26,6 +26,8 @@ LOGS = Path("build/outages")
 """The logs of the programs are copied there after a row with problems."""
 
 STOP_SIGNALS = (signal.SIGINT, signal.SIGTERM, signal.SIGHUP)
+
+WORLD_FEATURES = ("has_cdn", "has_redirect", "has_rate_limit")
 
 WATCHED_BEYOND = 5
 """Seconds for which users are watched after the promised time."""
@@ -64,7 +66,7 @@ def run_batch(runs, subject, setup_turn, results):
             try:
                 if installation is None:
                     with setup_turn:
-                        features = {"has_cdn": layout.has_cdn, "has_redirect": layout.has_redirect}
+                        features = {name: getattr(layout, name) for name in WORLD_FEATURES}
                         world = World(Path(folder), stack, layout.node_count, **features)
                         installation = _install(world, layout, run.within, subject)
                     wait_until(installation.is_settled, "the first checks")
@@ -80,7 +82,7 @@ def run_batch(runs, subject, setup_turn, results):
 
 
 def _may_flap(run):
-    return run.judges_incidents and any(step.is_half_dead for step in ROWS[run.row].steps)
+    return run.judges_incidents and any(step.seconds for step in ROWS[run.row].steps)
 
 
 def _install(world, layout, within, subject):
@@ -99,7 +101,7 @@ def _measure(run, world, installation, outcome):
     if row.before:
         row.before(world, installation)
     with ExitStack() as stack:
-        users = start_users(world, stack, ttl, chance)
+        users = world.users = start_users(world, stack, ttl, chance)
         wait_until(lambda: all(user.is_at_home(since=0) for user in users), "the first pages")
         time.sleep(chance.uniform(0, run.within / 6))
         world.alerts.clear()
@@ -110,8 +112,8 @@ def _measure(run, world, installation, outcome):
         for step in row.steps:
             start = time.monotonic()
             step.act(world, installation)
-            if step.is_half_dead:
-                visits = _watch(users, start, max(start + HALF_DEAD_SECONDS - time.monotonic(), 0))
+            if step.seconds:
+                visits = _watch(users, start, max(start + step.seconds - time.monotonic(), 0))
             else:
                 visits = _watch(users, start, run.within + WATCHED_BEYOND + step.longer_by)
             _log_failures(world.folder, run, visits, start)
@@ -139,7 +141,9 @@ def _measure(run, world, installation, outcome):
         installation.detect_flapping(is_on=False)
     outcome.alerts = [message["title"].removeprefix("trunkline: ") for message in messages]
     outcome.incidents = max(map(len, incidents.values()), default=0)
-    outcome.problems += count_problems(messages, max(1, len(failures)), len(world.nodes))
+    outcome.problems += count_problems(messages, row.causes or max(1, len(failures)), len(world.nodes))
+    if row.only_failed:
+        outcome.problems += blame_problems(messages, row.only_failed)
     if all(step.is_promised for step in row.steps):
         outcome.problems += _incident_problems(incidents, failures, messages)
     elif not messages:

@@ -49,6 +49,12 @@ class Layout:
     has_hanging_servers: bool = False
     has_cdn: bool = False
     has_redirect: bool = False
+    has_rate_limit: bool = False
+    has_standby_monitor: bool = False
+
+    @property
+    def needs_trunkline(self):
+        return self.has_cdn or self.has_standby_monitor
 
 
 @dataclass(frozen=True)
@@ -88,6 +94,8 @@ class Installation:
             self._apply(_cdn_before_origin(world.nodes, within))
         else:
             self._create_name(within)
+        if layout.has_standby_monitor:
+            self._give_own_monitor("unicom")
         if layout.has_hanging_servers:
             self._apply(_hanging_servers())
         if not can_join:
@@ -228,6 +236,14 @@ class Installation:
         servers = [f"--{carrier}={address}" for carrier, address in SERVERS.items()]
         options = [*zone, *servers, *self._monitor_options(within), "--enable"]
         self.command("ns1", "scenario", "multi-isp", STEERED_NAME, *options)
+
+    def _give_own_monitor(self, carrier):
+        """The carrier's server gets a copy of the monitor that the others share."""
+        (monitor,) = self._get("ns1", "/v1/monitors")
+        addresses = self._get("ns1", "/v1/addresses")
+        (name,) = [address["name"] for address in addresses if address["endpoint"] == SERVERS[carrier]]
+        self._apply({"monitors": [{**monitor, "name": "standby"}]})
+        self.command("ns1", "set", "address", name, "monitors=[standby]")
 
     def _monitor_options(self, within):
         if all(_has_within(self._program_of(node)) for node in self._world.nodes):

@@ -1,6 +1,7 @@
 """What the users' requests say about a step."""
 
 from dataclasses import dataclass, field
+from math import inf
 from statistics import fmean
 
 from tests.support.three_carriers import CARRIERS
@@ -21,7 +22,7 @@ class Outcome:
     still without service when the step ended. `needless` counts the users who moved without a reason.
 
     If the server is half dead, `failed` says for each request of its users whether it failed, and `failed_late` for
-    those after SETTLING_TIME.
+    those after SETTLING_TIME. If users may get any server, these are the requests of all users.
     """
 
     seconds: list[float] = field(default_factory=list)
@@ -63,7 +64,7 @@ def judge(step, moves_before, visits, start, promise):
     outcome = Outcome()
     for carrier, requests in visits:
         outcome.add(_judge_user(step, moves_before, carrier, requests, start, promise))
-    if step.moves and not step.is_planned and not outcome.seconds:
+    if (step.moves or step.served_after) and not step.is_planned and not outcome.seconds:
         outcome.problems.append("no user noticed the failure")
     if outcome.failed_late and fmean(outcome.failed_late) >= MAX_LATE_SHARE:
         outcome.problems.append(f"too many requests fail after {SETTLING_TIME} s")
@@ -82,20 +83,29 @@ def _judge_user(step, moves_before, carrier, requests, start, promise):
     if failures:
         outcome.seconds.append(max(failures))
         outcome.is_unfinished = not last.is_served
-        if step.is_promised and max(failures) > promise:
+        if max(failures) > (step.served_after or (promise if step.is_promised else inf)):
             outcome.problems.append(f"{carrier} is without service for too long")
     if step.moves is None:
+        if step.is_half_dead:
+            _count_failed(outcome, requests, start)
         return outcome
     before = moves_before.get(carrier, carrier)
     wanted = step.moves.get(carrier, carrier)
     if step.is_half_dead and before != wanted:
-        outcome.failed = [not request.is_served for request in requests]
-        outcome.failed_late = [not request.is_served for request in requests if request.start >= start + SETTLING_TIME]
+        _count_failed(outcome, requests, start)
     if failures and (step.is_planned or before == wanted):
         outcome.problems.append(f"requests from {carrier} fail")
     if any(server not in (before, wanted) for request in requests for server in request.servers):
         outcome.needless = 1
         outcome.problems.append(f"{carrier} moves needlessly")
-    if last.is_served and last.servers != (wanted,):
+    if step.back_after:
+        if any(request.servers != (before,) for request in requests if request.start > start + step.back_after):
+            outcome.problems.append(f"{carrier} is not back after {step.back_after} s")
+    elif last.is_served and last.servers != (wanted,):
         outcome.problems.append(f"{carrier} does not get the server of {wanted}")
     return outcome
+
+
+def _count_failed(outcome, requests, start):
+    outcome.failed = [not request.is_served for request in requests]
+    outcome.failed_late = [not request.is_served for request in requests if request.start >= start + SETTLING_TIME]

@@ -23,3 +23,11 @@ def count_problems(messages, causes, node_count):
     were_apart = any(alert["id"].endswith("/node_unreachable") for message in messages for alert in message["alerts"])
     allowed = MAX_PER_CAUSE * causes * (node_count if were_apart else 1)
     return [f"{len(messages)} messages, but at most {allowed} are allowed"] if len(messages) > allowed else []
+
+
+def blame_problems(messages, failed_carrier):
+    """Only that carrier's server has failed, and only once. So no other has an alert, and none fails many checks."""
+    alert_ids = sorted({alert["id"] for message in messages for alert in message["alerts"]})
+    of_others = [name for name in alert_ids if name.startswith("address/") and failed_carrier not in name.lower()]
+    of_many_checks = [name for name in alert_ids if name.endswith("/checks_often_fail")]
+    return [f"the alert {name} is about a healthy server" for name in (*of_others, *of_many_checks)]

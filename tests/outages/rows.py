@@ -8,14 +8,16 @@ import random
 import signal
 import socket
 import time
+from collections import Counter
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass, field
+from math import inf
 
 from network import SERVERS
 
 from tests.outages.cdn import LIFETIME
 from tests.outages.installation import Layout
-from tests.outages.users import REQUEST
+from tests.outages.users import PERIOD, REQUEST, USERS_PER_CARRIER
 from tests.outages.world import PATIENCE, wait_until
 
 UPLINK_FLAPS = 6
@@ -25,6 +27,16 @@ HALF_DEAD_SECONDS = 240
 
 CRASH_SECONDS = 20
 """For how long a server that crashes in a loop is dead, and then well."""
+
+RESTART_SECONDS = 12
+DEPLOYMENT = {0: "mobile", 15: "telecom", 30: "unicom", 50: "mobile", 65: "telecom", 80: "unicom"}
+"""The second at which each server is restarted in a rolling deployment, and then in its rollback."""
+
+CAPACITY = USERS_PER_CARRIER + 2
+"""A server with more users than this answers 502 to every second request."""
+
+OVERLOAD_SECONDS = 50
+"""For how long a server is stopped whose users overload another."""
 
 NODE_NOT_REACHED = 15
 """The exit code of `drain --wait` when caches have expired, but a node has not confirmed the drain."""
@@ -36,9 +48,9 @@ class Step:
     afterwards. If it is None, users may get any server.
 
     A planned step allows no failed request. In a hopeless one no server works, and answers must have all of them.
-    Users are watched for `longer_by` more seconds than usual. If the server `is_half_dead`, they are watched for
-    HALF_DEAD_SECONDS, and the share of their failed requests is judged. The time of `--within` applies only if the
-    step `is_promised`.
+    Users are watched for `longer_by` more seconds than usual, or else for so many `seconds` from the step's start. If a
+    server `is_half_dead`, the share of their failed requests is judged. The time of `--within` applies only if the
+    step `is_promised`; `served_after` is another such time. Those who have moved must be `back_after` so many seconds.
     """
 
     act: Callable
@@ -48,12 +60,19 @@ class Step:
     is_half_dead: bool = False
     is_promised: bool = True
     longer_by: float = 0
+    seconds: float = 0
+    served_after: float = 0
+    back_after: float = 0
 
 
 @dataclass(frozen=True)
 class Row:
     """`before` happens before the users begin, and `undo` after the world is repaired. The row is left out for
-    a promise of fewer than `shortest_promise` seconds."""
+    a promise of fewer than `shortest_promise` or more than `longest_promise` seconds.
+
+    `causes` is the number of failures that may have messages, if that is not one for each step. If one carrier's server
+    has `only_failed`, no alert may be about another.
+    """
 
     description: str
     steps: tuple[Step, ...]
@@ -61,6 +80,12 @@ class Row:
     before: Callable | None = None
     undo: Callable | None = None
     shortest_promise: int = 0
+    longest_promise: float = inf
+    causes: int = 0
+    only_failed: str = ""
+
+    def suits(self, promise):
+        return self.shortest_promise <= promise <= self.longest_promise
 
 
 def stop(*machines):
@@ -103,16 +128,21 @@ def answer_502(world, _):
     (world.folder / "server-mobile" / "broken").touch()
 
 
-def lose_back_end(world, _):
+def lose_back_end(*carriers):
     """Other visitors come at random moments. Without them, two name servers would take turns once the users have
     left, and all checks of one of them would pass."""
-    (world.folder / "server-mobile" / "half-broken").touch()
-    end = time.monotonic() + HALF_DEAD_SECONDS
-    while time.monotonic() < end:
-        with socket.create_connection((SERVERS["mobile"], 80), PATIENCE) as connection:
-            connection.sendall(REQUEST)
-            connection.recv(1500)
-        time.sleep(random.uniform(0, 1))
+
+    def act(world, _):
+        for carrier in carriers:
+            (world.folder / f"server-{carrier}" / "half-broken").touch()
+        end = time.monotonic() + HALF_DEAD_SECONDS
+        while time.monotonic() < end:
+            with socket.create_connection((SERVERS[random.choice(carriers)], 80), PATIENCE) as connection:
+                connection.sendall(REQUEST)
+                connection.recv(1500)
+            time.sleep(random.uniform(0, 1 / len(carriers)))
+
+    return act
 
 
 def fill_uplink(world, _):
@@ -122,15 +152,58 @@ def fill_uplink(world, _):
 def crash_in_a_loop(world, _):
     server = world.programs["server-mobile"]
     for _ in range(HALF_DEAD_SECONDS // (2 * CRASH_SECONDS)):
-        server.stop()
-        time.sleep(CRASH_SECONDS)
-        server.start()
+        interrupt(server, CRASH_SECONDS)
         time.sleep(CRASH_SECONDS)
 
 
 def half_dead(description, act, *, has_redirect=False, is_promised=False):
-    step = Step(act, MOBILE_MOVES, is_half_dead=True, is_promised=is_promised)
+    step = Step(act, MOBILE_MOVES, is_half_dead=True, is_promised=is_promised, seconds=HALF_DEAD_SECONDS)
     return Row(description, (step,), Layout(has_redirect=has_redirect), shortest_promise=30)
+
+
+def interrupt(server, seconds):
+    server.stop()
+    time.sleep(seconds)
+    server.start()
+
+
+def deploy_and_roll_back(world, _):
+    start = time.monotonic()
+    for second, carrier in DEPLOYMENT.items():
+        time.sleep(max(start + second - time.monotonic(), 0))
+        interrupt(world.programs[f"server-{carrier}"], RESTART_SECONDS)
+
+
+def overload_by_failover(world, _):
+    """Mobile's server stops for a while. The load of each server follows the answers that users get."""
+    stopped = world.programs["server-mobile"]
+    stopped.stop()
+    start = time.monotonic()
+    while (elapsed := time.monotonic() - start) < HALF_DEAD_SECONDS:
+        if elapsed >= OVERLOAD_SECONDS and not stopped.is_running:
+            stopped.start()
+        user_counts = Counter(user.server for user in world.users)
+        for carrier in SERVERS:
+            mark = world.folder / f"server-{carrier}" / "half-broken"
+            if user_counts[carrier] > CAPACITY:
+                mark.touch()
+            else:
+                mark.unlink(missing_ok=True)
+        time.sleep(PERIOD)
+
+
+def restart_server(world, _):
+    interrupt(world.programs["server-mobile"], 15)
+
+
+def at_30_seconds(description, *steps, **fields):
+    """A row whose times suit only `--within 30s`."""
+    return Row(description, steps, shortest_promise=30, longest_promise=30, **fields)
+
+
+def until_served(act, seconds):
+    """Several servers are half dead, and users may get any. No request may fail after so many seconds."""
+    return Step(act, None, is_half_dead=True, is_promised=False, seconds=HALF_DEAD_SECONDS, served_after=seconds)
 
 
 def cut_agent_from_primary(world, _):
@@ -264,9 +337,32 @@ ROWS = {
     "site-loss": with_loss("site lost: server and replica", Step(power_off("server-telecom", "ns2"), TELECOM_MOVES)),
     "path-loss": with_loss("a carrier loses a server", Step(cut_from("telecom", "server-telecom"), TELECOM_MOVES)),
     "redirect": half_dead("a server redirects to a dead HTTPS site", answer_502, has_redirect=True, is_promised=True),
-    "half-502": half_dead("a server answers 502 to every second request", lose_back_end),
+    "half-502": half_dead("a server answers 502 to every second request", lose_back_end("mobile")),
     "half-loss": half_dead("a server's uplink loses half of its packets", fill_uplink),
     "crash-loop": half_dead("a server is dead and well for 20 s in turn", crash_in_a_loop),
+    "rollback": at_30_seconds(
+        "a deployment, its rollback, then a server is off",
+        Step(deploy_and_roll_back, None, is_promised=False, seconds=100),
+        Step(power_off("server-telecom"), None, seconds=90, served_after=30),
+        causes=len(SERVERS) + 1,
+    ),
+    "overload": at_30_seconds(
+        "a failover overloads the next server",
+        until_served(overload_by_failover, OVERLOAD_SECONDS + 60),
+        causes=len(SERVERS),
+    ),
+    "rate-limit": at_30_seconds(
+        "a server restarts behind a rate limit",
+        Step(restart_server, MOBILE_MOVES, seconds=180, back_after=75),
+        layout=Layout(has_rate_limit=True),
+        only_failed="mobile",
+    ),
+    "standby": at_30_seconds(
+        "two are half dead; the third has another monitor",
+        until_served(lose_back_end("mobile", "telecom"), 90),
+        layout=Layout(has_standby_monitor=True),
+        causes=2,
+    ),
 }
 
 PEER_ROWS = ("refuses", "off", "path", "redirect", "half-502", "half-loss", "crash-loop")

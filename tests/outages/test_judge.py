@@ -5,6 +5,7 @@ from types import SimpleNamespace
 import pytest
 
 from tests.outages.judge import judge
+from tests.outages.messages import blame_problems
 
 SERVERS = {"m": ("mobile",), "t": ("telecom",), "u": ("unicom",), "a": ("mobile", "telecom", "unicom")}
 MOVES = {"moves": {"mobile": "telecom"}}
@@ -14,7 +15,7 @@ HALF_DEAD = {**MOVES, "is_half_dead": True, "is_promised": False}
 def outcome_of(letters, *, delay=0.0, **fields):
     """A user on Mobile, with a promise of 3 s. Each letter is the answer in one second; a capital one has failed."""
     usual = {"moves": {}, "is_planned": False, "is_hopeless": False, "is_half_dead": False, "is_promised": True}
-    step = SimpleNamespace(**usual | fields)
+    step = SimpleNamespace(**usual | {"served_after": 0, "back_after": 0} | fields)
     requests = [
         SimpleNamespace(
             start=second, delay=delay, lookup_seconds=0, servers=SERVERS[letter.lower()], is_served=letter.islower()
@@ -40,6 +41,11 @@ def outcome_of(letters, *, delay=0.0, **fields):
         ("mMmmmm", {}, ["requests from mobile fail"]),
         ("MTAAAA", {"moves": None, "is_hopeless": True}, []),
         ("MMMMMM", {"moves": None, "is_hopeless": True}, ["mobile does not get all three dead servers"]),
+        ("MMtTTu", {"moves": None, "served_after": 4}, []),
+        ("MMtTTU", {"moves": None, "served_after": 4}, ["mobile is without service for too long"]),
+        ("mmmmmm", {"moves": None, "served_after": 4}, ["no user noticed the failure"]),
+        ("MMttmm", {**MOVES, "back_after": 3}, []),
+        ("MMmmtm", {**MOVES, "back_after": 3}, ["mobile is not back after 3 s"]),
         pytest.param("Mm" * 60 + "t" * 60, HALF_DEAD, [], id="left in time"),
         pytest.param(
             "Mm" * 20 + "t" * 90 + "M" + "t" * 49, HALF_DEAD, ["too many requests fail after 120 s"], id="back"
@@ -65,3 +71,11 @@ def test_failed_requests_are_counted_in_all_and_after_two_minutes():
 )
 def test_the_machine_is_blamed_only_for_problems_with_late_requests(letters, delay, is_too_slow):
     assert outcome_of(letters, delay=delay, **MOVES).is_too_slow == is_too_slow
+
+
+@pytest.mark.parametrize(
+    ("alert_id", "is_refused"),
+    [("address/www mobile", False), ("address/www telecom", True), ("node/all/checks_often_fail", True)],
+)
+def test_no_alert_may_be_about_a_healthy_server(alert_id, is_refused):
+    assert bool(blame_problems([{"alerts": [{"id": alert_id}]}], "mobile")) == is_refused

@@ -59,6 +59,11 @@ class User:
         self._fetch_timeout = fetch_timeout
         self._first_request = first_request
 
+    @property
+    def server(self):
+        """The first server of the user's last answer."""
+        return next((request.servers[0] for request in reversed(self.requests) if request.servers), None)
+
     def between(self, start, end=float("inf")):
         """The requests that began in that time, and have ended."""
         return [request for request in self.requests if start <= request.start < end and request.is_served is not None]

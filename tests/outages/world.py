@@ -52,13 +52,14 @@ http {{
   server {{ listen 127.0.0.1:8081; return 200 "welcome"; }}
   server {{ listen 80 default_server; return 404; }}
   {redirect}
+  {limit}
   server {{
     {listen_plain} listen 443 ssl; server_name {name};
     ssl_certificate {certificate}; ssl_certificate_key {certificate};
     if (-f {folder}/broken) {{ return 502; }}
     if (-f {folder}/half-broken) {{ rewrite ^ /balanced last; }}
     if (-f {folder}/lose-$remote_addr) {{ rewrite ^ /lost last; }}
-    location / {{ return 200 "welcome"; }}
+    location / {{ {page} }}
     location /lost {{ proxy_pass http://unix:{folder}/lost; }}
     location /balanced {{ proxy_pass http://back_ends; proxy_next_upstream off; }}
   }}
@@ -67,6 +68,16 @@ http {{
 """Nothing listens at the port of the second back end."""
 
 REDIRECT = f"server {{ listen 80; server_name {NAME}; return 301 https://$host$request_uri; }}"
+
+PAGE = 'return 200 "welcome";'
+LIMITED_PAGE = "limit_req zone=clients burst=5 nodelay; proxy_pass http://127.0.0.1:8081;"
+"""`return` would respond before the limit is applied."""
+
+EXEMPT = " ".join(f'{address} "";' for address in USERS.values())
+RATE_LIMIT = f"geo $is_limited {{ default 1; {EXEMPT} }}"
+RATE_LIMIT += ' map $is_limited $client { "" ""; default $binary_remote_addr; }'
+RATE_LIMIT += " limit_req_zone $client zone=clients:32k rate=30r/m;"
+"""The usual 12 checks a minute pass it. Users are exempt, because those of one carrier share an IP address."""
 
 UNBOUND = """\
 server:
@@ -159,11 +170,14 @@ class World:
     """It moves this process to a new network. `programs` has what runs on each machine, by the machine's name.
 
     All servers have the site over HTTP and HTTPS. With `has_redirect`, Mobile's server redirects the one to the other.
+    With `has_rate_limit`, the servers of Mobile and Telecom answer 503 to a client that exceeds RATE_LIMIT.
     """
 
-    def __init__(self, folder, stack, node_count, *, has_cdn, has_redirect):
+    def __init__(self, folder, stack, node_count, *, has_cdn, has_redirect, has_rate_limit):
         self.folder = folder
         self.has_redirect = has_redirect
+        self.has_rate_limit = has_rate_limit
+        self.users = []
         self.nodes = list(NODES)[:node_count]
         self.programs = {}
         self.has_loss = False
@@ -301,6 +315,8 @@ class World:
         folder.mkdir()
         redirects = self.has_redirect and machine == "server-mobile"
         site = {"redirect": REDIRECT if redirects else "", "listen_plain": "" if redirects else "listen 80;"}
+        is_limited = self.has_rate_limit and machine in ("server-mobile", "server-telecom")
+        site |= {"limit": RATE_LIMIT, "page": LIMITED_PAGE} if is_limited else {"limit": "", "page": PAGE}
         configuration = NGINX.format(folder=folder, name=NAME, certificate=self.folder / "site.pem", **site)
         (folder / "nginx.conf").write_text(configuration)
         self.start(machine, "nginx", "-e", "stderr", "-c", folder / "nginx.conf")
