@@ -9,8 +9,12 @@ from tests.checks.web_servers import responding, serve
 from tests.support import given
 from tests.support.ports import free_port
 from tests.support.real_servers import program, running_server
+from trunkline.checks.check_state import CheckState
 from trunkline.checks.prober import NetworkProber
 from trunkline.errors import CannotProbe
+from trunkline.health.observation import Observation, Report, Task
+from trunkline.health.tally import Rules
+from trunkline.reasons.reason import Reason
 
 pytestmark = pytest.mark.anyio
 
@@ -69,6 +73,26 @@ async def test_a_rate_limit_or_a_challenge_says_nothing_unless_the_monitor_has_a
 ) -> None:
     async with serve(responding(f"{status} Text", b"wait", *filter(None, [header]))) as port:
         assert (await outcome_at(port, **fields)).startswith(outcome)
+
+
+def report_after(responses: str) -> Report:
+    """Each letter is one check: it has passed (p), failed (f), or got 429 (l) or 503 with Retry-After (r)."""
+    state = CheckState(Task("a", "web", 80), "192.0.2.1")
+    for second, letter in enumerate(responses, 1):
+        if letter == "l":
+            state.note_unable(Reason("cannot_check", cause=Reason("http_rate_limited")))
+        else:
+            reason = Reason({"p": "connected", "f": "refused", "r": "http_retry_later"}[letter])
+            state.count_own(Observation(letter == "p", reason), Rules(evaluation_count=3, recovery_count=2), second)
+    return state.report("here", given.monitor(), len(responses), late=0)
+
+
+@pytest.mark.parametrize(
+    ("responses", "state"),
+    [("plll", "ok"), ("plf", "ok"), ("pffflll", "alert"), ("pflflf", "alert"), ("fffplp", "ok"), ("prrr", "alert")],
+)
+def test_a_rate_limit_neither_changes_the_state_nor_interrupts_a_row(responses: str, state: str) -> None:
+    assert report_after(responses).state.value == state
 
 
 @pytest.mark.slow

@@ -2,9 +2,10 @@
 
 from __future__ import annotations
 
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 
 from trunkline.documents.failover_time import lasts
+from trunkline.documents.monitors.http import TURNED_AWAY
 from trunkline.documents.monitors.monitor import Monitor
 from trunkline.health.observation import Observation, Report, Task
 from trunkline.health.steadiness import UNMEASURED, Steadiness
@@ -128,10 +129,14 @@ class CheckState:
 
     def note_unable(self, reason: Reason) -> None:
         """Records that a check was not possible. The state of the last check stays."""
-        self.tally = (self.tally or Tally()).interrupted(reason)
+        tally = self.tally or Tally()
+        if reason.codes & TURNED_AWAY:  # the row continues, or a limit on every second check would hide a death
+            self.tally = replace(tally, reason=reason)
+        else:
+            self.tally = tally.interrupted(reason)
+            self.is_remembered = True
         self._observation = None
         self.is_unable = True
-        self.is_remembered = True
 
     def report(self, location: str, monitor: Monitor, now: float, late: float) -> Report:
         """The report on the present state. For `late`, see Report."""
