@@ -108,7 +108,7 @@ def _address_reason(address: AddressStatus) -> str:
         reasons = [output.reason_beside(address.health, address.because)]
     reasons = [*(str(note) for note in (address.flapping, address.overload) if note), *reasons]
     if address.check_warning:
-        reasons.append("warning: passes with an unexpected status")
+        reasons.append("warning: passes with an unexpected response")
     if address.unsteady or any(line.unsteady for line in address.lines):
         end_now = f"trunkline override {shell_arguments(address.name)} up --for 3m --reason repaired"
         reasons.append(f"it returns two minutes after its last failures, or with `{end_now}`")
