@@ -35,9 +35,6 @@ DEPLOYMENT = {0: "mobile", 15: "telecom", 30: "unicom", 50: "mobile", 65: "telec
 CAPACITY = USERS_PER_CARRIER + 2
 """A server with more users than this answers 502 to every second request."""
 
-OVERLOAD_SECONDS = 50
-"""For how long a server is stopped whose users overload another."""
-
 NODE_NOT_REACHED = 15
 """The exit code of `drain --wait` when caches have expired, but a node has not confirmed the drain."""
 
@@ -174,22 +171,23 @@ def deploy_and_roll_back(world, _):
         interrupt(world.programs[f"server-{carrier}"], RESTART_SECONDS)
 
 
-def overload_by_failover(world, _):
-    """Mobile's server stops for a while. The load of each server follows the answers that users get."""
-    stopped = world.programs["server-mobile"]
-    stopped.stop()
-    start = time.monotonic()
-    while (elapsed := time.monotonic() - start) < HALF_DEAD_SECONDS:
-        if elapsed >= OVERLOAD_SECONDS and not stopped.is_running:
-            stopped.start()
-        user_counts = Counter(user.server for user in world.users)
-        for carrier in SERVERS:
-            mark = world.folder / f"server-{carrier}" / "half-broken"
-            if user_counts[carrier] > CAPACITY:
-                mark.touch()
-            else:
-                mark.unlink(missing_ok=True)
-        time.sleep(PERIOD)
+def under_load(act, seconds, **fields):
+    """A step in which the load of each server follows the answers that users get."""
+
+    def act_and_follow_load(world, installation):
+        end = time.monotonic() + seconds
+        act(world, installation)
+        while time.monotonic() < end:
+            user_counts = Counter(user.server for user in world.users)
+            for carrier in SERVERS:
+                mark = world.folder / f"server-{carrier}" / "half-broken"
+                if user_counts[carrier] > CAPACITY:
+                    mark.touch()
+                else:
+                    mark.unlink(missing_ok=True)
+            time.sleep(PERIOD)
+
+    return half_dead_servers(act_and_follow_load, seconds, **fields)
 
 
 def restart_server(world, _):
@@ -201,9 +199,9 @@ def at_30_seconds(description, *steps, **fields):
     return Row(description, steps, shortest_promise=30, longest_promise=30, **fields)
 
 
-def until_served(act, seconds):
-    """Several servers are half dead, and users may get any. No request may fail after so many seconds."""
-    return Step(act, None, is_half_dead=True, is_promised=False, seconds=HALF_DEAD_SECONDS, served_after=seconds)
+def half_dead_servers(act, seconds, **fields):
+    """A step in which several servers are half dead, and users may get any."""
+    return Step(act, None, is_half_dead=True, is_promised=False, seconds=seconds, **fields)
 
 
 def cut_agent_from_primary(world, _):
@@ -348,7 +346,8 @@ ROWS = {
     ),
     "overload": at_30_seconds(
         "a failover overloads the next server",
-        until_served(overload_by_failover, OVERLOAD_SECONDS + 60),
+        under_load(stop("server-mobile"), 90),
+        under_load(repair, 180, served_after=60),
         causes=len(SERVERS),
     ),
     "rate-limit": at_30_seconds(
@@ -359,7 +358,7 @@ ROWS = {
     ),
     "standby": at_30_seconds(
         "two are half dead; the third has another monitor",
-        until_served(lose_back_end("mobile", "telecom"), 90),
+        half_dead_servers(lose_back_end("mobile", "telecom"), HALF_DEAD_SECONDS, served_after=90),
         layout=Layout(has_standby_monitor=True),
         causes=2,
     ),
