@@ -92,7 +92,7 @@ def test_an_access_domain_says_how_soon_its_clients_get_another_answer(address: 
 def test_addresses_without_failover_are_mentioned_and_disabled_ones_are_not() -> None:
     checked = {"name": "one", "endpoint": "127.0.0.1", "monitors": ["web"]}
     other = {"name": "two", "endpoint": "127.0.0.2"}
-    assert str(failover_of(checked, other)).endswith("later; no failover for 1 address")
+    assert str(failover_of(checked, other)).endswith(f"{BROWSERS}; no failover for 1 address")
     assert str(failover_of(checked, other | {"enabled": False})).endswith(BROWSERS)
 
 

@@ -231,7 +231,8 @@ def _next_hop(hop: _Hop, first: _Hop, reply: HttpReply) -> _Hop:
         host, name = _host_of(url)
         port = url.port or default_port
         if url.scheme == hop.scheme and (host, name) == _host_of(urlsplit(hop.url)):
-            host, port = hop.host, hop.port  # the Host header may not have the real port
+            host = hop.host
+            port = hop.port  # the Host header may not have the real port
     except (KeyError, ValueError):
         raise BadReply(Reason("redirect_invalid")) from None
     if not name:

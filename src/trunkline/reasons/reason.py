@@ -27,7 +27,7 @@ MAX_DEPTH = 32
 """The deepest nesting of reasons and lists that is decoded from JSON. Real reasons have up to about 20 levels."""
 
 MAX_REPEATED_DEPTH = 4
-"""The same within a parameter that a template shows twice. Each such level doubles the length of the sentence."""
+"""The deepest nesting in a parameter that a template shows twice. Each such level doubles the sentence's length."""
 
 _OPTIONAL = re.compile(r"\[([^\]{]*\{.*?)\]", re.DOTALL)
 """An optional part of a template: text in square brackets that contains a parameter."""
@@ -295,7 +295,7 @@ _TYPES: Mapping[str, type | UnionType] = {
 """The parameters that a language formats, or that code computes with, each with the type that it must have."""
 
 _MEMBER_TYPES: Mapping[str, type | UnionType] = {**dict.fromkeys(_WORDS, str), "error": str | Reason}
-"""The same for parameters that may also be lists of that type."""
+"""The parameters that a language formats one member at a time, each with the type of its value or its members."""
 
 
 def text(sentence: str, remedy: str = "") -> Reason:
