@@ -95,6 +95,11 @@ def test_a_rate_limit_neither_changes_the_state_nor_interrupts_a_row(responses: 
     assert report_after(responses).state.value == state
 
 
+@pytest.mark.parametrize(("failure", "is_unsteady"), [("f", True), ("r", False), ("l", False)])
+def test_a_request_for_fewer_checks_makes_no_server_unsteady(failure: str, is_unsteady: bool) -> None:
+    assert report_after(f"p{failure}" * 20).steadiness.fails_often is is_unsteady
+
+
 @pytest.mark.slow
 async def test_the_rate_limit_of_nginx_does_not_hide_a_dead_application(tmp_path: Path) -> None:
     port = free_port()

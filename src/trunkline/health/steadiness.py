@@ -131,6 +131,8 @@ class Steadiness:
 
     def after_failure(self, cause: Reason, at: float) -> Steadiness:
         left_for_row = max(0.0, STRIKES_PER_ROW - len(self._rows[-1]))
+        if "http_retry_later" in cause.codes:  # it may be a rate limit that only checks exceed
+            left_for_row = 0.0
         strikes = min(MAX_STRIKES, self.strikes + min(1.0, left_for_row))
         grade = self.grade
         if strikes > UNSTEADY_STRIKES:
