@@ -80,7 +80,8 @@ def _judge_user(step, moves_before, carrier, requests, start, promise):
             outcome.problems.append(f"{carrier} does not get all three dead servers")
         return outcome
     failures = [request.start - start for request in requests if not request.is_served]
-    if failures:
+    is_prelude = step.moves is None and not (step.is_promised or step.served_after)
+    if failures and not is_prelude:
         outcome.seconds.append(max(failures))
         outcome.is_unfinished = not last.is_served
         if max(failures) > (step.served_after or (promise if step.is_promised else inf)):

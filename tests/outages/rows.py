@@ -342,13 +342,13 @@ ROWS = {
         "a deployment, its rollback, then a server is off",
         Step(deploy_and_roll_back, None, is_promised=False, seconds=100),
         Step(power_off("server-telecom"), None, seconds=90, served_after=30),
-        causes=len(SERVERS) + 1,
+        causes=len(DEPLOYMENT) + 1,
     ),
     "overload": at_30_seconds(
         "a failover overloads the next server",
         under_load(stop("server-mobile"), 90),
         under_load(repair, 180, served_after=60),
-        causes=len(SERVERS),
+        causes=2 * len(SERVERS),  # each may be overloaded before and after the repair
     ),
     "rate-limit": at_30_seconds(
         "a server restarts behind a rate limit",

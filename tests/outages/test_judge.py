@@ -60,6 +60,10 @@ def test_the_time_without_service_ends_with_the_start_of_the_last_failed_request
     assert outcome_of("MtMttt", **MOVES).seconds == [2]
 
 
+def test_a_step_that_only_prepares_the_next_has_no_time_without_service():
+    assert outcome_of("MMMMMM", moves=None, is_promised=False).seconds == []
+
+
 def test_failed_requests_are_counted_in_all_and_after_two_minutes():
     outcome = outcome_of("Mm" * 61 + "t" * 58, **HALF_DEAD)
     assert (sum(outcome.failed), len(outcome.failed)) == (61, 180)
