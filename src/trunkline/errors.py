@@ -5,6 +5,7 @@ TrunklineError
 ├── NotFound             there is no such document
 ├── StillReferenced      a document cannot be deleted, because others refer to it
 ├── Conflict             the expected revision is not the current one
+├── HarmRefused          the change would do harm that the caller has not confirmed
 ├── Unauthorized         the token is missing, unknown or expired
 ├── Forbidden            the token's role does not allow this; the message names a role that does
 ├── StoreUnreadable      the store cannot be opened or read
@@ -145,6 +146,10 @@ class StillReferenced(_TakesReason, TrunklineError):
 
 class Conflict(_TakesReason, TrunklineError):
     """The expected revision is not the current one: another client has written in the meantime."""
+
+
+class HarmRefused(_TakesReason, TrunklineError):
+    """The change would do harm that the caller has not confirmed; nothing was changed."""
 
 
 class Unauthorized(_TakesReason, TrunklineError):

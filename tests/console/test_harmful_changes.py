@@ -132,3 +132,16 @@ def test_a_new_zone_that_hides_records_asks_for_the_name(
     button(question, t("Create")).click()
     page.wait_for_url("**/zones/shop.example.net")
     assert not node.ask(CLIENT, "www.shop.example.net")
+
+
+def test_harm_that_arises_after_the_preview_is_refused(open_page: Open, console: TutorialConsole) -> None:
+    t = Translator("en")
+    page = open_page("/domains")
+    page.get_by_role("checkbox", name=t("Select all {count}", count=1), exact=True).click()
+    button(page, t("Disable")).click()
+    expect(button(page, t("Apply"))).to_be_enabled()  # harmless, because the zone has a record for the name
+    with console.tutorial.node.client() as client:
+        client.put(zone("example.com"))
+        button(page, t("Apply")).click()
+        expect(page.get_by_text("nothing was changed, because the change does harm")).to_be_visible()
+        assert client.get("access_domain", "gtm.example.com/A").body["enabled"]

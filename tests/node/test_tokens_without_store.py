@@ -177,7 +177,7 @@ async def test_a_node_that_was_away_does_not_bring_a_revoked_sign_in_back(tmp_pa
 
 
 async def test_a_sign_in_does_not_wait_for_a_store_that_hangs(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(submit, "TOKEN_TIMEOUT", 0.01)
+    monkeypatch.setattr(submit, "ORDERED_TIMEOUT", 0.01)
     monkeypatch.setattr(user_tokens, "MAX_UNWRITTEN_PER_USER", 2)
     harness = NodeHarness(tmp_path)
     async with running(harness) as node:

@@ -11,7 +11,7 @@ import re
 from dataclasses import dataclass, replace
 from typing import Annotated
 
-from fastapi import Depends, Header, Request
+from fastapi import Depends, Header, Query, Request
 
 from trunkline.api.access import Caller, ThisNode, Why
 from trunkline.api.audit import audited_request
@@ -77,12 +77,20 @@ class ChangeRequest:
     caller: Caller
     idempotency_key: Annotated[IdempotencyKey | None, Depends(_read_idempotency_key)]
     why: Why = ""
+    refuse_harm: Annotated[
+        bool, Query(description="true: if the change does harm, nothing is written, and the status is 409")
+    ] = False
+    confirmed_harm: Annotated[
+        str, Query(max_length=1100, description="`harm.confirmation` of a plan: any other harm is refused")
+    ] = ""
 
     async def submit(self, change: Change, expected: Precondition = NO_PRECONDITION) -> ApplyResult:
         """Makes the change for the caller, with the reason and the idempotency key of the request."""
         reason = self.why or change.reason
         expected = await self._past_sign_ins(expected)
         change = replace(change, reason=reason, expected=expected, idempotency_key=self.idempotency_key)
+        if self.refuse_harm or self.confirmed_harm:
+            change = replace(change, refuses_harm=True, confirmed_harm=self.confirmed_harm)
         if self.idempotency_key and not self._is_by_a_node():
             own_key = self.idempotency_key.of_caller(self.caller.name)
             change = replace(change, idempotency_key=own_key, former_idempotency_key=self.idempotency_key)

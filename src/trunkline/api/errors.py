@@ -31,6 +31,7 @@ STATUS: Mapping[type[errors.TrunklineError], HTTPStatus] = {
     errors.LayerRefused: HTTPStatus.UNPROCESSABLE_ENTITY,
     errors.NotFound: HTTPStatus.NOT_FOUND,
     errors.StillReferenced: HTTPStatus.CONFLICT,
+    errors.HarmRefused: HTTPStatus.CONFLICT,
     errors.Conflict: HTTPStatus.PRECONDITION_FAILED,
     errors.Unauthorized: HTTPStatus.UNAUTHORIZED,
     errors.Forbidden: HTTPStatus.FORBIDDEN,
@@ -66,6 +67,7 @@ _BODY = {"application/json": {"schema": {"$ref": f"#/components/schemas/{ErrorBo
 ERROR_RESPONSES: dict[int | str, dict[str, Any]] = {
     HTTPStatus.REQUEST_ENTITY_TOO_LARGE.value: {"description": "The body has more than 64 MiB.", "content": _BODY},
     **{status.value: {"description": error.__doc__, "content": _BODY} for error, status in STATUS.items()},
+    HTTPStatus.CONFLICT.value: {"description": "Others refer to the object, or harm was refused.", "content": _BODY},
 }
 """The error responses for OpenAPI. They refer to ErrorBody only by name. If they named the class, FastAPI would build
 its schema again for each status of each route, which takes seconds. Only `/healthz/dns` names the class, so that

@@ -18,7 +18,7 @@ from trunkline.api.change_request import Writing
 from trunkline.api.errors import client_address
 from trunkline.api.nodes import members_of
 from trunkline.api.router import JSON, Schemas, V1Router, allowed_routes
-from trunkline.control.documents.submit import TOKEN_TIMEOUT, catch_up
+from trunkline.control.documents.submit import ORDERED_TIMEOUT, catch_up
 from trunkline.control.roles import ADMINS, ALL, VIEWERS, writable_kinds
 from trunkline.control.tokens import create_token, has_secret, list_tokens, new_secret, revoke_token, tokens_named
 from trunkline.documents.check import invisible_characters
@@ -130,7 +130,7 @@ async def end_token(
     """The token is invalid from now on, also while the store fails. The name of a user who has signed in stands for all
     tokens of that user."""
     with suppress(StoreUnreadable, TimeoutError):  # the revocation does not need the store
-        async with asyncio.timeout(TOKEN_TIMEOUT):
+        async with asyncio.timeout(ORDERED_TIMEOUT):
             await catch_up(request.node)  # the user may have just signed in at another node
     names = tokens_named(request.node.stored, name)
     result = await request.submit(revoke_token(name))

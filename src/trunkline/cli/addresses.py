@@ -87,11 +87,13 @@ def _override_document(address: str, state: str, reason: str, duration: str | No
     return read_document(Override, fields, lambda path: f"override {address}")
 
 
-def apply_feature(client: NodeClient, documents: Sequence[Document], reason: str, feature: str) -> ApplyResult:
+def apply_feature(
+    client: NodeClient, documents: Sequence[Document], reason: str, feature: str, expected: int | None = None
+) -> ApplyResult:
     """Writes documents that a command has made. If the node does not know their section or a field, the error says
     that the node is too old for `feature`."""
     try:
-        return client.apply(documents, why=reason)
+        return client.apply(documents, why=reason, expected=expected)
     except DocumentError as error:
         messages = (problem.message for problem in error.problems)
         if not any(message.startswith(("unknown section", "unknown field")) for message in messages):

@@ -27,6 +27,7 @@ EXIT_CODE_OF: Mapping[type[errors.TrunklineError], int] = {
     errors.LineTableUnreadable: 9,
     errors.Forbidden: 12,
     errors.OtherServerFailed: 13,
+    errors.HarmRefused: 14,
 }
 """The exit code of each class of errors. All other errors exit with 1."""
 

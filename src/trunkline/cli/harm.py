@@ -7,8 +7,8 @@ from __future__ import annotations
 
 import os
 import sys
-from collections.abc import Callable
-from contextlib import suppress
+from collections.abc import Callable, Iterator
+from contextlib import contextmanager, nullcontext, suppress
 from typing import TYPE_CHECKING, Annotated
 
 import typer
@@ -33,8 +33,10 @@ RefuseHarm = Annotated[
 ]
 
 
-def confirm_harm(make_plan: Callable[[], Plan], *, yes: bool, refuse: bool = False) -> Harm | None:
-    """On a terminal, plans the change, and asks for confirmation if it does harm. Returns the confirmed harm.
+@contextmanager
+def confirm_harm(make_plan: Callable[[], Plan], *, yes: bool, refuse: bool = False) -> Iterator[Harm | None]:
+    """On a terminal, plans the change, and asks for confirmation if it does harm. Yields the confirmed harm. The node
+    refuses a write in the block that does any other harm, as it may after the write of another user.
 
     Ends the command if the user does not agree. If the change cannot be planned, nothing is asked: the write then
     either succeeds, or fails with a better message.
@@ -42,21 +44,25 @@ def confirm_harm(make_plan: Callable[[], Plan], *, yes: bool, refuse: bool = Fal
     The user may take long to answer, so the change is planned again after the answer. If the harm is different then,
     the user must confirm again.
 
-    With `refuse`, nothing is asked: the command ends unless a plan shows that the change is harmless.
+    With `refuse`, nothing is asked: the command ends unless the change is harmless.
     """
+    from trunkline.client.harm import refusing_harm  # slow to import
+
+    confirmed = None
+    is_previewed = False
     if refuse:
         _refuse(make_plan().harm)
-        return None
-    if yes or not _is_interactive():
-        return None
-    confirmed = None
-    with suppress(NotFound, NotReady):
-        while (harm := make_plan().harm) and not _has_same_size(harm, confirmed):
-            if confirmed:
-                print_error("the effect of this change is different now")
-            _ask(harm)
-            confirmed = harm
-    return confirmed
+        is_previewed = True
+    elif not yes and is_interactive():
+        with suppress(NotFound, NotReady):
+            while (harm := make_plan().harm) and not _has_same_size(harm, confirmed):
+                if confirmed:
+                    print_error("the effect of this change is different now")
+                _ask(harm)
+                confirmed = harm
+            is_previewed = True
+    with refusing_harm(confirmed, is_previewed=True) if is_previewed else nullcontext():
+        yield confirmed
 
 
 def _refuse(harm: Harm | None) -> None:
@@ -112,7 +118,7 @@ def print_undo(result: ApplyResult) -> None:
         print_error("to undo it: " + hint(f"trunkline undo {result.revision}"))
 
 
-def _is_interactive() -> bool:
+def is_interactive() -> bool:
     """Whether a user sees the output and can answer. A background job would be stopped if it read the terminal."""
     if not all(stream and stream.isatty() for stream in (sys.stdin, sys.stdout, sys.stderr)):
         return False

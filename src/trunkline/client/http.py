@@ -15,6 +15,7 @@ import httpx
 from pydantic_core import from_json
 
 from trunkline.client.decode import decode, read_problems, rows_of
+from trunkline.client.harm import send_guarded
 from trunkline.client.json_results import register_with_yaml, with_json
 from trunkline.client.keywords import also_named
 from trunkline.client.node_trust import NodeTrust
@@ -191,6 +192,12 @@ class HttpConnection:
 
     def request(self, method: str, path: str, **options: Any) -> httpx.Response:
         """Sends a request, and returns the response or raises the node's error. `options` are passed to httpx."""
+        if ONCE not in options.get("headers", {}):
+            return self._request(method, path, **options)
+        query = httpx.QueryParams(options.pop("params", None))
+        return send_guarded(lambda guard: self._request(method, path, params=query.merge(guard) or None, **options))
+
+    def _request(self, method: str, path: str, **options: Any) -> httpx.Response:
         try:
             response = self._request_with_retries(method, path, **options)
         except httpx.TimeoutException as timeout:

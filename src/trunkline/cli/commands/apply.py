@@ -74,10 +74,8 @@ def apply(
 
     def send(documents: list[Document]) -> ApplyResult:
         nonlocal confirmed
-        confirmed = confirm_harm(
-            partial(_plan, session, documents, prune=prune, teams=teams), yes=yes, refuse=refuse_harm
-        )
-        with waiting_for_node(len(documents)):
+        make_plan = partial(_plan, session, documents, prune=prune, teams=teams)
+        with confirm_harm(make_plan, yes=yes, refuse=refuse_harm) as confirmed, waiting_for_node(len(documents)):
             return session.client.apply(documents, why=reason, prune=prune, expected=if_revision, teams=teams or ())
 
     result, parsed = _send_files(session, paths, origin, send, is_part=bool(teams))

@@ -4,7 +4,8 @@ from __future__ import annotations
 
 import math
 import time
-from collections.abc import Mapping, Sequence
+from collections.abc import Iterator, Mapping, Sequence
+from contextlib import contextmanager, suppress
 from typing import TYPE_CHECKING, Annotated
 
 import typer
@@ -26,6 +27,7 @@ from trunkline.cli.change_output import print_warnings, render_moves
 from trunkline.cli.errors import DRAIN_UNCERTAIN, print_error
 from trunkline.cli.harm import RefuseHarm, Yes, confirm_harm, print_harm
 from trunkline.cli.hints import hint
+from trunkline.cli.node_client import NodeClient
 from trunkline.cli.options import DryRun, read_duration
 from trunkline.cli.output import Output, first_names, format_time
 from trunkline.cli.schedule import At, Repeats, TimeZone, describe_schedule, read_schedule
@@ -38,6 +40,7 @@ from trunkline.reasons.shell import shell_arguments
 
 if TYPE_CHECKING:
     from trunkline.documents.maintenance import Maintenance
+    from trunkline.results.documents import ApplyResult, Plan
     from trunkline.results.harm import Harm
     from trunkline.results.status import OverrideStatus
 
@@ -56,6 +59,9 @@ MAX_CONFIRM_TIMEOUT = 60.0
 
 CACHE_MARGIN = 1.0
 """Seconds for which a resolver may use a record beyond its TTL, because it counts in whole seconds."""
+
+MAX_RETRIES = 10
+"""How often maintenance is previewed again, because other writes came between its preview and its write."""
 
 BrowserCache = Annotated[
     str,
@@ -108,12 +114,12 @@ def drain(
     if dry_run:
         _print_dry_run(session, names, schedule)
         return
-    shown_harm, shown_warnings = _print_preview(session, names, schedule, yes=yes, refuse=refuse_harm)
-    if schedule:
-        _plan_maintenance(session, names, schedule, shown_warnings)
-        return
-    earlier_overrides = _overrides(session.client, names)
-    result = put_overrides(session.client, names, "drain", reason, duration, alert=alert)
+    with _previewed(session, names, schedule, yes=yes, refuse=refuse_harm) as (shown_harm, shown_warnings):
+        if schedule:
+            _plan_maintenance(session, names, schedule, shown_warnings, refuse=refuse_harm)
+            return
+        earlier_overrides = _overrides(session.client, names)
+        result = put_overrides(session.client, names, "drain", reason, duration, alert=alert)
     print_harm(result.harm, shown_harm)
     print_warnings(result, shown_warnings)
     for change in result.documents:
@@ -130,13 +136,14 @@ def _print_dry_run(session: Session, names: Sequence[str], schedule: Maintenance
     session.print(preview.plan, [*_render_preview(preview, schedule), summary])
 
 
-def _print_preview(
+@contextmanager
+def _previewed(
     session: Session, names: Sequence[str], schedule: Maintenance | None, *, yes: bool, refuse: bool
-) -> tuple[Harm | None, Sequence[Problem]]:
+) -> Iterator[tuple[Harm | None, Sequence[Problem]]]:
     """Prints what the drain changes; with --json, only its warnings. On a terminal, a harmful drain must be confirmed.
 
-    Returns the harm and the warnings that were printed. If the node cannot make a preview, the drain still goes ahead,
-    unless harm is to be refused.
+    Yields the harm and the warnings that were printed, to a block that writes as in `confirm_harm`. If the node cannot
+    make a preview, the drain still goes ahead, unless harm is to be refused.
     """
     try:
         preview = preview_drain(session.client, names, schedule)
@@ -144,19 +151,22 @@ def _print_preview(
         if refuse:
             raise
         print_error(f"no preview: {error}")
-        return None, ()
+        yield None, ()
+        return
     if session.as_json:
         overloads = [load.warning for load in preview.plan.traffic.addresses if load.warning]
         for warning in (*preview.plan.warnings, *overloads):
             print_error(f"warning: {warning}")
     else:
         session.print(None, _render_preview(preview, schedule))
-    if preview.plan.harm is None:
-        return None, preview.plan.warnings
-    if confirmed := confirm_harm(lambda: preview_drain(session.client, names, schedule).plan, yes=yes, refuse=refuse):
-        return confirmed, preview.plan.warnings
-    print_harm(preview.plan.harm)
-    return preview.plan.harm, preview.plan.warnings
+
+    def make_plan() -> Plan:
+        return preview_drain(session.client, names, schedule).plan if preview.plan.harm else preview.plan
+
+    with confirm_harm(make_plan, yes=yes, refuse=refuse) as confirmed:
+        if not confirmed:
+            print_harm(preview.plan.harm)
+        yield confirmed or preview.plan.harm, preview.plan.warnings
 
 
 def _render_preview(preview: DrainPreview, schedule: Maintenance | None) -> Output:
@@ -213,11 +223,32 @@ def _replacement_notice(name: str, earlier: OverrideStatus) -> str:
     return f"this replaces the {noun} of {name} by {author}, which {end}: {earlier.reason}"
 
 
-def _plan_maintenance(session: Session, names: Sequence[str], schedule: Maintenance, shown: Sequence[Problem]) -> None:
-    """Plans the same maintenance for all these addresses, in one revision."""
+def _write_maintenance(client: NodeClient, names: Sequence[str], schedule: Maintenance, *, refuse: bool) -> ApplyResult:
+    """Plans the same maintenance for all these addresses, in one revision.
+
+    Its write changes no answer, so only a preview shows its harm. To refuse harm, the write therefore requires the
+    revision that was previewed.
+    """
     maintenances = [schedule.model_copy(update={"name": name}) for name in names]
     feature = "repeated maintenance" if schedule.repeat else "planned maintenance"
-    result = apply_feature(session.client, maintenances, schedule.reason, feature)
+    if not refuse:
+        return apply_feature(client, maintenances, schedule.reason, feature)
+
+    def attempt() -> ApplyResult:
+        revision = client.list(schedule.kind).revision
+        with confirm_harm(lambda: preview_drain(client, names, schedule).plan, yes=False, refuse=True):
+            return apply_feature(client, maintenances, schedule.reason, feature, expected=revision)
+
+    for _ in range(MAX_RETRIES):
+        with suppress(Conflict):
+            return attempt()
+    return attempt()
+
+
+def _plan_maintenance(
+    session: Session, names: Sequence[str], schedule: Maintenance, shown: Sequence[Problem], *, refuse: bool
+) -> None:
+    result = _write_maintenance(session.client, names, schedule, refuse=refuse)
     print_warnings(result, shown)
     lines: list[Text | str] = [f"{title_of(names)} will be drained {describe_schedule(schedule)}"]
     for change in result.documents:

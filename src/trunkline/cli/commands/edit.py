@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from contextlib import suppress
 from enum import StrEnum
+from functools import partial
 from typing import TYPE_CHECKING, Annotated
 
 import typer
@@ -21,7 +22,7 @@ from trunkline.cli.addresses import (
 )
 from trunkline.cli.change_output import effect_of, print_change, print_plan, print_warnings
 from trunkline.cli.errors import print_error, warn_of_unused
-from trunkline.cli.harm import RefuseHarm, Yes, confirm_harm
+from trunkline.cli.harm import RefuseHarm, Yes, confirm_harm, is_interactive
 from trunkline.cli.hints import hint
 from trunkline.cli.kinds import (
     CAN_BE_DISABLED,
@@ -121,14 +122,21 @@ def override(
     names = chosen_addresses(session.client, addresses, pools)
     if action is Action.CLEAR:
         warn_of_unused("with clear", {"--for": duration})
-        confirmed = confirm_harm(lambda: session.client.plan_undrain(names), yes=yes, refuse=refuse_harm)
-        result = delete_each(session.client, "override", names, reason)
+        with confirm_harm(lambda: session.client.plan_undrain(names), yes=yes, refuse=refuse_harm) as confirmed:
+            result = _clear_overrides(session.client, names, reason, at_once=refuse_harm or is_interactive())
     else:
-        confirmed = confirm_harm(
-            lambda: plan_overrides(session.client, names, action.value, reason, duration), yes=yes, refuse=refuse_harm
-        )
-        result = put_overrides(session.client, names, action.value, reason, duration)
+        make_plan = partial(plan_overrides, session.client, names, action.value, reason, duration)
+        with confirm_harm(make_plan, yes=yes, refuse=refuse_harm) as confirmed:
+            result = put_overrides(session.client, names, action.value, reason, duration)
     print_change(session, result, wait, confirmed=confirmed)
+
+
+def _clear_overrides(client: NodeClient, names: list[str], reason: str, *, at_once: bool) -> ApplyResult:
+    """Ends the overrides. `at_once` makes that one write, so that their harm is judged together."""
+    if at_once and len(names) > 1:
+        with suppress(NotFound):  # nothing to end, or a node without the route
+            return client.undrain(names, why=reason)
+    return delete_each(client, "override", names, reason)
 
 
 def delete(
@@ -146,8 +154,9 @@ def delete(
     """
     kind = read_kind(kind)
     key = full_key(session.client, kind, key)
-    confirmed = confirm_harm(lambda: session.client.plan_deletion(kind, key), yes=yes, refuse=refuse_harm)
-    print_change(session, session.client.delete(kind, key, why=reason), wait, confirmed=confirmed)
+    with confirm_harm(lambda: session.client.plan_deletion(kind, key), yes=yes, refuse=refuse_harm) as confirmed:
+        result = session.client.delete(kind, key, why=reason)
+    print_change(session, result, wait, confirmed=confirmed)
 
 
 def _set_enabled(
@@ -159,8 +168,8 @@ def _set_enabled(
         body = {**session.client.get(kind, key).body, "enabled": enabled}
         return session.client.plan({SECTION_OF[kind]: [body]})
 
-    confirmed = confirm_harm(make_plan, yes=yes, refuse=refuse)
-    result = session.client.patch(kind, key, {"enabled": enabled}, why=reason)
+    with confirm_harm(make_plan, yes=yes, refuse=refuse) as confirmed:
+        result = session.client.patch(kind, key, {"enabled": enabled}, why=reason)
     print_warnings(result)
 
     def render(result: ApplyResult) -> Output:
@@ -233,8 +242,10 @@ def rename(
     if dry_run:
         print_plan(session, session.client.plan_rename(kind, name, new))
     else:
-        confirmed = confirm_harm(lambda: session.client.plan_rename(kind, name, new), yes=yes, refuse=refuse_harm)
-        result = session.client.rename(kind, name, new, why=reason, store=if_revision)
+        with confirm_harm(
+            lambda: session.client.plan_rename(kind, name, new), yes=yes, refuse=refuse_harm
+        ) as confirmed:
+            result = session.client.rename(kind, name, new, why=reason, store=if_revision)
         print_change(session, result, wait, confirmed=confirmed)
 
 
@@ -255,8 +266,8 @@ def rollback(
     if dry_run:
         print_plan(session, session.client.plan_rollback(revision))
     else:
-        confirmed = confirm_harm(lambda: session.client.plan_rollback(revision), yes=yes, refuse=refuse_harm)
-        result = session.client.rollback(revision, why=reason, expected=if_revision)
+        with confirm_harm(lambda: session.client.plan_rollback(revision), yes=yes, refuse=refuse_harm) as confirmed:
+            result = session.client.rollback(revision, why=reason, expected=if_revision)
         print_change(session, result, wait, confirmed=confirmed)
 
 
@@ -283,6 +294,6 @@ def undo(
     if dry_run:
         print_plan(session, session.client.plan_undo(revision))
     else:
-        confirmed = confirm_harm(lambda: session.client.plan_undo(revision), yes=yes, refuse=refuse_harm)
-        result = session.client.undo(revision, why=reason, expected=if_revision)
+        with confirm_harm(lambda: session.client.plan_undo(revision), yes=yes, refuse=refuse_harm) as confirmed:
+            result = session.client.undo(revision, why=reason, expected=if_revision)
         print_change(session, result, wait, confirmed=confirmed)

@@ -53,8 +53,9 @@ def set_fields(
     if dry_run:
         print_plan(session, client.plan_patch(kind, key, patch))
         return
-    confirmed = confirm_harm(lambda: client.plan_patch(kind, key, patch), yes=yes, refuse=refuse_harm)
-    print_change(session, client.patch(kind, key, patch, why=reason), wait, confirmed=confirmed)
+    with confirm_harm(lambda: client.plan_patch(kind, key, patch), yes=yes, refuse=refuse_harm) as confirmed:
+        result = client.patch(kind, key, patch, why=reason)
+    print_change(session, result, wait, confirmed=confirmed)
 
 
 def read_assignments(assignments: Sequence[str]) -> dict[str, Any]:

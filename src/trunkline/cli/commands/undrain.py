@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
+from functools import partial
 from typing import TYPE_CHECKING, Annotated
 
 import typer
@@ -62,8 +63,9 @@ def undrain(
     names = chosen_addresses(client, addresses, pools)
     for name in names:
         require_address(client, name)
+    make_plan = partial(client.plan_undrain, names, planned=planned, series=series)
     try:
-        plan = client.plan_undrain(names, planned=planned, series=series)
+        plan = make_plan()
     except NotFound as error:
         if refuse_harm or not str(error).startswith(MISSING_ROUTE):
             raise
@@ -84,12 +86,8 @@ def undrain(
         yield f"revision {result.revision}: {effect_of(result)}"
         yield from _render_remaining(client, names, is_in_effect=result.published)
 
-    confirmed = None
-    if plan.harm:
-        confirmed = confirm_harm(
-            lambda: client.plan_undrain(names, planned=planned, series=series), yes=yes, refuse=refuse_harm
-        )
-    result = client.undrain(names, planned=planned, series=series, why=reason)
+    with confirm_harm(make_plan, yes=yes, refuse=refuse_harm) as confirmed:
+        result = client.undrain(names, planned=planned, series=series, why=reason)
     print_change(session, result, wait, render, confirmed)
 
 

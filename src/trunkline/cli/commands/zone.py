@@ -210,8 +210,10 @@ def delete_dynamic(
 
     For example: trunkline zone delete-dynamic _acme-challenge.www.example.com TXT
     """
-    confirmed = confirm_harm(lambda: session.client.plan_dynamic_deletion(name, type_), yes=yes, refuse=refuse_harm)
-    result = session.client.delete_dynamic_records(name, type_, why=reason)
+    with confirm_harm(
+        lambda: session.client.plan_dynamic_deletion(name, type_), yes=yes, refuse=refuse_harm
+    ) as confirmed:
+        result = session.client.delete_dynamic_records(name, type_, why=reason)
     print_change(session, result, wait=False, confirmed=confirmed)
 
 

@@ -28,6 +28,7 @@ from trunkline.console.parts.data_table import Rows
 from trunkline.console.parts.formatting import display_name, kind_name, object_path
 from trunkline.console.parts.widgets import Text, dialog_result, on_page, titled_dialog
 from trunkline.console.previews.confirm import confirm_by_name
+from trunkline.console.previews.harm import as_previewed
 from trunkline.console.take_out.actions import end_silence, force_up, put_back, silence_address
 from trunkline.console.take_out.drain import drain_address
 from trunkline.documents.access_domain import AccessDomain
@@ -140,7 +141,8 @@ class OperationButtons:
         name = id.key.partition("/")[0] if id.kind == "access_domain" else id.key
         plan = await ctx.call(ctx.client.plan_deletion, *id)
         if await confirm_by_name(t, t("Delete {name}", name=name), warning, name, t("Delete"), plan):
-            await ctx.write(ctx.client.delete, *id)
+            with as_previewed(plan.harm):
+                await ctx.write(ctx.client.delete, *id)
             self._session.replace_draft(self._session.draft.without(id))
 
 

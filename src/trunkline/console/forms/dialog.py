@@ -23,7 +23,7 @@ from trunkline.console.parts.fields import field_error
 from trunkline.console.parts.refresh import RefreshTask
 from trunkline.console.parts.widgets import Text, dialog_result, titled_dialog
 from trunkline.console.previews.confirm import draw_answers, draw_consequences, draw_later_answers
-from trunkline.console.previews.harm import confirm_harm, draw_harm
+from trunkline.console.previews.harm import as_previewed, confirm_harm, draw_harm
 from trunkline.documents.access_domain import AccessDomain
 from trunkline.documents.document import Document
 from trunkline.documents.kinds import KINDS
@@ -239,7 +239,8 @@ class FormDialog:
         if plan is None or not await confirm_harm(self._t, plan.harm, self._t("Save")):
             return
         try:
-            applied = await apply_draft(self._ctx, saved.changes, self._state, self._reason_input.value or "")
+            with as_previewed(plan.harm):
+                applied = await apply_draft(self._ctx, saved.changes, self._state, self._reason_input.value or "")
         except Conflict as error:
             await self._rebase(saved)
             self._ctx.show_error(error)  # not beside the fields, because the next preview clears errors there

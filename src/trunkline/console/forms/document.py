@@ -10,6 +10,7 @@ from trunkline.console.console_state import D
 from trunkline.console.page import PageContext
 from trunkline.console.parts.fields import Fields, fill_in
 from trunkline.console.previews.confirm import confirm_by_name, confirm_write
+from trunkline.console.previews.harm import as_previewed
 from trunkline.documents.document import Document
 from trunkline.documents.kind_names import SECTION_OF
 from trunkline.documents.reading.read import read_data
@@ -64,4 +65,5 @@ async def delete_document(ctx: PageContext, kind: str, name: str, consequence: s
     plan = await ctx.call(ctx.client.plan_deletion, kind, name)
     title = t("Delete {name}", name=name)
     if await confirm_by_name(t, title, consequence, name, t("Delete"), plan if plan.harm else None):
-        await ctx.try_call(ctx.client.delete, kind, name, expected=fetched.revision)
+        with as_previewed(plan.harm):
+            await ctx.try_call(ctx.client.delete, kind, name, expected=fetched.revision)

@@ -16,6 +16,7 @@ from trunkline.console.parts.refresh import DocumentUpdates, RefreshTask
 from trunkline.console.parts.state import UNKNOWN, chip, state_of
 from trunkline.console.parts.widgets import Text, copy_button, panel
 from trunkline.console.previews.confirm import confirm_action, confirm_write, draw_warning
+from trunkline.console.previews.harm import as_previewed
 from trunkline.documents.access_domain import AccessDomain
 from trunkline.documents.dns_name import with_parents
 from trunkline.reasons.reason import Reason
@@ -141,7 +142,8 @@ class GoingLive:
         if plan.warnings or any(row.before for row in plan.answers):
             await confirm_write(ctx, plan, ctx.client.put, enabled, reason=reason, expected=fetched.revision)
         else:
-            await ctx.write(ctx.client.put, enabled, why=reason, expected=fetched.revision)
+            with as_previewed(plan.harm):
+                await ctx.write(ctx.client.put, enabled, why=reason, expected=fetched.revision)
 
     async def _read_answers(self) -> None:
         domain = self._domain

@@ -18,6 +18,7 @@ from trunkline.console.parts.formatting import MAX_LISTED, object_path
 from trunkline.console.parts.refresh import DocumentUpdates, RefreshTask
 from trunkline.console.parts.widgets import Text, focus, panel, upload_button
 from trunkline.console.previews.confirm import confirm_by_name, confirm_write
+from trunkline.console.previews.harm import as_previewed
 from trunkline.console.unsaved_input import leave_page
 from trunkline.console.zone.delegation import DelegationSection
 from trunkline.console.zone.import_dialog import ask_whether_whole
@@ -353,8 +354,11 @@ class _ZonePage:
         name = self._draft.name
         warning = t("It is deleted immediately. You can restore it from the history.")
         plan = await self._ctx.call(self._ctx.client.plan_deletion, "zone", name)
-        confirmed = await confirm_by_name(t, t("Delete zone"), warning, name, t("Delete"), plan)
-        if confirmed and await self._ctx.try_call(self._ctx.client.delete, "zone", name, expected=self._draft.revision):
+        if not await confirm_by_name(t, t("Delete zone"), warning, name, t("Delete"), plan):
+            return
+        with as_previewed(plan.harm):
+            is_deleted = await self._ctx.try_call(self._ctx.client.delete, "zone", name, expected=self._draft.revision)
+        if is_deleted:
             self._stored.save(None)
             leave_page("/zones")
 

@@ -16,7 +16,7 @@ from trunkline.console.parts.fields import Fields, fill_in
 from trunkline.console.parts.formatting import object_path
 from trunkline.console.parts.markup import html_tag, with_note
 from trunkline.console.parts.widgets import Text, search_input
-from trunkline.console.previews.harm import confirm_harm
+from trunkline.console.previews.harm import as_previewed, confirm_harm
 from trunkline.console.teams import TeamFilter
 from trunkline.console.unsaved_input import leave_page
 from trunkline.console.zone.new_zone import NameServerInputs
@@ -75,9 +75,11 @@ async def _new_zone(ctx: PageContext) -> None:
                 zone = read_document(Zone, document, locate=lambda path: "")
             else:
                 zone = name_server.zone(name.value)
-            if not await confirm_harm(t, await _harm_of(ctx, zone), t("Create")):
+            harm = await _harm_of(ctx, zone)
+            if not await confirm_harm(t, harm, t("Create")):
                 return None
-            await ctx.write(ctx.client.put, zone, why=t("new zone, created in the console"), expected=0)
+            with as_previewed(harm):
+                await ctx.write(ctx.client.put, zone, why=t("new zone, created in the console"), expected=0)
             return zone.name
 
         name.on("keydown.enter", fields.submit)

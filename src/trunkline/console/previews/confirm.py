@@ -16,7 +16,7 @@ from trunkline.console.parts.formatting import document_title, domain_list, shor
 from trunkline.console.parts.markup import MarkupElement, icon, span
 from trunkline.console.parts.widgets import Text, dialog_buttons, dialog_result, titled_dialog
 from trunkline.console.previews.changes import draw_documents, draw_records
-from trunkline.console.previews.harm import draw_harm, guard_by_typing
+from trunkline.console.previews.harm import as_previewed, draw_harm, guard_by_typing
 from trunkline.console.traffic import draw_changed_loads
 from trunkline.console.unsaved_input import SHOWN_WARNINGS
 from trunkline.documents.access_domain import AccessDomain
@@ -73,7 +73,8 @@ async def confirm_plan(t: Translator, plan: Plan, write: Callable[[str], Awaitab
     # The reason is stored before the write, so it remains if the write raises. A default reason is not remembered.
     remembered_ids = ids if typed != reason else set()
     storage[REFUSED] = remembered_ids, typed
-    result = await write(typed)
+    with as_previewed(plan.harm):
+        result = await write(typed)
     storage.pop(REFUSED, None)
     return result
 

@@ -3,9 +3,11 @@
 from __future__ import annotations
 
 from collections.abc import Callable
+from contextlib import AbstractContextManager
 
 from nicegui import ui
 
+from trunkline.client import refusing_harm
 from trunkline.console.i18n import Translator
 from trunkline.console.parts.markup import MarkupElement, html_tag, icon, span
 from trunkline.console.parts.widgets import dialog_buttons, dialog_result, titled_dialog
@@ -43,6 +45,11 @@ def guard_by_typing(t: Translator, expected: str, button: ui.button, confirm: Ca
     button_row = next(button.ancestors())
     typed_input.classes("why").move(button_row, target_index=0)  # so that the input stays in view with the buttons
     return typed_input
+
+
+def as_previewed(harm: Harm | None) -> AbstractContextManager[None]:
+    """The node refuses a write in this block that does other harm than the user has seen."""
+    return refusing_harm(harm, is_previewed=True)
 
 
 async def confirm_harm(t: Translator, harm: Harm | None, action: str) -> bool:

@@ -23,7 +23,7 @@ from trunkline.console.previews.confirm import (
     draw_later_answers,
     draw_warning,
 )
-from trunkline.console.previews.harm import confirm_harm, draw_harm
+from trunkline.console.previews.harm import as_previewed, confirm_harm, draw_harm
 from trunkline.console.take_out.inputs import NO_END, draw_reason, durations, input_error, submit_on_enter
 from trunkline.documents.maintenance import Maintenance
 from trunkline.documents.pool import Override
@@ -146,13 +146,15 @@ class _DrainForm:
         if not await confirm_harm(ctx.t, preview.plan.harm, ctx.t("Drain")):
             return None
         if len(names) == 1 and isinstance(document, Override):
-            return await ctx.write(ctx.client.put, document, why=reason, expected=0)
+            with as_previewed(preview.plan.harm):
+                return await ctx.write(ctx.client.put, document, why=reason, expected=0)
         stored = await ctx.call(ctx.client.list, document.kind)
         if taken_names := tuple(body["name"] for body in stored.body if body["name"] in names):
             code = "already_overridden" if isinstance(document, Override) else "already_planned"
             raise input_error("name", Reason(code, names=taken_names))
         documents = [document.model_copy(update={"name": name}) for name in names]
-        return await ctx.write(ctx.client.apply, documents, why=reason)
+        with as_previewed(preview.plan.harm):
+            return await ctx.write(ctx.client.apply, documents, why=reason)
 
     def _read_override(self, reason: str) -> Override:
         expires = self._read_end(starts=round(time.time()), zone=self._ctx.t.zone)

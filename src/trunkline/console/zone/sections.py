@@ -15,6 +15,7 @@ from trunkline.console.parts.data_table import Cell, DataTable
 from trunkline.console.parts.refresh import RefreshTask
 from trunkline.console.parts.widgets import Text, copy_button, panel, row_button
 from trunkline.console.previews.confirm import confirm_action, confirm_by_name
+from trunkline.console.previews.harm import as_previewed
 from trunkline.console.zone.move import draw_move_check, draw_move_status
 from trunkline.documents.zones.zone import Zone
 from trunkline.errors import NotFound, TrunklineError
@@ -205,7 +206,8 @@ class DynamicRecords:
         else:
             is_confirmed = await confirm_action(self._t, title, warning, self._t("Delete"))
         if is_confirmed:
-            await self._ctx.try_call(self._ctx.client.delete_dynamic_records, full_name, type_)
+            with as_previewed(plan.harm):
+                await self._ctx.try_call(self._ctx.client.delete_dynamic_records, full_name, type_)
 
 
 def differs_only_in_dynamic_records(before: Zone, after: Zone) -> bool:

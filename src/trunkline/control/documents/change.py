@@ -84,7 +84,7 @@ NO_PRECONDITION = Precondition()
 
 @dataclass(frozen=True)
 class Change:
-    """An operation on the configuration. `reason`, `expected` and `idempotency_key` come from the request."""
+    """An operation on the configuration. The fields from `reason` to `confirmed_harm` come from the request."""
 
     derive: Derive
     reason: str = ""
@@ -94,6 +94,10 @@ class Change:
     """A request that is repeated with the same key is executed once, and gets the first result."""
     former_idempotency_key: IdempotencyKey | None = None
     """The key as earlier releases store it, for all callers together. A request may be repeated across an upgrade."""
+    refuses_harm: bool = False
+    """Whether the change fails with HarmRefused if it does harm, judged against the very revision that it follows."""
+    confirmed_harm: str = ""
+    """The `confirmation` of a harm that is not refused."""
 
     overwrites: bool = False
     """Whether the objects replace whatever version is stored, as in a PUT. Otherwise the objects depend on the stored

@@ -22,7 +22,7 @@ from trunkline.documents.config import Key, affected_domains
 from trunkline.documents.pool import Address
 from trunkline.documents.role import Role
 from trunkline.documents.staged import staged_changes
-from trunkline.errors import Forbidden, Problem
+from trunkline.errors import Forbidden, HarmRefused, Problem
 from trunkline.health.assignment import may_change_verdicts
 from trunkline.impact.analyses import dead_ends_of
 from trunkline.impact.dead_ends import causes
@@ -32,7 +32,7 @@ from trunkline.impact.loads import changed_loads
 from trunkline.impact.present import Present
 from trunkline.impact.weak_points.created import WEAK_POINT_CODES, warn_of_weak_points
 from trunkline.node.node import Node
-from trunkline.reasons.reason import Reason
+from trunkline.reasons.reason import Reason, several
 from trunkline.results.answers import AnswerChange
 from trunkline.results.documents import ApplyResult, Plan
 from trunkline.results.harm import Harm
@@ -109,6 +109,24 @@ def _plan(present: Present, prepared: PreparedChange) -> Plan:
         harm=with_lost_settings(harm, prepared.before.settings, prepared.after.settings),
         answers_after_rollout=later_answers,
     )
+
+
+async def refuse_harm(node: Node, prepared: PreparedChange, confirmed: str) -> None:
+    """Raises HarmRefused if the change does harm, unless that harm has the confirmation `confirmed`. Raises NotReady
+    before the node answers."""
+    present = await with_new_hosts(await read_present(node), node.hosts, prepared)
+    harm = await asyncio.to_thread(_harm_of, present, prepared)
+    if harm and harm.confirmation != confirmed:
+        raise HarmRefused(Reason("harm_refused", cause=several([group.reason for group in harm.groups])))
+
+
+def _harm_of(present: Present, prepared: PreparedChange) -> Harm | None:
+    before = prepared.before
+    after = prepared.after
+    if present.waiting is None and present.state.config is not before:  # the last write is not published yet
+        present = forecast(present, before).at_once.after
+    harm = find_harm(forecast(present, after).transitions, document_changes(before, after))
+    return with_lost_settings(harm, before.settings, after.settings)
 
 
 def harm_done(earlier: Present, published: EngineState, prepared: PreparedChange, result: ApplyResult) -> Harm | None:

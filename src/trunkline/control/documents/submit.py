@@ -6,6 +6,8 @@
 
 The rights of teams depend on each object, and plans need them too, so `prepare` checks them.
 
+A change that refuses harm is judged after it is authorised. Its write succeeds only if no other write came in between.
+
 Asking the other nodes for their newest writes ("catching up") takes a request to another machine. So the first attempt
 uses the configuration that this node has, and the node catches up only if that attempt fails or changes nothing.
 """
@@ -24,7 +26,7 @@ from trunkline.control.documents.changed_endpoints import warn_of_changed_endpoi
 from trunkline.control.documents.differences import document_changes, written_changes
 from trunkline.control.documents.new_hosts import with_new_hosts
 from trunkline.control.documents.new_problems import check_again, work_for
-from trunkline.control.documents.plan import harm_done
+from trunkline.control.documents.plan import harm_done, refuse_harm
 from trunkline.control.documents.prepare import PreparedChange, key_of, prepare, with_serials
 from trunkline.control.documents.warnings import find_warnings, warn_of_internal_ips, warn_of_unresolved_hosts
 from trunkline.control.present import present_without_queries
@@ -58,9 +60,9 @@ RETRY_TIMEOUT = 20.0
 URGENT_TIMEOUT = 0.6
 """Seconds that an override waits for the store before it takes effect without it."""
 
-TOKEN_TIMEOUT = 5.0
-"""Seconds that a sign-in or a revocation waits for the store before it takes effect without it. They wait longer than
-overrides, because only the store can order them against simultaneous ones."""
+ORDERED_TIMEOUT = 5.0
+"""Seconds that a sign-in, a revocation or an override that refuses harm waits for the store before it takes effect
+without it. They wait longer than other overrides, because only the store can order them against simultaneous ones."""
 
 PUBLISH_TIMEOUT = 10.0
 """Seconds that a change waits until the engine answers from it. The change is already stored when this wait begins."""
@@ -162,6 +164,9 @@ class _Submission:
                 self.prepared = prepared
             if prepared is None or not self._works_without_store(prepared):
                 raise
+            while self._change.refuses_harm and prepared.before is not self._node.stored:  # no lock orders these
+                prepared = await self._prepare(self._node.stored)
+                self.prepared = prepared
             self.is_stored = False
             if _has_only(Token.kind, prepared):
                 return await self._change_tokens_without_store(prepared)
@@ -180,7 +185,8 @@ class _Submission:
     def _deadline_if_urgent(self) -> AbstractAsyncContextManager[None]:
         if not self._is_urgent():
             return nullcontext()
-        seconds = TOKEN_TIMEOUT if self._change.revision_only else URGENT_TIMEOUT
+        needs_order = self._change.revision_only or self._change.refuses_harm
+        seconds = ORDERED_TIMEOUT if needs_order else URGENT_TIMEOUT
         return deadline(seconds, lambda: StoreUnreadable(self._node.documents.cause_of_delay()))
 
     async def _write_with_retries(self) -> ApplyResult:
@@ -249,7 +255,10 @@ class _Submission:
             authorise(self._principal, prepared.changed_keys)
             return with_serials(prepared)
 
-        return await asyncio.to_thread(derive_validate_authorise)
+        prepared = await asyncio.to_thread(derive_validate_authorise)
+        if self._change.refuses_harm and prepared.changed_keys:
+            await refuse_harm(self._node, prepared, self._change.confirmed_harm)
+        return prepared
 
     async def _describe(self, prepared: PreparedChange) -> ApplyResult:
         """The result of the change, as far as it is known before the write."""
@@ -267,10 +276,10 @@ class _Submission:
             # Nothing is written. The change may be empty only because this node lacks newer writes, and an empty write
             # would use up the idempotency key that the next attempt needs.
             return await self._node.store.catch_up()
-        # A newer write of another node is a conflict in two cases: the client expects a certain revision of the store,
-        # or the change may be empty only because this node lacks that write.
+        # A newer write of another node is a conflict in three cases: the client expects a certain revision of the
+        # store, the harm was judged without that write, or the change may be empty only because this node lacks it.
         may_be_outdated = not edits and not self._has_caught_up
-        allows_other_writes = change.expected.store_revision is None and not may_be_outdated
+        allows_other_writes = change.expected.store_revision is None and not (change.refuses_harm or may_be_outdated)
         recheck = partial(self._check_again, edits) if allows_other_writes else None
         return await self._node.documents.write(
             edits,

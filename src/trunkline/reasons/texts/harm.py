@@ -59,4 +59,9 @@ TEXTS = {
         "a limit against floods will be off: {fields: and } will have no value",
         "抵御洪水攻击的限速将关闭：{fields:、} 将被清除",
     ),
+    "harm_refused": Text(
+        "nothing was changed, because the change does harm that was not confirmed: {cause} | "
+        "preview the change again: the configuration or the health of servers may have changed",
+        "未做任何修改，因为此变更有害且未经确认：{cause} | 请重新预览此变更：配置或服务器的健康状态可能已经改变",
+    ),
 }

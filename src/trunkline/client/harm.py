@@ -1,0 +1,54 @@
+"""Makes the node judge the harm of a change within the write, where no other writer can come in between."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterator, Mapping
+from contextlib import contextmanager
+from contextvars import ContextVar
+from typing import TYPE_CHECKING, NamedTuple, TypeVar
+
+from trunkline.errors import DocumentError
+
+if TYPE_CHECKING:
+    from trunkline.results.harm import Harm
+
+T = TypeVar("T")
+
+
+class _Guard(NamedTuple):
+    query: Mapping[str, str]
+    is_previewed: bool
+
+
+_guard: ContextVar[_Guard | None] = ContextVar("harm_guard", default=None)
+
+
+@contextmanager
+def refusing_harm(confirmed: Harm | None = None, *, is_previewed: bool = False) -> Iterator[None]:
+    """A change of the configuration in this block raises HarmRefused if it does other harm than the `confirmed` one.
+
+    A node that is too old for this refuses every change with DocumentError. If the caller has just judged a plan, it
+    can set `is_previewed`: such a node then makes the change.
+    """
+    query = {"refuse_harm": "true"}
+    if confirmed:
+        query["confirmed_harm"] = confirmed.confirmation
+    token = _guard.set(_Guard(query, is_previewed))
+    try:
+        yield
+    finally:
+        _guard.reset(token)
+
+
+def send_guarded(send: Callable[[Mapping[str, str]], T]) -> T:
+    """Calls `send` with the query parameters that an enclosing `refusing_harm` adds to a write."""
+    guard = _guard.get()
+    if guard is None:
+        return send({})
+    try:
+        return send(guard.query)
+    except DocumentError as error:
+        is_too_old = any((problem.place, problem.field) == ("query", "refuse_harm") for problem in error.problems)
+        if not (is_too_old and guard.is_previewed):
+            raise
+    return send({})
