@@ -48,6 +48,13 @@ OverrideReason = Annotated[str, typer.Option("--reason", help="Why; shown wherev
 Duration = Annotated[str | None, typer.Option("--for", help=f"End after {DURATION_EXAMPLES}; default: never.")]
 
 
+def read_tag(text: str) -> str:
+    """The value of --tag. An empty one, as from a variable that is not set, must not mean all drains."""
+    if not text.strip():
+        raise typer.BadParameter("the tag is empty: write a name, such as --tag deploy")
+    return text.strip()
+
+
 def plan_overrides(client: Client, addresses: Iterable[str], state: str, reason: str, duration: str | None) -> Plan:
     """What `put_overrides` would change. Raises the same errors as `put_overrides`."""
     return client.plan(_checked_overrides(client, addresses, state, reason, duration))
@@ -64,14 +71,22 @@ def _checked_overrides(
 
 
 def put_overrides(
-    client: Client, addresses: Iterable[str], state: str, reason: str, duration: str | None, *, alert: bool = False
+    client: Client,
+    addresses: Iterable[str],
+    state: str,
+    reason: str,
+    duration: str | None,
+    *,
+    alert: bool = False,
+    tag: str | None = None,
 ) -> ApplyResult:
     """Writes the overrides of these addresses in one revision. Raises NotFound if an address does not exist."""
     # This call only validates. Its overrides are not used, because their times come from this machine's clock.
     _checked_overrides(client, addresses, state, reason, duration)
     now = client.node_time()  # the client knows the node's time from the responses to the requests above
     overrides = (_override_document(name, state, reason, duration, now) for name in addresses)
-    return client.apply([override.model_copy(update={"alert": alert}) for override in overrides], why=reason)
+    documents = [override.model_copy(update={"alert": alert, "tag": tag}) for override in overrides]
+    return apply_feature(client, documents, reason, "drains with a tag") if tag else client.apply(documents, why=reason)
 
 
 def _override_document(address: str, state: str, reason: str, duration: str | None, now: float) -> Override:
@@ -88,7 +103,7 @@ def _override_document(address: str, state: str, reason: str, duration: str | No
 
 
 def apply_feature(
-    client: NodeClient, documents: Sequence[Document], reason: str, feature: str, expected: int | None = None
+    client: Client, documents: Sequence[Document], reason: str, feature: str, expected: int | None = None
 ) -> ApplyResult:
     """Writes documents that a command has made. If the node does not know their section or a field, the error says
     that the node is too old for `feature`."""

@@ -15,7 +15,7 @@ from trunkline.reasons.shell import shell_arguments
 
 if TYPE_CHECKING:
     from trunkline.results.checks import LocationStatus
-    from trunkline.results.status import AddressStatus, DomainStatus, OverrideStatus, PoolStatus
+    from trunkline.results.status import AddressStatus, DomainStatus, OtherDrain, OverrideStatus, PoolStatus
 
 URGENT_HEALTH = ("exceptional", "ok_alert", "unchecked", "overloaded", "flapping")
 """The kinds of health with which an address is listed first, the worst first."""
@@ -126,6 +126,16 @@ def _override_details(override: OverrideStatus) -> Iterator[str]:
     yield from (gap.because for gap in override.gaps)
     if override.expires:
         yield f"until {output.format_time(override.expires)}"
+    if override.tag:
+        yield f"tag {override.tag}"
+    yield from map(describe_other_drain, override.others)
+
+
+def describe_other_drain(drain: OtherDrain | OverrideStatus) -> str:
+    """One of several drains of an address."""
+    tag = f" with the tag {drain.tag}" if drain.tag else ""
+    end = f" until {output.format_time(drain.expires)}" if drain.expires else ""
+    return f"also drained by {drain.by}{tag}{end}: {drain.reason}"
 
 
 def _state(row: AddressStatus | PoolStatus | DomainStatus, *, otherwise: str = "unavailable") -> Text:

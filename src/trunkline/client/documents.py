@@ -131,21 +131,27 @@ class DocumentClient(HttpConnection):
         return self.read(results.documents.Plan, "GET", "/v1/deletion", {"kind": kind, "key": key})
 
     def undrain(
-        self, addresses: Sequence[str], *, planned: bool = False, series: bool = False, why: str = ""
+        self,
+        addresses: Sequence[str],
+        *,
+        planned: bool = False,
+        series: bool = False,
+        tag: str | None = None,
+        why: str = "",
     ) -> results.documents.ApplyResult:
         """Atomically ends the overrides of these addresses. Raises NotFound if there is nothing to end.
 
         With `planned`, it cancels their next planned maintenance instead. With `series`, it cancels all occurrences of
-        their planned maintenance.
+        their planned maintenance. With `tag`, it ends only the drains that have this tag.
         """
-        body = {"addresses": [*addresses], "planned": planned, "series": series}
+        body = _undrain_body(addresses, tag, planned=planned, series=series)
         return self.write(results.documents.ApplyResult, "POST", "/v1/undrain", {"why": why}, json=body)
 
     def plan_undrain(
-        self, addresses: Sequence[str], *, planned: bool = False, series: bool = False
+        self, addresses: Sequence[str], *, planned: bool = False, series: bool = False, tag: str | None = None
     ) -> results.documents.Plan:
         """What `undrain` would change, without a write."""
-        body = {"addresses": [*addresses], "planned": planned, "series": series}
+        body = _undrain_body(addresses, tag, planned=planned, series=series)
         return self.read(results.documents.Plan, "POST", "/v1/plan/undrain", json=body)
 
     def rename(
@@ -272,6 +278,11 @@ def sections_of(documents: Iterable[Document], *, is_part: bool = False) -> dict
             body.setdefault("records", [])
         sections[SECTION_OF[document.kind]].append(body)
     return {section: bodies for section, bodies in sections.items() if bodies}
+
+
+def _undrain_body(addresses: Sequence[str], tag: str | None, *, planned: bool, series: bool) -> Json:
+    body = {"addresses": [*addresses], "planned": planned, "series": series}
+    return body if tag is None else {**body, "tag": tag}  # older nodes refuse the field
 
 
 def _json_content(documents: Documents, *, is_part: bool) -> dict[str, Any]:

@@ -41,6 +41,7 @@ from trunkline.results.status import (
     LineStatus,
     LocationReport,
     MonitorStatus,
+    OtherDrain,
     OverrideStatus,
     PoolStatus,
     TaskStatus,
@@ -252,7 +253,11 @@ def override(published: EngineState, name: str) -> OverrideStatus | None:
     document = config.overrides.get(name)
     if document is None:
         return None
-    status = OverrideStatus(document.state, document.reason, document.by, document.since, document.expires)
+    lasting = (drain for drain in document.others if drain.ends > time.time())
+    others = tuple(OtherDrain(drain.tag, drain.reason, drain.by, drain.expires) for drain in lasting)
+    status = OverrideStatus(
+        document.state, document.reason, document.by, document.since, document.expires, tag=document.tag, others=others
+    )
     if document.state == "up":
         return status
     domain_keys = sorted(key for kind, key in config.dependents([("address", name)]) if kind == "access_domain")

@@ -118,24 +118,24 @@ class Maintenance(Document):
 
         Returns None if no occurrence is due. Also returns None if the `existing` override keeps the address out for
         at least as long, because the end of the maintenance must not bring back a server that is out for another
-        reason.
+        reason. Drains with a tag do not count for that, because they may end early: they continue beside this one.
         """
         occurrence = next(self.occurrences(now), None)
         if occurrence is None or occurrence.starts > now:
             return None
         ends = occurrence.ends
-        if existing and existing.state != "up":
-            outlasts_maintenance = existing.expires is None or existing.expires >= ends
-            if outlasts_maintenance:
-                return None
-        return Override(
+        untagged = existing.drain_with(None) if existing else None
+        if untagged and untagged.ends >= ends:
+            return None
+        drain = Override(
             name=self.name, state="drain", reason=self.reason, by=self.by, since=now, expires=ends, alert=self.alert
         )
+        return drain.beside(existing, now)
 
     def has_started(self, override: Override) -> bool:
-        """Whether the override is the drain of an occurrence of this series."""
-        is_timed_drain = override.state == "drain" and override.expires is not None
-        return bool(self.repeat) and is_timed_drain and override.reason == self.reason
+        """Whether the override has the drain of an occurrence of this series."""
+        drain = override.drain_with(None) if override.state == "drain" else None
+        return bool(self.repeat and drain and drain.expires is not None and drain.reason == self.reason)
 
     def _occurrence_at(self, starts: float) -> Occurrence:
         return Occurrence(within_calendar(starts), within_calendar(starts + self.duration))

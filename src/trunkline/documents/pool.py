@@ -2,11 +2,13 @@
 
 from __future__ import annotations
 
+import math
+from collections.abc import Sequence
 from typing import Annotated, ClassVar, Literal, Self
 
 from pydantic import Field, StringConstraints, ValidationInfo, field_validator, model_validator
 
-from trunkline.documents.document import Document, Name
+from trunkline.documents.document import Document, Name, Part
 from trunkline.documents.endpoint import Endpoint, EndpointType, endpoint_type
 from trunkline.documents.host import shown_endpoint
 from trunkline.documents.reading.text_length import REASON, SHORT_TEXT
@@ -92,6 +94,21 @@ Seconds = Annotated[float, Field(strict=True, ge=0, le=253_402_300_799, allow_in
 """Seconds since the epoch, up to the year 9999."""
 
 
+class Drain(Part):
+    """One of several reasons for which an address is out at the same time."""
+
+    tag: Name | None = Field(None, description="as in an override")
+    reason: Annotated[str, REASON] = Field(description="as in an override")
+    by: Annotated[str, SHORT_TEXT] = Field("", description="as in an override")
+    expires: Seconds | None = Field(None, description="as in an override")
+    alert: bool = Field(False, description="as in an override")
+
+    @property
+    def ends(self) -> float:
+        """Seconds since the epoch; infinite if it has no end."""
+        return math.inf if self.expires is None else self.expires
+
+
 class Override(Document):
     """Forces the state of the address of the same name: health checks no longer decide whether it is used."""
 
@@ -115,9 +132,51 @@ class Override(Document):
         description="send alerts about the address and its pools during a drain, as at other times; default: only if "
         "access domains have no working server",
     )
+    tag: Name | None = Field(
+        None, description="only for a drain: it replaces only the drain with the same tag, and the others continue"
+    )
+    others: tuple[Drain, ...] = Field((), description="the drains with other tags, which end no later; set by the node")
 
     @model_validator(mode="after")
     def _expires_after_since(self) -> Self:
         if self.expires is not None and self.expires <= self.since:
             raise ValueError(Reason("expires_before_since"))
         return self
+
+    @model_validator(mode="after")
+    def _only_drains_have_tags(self) -> Self:
+        if self.tag and self.state != "drain":
+            raise ValueError(Reason("tag_needs_drain"))
+        return self
+
+    @property
+    def drains(self) -> tuple[Drain, ...]:
+        """All reasons for which the address is out. A forced `down` counts as a drain with alerts."""
+        if self.state == "up":
+            return ()
+        alert = self.alert or self.state == "down"
+        first = Drain.model_construct(tag=self.tag, reason=self.reason, by=self.by, expires=self.expires, alert=alert)
+        return first, *self.others
+
+    def drain_with(self, tag: str | None) -> Drain | None:
+        """The reason that has this tag."""
+        return next((drain for drain in self.drains if drain.tag == tag), None)
+
+    def beside(self, stored: Override | None, now: float) -> Override:
+        """This override, together with the drains of the `stored` one that have other tags. `up` ends them all."""
+        alone = self.model_copy(update={"others": ()})
+        rest = stored.without(self.tag, now) if stored else None
+        if rest is None or self.state == "up":
+            return alone
+        since = rest.since if stored and stored.state == "drain" else self.since
+        return alone._with_drains([*rest.drains, *alone.drains], since)
+
+    def without(self, tag: str | None, now: float) -> Override | None:
+        """The override after the drain with this tag has ended; None if no other drain lasts."""
+        lasting = [drain for drain in self.drains if drain.tag != tag and drain.ends > max(now, self.since)]
+        return self._with_drains(lasting, self.since) if lasting else None
+
+    def _with_drains(self, drains: Sequence[Drain], since: float) -> Override:
+        """The drain that lasts longest fills the fields, so that the override expires when the last reason ends."""
+        longest, *others = sorted(drains, key=lambda drain: (-drain.ends, drain.tag or ""))
+        return self.model_copy(update={**dict(longest), "state": "drain", "since": since, "others": tuple(others)})

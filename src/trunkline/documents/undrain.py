@@ -2,11 +2,12 @@
 
 from __future__ import annotations
 
-from typing import Annotated
+from typing import Annotated, Self
 
-from pydantic import Field, StrictBool
+from pydantic import Field, StrictBool, model_validator
 
 from trunkline.documents.document import Name, Part
+from trunkline.reasons.reason import Reason
 
 
 class Undrain(Part):
@@ -19,3 +20,10 @@ class Undrain(Part):
         description="true: maintenance is cancelled with all its occurrences; of the overrides, only the drain of a "
         "running occurrence ends",
     )
+    tag: Name | None = Field(None, description="only the drains with this tag end; default: all overrides")
+
+    @model_validator(mode="after")
+    def _maintenance_has_no_tag(self) -> Self:
+        if self.tag and (self.planned or self.series):
+            raise ValueError(Reason("tag_needs_drain"))
+        return self

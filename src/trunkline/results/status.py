@@ -112,12 +112,22 @@ class DrainGap:
 
 
 @dataclass(frozen=True)
+class OtherDrain:
+    """A further drain of an address, which ends no later than its override."""
+
+    tag: str | None
+    reason: str
+    by: str
+    expires: float | None
+
+
+@dataclass(frozen=True)
 class OverrideStatus:
     """An operator's override of an address; `expires` is None if it has no end.
 
     `still_answered` names the access domains that keep answering with the address, because nothing better is available.
     `drained_at` is when a drained address has expired from resolvers. It is None while some clients still get the
-    address. `gaps` has the nodes and names to which a drain does not apply.
+    address. `gaps` has the nodes and names to which a drain does not apply. `others` are the drains with other tags.
     """
 
     state: str
@@ -128,6 +138,8 @@ class OverrideStatus:
     still_answered: tuple[str, ...] = ()
     drained_at: float | None = None
     gaps: tuple[DrainGap, ...] = ()
+    tag: str | None = None
+    others: tuple[OtherDrain, ...] = ()
 
     @property
     def is_complete(self) -> bool:

@@ -19,6 +19,7 @@ from trunkline.cli.addresses import (
     apply_feature,
     chosen_addresses,
     put_overrides,
+    read_tag,
     require_address,
     statuses_of,
     title_of,
@@ -32,17 +33,18 @@ from trunkline.cli.options import DryRun, read_duration
 from trunkline.cli.output import Output, first_names, format_time
 from trunkline.cli.schedule import At, Repeats, TimeZone, describe_schedule, read_schedule
 from trunkline.cli.session import Session
+from trunkline.cli.tables import describe_other_drain
 from trunkline.client import Client
 from trunkline.client.drains import DrainPreview, preview_drain
 from trunkline.errors import Conflict, NotReady, Problem
 from trunkline.reasons.reason import Reason, several
-from trunkline.reasons.shell import shell_arguments
+from trunkline.reasons.shell import shell_arguments, shell_word
 
 if TYPE_CHECKING:
     from trunkline.documents.maintenance import Maintenance
     from trunkline.results.documents import ApplyResult, Plan
     from trunkline.results.harm import Harm
-    from trunkline.results.status import OverrideStatus
+    from trunkline.results.status import OtherDrain, OverrideStatus
 
 
 COUNTDOWN_INTERVAL = 10.0
@@ -63,6 +65,15 @@ CACHE_MARGIN = 1.0
 MAX_RETRIES = 10
 """How often maintenance is previewed again, because other writes came between its preview and its write."""
 
+Tag = Annotated[
+    str | None,
+    typer.Option(
+        "--tag",
+        metavar="NAME",
+        parser=read_tag,
+        help="For pipelines: other drains continue, and undrain --tag ends only this one.",
+    ),
+]
 BrowserCache = Annotated[
     str,
     typer.Option(metavar="DURATION", help="How long browsers keep an answer after resolvers do; 0s for no such wait."),
@@ -76,6 +87,7 @@ def drain(
     reason: OverrideReason = "",
     pools: Pools = None,
     duration: Duration = None,
+    tag: Tag = None,
     at: At = None,
     repeat: Repeats = None,
     time_zone: TimeZone = None,
@@ -100,6 +112,8 @@ def drain(
         raise typer.BadParameter("a reason is required, so that others know when it may end: add --reason '…'")
     if at is not None and (wait or duration is None):
         raise typer.BadParameter("--at needs --for, and cannot wait: write --at 02:00 --for 2h")
+    if at is not None and tag:
+        raise typer.BadParameter("planned maintenance has no tag: leave out --tag or --at")
     if at is None and (repeat or time_zone):
         raise typer.BadParameter("--repeat and --time-zone need a start: add --at 02:00 --for 2h")
     seconds = read_duration(duration) if duration is not None else 0
@@ -119,13 +133,13 @@ def drain(
             _plan_maintenance(session, names, schedule, shown_warnings, refuse=refuse_harm)
             return
         earlier_overrides = _overrides(session.client, names)
-        result = put_overrides(session.client, names, "drain", reason, duration, alert=alert)
+        result = put_overrides(session.client, names, "drain", reason, duration, alert=alert, tag=tag)
     print_harm(result.harm, shown_harm)
     print_warnings(result, shown_warnings)
     for change in result.documents:
         if change.key in earlier_overrides:
-            print_error(_replacement_notice(change.key, earlier_overrides[change.key]))
-    _print_drains(session, names, browser_seconds, wait=wait, is_single_address=len(names) == 1 and not pools)
+            print_error(_replacement_notice(change.key, earlier_overrides[change.key], tag))
+    _print_drains(session, names, tag, browser_seconds, wait=wait, is_single_address=len(names) == 1 and not pools)
 
 
 def _print_dry_run(session: Session, names: Sequence[str], schedule: Maintenance | None) -> None:
@@ -178,10 +192,17 @@ def _render_preview(preview: DrainPreview, schedule: Maintenance | None) -> Outp
 
 
 def _print_drains(
-    session: Session, names: Sequence[str], browser_seconds: float, *, wait: bool, is_single_address: bool
+    session: Session,
+    names: Sequence[str],
+    tag: str | None,
+    browser_seconds: float,
+    *,
+    wait: bool,
+    is_single_address: bool,
 ) -> None:
     """Prints when the addresses expire from caches, and how to put them back. With `wait`, first awaits the expiry."""
-    way_back = "to end the drain: " + hint(f"trunkline undrain {shell_arguments(*names)}")
+    tag_option = f"--tag {shell_word(tag)} " if tag else ""
+    way_back = "to end the drain: " + hint(f"trunkline undrain {tag_option}{shell_arguments(*names)}")
     if wait:
         print_error(way_back)  # printed before the wait too, because the wait may fail or be interrupted
     drains = _confirmed_drains(session.client, names, MAX_CONFIRM_TIMEOUT if wait else CONFIRM_TIMEOUT)
@@ -197,8 +218,10 @@ def _print_drains(
         drains = _confirmed_drains(session.client, names, MAX_CONFIRM_TIMEOUT)
     bodies = [{"address": name, **session.client.json_of(override)} for name, override in drains.items()]
     lines = [*_render_caches(drains, time.time() + clock_offset, browser_seconds)]
-    if expires := drains[names[0]].expires:
+    if expires := next((drain.expires for drain in _all_of(drains[names[0]]) if drain.tag == tag), None):
         lines.append(f"the drain ends at {format_time(expires)}")
+    for name, override in drains.items():
+        lines += (f"{name} is {describe_other_drain(drain)}" for drain in _all_of(override) if drain.tag != tag)
     session.print(bodies[0] if is_single_address else bodies, [*lines, way_back])
     if wait and any(gap.kind == "uncertain" for override in drains.values() for gap in override.gaps):
         raise typer.Exit(DRAIN_UNCERTAIN)
@@ -215,9 +238,16 @@ def _confirmed_drains(client: Client, names: Sequence[str], within: float) -> Ma
         time.sleep(CONFIRM_INTERVAL)
 
 
-def _replacement_notice(name: str, earlier: OverrideStatus) -> str:
-    """A notice about the override that a drain replaces. It is printed because the override's author may rely on it."""
-    noun = "drain" if earlier.state == "drain" else f"override ({earlier.state})"
+def _all_of(override: OverrideStatus) -> Sequence[OverrideStatus | OtherDrain]:
+    return override, *override.others
+
+
+def _replacement_notice(name: str, override: OverrideStatus, tag: str | None) -> str:
+    """A notice about what a drain with this tag replaces, because its author may rely on it. Empty if nothing is."""
+    earlier = next((drain for drain in _all_of(override) if drain.tag == tag or override.state == "up"), None)
+    if earlier is None:
+        return ""
+    noun = "drain" if override.state == "drain" else f"override ({override.state})"
     author = earlier.by or "an unknown user"
     end = f"was to end at {format_time(earlier.expires)}" if earlier.expires else "had no end"
     return f"this replaces the {noun} of {name} by {author}, which {end}: {earlier.reason}"

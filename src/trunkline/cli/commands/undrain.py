@@ -14,6 +14,7 @@ from trunkline.cli.addresses import (
     Pools,
     chosen_addresses,
     delete_each,
+    read_tag,
     require_address,
     statuses_of,
     title_of,
@@ -47,6 +48,9 @@ def undrain(
         bool, typer.Option("--planned", help="Cancel the next planned maintenance; a present drain continues.")
     ] = False,
     series: Annotated[bool, typer.Option("--series", help="End repeated maintenance with all occurrences.")] = False,
+    tag: Annotated[
+        str | None, typer.Option("--tag", metavar="NAME", parser=read_tag, help="End only the drain with this tag.")
+    ] = None,
     dry_run: DryRun = False,
     reason: ReasonOption = "",
     wait: AllNodes = False,
@@ -63,11 +67,11 @@ def undrain(
     names = chosen_addresses(client, addresses, pools)
     for name in names:
         require_address(client, name)
-    make_plan = partial(client.plan_undrain, names, planned=planned, series=series)
+    make_plan = partial(client.plan_undrain, names, planned=planned, series=series, tag=tag)
     try:
         plan = make_plan()
     except NotFound as error:
-        if refuse_harm or not str(error).startswith(MISSING_ROUTE):
+        if refuse_harm or tag or not str(error).startswith(MISSING_ROUTE):
             raise
         kind = "maintenance" if planned or series else "override"
         _undrain_on_older_node(session, names, kind, reason, dry_run=dry_run, wait=wait)
@@ -87,7 +91,7 @@ def undrain(
         yield from _render_remaining(client, names, is_in_effect=result.published)
 
     with confirm_harm(make_plan, yes=yes, refuse=refuse_harm) as confirmed:
-        result = client.undrain(names, planned=planned, series=series, why=reason)
+        result = client.undrain(names, planned=planned, series=series, tag=tag, why=reason)
     print_change(session, result, wait, render, confirmed)
 
 
@@ -119,6 +123,8 @@ def _render_preview(plan: Plan) -> Output:
 
 
 def _subject(change: DocumentChange) -> str:
+    if change.kind == "override" and change.what != ChangeKind.DELETED:
+        return f"one of the drains of {change.key}"
     if change.kind == "override":
         return f"the drain or forced state of {change.key}"
     if change.what == ChangeKind.DELETED:

@@ -49,6 +49,7 @@ WORDS = {
     "Silence {name}": "静默 {name}",
     "Silence …": "静默…",
     "End silence": "结束静默",
+    "Also drained by {by}: {why}": "同时由 {by} 摘除：{why}",
     "Silenced until {when} by {by}: {why}": "已由 {by} 静默至 {when}：{why}",
     "Skip the next maintenance of {name}": "跳过 {name} 的下一次维护",
     "Skip the next": "跳过下一次",

@@ -217,6 +217,8 @@ def _override_note(t: Translator, override: OverrideStatus | None) -> Iterator[M
             yield html_tag("strong", {}, countdown(countdown_text, override.drained_at + BROWSER_CACHE, done))
     if override and override.expires:
         yield span(t("ends at {when}", when=format_time(t, override.expires)), "block")
+    for drain in override.others if override else ():
+        yield span(t("Also drained by {by}: {why}", by=drain.by, why=drain.reason), "block")
 
 
 def _silence_note(t: Translator, silence: Silence) -> Markup:

@@ -54,7 +54,8 @@ def apply(
         return pruned(draft, present, teams, scope) if prune else draft
 
     has_only_overrides = {document.kind for document in documents} == {Override.kind}
-    return Change(derive, overwrites=True, covers_all=prune, is_urgent=has_only_overrides and not prune)
+    has_tags = any(type(document) is Override and document.tag for document in documents)
+    return Change(derive, overwrites=not has_tags, covers_all=prune, is_urgent=has_only_overrides and not prune)
 
 
 def delete(kind: str, name: str) -> Change:

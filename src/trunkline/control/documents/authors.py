@@ -49,7 +49,7 @@ def _override_with_author(override: Override, stored: Override | None, author: s
     since = override.since if override.expires is None else 0  # 0: not set yet
     if stored and stored.state == override.state:
         since = since or stored.since
-        if (stored.reason, stored.expires) == (override.reason, override.expires):
+        if (stored.reason, stored.expires, stored.tag) == (override.reason, override.expires, override.tag):
             author = stored.by or author
     elif stored and stored.since == since:  # the client has read the override, and writes it back with another state
         since = 0

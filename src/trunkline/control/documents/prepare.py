@@ -116,7 +116,14 @@ def _planned_drains(documents: Iterable[Document], present: Config) -> set[Key]:
 
 def _with_authors(draft: Draft, present: Config, principal: Principal) -> Draft:
     now = time.time()
-    return replace(draft, put=[with_author(document, present, by=principal.name, at=now) for document in draft.put])
+    put = [with_author(document, present, by=principal.name, at=now) for document in draft.put]
+    if draft.as_sent:  # an undo restores an override as a whole
+        put = [_beside_other_drains(document, present, now) for document in put]
+    return replace(draft, put=put)
+
+
+def _beside_other_drains(document: Document, present: Config, now: float) -> Document:
+    return document.beside(present.overrides.get(document.name), now) if type(document) is Override else document
 
 
 def _with_apprise_urls(draft: Draft) -> Draft:

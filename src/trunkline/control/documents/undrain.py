@@ -2,6 +2,9 @@
 
 from __future__ import annotations
 
+import time
+from collections.abc import Iterable
+
 from trunkline.control.documents.apply import require_document
 from trunkline.control.documents.change import Change, Draft
 from trunkline.control.roles import name_documents
@@ -25,7 +28,10 @@ def undrain(request: Undrain) -> Change:
     def derive(present: Config) -> Draft:
         for name in names:
             require_document(present, (Address.kind, name))
-        if ends_overrides:
+        if request.tag:
+            overrides = (present.overrides[name] for name in names if name in present.overrides)
+            draft = _end_drains((override for override in overrides if override.drain_with(request.tag)), request.tag)
+        elif ends_overrides:
             draft = Draft(deleted=[(Override.kind, name) for name in names if name in present.overrides])
         else:
             draft = _cancel_maintenance(names, request, present)
@@ -33,11 +39,20 @@ def undrain(request: Undrain) -> Change:
             raise NotFound(_nothing_to_end(names, request, present))
         return draft
 
-    return Change(derive, overwrites=ends_overrides, is_urgent=ends_overrides)
+    return Change(derive, overwrites=ends_overrides and not request.tag, is_urgent=ends_overrides)
+
+
+def _end_drains(overrides: Iterable[Override], tag: str | None) -> Draft:
+    """Ends the drains with this tag. The other drains of the same addresses continue."""
+    now = time.time()
+    rests = {override.name: override.without(tag, now) for override in overrides}
+    deleted = [(Override.kind, name) for name, rest in rests.items() if rest is None]
+    return Draft(carried_over=[rest for rest in rests.values() if rest], deleted=deleted)
 
 
 def _cancel_maintenance(names: list[str], request: Undrain, present: Config) -> Draft:
     shortened_series = []
+    running = []
     deleted: list[Key] = []
     for name in names:
         maintenance = present.maintenance.get(name)
@@ -49,14 +64,17 @@ def _cancel_maintenance(names: list[str], request: Undrain, present: Config) -> 
         deleted.append((Maintenance.kind, name))
         override = present.overrides.get(name)
         if override and not request.planned and maintenance.has_started(override):
-            deleted.append((Override.kind, name))
-    return Draft(carried_over=shortened_series, deleted=deleted)
+            running.append(override)
+    ended = _end_drains(running, tag=None)
+    return Draft(carried_over=[*shortened_series, *ended.carried_over], deleted=[*deleted, *ended.deleted])
 
 
 def _nothing_to_end(names: list[str], request: Undrain, present: Config) -> Reason:
     addresses = name_documents([(Address.kind, name) for name in names])
     if request.planned or request.series:
         return Reason("nothing_planned", documents=addresses)
+    if request.tag:
+        return Reason("no_drain_with_tag", documents=addresses, tag=request.tag)
     reason = Reason("nothing_to_undrain", documents=addresses)
     disabled = [name for name in names if not present.addresses[name].enabled]
     if disabled:

@@ -55,4 +55,12 @@ TEXTS = {
         "{zones:、}[ 及另外 {more} 个区域]的记录过多，未在其中查找 {endpoint}",
     ),
     "drain_incomplete": Text("{name} is still answered: {cause}", "仍会解析到 {name}：{cause}"),
+    "tag_needs_drain": Text(
+        "only a drain that starts at once can have a tag | leave out the tag",
+        "只有立即开始的摘除才能带标签 | 请去掉标签",
+    ),
+    "no_drain_with_tag": Text(
+        "no drain of {documents:, } has the tag {tag}: it may have ended | `trunkline show addresses` lists all drains",
+        "{documents:、} 没有标签为 {tag} 的摘除：该摘除可能已经结束 | `trunkline show addresses` 会列出全部摘除",
+    ),
 }
