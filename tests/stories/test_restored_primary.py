@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import sqlite3
+from contextlib import closing
 from pathlib import Path
 
 import pytest
@@ -13,19 +15,33 @@ from tests.support.processes import Node, environment, running_node
 from tests.support.waiting import eventually
 
 
-@pytest.mark.parametrize(("option", "kept"), [((), ["new.example", "old.example"]), (("--force",), ["old.example"])])
-def test_operator_decides_which_documents_count(tmp_path: Path, option: tuple[str, ...], kept: list[str]) -> None:
+@pytest.mark.parametrize(
+    ("option", "kept", "is_aged"),
+    [
+        ((), ["new.example", "old.example"], True),
+        (("--force",), ["old.example"], False),
+        pytest.param((), ["new.example", "old.example"], False, marks=pytest.mark.repeated),
+        pytest.param(("--force",), ["old.example"], True, marks=pytest.mark.repeated),
+    ],
+)
+def test_operator_decides_which_documents_count(
+    tmp_path: Path, option: tuple[str, ...], kept: list[str], is_aged: bool
+) -> None:
+    """An aged installation has had a promotion, which has left the history of both nodes."""
     http = free_port()
+    replica_http = free_port()
     token = tmp_path / "follow-token"
     backup = tmp_path / "backup.sqlite"
     follow = "--place", "ns2", "--follow", f"http://127.0.0.1:{http}", "--follow-token-file", str(token)
-    with running_node(tmp_path / "ns1", "--place", "ns1", http=http) as primary:
+    with running_node(tmp_path / "ns1", "--place", "ns1", *advertise(http), http=http) as primary:
         eventually(primary.is_ready)
         with primary.client() as client:
             token.write_text(client.create_token("ns2", role="replica").secret)
             client.put(given.zone("old.example"))
-        with running_node(tmp_path / "ns2", *follow) as replica:
+        with running_node(tmp_path / "ns2", *follow, *advertise(replica_http), http=replica_http) as replica:
             eventually(lambda: len(names(primary)) == 2)
+            if is_aged:
+                age(primary, replica)
             done = run(["backup", str(backup), "--state", str(primary.state)], environment(), 60)
             assert done.returncode == 0, done.stderr
             with primary.client() as client:
@@ -35,7 +51,7 @@ def test_operator_decides_which_documents_count(tmp_path: Path, option: tuple[st
             done = run(["restore", str(backup), "--state", str(primary.state)], environment(), 60)
             assert done.returncode == 0, done.stderr
 
-            with running_node(tmp_path / "ns1", "--place", "ns1", http=http) as restored:
+            with running_node(tmp_path / "ns1", "--place", "ns1", *advertise(http), http=http) as restored:
                 because = eventually(lambda: restored.readiness()[1], lambda reason: "old backup" in reason)
                 assert "`trunkline nodes promote`" in because
                 eventually(restored.is_ready)
@@ -47,8 +63,32 @@ def test_operator_decides_which_documents_count(tmp_path: Path, option: tuple[st
                 for node in (restored, replica):
                     eventually(lambda node=node: zones(node), lambda zones: zones == kept)
                     eventually(node.is_fresh)
+                if option:
+                    (saved,) = replica.state.glob("unreplicated-*.yaml")
+                    assert "new.example" in saved.read_text()
+                    eventually(lambda: replica.run("status").stdout, lambda status: saved.name in status)
                 eventually(lambda: replica.run("delete", "zone", "old.example").returncode, lambda code: code == 0)
                 eventually(lambda: zones(restored), lambda zones: "old.example" not in zones)
+
+
+def advertise(port: int) -> tuple[str, str]:
+    return "--advertise", f"http://127.0.0.1:{port}"
+
+
+def age(primary: Node, replica: Node) -> None:
+    """Promotes the replica and then the primary again, and prunes all history but the last write."""
+    for name in ("ns2", "ns1"):
+        eventually(lambda name=name: primary.run("nodes", "promote", name).returncode == 0)
+    with primary.client() as client:
+        eventually(lambda: {token.name for token in client.tokens()} >= {"local-ns1", "local-ns2"})
+        eventually(lambda: "local" not in {token.name for token in client.tokens()})
+        revision = client.patch("zone", "old.example", {"remark": "a year later"}).revision
+    with replica.client() as client:
+        eventually(lambda: client.list("zone").revision >= revision)
+    for node in (primary, replica):
+        with closing(sqlite3.connect(node.state / "store.sqlite")) as store, store:
+            store.execute("DELETE FROM changes WHERE revision < ?", (revision,))
+            store.execute("DELETE FROM writes WHERE revision < ?", (revision,))
 
 
 def names(node: Node) -> set[str]:

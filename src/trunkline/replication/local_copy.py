@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import asyncio
 from collections import deque
-from collections.abc import Sequence
+from collections.abc import Awaitable, Callable, Sequence
 from dataclasses import replace
 from functools import partial
 from typing import NamedTuple
@@ -56,6 +56,8 @@ class LocalCopy:
         self.lacks_history = asyncio.Event()
         """Set while the source may have older writes than the local history: after a start, and after all documents
         were replaced. It is cleared when the history is complete."""
+        self.save_own_objects: Callable[[Copy], Awaitable[None]] | None = None
+        """Called before all documents are replaced, to save those that the source may never have had."""
         self._progress = Notifier()
         self._copying = asyncio.Lock()
         self._unsaved: deque[_UnsavedWrite] = deque()
@@ -183,10 +185,12 @@ class LocalCopy:
             self._unsaved.popleft()
         self.disk_failure = None
 
-    async def replace(self, copy: Copy) -> None:
-        """Replaces all documents."""
+    async def replace(self, copy: Copy, *, is_saved: bool = False) -> None:
+        """Replaces all documents. `is_saved` says that the caller has saved the writes that only this node has."""
         async with self._copying:
             if copy.last:
+                if self.save_own_objects and not is_saved:
+                    await self.save_own_objects(copy)
                 await self._local.replace(copy.contents, copy.last, copy.tokens)
                 self._unsaved.clear()
                 self.disk_failure = None

@@ -7,15 +7,17 @@ import time
 from collections.abc import AsyncIterator, Callable, Mapping
 from contextlib import asynccontextmanager, suppress
 from dataclasses import dataclass
+from functools import partial
 
 from trunkline.documents.node_documents import NO_SKIP, ClusterNode, Promotion, SerialSkip
 from trunkline.errors import Conflict, NotReady, StoreUnreadable, TrunklineError, Unauthorized
 from trunkline.reasons.reason import Reason
-from trunkline.replication.history import older_source
+from trunkline.replication.history import older_source, promotions
 from trunkline.replication.remote_node import ROLE_TIMEOUT, RemoteNode
 from trunkline.replication.replicated_store import ReplicatedStore
 from trunkline.replication.same_name import may_replace
-from trunkline.replication.unreplicated import give_up_own_writes
+from trunkline.replication.source import digest_of
+from trunkline.replication.unreplicated import give_up_own_writes, save_own_objects
 from trunkline.results.nodes import NodeRole
 from trunkline.runtime.audit import audited
 from trunkline.runtime.logs import log
@@ -72,6 +74,7 @@ class NodeRoles:
         """`node` is the name of this node. `follow` is the URL in `serve --follow`, or empty. `connect` creates a
         client for the node at a URL."""
         self.store = store
+        store.local_copy.save_own_objects = partial(save_own_objects, store)
         self.node = node
         self.follow = follow
         self.node_at = connect
@@ -274,13 +277,26 @@ class NodeRoles:
         try:
             await local_copy.copy_next(self.primary)
         except Conflict:
-            if not await give_up_own_writes(self.store, self.primary):
+            if not (await give_up_own_writes(self.store, self.primary) or await self._copy_missed_promotion()):
                 raise
         except Unauthorized:  # the token may be revoked, or the other node may have a new store that knows no tokens
             primary_revision = await self.primary.public_revision()
             if primary_revision is not None and primary_revision < local_copy.revision:
                 raise older_source(primary_revision, local_copy.revision) from None
             raise Unauthorized(Reason("follow_token_refused")) from None
+
+    async def _copy_missed_promotion(self) -> bool:
+        """Copies all documents if they have a promotion that this node's lack, although no history shows it any more.
+        Returns whether it did so."""
+        stored = _promotion_in(await self.store.read(Promotion.kind))
+        announced = await self.primary.exchange_promotion(None)
+        if not (announced and announced.replaces(stored)):
+            return False
+        copy = await self.primary.copy()
+        if _promotion_in(copy.contents) != announced:  # the new primary has not written it yet
+            return False
+        await self.store.local_copy.replace(copy)
+        return True
 
     async def _take_promotion(self) -> None:
         """Applies the promotion in the copied documents, if it is new."""
@@ -338,10 +354,12 @@ class NodeRoles:
         revision = await other.revision()
         if revision <= await self.store.revision():
             return 0
-        changes = [change for write in await other.promotions() for change in write.changes]
-        promotion_bodies = [change.after for change in changes if change.kind == Promotion.kind]
-        others_promotion = Promotion.model_validate(promotion_bodies[-1]) if promotion_bodies else None
-        if self.promotion and self.promotion.replaces(others_promotion):
+        if self.promotion and self.promotion.replaces(await other.exchange_promotion(None)):
+            return 0
+        try:  # it may have only heard of a recent promotion
+            for write in (await promotions(self.store))[-1:]:
+                await other.require_write(write.revision, digest_of(write))
+        except Conflict:
             return 0
         return revision
 

@@ -1,28 +1,36 @@
-"""Writes that only the former primary had when another node was promoted. They are saved in a file that `trunkline
-plan` and `trunkline apply` read, so that an operator can decide about each write."""
+"""Writes that only this node has when it takes the documents of the primary. They are saved in a file that `trunkline
+plan` and `trunkline apply` read, so that an operator can decide about each write.
+
+The histories of two nodes show these writes exactly. But a history is pruned, so whenever a node replaces its documents
+for another reason, it compares the objects themselves.
+"""
 
 from __future__ import annotations
 
 import asyncio
 import json
-from collections import deque
+import time
+from collections import defaultdict, deque
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from contextlib import suppress
+from dataclasses import replace
 from datetime import UTC, datetime
 from pathlib import Path
+from typing import NamedTuple
 
 from trunkline.documents.kind_names import SECTION_OF
+from trunkline.documents.node_documents import Promotion
 from trunkline.documents.sign_in import SIGN_IN_AUTHOR
 from trunkline.documents.token import Token
-from trunkline.errors import Conflict
+from trunkline.errors import Conflict, StoreNotWritable
 from trunkline.node.disk.revocations_file import REVOCATIONS, read_revocations, save_revocations
 from trunkline.reasons.reason import Reason
 from trunkline.replication.remote_node import RemoteNode
 from trunkline.replication.replicated_store import ReplicatedStore
 from trunkline.replication.revocations import revocations_in
-from trunkline.replication.source import digest_of
+from trunkline.replication.source import Copy, digest_of
 from trunkline.runtime.logs import log
-from trunkline.store.contract import Body, StoredChange, Write
+from trunkline.store.contract import Body, Contents, Revision, StoredChange, StoredDocument, Write
 from trunkline.store.json_object import fields_of
 
 PREFIX = "unreplicated-"
@@ -30,6 +38,9 @@ SUFFIX = ".yaml"
 
 MAX_OWN_REVISIONS = 100
 """How many writes `_unreplicated` goes back from a promotion, at most, to find the last write that both nodes have."""
+
+UNKNOWN = "unknown"
+"""Stands for the author and the reason of a write that is not in the history."""
 
 ENTRY = "# revision "
 """The start of the comment line that describes one write in the file."""
@@ -47,11 +58,66 @@ async def give_up_own_writes(store: ReplicatedStore, primary: RemoteNode) -> boo
         if not writes:
             continue  # the promotion comes with the next writes
         copy = await primary.copy()  # fetched before the file is saved; otherwise each failed fetch would leave a file
-        await asyncio.to_thread(save_writes, store.local.path.parent, writes, primary.name)
-        await asyncio.to_thread(_keep_revocations, store.local.path.with_name(REVOCATIONS), writes)
-        await store.local_copy.replace(copy)
+        await asyncio.to_thread(_save, store.local.path.parent, writes, primary.name)
+        await store.local_copy.replace(copy, is_saved=True)
         return True
     return False
+
+
+async def save_own_objects(store: ReplicatedStore, copy: Copy) -> None:
+    """Saves the changes of this node that the `copy` is about to replace, unless the primary is known to have had them.
+    Raises StoreNotWritable."""
+    local = await store.read()
+    changed, lacking, last_shared = await asyncio.to_thread(_compare, local, copy.contents)
+    unknown_write = Write(local.revision, time.time(), UNKNOWN, UNKNOWN, ())
+    writes = []
+    for revision, changes in sorted(changed.items()):
+        history = await store.history(limit=1, before=revision + 1, changes=1)
+        writes.append(replace(next(iter(history), unknown_write), revision=revision, changes=tuple(changes)))
+    for stored in lacking:
+        history = await store.history(kind=stored.kind, key=stored.key, limit=1)
+        if history or stored.revision <= last_shared:  # otherwise the primary may have created it by itself
+            deletion = StoredChange(stored.kind, stored.key, stored.body, None)
+            writes.append(replace(next(iter(history), unknown_write), changes=(deletion,)))
+    if writes:
+        await asyncio.to_thread(_save, store.local.path.parent, writes, "the primary")
+
+
+class _Difference(NamedTuple):
+    changed: Mapping[Revision, Sequence[StoredChange]]
+    """The local objects that the primary may never have had, by their revision."""
+    lacking: Sequence[StoredDocument]
+    """The primary's objects that this node would have if it had only followed the primary."""
+    last_shared: Revision
+    """The revision up to which both nodes are taken to have had the same writes."""
+
+
+def _compare(local: Contents, primary: Contents) -> _Difference:
+    """Compares the objects of two nodes. An object with the same revision and body at both proves that they shared all
+    writes up to that revision."""
+    local_objects = {(stored.kind, stored.key): stored for stored in local.documents}
+    primary_objects = {(stored.kind, stored.key): stored for stored in primary.documents}
+    due = {key: stored for key, stored in primary_objects.items() if stored.revision <= local.revision}
+    shared = [stored.revision for key, stored in due.items() if stored == local_objects.get(key)]
+    missed = [stored for key, stored in due.items() if stored != local_objects.get(key)]
+    promoted_at = next((stored.revision for stored in missed if stored.kind == Promotion.kind), None)
+    proven = max((revision for revision in shared if promoted_at is None or revision < promoted_at), default=0)
+    changed = defaultdict(list)
+    for key, stored in local_objects.items():
+        before = primary_objects[key].body if key in primary_objects else None
+        if stored.revision > proven and stored.body != before:
+            changed[stored.revision].append(StoredChange(*key, before, stored.body))
+    lacking = [stored for key, stored in due.items() if key not in local_objects]
+    return _Difference(changed, lacking, promoted_at - 1 if promoted_at else proven)
+
+
+def _save(folder: Path, writes: Sequence[Write], primary: str) -> None:
+    """Raises StoreNotWritable if the writes cannot be saved, so that the node keeps them."""
+    try:
+        save_writes(folder, writes, primary)
+    except OSError as error:
+        raise StoreNotWritable(Reason("unreplicated_not_saved", path=str(folder), error=str(error.strerror))) from None
+    _keep_revocations(folder / REVOCATIONS, writes)
 
 
 def _keep_revocations(path: Path, writes: Sequence[Write]) -> None:
@@ -115,14 +181,18 @@ def save_writes(folder: Path, writes: Sequence[Write], primary: str) -> None:
         return
     now = datetime.now(UTC)
     path = folder / f"{PREFIX}{now:%Y%m%dT%H%M%S}{SUFFIX}"
-    path.touch(mode=0o600)  # documents can contain passwords
+    path.touch(mode=0o600, exist_ok=False)  # documents can contain passwords
     lines = [
-        "# Writes that only this node had when another one was made the primary.",
+        "# Writes that only this node had when it took the configuration of the primary.",
         f"# What they would change now: trunkline plan {path}",
         *map(_comment_on, operator_writes),
         *_document_lines(operator_writes),
     ]
-    path.write_text("\n".join(lines) + "\n", encoding="utf-8")
+    try:
+        path.write_text("\n".join(lines) + "\n", encoding="utf-8")
+    except OSError:
+        path.unlink()
+        raise
     log.warning(f"{len(operator_writes)} writes that only this node had are saved in {path}; {primary} never got them")
 
 

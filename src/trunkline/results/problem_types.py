@@ -191,7 +191,7 @@ SERIALS_DIFFER = ProblemType("serials_differ", kinds.NODE)
 """Nodes give a zone different serials."""
 
 UNREPLICATED = ProblemType("unreplicated_writes", kinds.NODE)
-"""A former primary had writes that the other nodes never got."""
+"""This node had writes that the other nodes never got."""
 
 NOT_COMPACTED = ProblemType("etcd_not_compacted", kinds.NODE)
 """The history in etcd cannot be compacted."""

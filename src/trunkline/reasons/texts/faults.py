@@ -61,7 +61,7 @@ TEXTS = {
     "fault_node_name_taken": Text("two nodes have the same name", "两个节点名称相同"),
     "fault_second_primary": Text("there are several primaries", "存在多个主节点"),
     "fault_serials_differ": Text("nodes give a zone different serials", "各节点的区域序列号不一致"),
-    "fault_unreplicated_writes": Text("writes of a former primary were not copied", "原主节点的部分写入未同步"),
+    "fault_unreplicated_writes": Text("writes of a node are missing at the primary", "某节点的部分写入未同步到主节点"),
     "fault_etcd_not_compacted": Text("the history in etcd cannot be compacted", "无法压缩 etcd 的历史"),
     "fault_zone_transfer": Text("a zone transfer fails", "区域传送失败"),
     "fault_zone_copies": Text("secondary servers have an outdated zone", "辅服务器上的区域已过时"),

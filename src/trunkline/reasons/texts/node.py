@@ -275,10 +275,14 @@ TEXTS = {
         "{cause}；其余节点继续按之前的配置应答：请修复该节点、更正配置或回滚，下一个配置版本将重新开始尝试",
     ),
     "unreplicated_writes": Text(
-        "not in effect: {count:write|writes} that only this node had when another node became the primary; see "
+        "not in effect: {count:write|writes} that only this node had when it took the primary's configuration; see "
         "{paths:, }, apply what is still needed, and remove the file",
-        "另一节点被提升为主节点时，有 {count} 次写入仅存在于本节点，目前未生效；请查看 {paths:、}，"
+        "改用主节点的配置时，有 {count} 次写入仅存在于本节点，目前未生效；请查看 {paths:、}，"
         "应用仍需要的内容后删除该文件",
+    ),
+    "unreplicated_not_saved": Text(
+        "writes that only this node has cannot be saved in {path}: {error} | make the folder writable",
+        "仅存在于本节点的写入无法保存到 {path}：{error} | 请确保该目录可写",
     ),
     "table_waits": Text(
         "the new line table waits for the nodes that use it first: {causes:, }",
