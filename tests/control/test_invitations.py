@@ -14,7 +14,7 @@ from trunkline.documents.invitation import Invitation
 from trunkline.documents.monitors.monitor import Location
 from trunkline.documents.node_documents import ClusterNode
 from trunkline.documents.role import MemberRole, Role
-from trunkline.errors import Conflict, DocumentError, Unauthorized
+from trunkline.errors import Conflict, DocumentError, StillReferenced, Unauthorized
 from trunkline.reasons.reason import reason_of
 
 NODE, AGENT = MemberRole.NODE, MemberRole.AGENT
@@ -123,3 +123,10 @@ def test_a_renamed_location_warns_of_its_agent_and_a_new_agent_revokes_the_old_t
     assert warning.reason.code == "renaming_stops_agent"
     config = after(*BEIJING, renaming, invited(AGENT, "peking", secret="new"), used(AGENT, secret="new", token="new"))
     assert list(config.tokens) == ["joined-peking"]
+
+
+def test_the_token_of_a_nodes_state_folder_is_revocable_only_once_the_node_is_not_listed() -> None:
+    config = after(create_token("local-ns2", "of its folder"), create_token("local-ns9", "of a removed node"))
+    with pytest.raises(StillReferenced, match=r"node ns2.*remove that file.*trunkline nodes remove ns2"):
+        after(revoke_token("local-ns2"), config=config)
+    assert after(revoke_token("local-ns9"), config=config).tokens.keys() == {"local-ns2"}

@@ -119,11 +119,14 @@ def _describe(token: Token, uses: TokenUses) -> TokenInfo:
 
 def revoke_token(name: str) -> Change:
     """Deletes a token, or all tokens of the user with this name. The change is refused with NotFound, or with
-    StillReferenced for the token of the state folder, which the next start would restore."""
+    StillReferenced for the token of a listed node's state folder, which that node would still accept and restore."""
 
     def derive(present: Config) -> Draft:
         if name == LOCAL:
             raise StillReferenced(Reason("folder_token_not_revocable", name=LOCAL))
+        for node_name in present.nodes:
+            if name == local_name(node_name):
+                raise StillReferenced(Reason("node_token_not_revocable", name=name, node=node_name))
         names = tokens_named(present, name)
         if not names:
             raise _nothing_to_revoke(present, name)

@@ -58,6 +58,13 @@ TEXTS = {
         "令牌 {name} 保存在状态目录的 `token` 文件中，节点下次启动时会重新读取：请删除该文件并重启节点，"
         "节点会生成新的令牌",
     ),
+    "node_token_not_revocable": Text(
+        "the token {name} is in the file `token` of the state folder of the node {node}, which always accepts it: "
+        "remove that file and restart the node, which creates a new one. If the node is gone for good: "
+        "`trunkline nodes remove {node}`",
+        "令牌 {name} 保存在节点 {node} 状态目录的 `token` 文件中，该节点始终接受此令牌：请删除该文件并重启节点，"
+        "节点会生成新的令牌。如果该节点不再使用：`trunkline nodes remove {node}`",
+    ),
     "token_file_unusable": Text(
         "the token file {path} cannot be used: {error} | remove it to get a new one",
         "令牌文件 {path} 无法使用：{error} | 删除该文件即可生成新的令牌",
