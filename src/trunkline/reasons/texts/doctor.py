@@ -73,8 +73,10 @@ TEXTS = {
         "未列出的节点无法接替查询；已列出但不存在的机器会让递归解析器空等",
     ),
     "close_ns_records_differ": Text(
-        "list each node with its public address in the zone, then make the same change in the parent zone",
-        "请在区域中列出每个节点及其公网地址，再在父域做同样的修改",
+        "list each node with its public address in the zone, then make the same change in the parent zone. "
+        "Before you move another node, wait for the longest TTL of these records in both zones",
+        "请在区域中列出每个节点及其公网地址，再在父域做同样的修改。"
+        "迁移下一个节点之前，请等待这些记录在两个区域中最长的 TTL 过期",
     ),
     "gap_no_alerts": Text("alerts have no recipient", "告警没有接收人"),
     "because_of_no_alerts": Text(
