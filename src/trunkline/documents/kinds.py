@@ -48,6 +48,7 @@ _MODELS: tuple[type[Document], ...] = (
     node_documents.Authority,
     ZoneKeys,
     node_documents.ZoneDeletion,
+    node_documents.EmptiedZone,
     node_documents.KeptSerial,
     node_documents.SerialSkip,
     node_documents.ClusterNode,

@@ -169,6 +169,16 @@ class ZoneDeletion(Document):
     after: int = Field(description="the revision before the deletion")
 
 
+class EmptiedZone(Document):
+    """A zone that has recently lost most of the names that it had from transfers or from dynamic updates."""
+
+    kind: ClassVar[str] = "emptied_zone"
+
+    name: DomainName = Field(description="the name of the zone")
+    names: int = Field(description="how many such names it had before")
+    at: float = Field(description="when, in seconds since the epoch")
+
+
 class KeptSerial(Document):
     """The SOA serial from which a zone continues counting, because its other documents alone would give it a lower
     serial. This object remains when the zone is deleted."""

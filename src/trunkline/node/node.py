@@ -59,6 +59,7 @@ from trunkline.node.loops.check_problems import CheckProblems
 from trunkline.node.loops.cookie_secret import CookieRotation
 from trunkline.node.loops.disabled_names import DisabledNameWatch
 from trunkline.node.loops.dnstap_watch import DnstapWatch
+from trunkline.node.loops.emptied_zones import EmptiedZones
 from trunkline.node.loops.expired_sign_ins import ExpiredSignIns
 from trunkline.node.loops.host_problems import HostProblems
 from trunkline.node.loops.location_lines import LocationLines
@@ -307,6 +308,7 @@ class Node:
             self.location_lines,
             self.rankings,
             SigningKeys(self.documents),
+            EmptiedZones(self.documents),
             self._serials,
             CookieRotation(self.documents),
             Retention(self.documents, self._event_log.expiry_time),

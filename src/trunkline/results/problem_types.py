@@ -210,6 +210,9 @@ DELEGATION_UNCHECKED = ProblemType("delegation_unchecked", kinds.DELEGATION, sha
 TRANSFER_FAILS = ProblemType("zone_transfer", kinds.NODE)
 """Secondary zones cannot be copied from their primaries."""
 
+ZONE_EMPTIED = ProblemType("zone_emptied", kinds.NODE, shared=True, alert_delay=0.0)
+"""A transfer or dynamic updates have removed most names of a zone. Each zone has its own problem."""
+
 COPIES_OUTDATED = ProblemType("zone_copies", kinds.NODE)
 """Other name servers do not have the newest version of a zone."""
 

@@ -61,6 +61,7 @@ WORDS = {
     "Asking the parent …": "正在查询父域…",
     "Keys of a zone": "区域密钥",
     # Secondary zones
+    "Emptied zone": "被清空的区域",
     "Deletion in a zone": "区域内的删除",
     "Serial of a zone": "区域的序列号",
     "Schema of a node": "节点支持的字段",

@@ -24,6 +24,7 @@ OTHER_KINDS: Mapping[str, str] = {
     "authority": "Certificate authority",
     "zone_keys": "Keys of a zone",
     "zone_deletion": "Deletion in a zone",
+    "emptied_zone": "Emptied zone",
     "kept_serial": "Serial of a zone",
     "serial_skip": "Skipped serials",
     "agreement": "Release",

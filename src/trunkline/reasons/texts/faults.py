@@ -63,6 +63,7 @@ TEXTS = {
     "fault_serials_differ": Text("nodes give a zone different serials", "各节点的区域序列号不一致"),
     "fault_unreplicated_writes": Text("writes of a node are missing at the primary", "某节点的部分写入未同步到主节点"),
     "fault_etcd_not_compacted": Text("the history in etcd cannot be compacted", "无法压缩 etcd 的历史"),
+    "fault_zone_emptied": Text("a zone has lost most of its names", "区域丢失了大部分名称"),
     "fault_zone_transfer": Text("a zone transfer fails", "区域传送失败"),
     "fault_zone_copies": Text("secondary servers have an outdated zone", "辅服务器上的区域已过时"),
     "fault_move_overdue": Text("the move of a signed zone is unfinished", "签名区域的迁移尚未完成"),
