@@ -38,3 +38,35 @@ async def test_a_changed_endpoint_is_tested_without_a_request_and_not_for_viewer
         await planning.plan(node, applying.apply([server(MISTYPED)]), replace(given.ANN, role=Role.VIEWER))
         assert [monitor.protocol for endpoint, monitor in harness.prober.checks if endpoint == MISTYPED] == ["tcp"]
         assert warnings_of(await apply(node, [server(MISTYPED)])) == expected
+
+
+def web(**fields):
+    return given.monitor("web", **{"protocol": "http", "port": 8080} | fields)
+
+
+def checked_by(*references):
+    return given.address("left", OLD, monitors=list(references))
+
+
+@pytest.mark.parametrize(
+    ("change", "target"),
+    [
+        ([web(port=81)], f"{OLD} on port 81"),
+        ([given.monitor("web", protocol="ping")], f"{OLD} for"),
+        ([checked_by({"monitor": "web", "port": 81})], f"{OLD} on port 81"),
+        ([checked_by({"monitor": "web", "endpoint": MISTYPED})], f"{MISTYPED} on port 8080"),
+        ([given.monitor("tls", port=443), checked_by("web", "tls")], f"{OLD} on port 443"),
+        ([web(path="/health", interval=7)], None),
+        ([given.monitor("tcp", port=8080), checked_by("tcp")], None),
+    ],
+)
+async def test_a_check_that_connects_elsewhere_is_tried(tmp_path, change, target):
+    harness = NodeHarness(tmp_path)
+    for endpoint in (OLD, MISTYPED):
+        harness.prober.set_result(endpoint, DOWN)
+    await harness.put(web(), server(OLD))
+    async with harness.running():
+        await harness.first_checks()
+        for result in (await plan(harness.node, change), await apply(harness.node, change)):
+            messages = [warning.message for warning in result.warnings if warning.reason.code == "check_unreachable"]
+            assert [f"does not reach {target}" in message for message in messages] == ([True] if target else [])
