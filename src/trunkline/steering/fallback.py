@@ -14,6 +14,7 @@ from trunkline.lines.catalogue import DEFAULT
 from trunkline.policies import find_policy
 from trunkline.policies.policy import Member, Members, selected
 from trunkline.reasons.reason import Reason
+from trunkline.steering.candidates import active_member, is_non_preemptive
 from trunkline.steering.choice import Choice, ChosenAddress, ChosenPool, Draw
 from trunkline.steering.flatten import flattened_addresses
 
@@ -101,8 +102,13 @@ def _whole_pool(domain: AccessDomain, pools: Members, config: Config) -> Choice:
     """All addresses of one pool in rotation, regardless of their health, because some may still work.
 
     If the policy uses lines, the first pool on the default line answers (F2). Otherwise, or if no pool is on the
-    default line, the first pool answers (F3).
+    default line, the first pool answers (F3). A non-preemptive list keeps its active member in place of the first,
+    because clients that return to a former primary database would write to outdated data.
     """
+    active_name = active_member(domain, config)
+    if active := next((pool for pool in pools if pool.name == active_name), None):
+        active_steps = NOTHING_AVAILABLE, Reason("active_member_kept", name=active.name)
+        return Choice(Draw.ALL, pools=(_all_addresses(active, config),), line=None, rule="F3", steps=active_steps)
     default_pools = [pool for pool in pools if DEFAULT in pool.lines]
     if default_pools and find_policy(domain.policy).by_line:
         pool = default_pools[0]
@@ -114,10 +120,18 @@ def _whole_pool(domain: AccessDomain, pools: Members, config: Config) -> Choice:
 
 
 def _all_addresses(pool: Member, config: Config) -> ChosenPool:
-    """The enabled addresses of a pool. Those that an operator forced down are left out, unless no others remain."""
+    """The enabled addresses of a pool. Those that an operator forced down are left out, unless no others remain.
+    A non-preemptive pool has only its active address, or else its first."""
     refs = sorted(config.pools[pool.name].addresses, key=lambda ref: (ref.serial, ref.address))
     enabled = [ref for ref in refs if config.addresses[ref.address].enabled]
     serving = [ref for ref in enabled if _may_serve(ref.address, config)] or enabled
+    if is_non_preemptive(config.pools[pool.name]):
+        active_name = active_member(config.pools[pool.name], config)
+        active = next((ref for ref in enabled if ref.address == active_name), serving[0])
+        address = ChosenAddress.of(config.addresses[active.address], active.weight)
+        return ChosenPool(
+            pool.name, pool.weight, Draw.ALL, (address,), (Reason("active_member_kept", name=address.name),)
+        )
     addresses = tuple(ChosenAddress.of(config.addresses[ref.address], ref.weight) for ref in serving)
     step = Reason("all_addresses" if len(serving) == len(enabled) else "all_addresses_but_forced")
     return ChosenPool(pool.name, pool.weight, Draw.ROTATE, addresses, (step,))

@@ -143,6 +143,7 @@ CHOICE_REASONS = (
     "by_network",
     "share",
     "first_pool",
+    "active_member_kept",
 )
 """The codes of the reasons that name a chosen pool or address. The other reasons name members that were not chosen."""
 

@@ -47,6 +47,7 @@ TEXTS = {
     "share": Text("{name} (weight {weight})", "{name}（权重 {weight}）"),
     "nothing_available": Text("nothing available", "全部不可用"),
     "first_pool": Text("first pool: {name}", "首个地址池：{name}"),
+    "active_member_kept": Text("{name} stays active", "{name} 仍为当前成员"),
     "all_addresses": Text("all addresses", "全部地址"),
     "all_addresses_but_forced": Text("all addresses except those forced down", "除强制下线以外的全部地址"),
     "last_available": Text("last available answer", "与最后可用时相同"),
