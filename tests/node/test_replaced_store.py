@@ -8,7 +8,7 @@ import pytest
 from tests.support import given
 from tests.support.waiting import wait_until
 from trunkline.node.disk.documents_file import DocumentsFile
-from trunkline.node.disk.revocations_file import RevocationsFile
+from trunkline.node.disk.unwritten_file import UnwrittenFile
 from trunkline.node.problems import Problems
 from trunkline.node.store_session import StoreSession
 from trunkline.store.document_codec import edit_of
@@ -56,7 +56,7 @@ async def test_the_node_uses_the_new_documents(tmp_path: Path, moment: str) -> N
 
     problems = Problems()
     saved = DocumentsFile(tmp_path / "documents.jsonl", problems)
-    session = StoreSession(open_store, saved, RevocationsFile(tmp_path / "revocations.json"), problems)
+    session = StoreSession(open_store, saved, UnwrittenFile(tmp_path / "revocations.json"), problems)
     session.follower = Follower()
     if moment == "while the node starts":
         session.follower.on_first_documents = lambda: store.replace(contents, last_write)

@@ -27,8 +27,8 @@ from trunkline.documents.sign_in import Rights
 from trunkline.documents.token import Token, User
 from trunkline.errors import NotReady, StoreUnreadable
 from trunkline.node import store_session
-from trunkline.node.disk import revocations_file
-from trunkline.node.disk.revocations_file import REVOCATIONS, RevocationsFile, read_revocations, save_revocations
+from trunkline.node.disk import unwritten_file
+from trunkline.node.disk.unwritten_file import UNWRITTEN, UnwrittenFile, read_unwritten, save_unwritten
 from trunkline.node.node import Node
 from trunkline.node.sent_changes import as_sent, read_changes
 from trunkline.node.unwritten_changes import StoredVersion, UnwrittenChange, UnwrittenChanges
@@ -114,7 +114,7 @@ def quick_retries(monkeypatch: pytest.MonkeyPatch) -> None:
 
 @pytest.fixture(autouse=True)
 def time_for_a_slow_disk(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(revocations_file, "SAVE_TIMEOUT", TIMEOUT)
+    monkeypatch.setattr(unwritten_file, "SAVE_TIMEOUT", TIMEOUT)
 
 
 async def test_a_revocation_waits_for_a_save_that_another_task_has_begun(
@@ -124,10 +124,10 @@ async def test_a_revocation_waits_for_a_save_that_another_task_has_begun(
 
     def save_late(path: Path, revocations: list[UnwrittenChange]) -> None:
         disk_responds.wait(TIMEOUT)
-        save_revocations(path, revocations)
+        save_unwritten(path, revocations)
 
-    monkeypatch.setattr(revocations_file, "save_revocations", save_late)
-    file = RevocationsFile(tmp_path / REVOCATIONS)
+    monkeypatch.setattr(unwritten_file, "save_unwritten", save_late)
+    file = UnwrittenFile(tmp_path / UNWRITTEN)
     revocations = [made(None, WITH_TOKEN)]
     tasks = [asyncio.create_task(file.keep(revocations)) for _ in range(2)]
     await asyncio.sleep(0)  # both begin
@@ -135,7 +135,7 @@ async def test_a_revocation_waits_for_a_save_that_another_task_has_begun(
     disk_responds.set()
     await asyncio.gather(*tasks)
     assert not has_returned_early
-    assert read_revocations(tmp_path / REVOCATIONS) == revocations
+    assert read_unwritten(tmp_path / UNWRITTEN) == revocations
 
 
 async def sign_in(node: Node, secret: str = "secret") -> Token:
@@ -154,7 +154,7 @@ async def test_a_revocation_outlasts_a_restart_and_is_written_with_its_author(tm
     async with running(harness.restarted()) as node:
         assert not node.stored.tokens
         harness.store.full = False
-        await wait_until(lambda: not (tmp_path / REVOCATIONS).exists())
+        await wait_until(lambda: not (tmp_path / UNWRITTEN).exists())
     (write,) = await harness.store.history(kind=Token.kind, limit=1)
     assert (write.by, write.changes[0].after) == (given.ANN.name, None)
 

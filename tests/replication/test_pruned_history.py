@@ -15,7 +15,7 @@ from tests.replication.replicated_stores import ACCOUNT, Connections, pools, pro
 from tests.support.waiting import wait_until
 from trunkline.documents.token import Token
 from trunkline.errors import StoreNotWritable
-from trunkline.node.disk.revocations_file import REVOCATIONS, read_revocations
+from trunkline.node.disk.unwritten_file import UNWRITTEN, read_unwritten
 from trunkline.replication.promote import OtherNodes
 from trunkline.replication.replicated_store import ReplicatedStore
 from trunkline.replication.unreplicated import saved_writes
@@ -116,7 +116,7 @@ async def test_a_former_primary_that_returns_much_later_saves_its_own_writes(
     await until_same(first, second)
     assert saved_pools(first) == [3, 4]
     assert "pool 2 deleted" in saved_text(first)
-    assert [change.token for change in read_revocations(first.local.path.with_name(REVOCATIONS))] == [token]
+    assert [change.token for change in read_unwritten(first.local.path.with_name(UNWRITTEN))] == [token]
 
 
 async def test_a_replica_that_was_only_away_saves_nothing(join: Join, connections: Connections) -> None:

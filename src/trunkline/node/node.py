@@ -43,8 +43,8 @@ from trunkline.node.cluster import Alone, Cluster
 from trunkline.node.disk.documents_file import DOCUMENTS, DocumentsFile
 from trunkline.node.disk.journal import last_written
 from trunkline.node.disk.restart_state import RestartState
-from trunkline.node.disk.revocations_file import REVOCATIONS, RevocationsFile
 from trunkline.node.disk.state_file import HealthChange
+from trunkline.node.disk.unwritten_file import UNWRITTEN, UnwrittenFile
 from trunkline.node.engine_update import EngineUpdate
 from trunkline.node.events.alert_situation import live_situation
 from trunkline.node.events.incidents import IncidentRecord
@@ -155,8 +155,8 @@ class Node:
 
         # Documents
         documents_file = DocumentsFile(saved.with_name(DOCUMENTS), self.problems)
-        revocations_file = RevocationsFile(saved.with_name(REVOCATIONS))
-        self.documents = StoreSession(open_store, documents_file, revocations_file, self.problems)
+        unwritten_file = UnwrittenFile(saved.with_name(UNWRITTEN))
+        self.documents = StoreSession(open_store, documents_file, unwritten_file, self.problems)
         """The store and its newest documents."""
         self.writing = WriteLock(self.problems)
         """Hold this lock to write documents."""

@@ -18,7 +18,7 @@ from trunkline.documents.config import Config, Key
 from trunkline.documents.document import Document
 from trunkline.errors import Conflict, StoreInUse, StoreNotWritable, StoreReplaced, StoreUnreadable
 from trunkline.node.disk.documents_file import DocumentsFile
-from trunkline.node.disk.revocations_file import RevocationsFile
+from trunkline.node.disk.unwritten_file import UnwrittenFile
 from trunkline.node.late_writes import is_orphan, next_write, read_last_writes
 from trunkline.node.problems import Problems
 from trunkline.node.unwritten_changes import SYSTEM_USER as SYSTEM_USER
@@ -92,7 +92,7 @@ class StoreSession:
         self,
         open_store: Callable[[], Awaitable[Store]],
         saved: DocumentsFile,
-        revocations: RevocationsFile,
+        unwritten_file: UnwrittenFile,
         problems: Problems,
     ) -> None:
         self.config = Config()
@@ -109,7 +109,7 @@ class StoreSession:
         """Whether another process uses the state folder."""
         self._open_store = open_store
         self._saved = saved
-        self._revocations = revocations
+        self._unwritten_file = unwritten_file
         self._problems = problems
         self._store: Store | None = None
         self._failure = StoreUnreadable(Reason("store_not_open"))
@@ -226,11 +226,11 @@ class StoreSession:
     async def _apply_unwritten(self) -> None:
         self.config = self.unwritten.applied_to(self.config)
         await self.follower.documents_changed()
-        await self._save_revocations()
+        await self._save_unwritten()
 
-    async def _save_revocations(self) -> None:
+    async def _save_unwritten(self) -> None:
         if not self.is_used_elsewhere:
-            await self._revocations.keep(self.unwritten.revocations)
+            await self._unwritten_file.keep(self.unwritten.revocations)
 
     @asynccontextmanager
     async def released(self) -> AsyncIterator[None]:
@@ -351,7 +351,7 @@ class StoreSession:
         """Writes the changes that were made without the store."""
         while True:
             self._has_new_changes.clear()
-            await self._save_revocations()
+            await self._save_unwritten()
             if not self.unwritten.by_key:
                 await self._has_new_changes.wait()
                 continue
@@ -439,7 +439,7 @@ class StoreSession:
     async def _adopt(self, contents: Contents) -> None:
         """Replaces `config`, and applies the changes that are not yet in the store."""
         config = await asyncio.to_thread(config_reusing, contents, self.config)
-        revocations = await self._revocations.read()
+        revocations = await self._unwritten_file.read()
         self.unwritten.note_all_stored(config)
         if self.unwritten.merge(revocations, config):
             self._has_new_changes.set()

@@ -23,7 +23,7 @@ from trunkline.documents.node_documents import Promotion
 from trunkline.documents.sign_in import SIGN_IN_AUTHOR
 from trunkline.documents.token import Token
 from trunkline.errors import Conflict, StoreNotWritable
-from trunkline.node.disk.revocations_file import REVOCATIONS, read_revocations, save_revocations
+from trunkline.node.disk.unwritten_file import UNWRITTEN, read_unwritten, save_unwritten
 from trunkline.reasons.reason import Reason
 from trunkline.replication.remote_node import RemoteNode
 from trunkline.replication.replicated_store import ReplicatedStore
@@ -117,7 +117,7 @@ def _save(folder: Path, writes: Sequence[Write], primary: str) -> None:
         save_writes(folder, writes, primary)
     except OSError as error:
         raise StoreNotWritable(Reason("unreplicated_not_saved", path=str(folder), error=str(error.strerror))) from None
-    _keep_revocations(folder / REVOCATIONS, writes)
+    _keep_revocations(folder / UNWRITTEN, writes)
 
 
 def _keep_revocations(path: Path, writes: Sequence[Write]) -> None:
@@ -125,7 +125,7 @@ def _keep_revocations(path: Path, writes: Sequence[Write]) -> None:
     again. A token that was deleted together with its node or agent stays, as these do."""
     writes_of_tokens = [write for write in writes if all(change.kind == Token.kind for change in write.changes)]
     if revocations := list(revocations_in(writes_of_tokens)):
-        save_revocations(path, [*read_revocations(path), *revocations])
+        save_unwritten(path, [*read_unwritten(path), *revocations])
 
 
 async def _history_around(store: ReplicatedStore, promotion: Write) -> tuple[Write, Sequence[Write]] | None:

@@ -12,14 +12,14 @@ from trunkline.node.sent_changes import SENT_CHANGES, as_sent, read_changes
 from trunkline.node.unwritten_changes import Stamp, UnwrittenChange
 from trunkline.runtime.logs import log
 
-REVOCATIONS = "revocations.json"
+UNWRITTEN = "revocations.json"
 """The name of the file in the state folder. It exists only while there are such revocations."""
 
 SAVE_TIMEOUT = 5.0
 """Seconds that a revocation waits for a disk that hangs. It is already in effect then."""
 
 
-class RevocationsFile:
+class UnwrittenFile:
     """Keeps the file equal to a node's unwritten revocations. Use it only in the event loop's thread."""
 
     def __init__(self, path: Path) -> None:
@@ -32,7 +32,7 @@ class RevocationsFile:
 
     async def read(self) -> Sequence[UnwrittenChange]:
         """The saved revocations."""
-        revocations = await asyncio.to_thread(read_revocations, self._path)
+        revocations = await asyncio.to_thread(read_unwritten, self._path)
         self._saved = {change.stamp for change in revocations}
         return revocations
 
@@ -42,13 +42,13 @@ class RevocationsFile:
         stamps = {change.stamp for change in revocations}
         if stamps != self._saved:
             self._saved = stamps
-            self._saving = loop.run_in_executor(self._thread, save_revocations, self._path, revocations)
+            self._saving = loop.run_in_executor(self._thread, save_unwritten, self._path, revocations)
             self._wait_until = loop.time() + SAVE_TIMEOUT
         if self._saving and not self._saving.done():
             await asyncio.wait({self._saving}, timeout=max(self._wait_until - loop.time(), 0.0))
 
 
-def read_revocations(path: Path) -> Sequence[UnwrittenChange]:
+def read_unwritten(path: Path) -> Sequence[UnwrittenChange]:
     """The revocations in the file; none if it is missing or damaged. Blocks."""
     try:
         changes = read_changes(SENT_CHANGES.validate_json(path.read_bytes()))
@@ -60,7 +60,7 @@ def read_revocations(path: Path) -> Sequence[UnwrittenChange]:
     return [change for change in changes if change.is_revocation]
 
 
-def save_revocations(path: Path, revocations: Sequence[UnwrittenChange]) -> None:
+def save_unwritten(path: Path, revocations: Sequence[UnwrittenChange]) -> None:
     """Replaces the file. Blocks."""
     try:
         if revocations:
