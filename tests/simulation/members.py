@@ -22,6 +22,7 @@ from trunkline.node.reference_nodes import ReferenceNodes
 from trunkline.replication import remote_node
 from trunkline.replication.exchange import Exchanges
 from trunkline.replication.members import Members
+from trunkline.replication.unwritten_messages import changes_to_send, meet, take_changes
 from trunkline.results.checks import TaskState
 from trunkline.results.nodes import NodeRole
 from trunkline.runtime.destinations import DEFAULT
@@ -84,7 +85,9 @@ async def run_node(location, store, engine, folder, network, addresses):
     members.role = NodeRole.EQUAL
     members.url = addresses.url_of(location.name)
     node.join(Equals(members))
-    exchanges = Exchanges(node, members, members.url, partial(LinkToNode, network, addresses))
+    link_to = partial(LinkToNode, network, addresses)
+    node.documents.meet_others = lambda: meet(members, map(link_to, members.urls.values()))
+    exchanges = Exchanges(node, members, members.url, link_to)
     async with asyncio.TaskGroup() as group:
         group.create_task(node.run())
         group.create_task(exchanges.run())
@@ -153,6 +156,13 @@ class LinkToNode:
             statuses = process.members.this(), *sorted(process.members.others(), key=lambda member: member.name)
             process.members.note(status)
             return statuses
+
+        return await self._request(handle, remote_node.TIMEOUT)
+
+    async def exchange_unwritten(self, changes, after):
+        async def handle(process):
+            await take_changes(process.node, changes)
+            return await changes_to_send(process.node, after)
 
         return await self._request(handle, remote_node.TIMEOUT)
 

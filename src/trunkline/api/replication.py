@@ -52,6 +52,7 @@ from trunkline.replication.members import StatusOrigin
 from trunkline.replication.membership import join_with_replica
 from trunkline.replication.promote import roles_of
 from trunkline.replication.remote_node import DIFFS_HEADER, MEMBER, PROMOTION, RELAYED, SINCE_HEADER, TAKE_OVER_HEADER
+from trunkline.replication.schema import ACTIVE_MEMBERS
 from trunkline.replication.source import SENT_REQUEST, Copy, DiffRequest, SentWrite, Writes
 from trunkline.replication.unwritten_messages import changes_to_send, take_changes
 from trunkline.results.nodes import Member, NodeRole
@@ -271,12 +272,14 @@ async def exchange_unwritten(
     request: Request,
     node: ThisNode,
     after: Annotated[
-        int | None, Query(ge=0, lt=2**63, description="also return the revocations that are stored after this revision")
+        int | None,
+        Query(ge=0, lt=2**63, description="also return the revocations and active members stored after this revision"),
     ] = None,
 ) -> tuple[SentChange, ...]:
-    """These are overrides, sign-ins and revocations. The response has what this node has afterwards."""
+    """These are overrides, active members, sign-ins and revocations. The response has what this node has afterwards."""
     await take_changes(node, await _read(request, SENT_CHANGES))
-    return await changes_to_send(node, after)
+    with_active_members = members_of(request).schemas.all_support(ACTIVE_MEMBERS)
+    return await changes_to_send(node, after, with_active_members=with_active_members)
 
 
 @router.add(

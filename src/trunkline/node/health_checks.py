@@ -88,6 +88,7 @@ class HealthChecks:
         self._on_report = on_report
         self.location = location
         self._clock_steps = ClockSteps()
+        self._loaded_tallies: Tallies = {}
         self._loaded_reports: tuple[Report, ...] = ()
         self._assigned: _Basis | None = None
         self._review_timer: asyncio.TimerHandle | None = None
@@ -97,11 +98,25 @@ class HealthChecks:
 
     def load(self, tallies: Tallies, reports: tuple[Report, ...]) -> None:
         """Loads the saved state of an earlier process: its checks, and the reports of other locations."""
-        self.scheduler.load(tallies)
+        self._loaded_tallies = tallies
         self._loaded_reports = reports
+
+    def forget_failures(self, addresses: Collection[str]) -> set[str]:
+        """Drops the loaded state of those `addresses` that some location had found down, and returns their names. Call
+        it before `begin`."""
+        tallies = self._loaded_tallies
+        reports = self._loaded_reports
+        failed = {task.address for (task, _), tally in tallies.items() if tally.state is TaskState.ALERT}
+        failed.update(report.task.address for report in reports if report.state is TaskState.ALERT)
+        forgotten = failed.intersection(addresses)
+        self._loaded_tallies = {key: tally for key, tally in tallies.items() if key[0].address not in forgotten}
+        self._loaded_reports = tuple(report for report in reports if report.task.address not in forgotten)
+        return forgotten
 
     def begin(self, config: Config, resolutions: Resolutions = NOTHING_RESOLVED) -> None:
         """Starts the checks. The loaded verdicts count until each task has been checked."""
+        self.scheduler.load(self._loaded_tallies)
+        self._loaded_tallies = {}
         self.assign(config, resolutions)
         self.health.restore([*self.scheduler.last_reports(), *self._loaded_reports], self.now())
         self._loaded_reports = ()

@@ -52,7 +52,7 @@ from trunkline.node.events.log import EventLog
 from trunkline.node.folder_token import FolderToken
 from trunkline.node.health_checks import HealthChecks
 from trunkline.node.host_lookups import HostLookups
-from trunkline.node.loops.active_members import ActiveMembers
+from trunkline.node.loops.active_members import ActiveMembers, SplitMembers
 from trunkline.node.loops.alert_watch import AlertWatch
 from trunkline.node.loops.blind_spots import BlindSpotWatch
 from trunkline.node.loops.check_problems import CheckProblems
@@ -216,6 +216,7 @@ class Node:
             self._restart_state.file,
             self.problems,
             self.change_feed,
+            lambda: self.documents.meet_others(),
             takes_over=takes_over,
         )
         """Decides when to publish."""
@@ -247,7 +248,7 @@ class Node:
         """Orders the members of lists with the policy `fastest`."""
         self._disabled_names = DisabledNameWatch(lambda: self.answering)
         self._sampling = QuerySampling(engine, lambda: self.answering, [self._disabled_names, self.overload.senders])
-        self._active_members = ActiveMembers(self.publisher)
+        self._active_members = ActiveMembers(self.publisher, self.documents)
         self._serials = SerialCorrections(self.documents, lacks_writes=is_restored)
         writer = DerivedWriter(self.documents, self.staged, self.writing, self.write)
         self.loops = LoopRunner(writer.write, self.problems, lambda: self.cluster, self.checks.now)
@@ -302,6 +303,7 @@ class Node:
         check_problems = CheckProblems(self.checks.scheduler)
         return (
             self._active_members,
+            SplitMembers(self.documents, lambda: self.publishing.published_since),
             OverrideEnds(self.documents),
             SilenceEnds(self.documents),
             MaintenanceStarts(self.documents),

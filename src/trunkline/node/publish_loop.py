@@ -15,7 +15,9 @@ earlier answers until the documents are corrected.
 from __future__ import annotations
 
 import asyncio
+import math
 import time
+from collections.abc import Awaitable, Callable, Collection
 from enum import Enum, auto
 from itertools import islice
 from typing import NamedTuple
@@ -41,6 +43,7 @@ from trunkline.runtime.logs import log
 from trunkline.runtime.memory import ignore_present_objects
 from trunkline.runtime.supervise import uninterrupted
 from trunkline.runtime.threads import is_set_within
+from trunkline.steering.memory import active_addresses
 
 FINAL_PUBLICATION_TIMEOUT = 60.0
 """Seconds that a stopping node waits until the last write is published."""
@@ -105,10 +108,13 @@ class PublishLoop:
         state_file: StateFile,
         problems: Problems,
         changes: ChangeFeed,
+        meet_others: Callable[[], Awaitable[None]],
         *,
         takes_over: bool,
     ) -> None:
         self.phase = Phase.WAITING
+        self.published_since = math.inf
+        """When this process began to answer from documents, in seconds since the epoch."""
         self.status_changed = asyncio.Event()
         self.idle = asyncio.Event()
         """Set while there is nothing to publish."""
@@ -121,6 +127,7 @@ class PublishLoop:
         self._state_file = state_file
         self._problems = problems
         self._changes = changes
+        self._meet_others = meet_others
         self._takes_over = takes_over
         self._is_running = False
         self._work = asyncio.Event()
@@ -249,16 +256,24 @@ class PublishLoop:
         """Waits for documents that can be published, publishes them, and starts the engine."""
         while not self._documents.has_documents:
             await self._next_work()
+        if self._documents.config.shares_active_members and not (self.published or self._takes_over):
+            self.reason = Reason("asking_for_active_members")
+            await self._meet_others()
         await self._wait_for_hosts(self._documents.config)
         if not self.published:
+            # An outdated failure of an active member would move its clients for good.
+            forgotten = (
+                () if self._takes_over else self._checks.forget_failures(active_addresses(self._documents.config))
+            )
             self._checks.begin(self._documents.config, self._hosts.resolutions)
-            if not self._state_file.state:
-                await self._wait_for_first_round()
+            if forgotten or not self._state_file.state:
+                await self._wait_for_first_round(forgotten)
             self._checks.changed.clear()  # the first publication includes all verdicts, so none counts as a change
         while not await self._publish_documents(self._documents.config):
             while self._is_rejected(self._documents.config):
                 await self._next_work()
             await self._assign_newest()
+        self.published_since = min(self.published_since, time.time())
         self._start_engine()
 
     async def _publish_next_change(self) -> None:
@@ -363,9 +378,11 @@ class PublishLoop:
         if not done.done():
             done.set_result(None)
 
-    async def _wait_for_first_round(self) -> None:
-        """Waits until every monitored address has been checked once, including those of new documents."""
-        while pending := self._checks.health.pending:
+    async def _wait_for_first_round(self, only: Collection[str] = ()) -> None:
+        """Waits until every monitored address has been checked once, including those of new documents. If `only` has
+        names, it waits for just these addresses."""
+        health = self._checks.health
+        while pending := ({task for task in health.pending if task.address in only} if only else health.pending):
             if self.phase is Phase.WAITING:
                 self.reason = Reason("first_round", count=len(pending), task=str(next(iter(pending))))
             await self._next_work()

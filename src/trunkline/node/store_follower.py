@@ -66,7 +66,8 @@ class StoreFollower:
         saved = self._restart_state.file.state
         if saved and saved.revision > revision:
             self._serials.lacks_writes = True
-        if self._restart_state.is_snapshot_usable(revision):
+        asks_first = saved and saved.asks_first and not self.needs_store
+        if self._restart_state.is_snapshot_usable(revision) and not asks_first:
             self._publishing.answer_from_disk()
         if not self._publishing.ready:
             self._publishing.reason = Reason("store_being_read")

@@ -16,10 +16,12 @@ from typing import Protocol, TypeVar
 from trunkline.checks.time_limit import TimeLimit
 from trunkline.documents.config import Config, Key
 from trunkline.documents.document import Document
+from trunkline.documents.node_documents import ActiveMember
 from trunkline.errors import Conflict, StoreInUse, StoreNotWritable, StoreReplaced, StoreUnreadable
 from trunkline.node.disk.documents_file import DocumentsFile
 from trunkline.node.disk.unwritten_file import UnwrittenFile
 from trunkline.node.late_writes import is_orphan, next_write, read_last_writes
+from trunkline.node.overruled_members import OverruledMembers
 from trunkline.node.problems import Problems
 from trunkline.node.unwritten_changes import SYSTEM_USER as SYSTEM_USER
 from trunkline.node.unwritten_changes import StoredVersion, UnwrittenChange, UnwrittenChanges
@@ -99,6 +101,10 @@ class StoreSession:
         """The newest documents, with the changes that were made without the store."""
         self.unwritten = UnwrittenChanges()
         """The changes in `config` that the store lacks. Only this class changes them."""
+        self.overruled = OverruledMembers()
+        """The active members that have been replaced."""
+        self.meet_others: Callable[[], Awaitable[None]] = _meet_nobody
+        """Exchanges the unwritten changes with all nodes that respond in time."""
         self.has_documents = False
         """Whether documents have been read, from the store or from their saved copy."""
         self.written = 0.0
@@ -212,14 +218,17 @@ class StoreSession:
         """
         documents: dict[Key, Document | None] = {(document.kind, document.key): document for document in put}
         documents.update(dict.fromkeys(deleted))
-        at = 0.0 if by == SYSTEM_USER else time.time()
+        has_active_member = any(kind == ActiveMember.kind for kind, _ in documents)  # the later failover counts
+        at = 0.0 if by == SYSTEM_USER and not has_active_member else time.time()
         self.unwritten.add(documents, self.config, by=by, why=why, at=at)
         self._has_new_changes.set()
         await self._apply_unwritten()
 
     async def take_unwritten(self, changes: Iterable[UnwrittenChange]) -> None:
         """Like `change_without_store`, for the changes that another node has passed on."""
+        earlier_changes = dict(self.unwritten.by_key)
         if self.has_documents and self.unwritten.merge(changes, self.config):
+            self.overruled.note_merged(self.config, earlier_changes, self.unwritten.by_key)
             self._has_new_changes.set()
             await self._apply_unwritten()
 
@@ -230,7 +239,7 @@ class StoreSession:
 
     async def _save_unwritten(self) -> None:
         if not self.is_used_elsewhere:
-            await self._unwritten_file.keep(self.unwritten.revocations)
+            await self._unwritten_file.keep(self.unwritten.lasting)
 
     @asynccontextmanager
     async def released(self) -> AsyncIterator[None]:
@@ -333,7 +342,9 @@ class StoreSession:
             for change in write.changes:
                 key = change.kind, change.key
                 self.unwritten.note_stored(key, StoredVersion(config.documents.get(key), write.revision, write.by))
-        self.config = self.unwritten.applied_to(config)
+        config = self.unwritten.applied_to(config)
+        self.overruled.note_write(write, self.config, config)
+        self.config = config
         self._followed.notify()
 
     async def _config_after(self, write: Write) -> Config:
@@ -362,6 +373,8 @@ class StoreSession:
 
     async def _write_next_changes(self, store: Store) -> None:
         await self._wait_for_revision(await store.catch_up())
+        if any(change.is_active_member for change in self.unwritten.lasting):
+            await self.meet_others()  # a late write does not show them since when the member is in use
         checked = await self._end_outdated_changes(store)
         write = None if checked is None else next_write(self.unwritten, checked, self.config)
         if write is None:
@@ -439,15 +452,19 @@ class StoreSession:
     async def _adopt(self, contents: Contents) -> None:
         """Replaces `config`, and applies the changes that are not yet in the store."""
         config = await asyncio.to_thread(config_reusing, contents, self.config)
-        revocations = await self._unwritten_file.read()
+        saved_changes = await self._unwritten_file.read()
         self.unwritten.note_all_stored(config)
-        if self.unwritten.merge(revocations, config):
+        if self.unwritten.merge(saved_changes, config):
             self._has_new_changes.set()
         self.config = self.unwritten.applied_to(config)
         self._followed.notify()
         self.has_documents = True
         self.written = 0.0
         await self.follower.documents_changed()
+
+
+async def _meet_nobody() -> None:
+    """A single node has no changes to exchange."""
 
 
 def _parsed(edits: Iterable[Edit], documents: Mapping[Key, Document]) -> Parsed:

@@ -23,6 +23,7 @@ from typing import NamedTuple
 from trunkline.documents.config import Config, Key
 from trunkline.documents.document import Document
 from trunkline.documents.maintenance import Maintenance
+from trunkline.documents.node_documents import ActiveMember
 from trunkline.documents.pool import Override
 from trunkline.documents.token import Token
 from trunkline.runtime.logs import log
@@ -31,7 +32,7 @@ from trunkline.store.contract import Revision
 SYSTEM_USER = "trunkline"
 """The author of changes that the node itself writes, as shown in the history."""
 
-SHARED_KINDS = frozenset({Override.kind, Maintenance.kind, Token.kind})
+SHARED_KINDS = frozenset({Override.kind, Maintenance.kind, Token.kind, ActiveMember.kind})
 """The kinds whose unwritten changes are passed on to other nodes. Maintenance is among them, so that a node does not
 start an occurrence again that has been started and ended elsewhere."""
 
@@ -40,6 +41,12 @@ MAX_SUPERSEDED_CHANGES = 10
 
 MAX_ENDED_CHANGES = 10_000
 """The number of ended changes that are remembered, so that they are not taken from another node again."""
+
+
+def nonce_of_write(revision: Revision, key: Key) -> str:
+    """The nonce under which all nodes pass on the same stored change."""
+    _, name = key
+    return f"{revision} {name}"
 
 
 class Stamp(NamedTuple):
@@ -73,6 +80,25 @@ class UnwrittenChange:
         return kind in SHARED_KINDS
 
     @property
+    def is_active_member(self) -> bool:
+        """Whether it is about the active member of a list."""
+        kind, _ = self.key
+        return kind == ActiveMember.kind
+
+    @property
+    def is_lasting(self) -> bool:
+        """Whether the change is saved, so that it outlasts a restart."""
+        return self.is_revocation or self.is_active_member
+
+    @property
+    def stored_elsewhere(self) -> StoredVersion | None:
+        """The stored version, if this is a write of the store that another node has passed on."""
+        revision = self.base + 1
+        return (
+            StoredVersion(self.document, revision) if self.stamp.nonce == nonce_of_write(revision, self.key) else None
+        )
+
+    @property
     def token(self) -> Token | None:
         """The token that it issues or revokes; None if it is about another kind."""
         version = self.document or next(filter(None, self.superseded), None)
@@ -98,7 +124,8 @@ class UnwrittenChange:
             return isinstance(stored.document, Token) and stored.document.hash not in revoked_hashes
         if stored.revision <= self.base or stored.document in (self.document, *self.superseded):
             return False
-        is_expiry = self.is_shared and not self.token and stored.document is None and stored.by == SYSTEM_USER
+        can_expire = self.is_shared and not (self.token or self.is_active_member)
+        is_expiry = can_expire and stored.document is None and stored.by == SYSTEM_USER
         return not is_expiry
 
     def is_written_as(self, stored: StoredVersion) -> bool:
@@ -142,6 +169,11 @@ class UnwrittenChanges:
         return [change for change in self.by_key.values() if change.is_revocation]
 
     @property
+    def lasting(self) -> list[UnwrittenChange]:
+        """The changes that outlast a restart."""
+        return [change for change in self.by_key.values() if change.is_lasting]
+
+    @property
     def has_just_ended(self) -> bool:
         """Whether changes have ended since the last call of `applied_to`."""
         return len(self.stored) > len(self.by_key)
@@ -178,6 +210,10 @@ class UnwrittenChanges:
             present = self.by_key.get(change.key)
             if change.stamp in self._ended or (present and present.stamp == change.stamp):
                 continue
+            written = change.stored_elsewhere if change.is_active_member else None
+            if present and written and present.is_outdated_by(written):  # as the nodes with the store decide
+                self.end(present)
+                present = None
             if present and present.stamp > change.stamp:
                 self.by_key[present.key] = present.superseding(change)
                 self._remember_end(change)

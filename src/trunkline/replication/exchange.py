@@ -22,7 +22,7 @@ from trunkline.replication.remote_node import RemoteNode
 from trunkline.replication.report_exchange import REPORT_INTERVAL, ReportExchange
 from trunkline.replication.same_name import can_connect
 from trunkline.replication.schema import DEMAND
-from trunkline.replication.unwritten_messages import changes_to_send, take_changes
+from trunkline.replication.unwritten_messages import exchange_changes
 from trunkline.results.nodes import Member, NodeRole
 from trunkline.results.problem_types import NAME_TAKEN
 from trunkline.runtime.logs import log
@@ -143,7 +143,7 @@ class Exchange:
         """Makes both nodes have the same changes that the store lacks.
 
         If one of the two stays behind for two status messages, it may have lost the store alone. It then also gets the
-        revocations that the other has stored since.
+        revocations and active members that the other has stored since.
         """
         revisions = self._node.stored.revision, other.revision
         behind_at = min(revisions) if min(revisions) < max(revisions) else None
@@ -152,8 +152,7 @@ class Exchange:
         after = behind_at if stays_behind and revisions != self._compared_revisions else None
         if after is None and other.unwritten == self._node.documents.unwritten.digest:
             return
-        own_changes = await changes_to_send(self._node, after)
-        await take_changes(self._node, await self._other.exchange_unwritten(own_changes, after))
+        await exchange_changes(self._members, self._other, after)
         if after is not None:
             self._compared_revisions = revisions
 

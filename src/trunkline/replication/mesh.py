@@ -25,6 +25,7 @@ from trunkline.replication.replicated_store import ReplicatedStore
 from trunkline.replication.same_name import can_connect, refuses_connections
 from trunkline.replication.schema import DIFFS
 from trunkline.replication.source import WriteRequest
+from trunkline.replication.unwritten_messages import meet
 from trunkline.results.nodes import NodeRole
 from trunkline.results.problem_types import NAME_TAKEN, NOT_COMPACTED
 from trunkline.runtime.supervise import restart_on_error
@@ -65,6 +66,11 @@ class Mesh:
             group.create_task(restart_on_error(watch_history, "watch over etcd's history"))
             group.create_task(restart_on_error(self._allow_diffs, "diffs in etcd"))
             group.create_task(Exchanges(self._node, self._members, self._url, self._connect).run())
+
+    async def meet_others(self) -> None:
+        """See `meet`."""
+        urls = self._members.urls.values()
+        await meet(self._members, [self._connect(url) for url in urls if can_connect(self._url, url)])
 
     async def _allow_diffs(self) -> None:
         """Gives the source a function that checks whether all nodes can read diffs. This is repeated, because the store

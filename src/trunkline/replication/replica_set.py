@@ -23,6 +23,7 @@ from trunkline.replication.remote_node import RemoteNode
 from trunkline.replication.roles import NodeRoles
 from trunkline.replication.same_name import OWN_URL
 from trunkline.replication.unreplicated import saved_writes
+from trunkline.replication.unwritten_messages import meet
 from trunkline.results.nodes import Member, NodeRole
 from trunkline.results.problem_types import NAME_TAKEN, UNREPLICATED
 from trunkline.runtime.logs import log
@@ -90,6 +91,11 @@ class ReplicaSet:
                 self._restore_token,
             ):
                 group.create_task(restart_on_error(loop, loop.__qualname__))
+
+    async def meet_others(self) -> None:
+        """See `meet`."""
+        with suppress(StoreUnreadable):  # the file with the token cannot be read
+            await meet(self._members, [await self._connection(url) for url in self._other_urls()])
 
     async def _exchange(self) -> None:
         """Exchanges reports and line tables with whichever node is the primary."""

@@ -11,7 +11,7 @@ from trunkline.control.tokens import LOCAL
 from trunkline.documents.token import Token
 from trunkline.errors import Problem, StoreUnreadable
 from trunkline.node.node import Node
-from trunkline.node.unwritten_changes import Stamp, UnwrittenChange
+from trunkline.node.unwritten_changes import Stamp, UnwrittenChange, nonce_of_write
 from trunkline.reasons.reason import Reason
 from trunkline.replication.members import Members
 from trunkline.results.nodes import Member
@@ -38,8 +38,8 @@ def revocations_in(writes: Iterable[Write]) -> Iterator[UnwrittenChange]:
             if change.kind != Token.kind or change.key == LOCAL or change.after or not change.before:
                 continue
             token = document_of(change.kind, change.key, change.before)
-            stamp = Stamp(write.at, f"{write.revision} {change.key}")
             key = change.kind, change.key
+            stamp = Stamp(write.at, nonce_of_write(write.revision, key))
             yield UnwrittenChange(key, None, write.revision - 1, stamp, write.by, write.why, (token,))
 
 

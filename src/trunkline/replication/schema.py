@@ -44,7 +44,10 @@ DEMAND = "demand"
 RELAYED_REPORTS = "relayed_reports"
 """The feature of nodes that can be sent the reports of all locations, and pass on those that are new."""
 
-FEATURES = (DIFFS, ALIAS_RECORDS, DEMAND, RELAYED_REPORTS)
+ACTIVE_MEMBERS = "active_members"
+"""The feature of nodes that take active members among the changes that the store lacks."""
+
+FEATURES = (DIFFS, ALIAS_RECORDS, DEMAND, RELAYED_REPORTS, ACTIVE_MEMBERS)
 """The features of messages between nodes that this release understands and some earlier releases lack."""
 
 OLDEST_VERSION = "0.1.0"

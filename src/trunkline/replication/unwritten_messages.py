@@ -2,23 +2,75 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable
+import asyncio
+from collections.abc import Iterable, Sequence
+from contextlib import suppress
 
+from trunkline.documents.node_documents import ActiveMember
+from trunkline.errors import StoreUnreadable, TrunklineError
+from trunkline.node.loops.active_members import REASON
 from trunkline.node.node import Node
 from trunkline.node.sent_changes import SentChange, as_sent, read_changes
-from trunkline.replication.revocations import stored_revocations
-from trunkline.store.contract import Revision
+from trunkline.node.unwritten_changes import SYSTEM_USER, Stamp, UnwrittenChange, nonce_of_write
+from trunkline.replication.members import Members
+from trunkline.replication.remote_node import RemoteNode
+from trunkline.replication.revocations import MAX_WRITES, stored_revocations
+from trunkline.replication.schema import ACTIVE_MEMBERS
+from trunkline.store.contract import Revision, Write
+
+MEETING_TIMEOUT = 1.5
+"""Seconds for which `meet` waits for a node. A start waits this long before it answers if another node is silent."""
 
 
-async def changes_to_send(node: Node, after: Revision | None = None) -> tuple[SentChange, ...]:
+async def changes_to_send(
+    node: Node, after: Revision | None = None, *, with_active_members: bool = True
+) -> tuple[SentChange, ...]:
     """All shared changes that this node has, also those from other nodes.
 
-    `after` is the revision of a node that cannot follow the store. It also gets the revocations that are stored.
+    `after` is the revision of a node that cannot follow the store. It also gets the revocations and active members that
+    are stored.
     """
-    stored = () if after is None else await stored_revocations(node, after)
-    return tuple(map(as_sent, (*stored, *node.documents.unwritten.shared)))
+    stored = () if after is None else (*await stored_revocations(node, after), *await _stored_members(node, after))
+    changes = (*stored, *node.documents.unwritten.shared)
+    return tuple(as_sent(change) for change in changes if with_active_members or not change.is_active_member)
+
+
+async def _stored_members(node: Node, after: Revision) -> list[UnwrittenChange]:
+    """The active members that were stored after a revision. The history only adds the times that it still has."""
+    writes: Sequence[Write] = ()
+    with suppress(StoreUnreadable):
+        writes = await node.store.history(kind=ActiveMember.kind, after=after, limit=MAX_WRITES, changes=1)
+    times = {write.revision: write.at for write in writes}
+    config = node.stored
+    changes = []
+    for name, active in config.active_members.items():
+        key = active.kind, name
+        revision = config.revisions.get(key, 0)
+        if revision > after and key not in node.documents.unwritten.by_key:
+            stamp = Stamp(times.get(revision, 0.0), nonce_of_write(revision, key))
+            changes.append(UnwrittenChange(key, active, revision - 1, stamp, SYSTEM_USER, str(REASON)))
+    return changes
+
+
+async def exchange_changes(members: Members, other: RemoteNode, after: Revision | None) -> None:
+    """Makes this node and another have the same changes that the store lacks; see `changes_to_send` for `after`."""
+    node = members.node
+    own_changes = await changes_to_send(node, after, with_active_members=members.schemas.all_support(ACTIVE_MEMBERS))
+    await take_changes(node, await other.exchange_unwritten(own_changes, after))
+
+
+async def meet(members: Members, others: Iterable[RemoteNode]) -> None:
+    """Exchanges changes with all these nodes now, and gets the active members that this node has not copied yet."""
+
+    async def exchange(other: RemoteNode) -> None:
+        with suppress(TrunklineError):
+            await exchange_changes(members, other, members.node.stored.revision)
+
+    with suppress(TimeoutError):
+        async with asyncio.timeout(MEETING_TIMEOUT):
+            await asyncio.gather(*map(exchange, others))
 
 
 async def take_changes(node: Node, messages: Iterable[SentChange]) -> None:
     """Applies the changes of another node. That node has checked the rights of their authors."""
-    await node.documents.take_unwritten(read_changes(messages))
+    await asyncio.shield(node.documents.take_unwritten(read_changes(messages)))  # a timeout must not end it halfway

@@ -190,6 +190,9 @@ SECOND_PRIMARY = ProblemType("second_primary", kinds.NODE)
 SERIALS_DIFFER = ProblemType("serials_differ", kinds.NODE)
 """Nodes give a zone different serials."""
 
+MEMBERS_SPLIT = ProblemType("active_members_differed", kinds.NODE, alert_delay=0.0)
+"""Nodes that were apart have answered with different members of a non-preemptive list."""
+
 UNREPLICATED = ProblemType("unreplicated_writes", kinds.NODE)
 """This node had writes that the other nodes never got."""
 

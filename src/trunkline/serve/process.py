@@ -152,6 +152,8 @@ def serve_saved_snapshot(engine: Engine, state: Path) -> bool:
         _kind, _key, _revision_of_row, saved_versions = json.loads(first_line)
         if saved_versions["revision"] != _revision(state) or saved_versions["table"] != _line_table(state / "lines"):
             return False
+        if saved_versions.get("asks_first"):  # other nodes may have changed an active member
+            return False
         if last_line != b"true":  # the snapshot lacks the last changes of health
             return False
         engine.publish_bytes((state / "snapshot.bin").read_bytes())

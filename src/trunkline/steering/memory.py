@@ -50,6 +50,17 @@ def documents_to_store(
     return put, deleted
 
 
+def active_addresses(config: Config) -> set[str]:
+    """The names of the addresses that are active members, or are in a pool that is one."""
+    names = set()
+    for name, active in config.active_members.items():
+        if name.startswith(f"{Pool.kind} "):
+            names.add(active.member)
+        elif pool := config.pools.get(active.member):
+            names.update(ref.address for ref in pool.addresses)
+    return names
+
+
 def _lists(
     domains: Collection[AccessDomain], config: Config, availability: Availability
 ) -> Iterator[tuple[Owner, list[Member]]]:

@@ -81,7 +81,8 @@ class RestartState:
         self.file.due.set()
 
     def _set_newest(self, snapshot: Snapshot, held: Frozen | None) -> None:
-        self._newest = snapshot, SavedState(self._publisher.compiled.config.revision, {}, held=held)
+        config = self._publisher.compiled.config
+        self._newest = snapshot, SavedState(config.revision, {}, held=held, asks_first=config.shares_active_members)
 
     def _collect(self) -> tuple[Snapshot, SavedState]:
         """The snapshot and the state to save. Called in a thread."""

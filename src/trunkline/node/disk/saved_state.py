@@ -60,11 +60,14 @@ class SavedState:
     """The last lookups of flattened hosts, and the offsets of serials."""
     agreed: AgreedDemand = NOTHING_AGREED
     """The demand from which spill-over computes its shares."""
+    asks_first: bool = False
+    """Whether the snapshot has active members that other nodes may change, so that it must not answer at a start."""
 
 
 def rows_of(state: SavedState) -> Iterator[Row]:
     """The rows of a state. The revision comes first, because a starting node looks for it in the first line."""
-    yield "answers", "", 0, {"revision": state.revision, "table": state.table}
+    flags = {"asks_first": True} if state.asks_first else {}
+    yield "answers", "", 0, {"revision": state.revision, "table": state.table, **flags}
     yield from health_rows(state.tallies, state.reports, state.held)
     for name, use in state.token_uses.items():
         yield "token_use", name, 0, _fields(use)
@@ -162,6 +165,7 @@ def state_of(rows: Iterable[Row]) -> SavedState:
         token_uses={name: TokenUse(float(use["at"]), str(use["address"])) for name, use in bodies["token_use"].items()},
         hosts=(*lookups, *offsets),
         agreed=_read_demand(demand, bodies["demand_rates"].values()) if demand else NOTHING_AGREED,
+        asks_first=bool(answers.get("asks_first")),
     )
 
 

@@ -1,4 +1,5 @@
-"""Saves the revocations that the store lacks, so that a restart does not make a revoked token valid again."""
+"""Saves the revocations and active members that the store lacks, so that a restart neither makes a revoked token valid
+again nor undoes a failover."""
 
 from __future__ import annotations
 
@@ -13,59 +14,59 @@ from trunkline.node.unwritten_changes import Stamp, UnwrittenChange
 from trunkline.runtime.logs import log
 
 UNWRITTEN = "revocations.json"
-"""The name of the file in the state folder. It exists only while there are such revocations."""
+"""The name of the file in the state folder. It exists only while there are such changes."""
 
 SAVE_TIMEOUT = 5.0
-"""Seconds that a revocation waits for a disk that hangs. It is already in effect then."""
+"""Seconds that a change waits for a disk that hangs. It is already in effect then."""
 
 
 class UnwrittenFile:
-    """Keeps the file equal to a node's unwritten revocations. Use it only in the event loop's thread."""
+    """Keeps the file equal to a node's lasting unwritten changes. Use it only in the event loop's thread."""
 
     def __init__(self, path: Path) -> None:
         self._path = path
         self._saved: set[Stamp] = set()
-        self._thread = ThreadPoolExecutor(1, thread_name_prefix="revocations")
+        self._thread = ThreadPoolExecutor(1, thread_name_prefix="unwritten")
         self._saving: asyncio.Future[None] | None = None
         self._wait_until = 0.0
         """The loop's time after which nobody waits for the latest save."""
 
     async def read(self) -> Sequence[UnwrittenChange]:
-        """The saved revocations."""
-        revocations = await asyncio.to_thread(read_unwritten, self._path)
-        self._saved = {change.stamp for change in revocations}
-        return revocations
+        """The saved changes."""
+        changes = await asyncio.to_thread(read_unwritten, self._path)
+        self._saved = {change.stamp for change in changes}
+        return changes
 
-    async def keep(self, revocations: Sequence[UnwrittenChange]) -> None:
-        """Returns when the file has exactly these revocations, also if another task has begun to save them."""
+    async def keep(self, changes: Sequence[UnwrittenChange]) -> None:
+        """Returns when the file has exactly these changes, also if another task has begun to save them."""
         loop = asyncio.get_running_loop()
-        stamps = {change.stamp for change in revocations}
+        stamps = {change.stamp for change in changes}
         if stamps != self._saved:
             self._saved = stamps
-            self._saving = loop.run_in_executor(self._thread, save_unwritten, self._path, revocations)
+            self._saving = loop.run_in_executor(self._thread, save_unwritten, self._path, changes)
             self._wait_until = loop.time() + SAVE_TIMEOUT
         if self._saving and not self._saving.done():
             await asyncio.wait({self._saving}, timeout=max(self._wait_until - loop.time(), 0.0))
 
 
 def read_unwritten(path: Path) -> Sequence[UnwrittenChange]:
-    """The revocations in the file; none if it is missing or damaged. Blocks."""
+    """The changes in the file; none if it is missing or damaged. Blocks."""
     try:
         changes = read_changes(SENT_CHANGES.validate_json(path.read_bytes()))
     except FileNotFoundError:
         return ()
     except (OSError, ValueError) as error:
-        log.error(f"{path} cannot be read, so tokens that were revoked without the store may be valid again: {error}")
+        log.error(f"{path} cannot be read, so revocations and failovers that the store lacks may be undone: {error}")
         return ()
-    return [change for change in changes if change.is_revocation]
+    return [change for change in changes if change.is_lasting]
 
 
-def save_unwritten(path: Path, revocations: Sequence[UnwrittenChange]) -> None:
+def save_unwritten(path: Path, changes: Sequence[UnwrittenChange]) -> None:
     """Replaces the file. Blocks."""
     try:
-        if revocations:
-            write_whole(path, SENT_CHANGES.dump_json(tuple(map(as_sent, revocations))))
+        if changes:
+            write_whole(path, SENT_CHANGES.dump_json(tuple(map(as_sent, changes))))
         else:
             path.unlink(missing_ok=True)
     except OSError as error:
-        log.error(f"{path} cannot be saved, so a restart may make revoked tokens valid again: {error.strerror}")
+        log.error(f"{path} cannot be saved, so a restart may undo revocations and failovers: {error.strerror}")

@@ -1,17 +1,31 @@
-"""Stores the active members of sequences and the last available addresses, after each publication that changes them."""
+"""Stores the active members of sequences and the last available addresses, after each publication that changes them.
+Reports the lists for which nodes have used different active members."""
 
 from __future__ import annotations
 
-from collections.abc import Collection
+from collections import defaultdict
+from collections.abc import Callable, Collection
+from operator import attrgetter
 
 from trunkline.documents.config import Config
+from trunkline.documents.node_documents import ActiveMember
 from trunkline.node.loops.loop import DerivedChange, Loop, Now, Outcome, Trigger
+from trunkline.node.overruled_members import Overruled
+from trunkline.node.problems import Finding
 from trunkline.node.publisher import Publisher
+from trunkline.node.store_session import StoreSession
 from trunkline.reasons.reason import Reason
+from trunkline.results.problem_types import MEMBERS_SPLIT
 from trunkline.runtime.threads import in_background
 from trunkline.steering.memory import documents_to_store
 
 REASON = Reason("change_active_members")
+
+USUAL_DELAY = 10.0
+"""Seconds within which a failover reaches all nodes that are in contact."""
+
+REPORT_HOURS = 24
+"""For how long different active members stay a problem."""
 
 
 class ActiveMembers(Loop):
@@ -20,8 +34,9 @@ class ActiveMembers(Loop):
     name = "active_members"
     triggers = frozenset({Trigger.PUBLICATION})
 
-    def __init__(self, publisher: Publisher) -> None:
+    def __init__(self, publisher: Publisher, documents: StoreSession) -> None:
         super().__init__()
+        self._documents = documents
         self._publisher = publisher
         self._recompiled: set[str] = set()
         """The access domains that were recompiled since the last step began."""
@@ -47,6 +62,8 @@ class ActiveMembers(Loop):
         put, deleted = await in_background(
             documents_to_store, config, published.availability, keys, tidy=tidy, held=published.compiled.held
         )
+        if any(document.kind == ActiveMember.kind and document.key in config.active_members for document in put):
+            await self._documents.meet_others()  # or a node that has just come back may never see that they differed
 
         def finish() -> None:
             self._unwritten = set()
@@ -54,3 +71,51 @@ class ActiveMembers(Loop):
 
         change = DerivedChange(config, REASON, put, deleted, is_urgent=True, waits_for_rollout=True)
         return Outcome(change, on_written=finish)
+
+
+class SplitMembers(Loop):
+    """Reports the lists for which this node has kept answering with one member after another node had chosen another.
+    Clients may then have written to two databases."""
+
+    name = "split_members"
+    triggers = frozenset({Trigger.DOCUMENTS})
+
+    def __init__(self, documents: StoreSession, answers_since: Callable[[], float]) -> None:
+        super().__init__()
+        self._documents = documents
+        self._answers_since = answers_since
+        self._splits: dict[str, Overruled] = {}
+
+    async def step(self, now: Now) -> Outcome:
+        """Finds the replacements of active members that came late."""
+        clock_lead = now.wall - (now.earliest or now.wall)  # the other node's clock may be behind
+        noted = self._documents.overruled.noted
+        while noted:
+            split = noted.popleft()
+            if split.noticed - max(split.chosen + clock_lead, self._answers_since()) > USUAL_DELAY:
+                self._splits[split.name] = split
+        oldest = now.wall - REPORT_HOURS * 3600
+        self._splits = {name: split for name, split in self._splits.items() if split.noticed > oldest}
+        if not self._splits:
+            return Outcome()
+        return Outcome(
+            findings=[self._finding()], due_in=min(split.noticed for split in self._splits.values()) - oldest
+        )
+
+    def _finding(self) -> Finding:
+        latest = max(self._splits.values(), key=attrgetter("noticed"))
+        kind, _, key = latest.name.partition(" ")
+        active = self._documents.config.active_members.get(latest.name)
+        reason = Reason(
+            MEMBERS_SPLIT.code,
+            owner=Reason("document", kind=kind, name=key),
+            members=tuple(sorted((latest.local, latest.other))),
+            active=active.member if active else None,
+            more=len(self._splits) - 1 or None,
+        )
+        objects = defaultdict(set)
+        for name in self._splits:
+            kind, _, key = name.partition(" ")
+            objects[kind].add(key)
+        subjects = {f"{split.name} {split.noticed}" for split in self._splits.values()}  # each split has its alert
+        return Finding(MEMBERS_SPLIT, reason, subjects, objects=objects)
