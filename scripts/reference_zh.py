@@ -191,6 +191,7 @@ TEXTS = {
     "send alerts about the address and its pools during a drain, as at other times; default: only if access domains have no working server": "摘除期间照常发送该地址及其地址池的告警；默认：仅在接入域名没有正常的服务器时发送",
     "only for a drain: it replaces only the drain with the same tag, and the others continue": "仅用于摘除：只替换标签相同的摘除，其他摘除继续有效",
     "the drains with other tags, which end no later; set by the node": "带其他标签的摘除，其结束时间不会更晚；由节点填写",
+    "drain": "摘除",
     "One of several reasons for which an address is out at the same time.": "地址同时被多次摘除时的其中一次。",
     # maintenance
     "Planned work on the address of the same name. At its start, an override drains the address until its end. It is then deleted, unless it repeats.": "同名地址的计划维护。维护开始时，以强制状态摘除该地址，直到维护结束。不重复的维护随后被删除。",

@@ -84,9 +84,8 @@ async def run_node(location, store, engine, folder, network, addresses):
     members = process.members = Members(node, f"{location.name} {process.time()}")
     members.role = NodeRole.EQUAL
     members.url = addresses.url_of(location.name)
-    node.join(Equals(members))
     link_to = partial(LinkToNode, network, addresses)
-    node.documents.meet_others = lambda: meet(members, map(link_to, members.urls.values()))
+    node.join(Equals(members), lambda: meet(members, map(link_to, members.urls.values())))
     exchanges = Exchanges(node, members, members.url, link_to)
     async with asyncio.TaskGroup() as group:
         group.create_task(node.run())

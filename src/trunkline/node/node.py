@@ -350,13 +350,15 @@ class Node:
             DnstapWatch(self.engine.dnstap_status),
         )
 
-    def join(self, cluster: Cluster) -> None:
-        """Makes this node one of several. Call it before `run`.
+    def join(self, cluster: Cluster, meet_others: Callable[[], Awaitable[None]] | None = None) -> None:
+        """Makes this node one of several. Call it before `run`. For `meet_others`, see `StoreSession`.
 
         The cluster is no argument of the constructor, because it describes this node to the others and so needs it.
         """
         self.cluster = cluster
         self.staged.first_nodes = cluster.first_nodes
+        if meet_others:
+            self.documents.meet_others = meet_others
 
     async def run(self) -> None:
         """Runs until cancelled. Raises StoreUnreadable if there is neither a store nor a saved state to start with."""

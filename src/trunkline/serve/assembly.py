@@ -192,8 +192,7 @@ def _connect(parts: Parts, sharing: Mesh | ReplicaSet, xdp: XdpInterfaces) -> Jo
     members = parts.members
     rollout = Rollout(node, members)
     drains = DrainWatch(members)
-    node.join(KnownNodes(members, rollout, drains))
-    node.documents.meet_others = sharing.meet_others
+    node.join(KnownNodes(members, rollout, drains), sharing.meet_others)
     copy_watch = CopyWatch(node.documents, lambda: node.published, node.hosts, parts.dns_client)
     move_watch = MoveWatch(node.documents, parts.dns_client, node.cluster.is_responsible)
     node.loops.add(copy_watch, move_watch, parts.delegations, parts.provider_watch)

@@ -28,6 +28,8 @@ FIELDS = {
     "time_zone": "时区",
     "next_start": "下次开始时间",
     "alert": "期间仍发送告警",
+    "tag": "标签",
+    "others": "其他摘除",
     # Lines, locations and contact groups
     "networks": "网段",
     "asns": "AS 号",
