@@ -122,7 +122,7 @@ class TestWithNode:
         self, run: Run, monkeypatch: pytest.MonkeyPatch, command: str, unknown: dict[str, list[object]]
     ) -> None:
         apply = Client.apply
-        monkeypatch.setattr(Client, "apply", lambda client, documents, why: apply(client, unknown))
+        monkeypatch.setattr(Client, "apply", lambda client, documents, **_: apply(client, unknown))
         refused = run(*command.split(), "server-unicom", "--reason", "racks", "--for", "1h")
         assert (refused.exit_code, "upgrade it" in refused.stderr, "unknown" in refused.stderr) == (3, True, False)
 
