@@ -98,8 +98,10 @@ class Drain(Part):
     """One of several reasons for which an address is out at the same time."""
 
     tag: Name | None = Field(None, description="as in an override")
-    reason: Annotated[str, REASON] = Field(description="as in an override")
-    by: Annotated[str, SHORT_TEXT] = Field("", description="as in an override")
+    reason: Annotated[str, REASON] = Field(description="the reason of the drain; at most 4,000 characters")
+    by: Annotated[str, SHORT_TEXT] = Field(
+        "", description="the author, always set from the token; at most 500 characters"
+    )
     expires: Seconds | None = Field(None, description="as in an override")
     alert: bool = Field(False, description="as in an override")
 
