@@ -129,7 +129,7 @@ def _measure(run, world, installation, outcome):
         wait_until(installation.is_settled, "the recovery", RECOVERY_TIME)
         settled = time.monotonic()
         wait_until(lambda: all(user.is_at_home(since=settled) for user in users), "the users' return")
-    if not run.judges_incidents:
+    if not run.judges_incidents or outcome.moved:
         return
     running = [node for node, process in processes.items() if process.poll() is None]
     failures = [*filter(None, failures)]

@@ -23,6 +23,7 @@ class Outcome:
 
     If the server is half dead, `failed` says for each request of its users whether it failed, and `failed_late` for
     those after SETTLING_TIME. If users may get any server, these are the requests of all users.
+    If the step counts moves, `moved` says for each request whether its answer had another carrier's server.
     """
 
     seconds: list[float] = field(default_factory=list)
@@ -35,6 +36,7 @@ class Outcome:
     slowest_lookup: float = 0.0
     failed: list[bool] = field(default_factory=list)
     failed_late: list[bool] = field(default_factory=list)
+    moved: list[bool] = field(default_factory=list)
 
     @property
     def is_too_slow(self):
@@ -57,6 +59,7 @@ class Outcome:
         self.slowest_lookup = max(self.slowest_lookup, other.slowest_lookup)
         self.failed += other.failed
         self.failed_late += other.failed_late
+        self.moved += other.moved
 
 
 def judge(step, moves_before, visits, start, promise):
@@ -86,6 +89,10 @@ def _judge_user(step, moves_before, carrier, requests, start, promise):
         outcome.is_unfinished = not last.is_served
         if max(failures) > (step.served_after or (promise if step.is_promised else inf)):
             outcome.problems.append(f"{carrier} is without service for too long")
+    if step.counts_moves:
+        outcome.moved = [request.servers != (carrier,) for request in requests]
+        if failures:
+            outcome.problems.append(f"requests from {carrier} fail")
     if step.moves is None:
         if step.is_half_dead:
             _count_failed(outcome, requests, start)

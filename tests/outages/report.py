@@ -17,6 +17,7 @@ PACKAGES = {"unbound": "unbound", "powerdns": "pdns-server"}
 def progress_line(run, outcome):
     alerts = "".join(f"\n      alert: {title} ({count})" for title, count in Counter(outcome.alerts).items())
     shares = f", {_share(outcome.failed)} failed, then {_share(outcome.failed_late)}" if outcome.failed else ""
+    shares += f", {_share(outcome.moved)} went to another carrier" if outcome.moved else ""
     return f"{run.row}, {run.within} s, seed {run.seed}: {_longest(outcome)}{shares}, {_verdict(outcome)}{alerts}"
 
 
@@ -62,6 +63,8 @@ def _figures(outcome):
     if outcome.failed:
         figures["failed"] = round(fmean(outcome.failed), 4)
         figures["failed_late"] = round(fmean(outcome.failed_late), 4)
+    if outcome.moved:
+        figures["moved"] = round(fmean(outcome.moved), 4)
     return figures
 
 

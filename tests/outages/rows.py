@@ -48,6 +48,7 @@ class Step:
     Users are watched for `longer_by` more seconds than usual, or else for so many `seconds` from the step's start. If a
     server `is_half_dead`, the share of their failed requests is judged. The time of `--within` applies only if the
     step `is_promised`; `served_after` is another such time. Those who have moved must be `back_after` so many seconds.
+    In a step that `counts_moves`, all servers work, and the share of the requests that go to another carrier is noted.
     """
 
     act: Callable
@@ -60,6 +61,7 @@ class Step:
     seconds: float = 0
     served_after: float = 0
     back_after: float = 0
+    counts_moves: bool = False
 
 
 @dataclass(frozen=True)
@@ -140,6 +142,11 @@ def lose_back_end(*carriers):
             time.sleep(random.uniform(0, 1 / len(carriers)))
 
     return act
+
+
+def fail_some_checks(world, _):
+    for carrier in SERVERS:
+        (world.folder / f"server-{carrier}" / "unlucky-checks").touch()
 
 
 def fill_uplink(world, _):
@@ -338,6 +345,10 @@ ROWS = {
     "half-502": half_dead("a server answers 502 to every second request", lose_back_end("mobile")),
     "half-loss": half_dead("a server's uplink loses half of its packets", fill_uplink),
     "crash-loop": half_dead("a server is dead and well for 20 s in turn", crash_in_a_loop),
+    "needless": at_30_seconds(
+        "all servers work, but 5 % of the checks fail",
+        Step(fail_some_checks, None, is_planned=True, seconds=HALF_DEAD_SECONDS, counts_moves=True),
+    ),
     "rollback": at_30_seconds(
         "a deployment, its rollback, then a server is off",
         Step(deploy_and_roll_back, None, is_promised=False, seconds=100),
@@ -364,5 +375,5 @@ ROWS = {
     ),
 }
 
-PEER_ROWS = ("refuses", "off", "path", "redirect", "half-502", "half-loss", "crash-loop")
+PEER_ROWS = ("refuses", "off", "path", "redirect", "half-502", "half-loss", "crash-loop", "needless")
 """The rows for other name servers, unless others are chosen."""

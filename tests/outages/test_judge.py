@@ -15,7 +15,7 @@ HALF_DEAD = {**MOVES, "is_half_dead": True, "is_promised": False}
 def outcome_of(letters, *, delay=0.0, **fields):
     """A user on Mobile, with a promise of 3 s. Each letter is the answer in one second; a capital one has failed."""
     usual = {"moves": {}, "is_planned": False, "is_hopeless": False, "is_half_dead": False, "is_promised": True}
-    step = SimpleNamespace(**usual | {"served_after": 0, "back_after": 0} | fields)
+    step = SimpleNamespace(**usual | {"served_after": 0, "back_after": 0, "counts_moves": False} | fields)
     requests = [
         SimpleNamespace(
             start=second, delay=delay, lookup_seconds=0, servers=SERVERS[letter.lower()], is_served=letter.islower()
@@ -83,3 +83,8 @@ def test_the_machine_is_blamed_only_for_problems_with_late_requests(letters, del
 )
 def test_no_alert_may_be_about_a_healthy_server(alert_id, is_refused):
     assert bool(blame_problems([{"alerts": [{"id": alert_id}]}], "mobile")) == is_refused
+
+
+def test_requests_that_go_to_another_carrier_are_counted():
+    outcome = outcome_of("mtam", moves=None, counts_moves=True)
+    assert (outcome.moved, outcome.problems) == ([False, True, True, False], [])

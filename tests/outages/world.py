@@ -53,10 +53,14 @@ http {{
   server {{ listen 80 default_server; return 404; }}
   {redirect}
   {limit}
+  geo $is_check {{ default 1; {users} }}
+  split_clients $request_id $is_unlucky {{ 5% 1; * ""; }}
+  map $is_check$is_unlucky $chance {{ 11 unlucky-checks; default none; }}
   server {{
     {listen_plain} listen 443 ssl; server_name {name};
     ssl_certificate {certificate}; ssl_certificate_key {certificate};
     if (-f {folder}/broken) {{ return 502; }}
+    if (-f {folder}/$chance) {{ return 502; }}
     if (-f {folder}/half-broken) {{ rewrite ^ /balanced last; }}
     if (-f {folder}/lose-$remote_addr) {{ rewrite ^ /lost last; }}
     location / {{ {page} }}
@@ -74,8 +78,7 @@ LIMITED_PAGE = "limit_req zone=clients burst=5 nodelay; proxy_pass http://127.0.
 """`return` would respond before the limit is applied."""
 
 EXEMPT = " ".join(f'{address} "";' for address in USERS.values())
-RATE_LIMIT = f"geo $is_limited {{ default 1; {EXEMPT} }}"
-RATE_LIMIT += ' map $is_limited $client { "" ""; default $binary_remote_addr; }'
+RATE_LIMIT = 'map $is_check $client { "" ""; default $binary_remote_addr; }'
 RATE_LIMIT += " limit_req_zone $client zone=clients:32k rate=30r/m;"
 """The usual 12 checks a minute pass it. Users are exempt, because those of one carrier share an IP address."""
 
@@ -264,7 +267,7 @@ class World:
     def repair(self):
         """Ends all failures."""
         for carrier in SERVERS:
-            for mark in ("broken", "half-broken"):
+            for mark in ("broken", "half-broken", "unlucky-checks"):
                 (self.folder / f"server-{carrier}" / mark).unlink(missing_ok=True)
         ip(*(f"rule delete {selector} blackhole" for selector in self._cuts))
         self._cuts.clear()
@@ -317,7 +320,8 @@ class World:
         site = {"redirect": REDIRECT if redirects else "", "listen_plain": "" if redirects else "listen 80;"}
         is_limited = self.has_rate_limit and machine in ("server-mobile", "server-telecom")
         site |= {"limit": RATE_LIMIT, "page": LIMITED_PAGE} if is_limited else {"limit": "", "page": PAGE}
-        configuration = NGINX.format(folder=folder, name=NAME, certificate=self.folder / "site.pem", **site)
+        certificate = self.folder / "site.pem"
+        configuration = NGINX.format(folder=folder, name=NAME, certificate=certificate, users=EXEMPT, **site)
         (folder / "nginx.conf").write_text(configuration)
         self.start(machine, "nginx", "-e", "stderr", "-c", folder / "nginx.conf")
 
