@@ -95,9 +95,13 @@ def test_a_rate_limit_neither_changes_the_state_nor_interrupts_a_row(responses: 
     assert report_after(responses).state.value == state
 
 
-@pytest.mark.parametrize(("failure", "is_unsteady"), [("f", True), ("r", False), ("l", False)])
-def test_a_request_for_fewer_checks_makes_no_server_unsteady(failure: str, is_unsteady: bool) -> None:
-    assert report_after(f"p{failure}" * 20).steadiness.fails_often is is_unsteady
+@pytest.mark.parametrize(
+    ("responses", "strikes", "is_in_doubt"),
+    [("pfpf", 2, True), ("pfpr", 1, False), ("prr", 1, False), ("prpr", 2, False), ("plpl", 0, False)],
+)
+def test_a_request_for_fewer_checks_is_a_strike_only_at_the_usual_rate(responses, strikes, is_in_doubt) -> None:
+    steadiness = report_after(responses).steadiness
+    assert (round(steadiness.strikes), steadiness.is_in_doubt) == (strikes, is_in_doubt)
 
 
 @pytest.mark.slow

@@ -101,10 +101,10 @@ def address_status(
         return _as_set_by_operator(address, config, status)
     if status.is_available_everywhere:
         return status
-    own = {task: verdicts.get(task, UNKNOWN) for task in tasks_of(address, config, resolutions)}
-    if not any(verdict.is_held_somewhere for verdict in own.values()):
+    by_task = {task: verdicts.get(task, UNKNOWN) for task in tasks_of(address, config, resolutions)}
+    if not any(verdict.is_held_somewhere for verdict in by_task.values()):
         return status
-    tolerant = ({task: verdict.tolerating(rank) for task, verdict in own.items()} for rank in HELD_RANKS)
+    tolerant = ({task: verdict.tolerating(rank) for task, verdict in by_task.items()} for rank in HELD_RANKS)
     return replace(status, tolerated=tuple(_health_of(address, config, assumed, resolutions) for assumed in tolerant))
 
 

@@ -109,7 +109,7 @@ class Status:
         """Whether this status and `other` make the object available to exactly the same clients."""
         ranks = HELD_RANKS if self.tolerated or other.tolerated else ()
         pairs = [(self, other), *((self.tolerating(rank), other.tolerating(rank)) for rank in ranks)]
-        return all(own._is_available_like(others) for own, others in pairs)
+        return all(left._is_available_like(right) for left, right in pairs)
 
     def _is_available_like(self, other: Status) -> bool:
         if self.types or other.types:

@@ -35,6 +35,9 @@ OUTAGE_ROW = 3
 KEPT_RESULTS = 40
 """The number of checks that the share of failed checks refers to."""
 
+ASKS_FOR_FEWER = "http_retry_later"
+"""The reason code of a failure that may come from a rate limit."""
+
 _ALL_PASSED = 1 << KEPT_RESULTS
 
 
@@ -110,6 +113,8 @@ class Steadiness:
         """Whether more checks would help to find the server unsteady: it has just failed, but not in one outage."""
         if self.fails_often or self.is_dead_now or not self.has_failed_lately:
             return False
+        if self.cause is None or ASKS_FOR_FEWER in self.cause.codes:
+            return False
         *_, last_row = filter(None, self._rows)
         return len(last_row) < OUTAGE_ROW or self.grade is Grade.SHAKY
 
@@ -131,7 +136,7 @@ class Steadiness:
 
     def after_failure(self, cause: Reason, at: float) -> Steadiness:
         left_for_row = max(0.0, STRIKES_PER_ROW - len(self._rows[-1]))
-        if "http_retry_later" in cause.codes:  # it may be a rate limit that only checks exceed
+        if ASKS_FOR_FEWER in cause.codes and (self.is_in_doubt or self.last_failed):  # the check was an early one
             left_for_row = 0.0
         strikes = min(MAX_STRIKES, self.strikes + min(1.0, left_for_row))
         grade = self.grade
