@@ -8,6 +8,7 @@ from tests.support import given
 from tests.support.sites import KEY, Sites, carrier_domain, choice_on, percent_on, sites
 from trunkline.console.parts.state import UNSTEADY, line_state
 from trunkline.documents.host import Host
+from trunkline.documents.node_documents import ActiveMember
 from trunkline.documents.settings import Settings
 from trunkline.health.availability import Availability, domain_status
 from trunkline.health.demand import Demand
@@ -19,6 +20,7 @@ from trunkline.reasons.reason import Reason, text
 from trunkline.results.checks import TaskState
 from trunkline.results.status import LineStatus
 from trunkline.snapshot.advance import advance_health
+from trunkline.steering.choose import choose
 from trunkline.steering.flatten import answered_ips
 
 CARRIERS = ("mobile", "telecom", "unicom")
@@ -109,6 +111,19 @@ def test_a_hold_ends_when_the_replacement_begins_to_fail():
     assert servers(state.compiled, "mobile") == {"telecom"}
     state = advance_health(state, verdicts("pj+"), ["telecom"], now=0, monotonic=0).state
     assert servers(state.compiled, "mobile") == {"mobile"}
+
+
+@pytest.mark.parametrize(
+    ("grades", "expected"), [("p--", "telecom"), ("~~-", "telecom"), ("p-e", "unicom"), ("+p-", "mobile")]
+)
+def test_a_non_preemptive_list_leaves_its_active_member_only_for_one_that_is_up(grades, expected):
+    addresses = [given.address(name, f"192.0.2.{number}", monitors=["web"]) for number, name in enumerate(CARRIERS, 1)]
+    pool = given.pool("P", CARRIERS, policy="sequence", sequence_mode="non_preemptive")
+    domain = given.domain(pools=["P"])
+    active = ActiveMember(name="pool P", member="telecom")
+    config = given.config(given.zone(), given.monitor(), *addresses, pool, domain, active)
+    (chosen,) = choose(domain, (), config, Availability.of(config, verdicts(grades))).pools
+    assert [address.name for address in chosen.addresses] == [expected]
 
 
 def test_a_drained_server_stays_out_although_it_is_the_last_that_works_at_all():

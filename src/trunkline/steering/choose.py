@@ -50,7 +50,7 @@ from trunkline.steering.fallback import (
     fallback_choice,
     last_good_availability,
 )
-from trunkline.steering.held_out import tolerated_ranks, why_tolerated
+from trunkline.steering.held_out import keeps_active_members, tolerated_ranks, why_tolerated
 
 Lines = Sequence[str]
 """The lines of a client, the most specific first."""
@@ -127,7 +127,7 @@ def choose_for_each(
     for rank in worse_ranks:
         unserved = [view for view, choice in choices.items() if _shortfall(choice)]
         for view, choice in _choose_tolerating(rank, domain, unserved, config, availability, ONLY_UNSTEADY).items():
-            if _shortfall(choice) < _shortfall(choices[view]):
+            if _shortfall(choice) < _shortfall(choices[view]) and keeps_active_members(choice, domain, config):
                 choices[view] = choice
     return choices
 

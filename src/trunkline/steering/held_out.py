@@ -14,6 +14,7 @@ from trunkline.documents.config import Config
 from trunkline.health.availability import Availability
 from trunkline.health.status import Rank
 from trunkline.reasons.reason import Reason
+from trunkline.steering.candidates import Owner, active_member, is_non_preemptive
 from trunkline.steering.choice import HELD_BUT_PASSING, Choice
 
 
@@ -31,10 +32,23 @@ def tolerated_ranks(domain: AccessDomain, config: Config, availability: Availabi
     """
     if not has_held_server(domain, availability):
         return (Rank.UP,)
+    if any(map(is_non_preemptive, _lists_of(domain, config))):
+        return Rank.UP, Rank.FAILING_OFTEN, Rank.FAILING_IN_A_ROW
     names = {member.address for ref in domain.pools for member in config.pools[ref.pool].addresses}
     statuses = (availability.addresses[name] for name in names)
     replacements = [status.comparable_to for status in statuses if status.available]
     return median_high(replacements or [Rank.UP]), Rank.FAILING_OFTEN, Rank.FAILING_IN_A_ROW
+
+
+def keeps_active_members(choice: Choice, domain: AccessDomain, config: Config) -> bool:
+    """Whether no non-preemptive list has left its active member. It may do that only for a member that is up."""
+    chosen: list[tuple[Owner, str]] = [(domain, pool.name) for pool in choice.pools]
+    chosen += ((config.pools[pool.name], one.name) for pool in choice.pools if pool.name for one in pool.addresses)
+    return all(active_member(owner, config) in (None, member) for owner, member in chosen)
+
+
+def _lists_of(domain: AccessDomain, config: Config) -> list[Owner]:
+    return [domain, *(config.pools[ref.pool] for ref in domain.pools)]
 
 
 def why_tolerated(choice: Choice, lines: Sequence[str], real: Availability, if_failing: Reason) -> tuple[Reason, ...]:
