@@ -98,13 +98,15 @@ class Floor:
         while first and self._continues(first, node, users, server):
             first -= 1
         since = self._worlds[first].begins
+        gained_at = known.contact_gained_at(position, node, by_any_path=True)
+        lost_at = known.contact_lost_at(position, node, by_any_path=True)
         duties = []
         for doubt, seconds in ((Doubt.BY_CHANCE, 0), (Doubt.BY_REFUSALS, 0), (Doubt.DOWN, self._installation.within)):
             dues = [
                 (since + known.detection + seconds, HELD),
                 (self._other_server_at(position, node, users, server, doubt) + seconds, HELD),
-                (known.contact_gained_at(position, node) + known.returning + seconds, JUST_BACK),
-                (known.contact_lost_at(position, node) + known.detection + seconds, JUST_LOST),
+                (gained_at + known.returning + seconds, JUST_BACK),
+                (lost_at + known.detection + seconds, JUST_LOST),
             ]
             due, kind = max(dues, key=lambda pair: pair[0])
             duties.append(Duty(kind, since, due, is_strict=doubt is Doubt.BY_CHANCE))

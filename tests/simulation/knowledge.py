@@ -67,6 +67,11 @@ class Knowledge:
         since = self.worlds[position].begins - self.settling
         return tuple(earlier for earlier in range(position + 1) if self.worlds[earlier].ends > since)
 
+    def _last_of(self, position):
+        """This state, and the earlier ones that may still have an effect when it ends."""
+        since = self.worlds[position].ends - self.settling
+        return tuple(earlier for earlier in range(position + 1) if self.worlds[earlier].ends > since)
+
     def _circle(self, position, node):
         """The running nodes whose messages reach this node, directly or through others."""
         world = self.worlds[position]
@@ -78,23 +83,32 @@ class Knowledge:
             }
         return frozenset(circle)
 
-    def _contacts_of(self, position, node):
-        """The nodes of its circle, and the connections on which the locations report to them."""
+    def _contacts_of(self, position, node, by_any_path):
+        """The nodes of its circle, its uplink, and the connections on which the locations report to them.
+
+        With `by_any_path`, all connections of a location are one.
+        """
         world = self.worlds[position]
         circle = self.circle(position, node)
         senders = [name for name in self._locations if world.runs(name)]
         senders = [name for name in senders if not world.checking or name in world.checking]
         connections = {(sender, receiver) for sender in senders for receiver in circle}
-        return {*circle, *(pair for pair in connections if world.connects(*pair))}
+        reporting = {pair[0] if by_any_path else pair for pair in connections if world.connects(*pair)}
+        has_uplink = not self._knows_itself_cut_off(world, node, self._locations[node])
+        return {*circle, *["uplink"] * has_uplink, *reporting}
 
-    def contact_gained_at(self, position, node):
+    def contact_gained_at(self, position, node, by_any_path=False):
         """When this node last began to run, or to hear a location on a further connection."""
-        gains = (at for at in range(position, 0, -1) if self._contacts(at, node) - self._contacts(at - 1, node))
-        return next((self.worlds[at].begins for at in gains), -inf)
+        return self._last_change(position, node, by_any_path, lambda before, after: after - before)
 
-    def contact_lost_at(self, position, node):
-        losses = (at for at in range(position, 0, -1) if self._contacts(at - 1, node) - self._contacts(at, node))
-        return next((self.worlds[at].begins for at in losses), -inf)
+    def contact_lost_at(self, position, node, by_any_path=False):
+        return self._last_change(position, node, by_any_path, lambda before, after: before - after)
+
+    def _last_change(self, position, node, by_any_path, difference):
+        for at in range(position, 0, -1):
+            if difference(self._contacts(at - 1, node, by_any_path), self._contacts(at, node, by_any_path)):
+                return self.worlds[at].begins
+        return -inf
 
     def _views(self, position, node, server):
         """The view of each location that can check and that this node hears."""
@@ -188,8 +202,7 @@ class Knowledge:
             doubters |= self.may_avoid(position, server)
         for name in self._locations.keys() - views.keys():
             heard = [earlier for earlier in range(position) if name in self.views(earlier, node, server)]
-            silent_doubt = max(doubt, Doubt.BY_CHANCE)
-            if heard and name in self.doubters(self.recent(heard[-1]), node, server, silent_doubt):
+            if heard and name in self.doubters(self._last_of(heard[-1]), node, server, max(doubt, Doubt.BY_CHANCE)):
                 doubters.add(name)
         return doubters
 
@@ -217,9 +230,12 @@ class Knowledge:
             return False
         doubters = self.doubters(positions, node, server, doubt)
         always_heard = set(self._locations).intersection(*(self.views(at, node, server) for at in positions))
+        lately_heard = set().union(*(self.views(at, node, server) for at in (*self.recent(positions[0]), *positions)))
         for rank in self.ranks(users):
             against = rank & doubters
             in_favour = rank & always_heard - doubters
+            if in_favour and rank is self.ranks(users)[-1]:  # among all locations, one that is long silent has no vote
+                against &= lately_heard
             if against and self._may_be_enough(against, in_favour, positions[-1], node, server, doubt):
                 return False
             if in_favour:

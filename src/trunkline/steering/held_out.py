@@ -43,7 +43,8 @@ def tolerated_ranks(domain: AccessDomain, config: Config, availability: Availabi
 def keeps_active_members(choice: Choice, domain: AccessDomain, config: Config) -> bool:
     """Whether no non-preemptive list has left its active member. It may do that only for a member that is up."""
     chosen: list[tuple[Owner, str]] = [(domain, pool.name) for pool in choice.pools]
-    chosen += ((config.pools[pool.name], one.name) for pool in choice.pools if pool.name for one in pool.addresses)
+    for pool in choice.pools:
+        chosen += ((config.pools[pool.name], address.name) for address in pool.addresses if pool.name)
     return all(active_member(owner, config) in (None, member) for owner, member in chosen)
 
 
