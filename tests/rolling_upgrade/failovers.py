@@ -75,27 +75,23 @@ def upgrade_with_failures(nodes: Sequence[Node], old: Path, folder: Path) -> Non
             agent = start([*program, "agent", *options], folder / f"{name}.log")
             stack.callback(agent.wait)
             stack.callback(agent.kill)
+        has_new_fields = not _refusal_of_new_fields(first, server)
         # In this order, a new replica follows an old primary, and then an old replica follows a new primary.
         for node in (second, first):
             node.upgrade()
             _require_failover(nodes, server, NAMES)
             _require_patience(nodes, server, LOCATIONS)
-            _require_new_fields_to_wait(nodes, node, server)
+            if not has_new_fields:
+                _require_new_fields_to_wait(nodes, node, server)
             print(f"failovers: all nodes agree after the upgrade of {node.name}")
-        third.upgrade()
-        eventually(lambda: not _refusal_of_new_fields(third, server))
-        with third.client() as client:
-            client.apply(_documents(LATER_NAMES, server, **NEW_FIELDS))
-        _require_failover(nodes, server, LATER_NAMES)
-        _require_patience(nodes, server, [LATER + OLD_AGENT])
-        server.fail(LATER_NAMES, every=2)
-        _wait_for_answers(nodes, LATER_NAMES.keys() - {LATER + OLD_AGENT}, ADDRESS)
-        with third.client() as client:
-            about_agents = [
-                gap.id for gap in client.doctor(full=False).gaps if gap.id.startswith("unsteady_servers_kept:agent:")
-            ]
-        assert about_agents == [f"unsteady_servers_kept:agent:{OLD_AGENT}"]
-        print("failovers: the new fields work; the old agent goes on checking without them, and doctor says so")
+        if has_new_fields:
+            _require_avoidance(nodes, server, unaware=())
+            print("failovers: nodes and agents of both builds avoid a half-dead server")
+        else:
+            third.upgrade()
+            eventually(lambda: not _refusal_of_new_fields(third, server))
+            _require_avoidance(nodes, server, unaware=(OLD_AGENT,))
+            print("failovers: the new fields work; the old agent goes on checking without them, and doctor says so")
     for log in folder.glob("*.log"):
         assert "Traceback" not in log.read_text(), log.name
 
@@ -153,6 +149,21 @@ def _require_patience(nodes: Sequence[Node], server: Server, names: Sequence[str
     server.fail(names, every=2)
     eventually(fewest_checks, lambda checks: checks >= HALF_DEAD_CHECKS)
     server.fail(())
+
+
+def _require_avoidance(nodes: Sequence[Node], server: Server, unaware: Sequence[str]) -> None:
+    """With the new fields, users leave a half-dead server, unless one of the `unaware` agents decides."""
+    kept = [LATER + agent for agent in unaware]
+    with nodes[-1].client() as client:
+        client.apply(_documents(LATER_NAMES, server, **NEW_FIELDS))
+    _require_failover(nodes, server, LATER_NAMES)
+    if kept:
+        _require_patience(nodes, server, kept)
+    server.fail(LATER_NAMES, every=2)
+    _wait_for_answers(nodes, LATER_NAMES.keys() - kept, ADDRESS)
+    with nodes[-1].client() as client:
+        gaps = [gap.id for gap in client.doctor(full=False).gaps if gap.id.startswith("unsteady_servers_kept:agent:")]
+    assert gaps == [f"unsteady_servers_kept:agent:{agent}" for agent in unaware]
 
 
 def _require_new_fields_to_wait(nodes: Sequence[Node], upgraded: Node, server: Server) -> None:

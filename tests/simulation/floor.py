@@ -104,7 +104,7 @@ class Floor:
         for doubt, seconds in ((Doubt.BY_CHANCE, 0), (Doubt.BY_REFUSALS, 0), (Doubt.DOWN, self._installation.within)):
             dues = [
                 (since + known.detection + seconds, HELD),
-                (self._other_server_at(position, node, users, server, doubt) + seconds, HELD),
+                (self._other_server_at(range(first, position + 1), node, users, server, doubt) + seconds, HELD),
                 (gained_at + known.returning + seconds, JUST_BACK),
                 (lost_at + known.detection + seconds, JUST_LOST),
             ]
@@ -122,17 +122,16 @@ class Floor:
         is_same = self._worlds[position - 1].is_dead(server) or failing(position) <= failing(position - 1)
         return is_same and self._known.must_be_out(position - 1, node, users, server)
 
-    def _other_server_at(self, position, node, users, server, doubt):
-        """From when the node must know of another server that works for these users until now."""
-        times = [inf]
-        is_dead = self._worlds[position].is_dead(server)
+    def _other_server_at(self, positions, node, users, server, doubt):
+        """From when the node must know of another server that works for these users until the last of these states."""
+        last = positions[-1]
+        is_dead = self._worlds[last].is_dead(server)
         witnesses = {users, self._installation.users[-1]} if is_dead else {users}  # then all locations may vouch
+        times = [inf]
         for other, witness in product(set(self._installation.servers) - {server}, witnesses):
-            first = position + 1
-            while first and self._worlds[first - 1].serves(other, users.name):
-                if not self._known.must_be_in(range(first - 1, position + 1), node, witness, other, doubt):
+            for first in reversed(positions):
+                is_served = self._worlds[first].serves(other, users.name)
+                if not (is_served and self._known.must_be_in(range(first, last + 1), node, witness, other, doubt)):
                     break
-                first -= 1
-            if first <= position:
                 times.append(self._worlds[first].begins + self._known.detection)
         return min(times)

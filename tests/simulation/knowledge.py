@@ -58,11 +58,13 @@ class Knowledge:
         self.circle = cache(self._circle)
         self.ranks = cache(self._ranks)
         self.must_be_out = cache(self._must_be_out)
+        self.must_be_in = cache(self._must_be_in)
+        self.recent = cache(self._recent)
         self._contacts = cache(self._contacts_of)
         self._troubled_until = cache(self._trouble_of)
         self._doubters = cache(self._doubters_of)
 
-    def recent(self, position):
+    def _recent(self, position):
         """This state, and the earlier ones that may still have an effect when it begins."""
         since = self.worlds[position].begins - self.settling
         return tuple(earlier for earlier in range(position + 1) if self.worlds[earlier].ends > since)
@@ -224,7 +226,7 @@ class Knowledge:
     def is_seen_to_fail(self, position, users, server):
         return any(self.must_be_out(position, node.name, users, server) for node in self.installation.nodes)
 
-    def must_be_in(self, positions, node, users, server, doubt=Doubt.BY_MEMORY):
+    def _must_be_in(self, positions, node, users, server, doubt=Doubt.BY_MEMORY):
         """Whether these users reach the server in all these states, and too few locations can have found otherwise."""
         if not all(self.worlds[position].serves(server, users.name) for position in positions):
             return False

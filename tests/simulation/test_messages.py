@@ -146,6 +146,14 @@ def test_a_server_that_flaps_is_three_messages():
     assert len(messages) <= 3
 
 
+def test_a_flapping_server_that_stays_down_gets_a_message():
+    faults = stops(MOBILE).at(10, 20).repeated(2, pause=40), loses_power(MOBILE).at(130, 100)
+    messages = messages_of(Installation((on("", "ns1"),)), *faults, seconds=600)
+    (message,) = (message for message in messages if 130 < message.at < 230)
+    assert message.at < 130 + 75
+    assert "It was flapping, and now stays down" in message.body
+
+
 def test_a_half_dead_server_is_three_messages():
     """It stays out for longer than `flapping_seconds`."""
     installation = Installation((on("", "ns1"),), avoid_unsteady=True)

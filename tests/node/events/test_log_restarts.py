@@ -127,7 +127,8 @@ async def test_reopened_store_does_not_resend_alerts_in_progress(store: Notifyin
     assert [(group, channels) for _, group, channels in outbox.took] == [("o", ["chat"]), ("n", ["chat"])]
 
 
-async def test_the_end_of_flapping_is_sent_by_the_next_process(store: NotifyingStore) -> None:
+async def test_the_end_of_flapping_is_sent_by_the_next_process(store: NotifyingStore, monkeypatch) -> None:
+    monkeypatch.setattr("trunkline.alerts.gate.STAYS_DOWN", 3000)  # the earlier process must not have told it
     patient, config = (
         CONFIG.changed([Settings(alert_groups=("o",), alerts=AlertSettings(flapping_seconds=seconds))], (), 2)
         for seconds in (3000, 300)
