@@ -23,13 +23,21 @@ class Summary:
         return max(float(run["longest"]) for run in self.runs)
 
     @property
+    def mean_longest(self) -> float:
+        """The mean over the runs of their longest time without service."""
+        return fmean(float(run["longest"]) for run in self.runs)
+
+    @property
     def is_unfinished(self) -> bool:
         """Whether a user was still without service at the end of a run."""
         return any(run["is_unfinished"] for run in self.runs)
 
     def per_cent(self, share: str) -> float:
-        """The mean of a share of the requests: `failed` or `failed_late`."""
+        """The mean of a share of the requests: `failed`, `failed_late` or `moved`."""
         return 100 * fmean(float(run[share]) for run in self.runs)
+
+    def worst_per_cent(self, share: str) -> float:
+        return 100 * max(float(run[share]) for run in self.runs)
 
 
 class Outages:
