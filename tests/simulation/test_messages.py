@@ -154,6 +154,13 @@ def test_a_flapping_server_that_stays_down_gets_a_message():
     assert "It was flapping, and now stays down" in message.body
 
 
+def test_a_hold_does_not_prolong_the_alert_about_two_short_outages():
+    installation = Installation((on("", "ns1"),), carriers=("mobile", "telecom"), avoid_unsteady=True)
+    faults = (stops(server).at(20, 15).repeated(2, pause=30) for server in installation.servers)
+    *_, end = messages_of(installation, *faults, seconds=430)
+    assert end.type == "success"
+
+
 def test_a_half_dead_server_is_three_messages():
     """It stays out for longer than `flapping_seconds`."""
     installation = Installation((on("", "ns1"),), avoid_unsteady=True)

@@ -30,6 +30,7 @@ from trunkline.health.events import (
     is_degraded,
 )
 from trunkline.health.status import Health
+from trunkline.health.steadiness import HOLD
 from trunkline.reasons.flapping import Flaps
 from trunkline.reasons.reason import Reason
 from trunkline.runtime.supervise import skipped_on_error
@@ -403,7 +404,7 @@ class Gate:
             sent.has_stayed_down = True
             return Decision(sent.note(is_problem, severity, at), is_flapping=True)
         if sent.is_flapping:
-            self._flapping[change.subject] = _Delayed(_Wait(at, at + window), change)
+            self._flapping[change.subject] = _Delayed(_Wait(at, _calm_since(change) + window), change)
         if sent.is_flapping and change.event is Event.ADDR_ALERT and _is_failure(change) and not sent.has_stayed_down:
             self._down[change.subject] = _Delayed(_Wait(at, at + STAYS_DOWN), change)
         has_become_critical = is_problem and is_critical and sent.severity is not Severity.CRITICAL
@@ -466,6 +467,12 @@ def _was_delayed(problem: StatusChange, logged_alerts: Sequence[Alert], since: f
         return last.at <= status.at
     was_partial = last.reasons is not None and not last.reasons.title.codes.isdisjoint(_PARTIAL_TITLES)
     return was_partial and _is_failure(problem) and last.at < status.at
+
+
+def _calm_since(change: StatusChange) -> float:
+    """When the subject last failed or recovered. One whose hold ends has already been calm for that long."""
+    ends_hold = change.event not in BAD and change.before is not None and "unsteady" in change.before.reason.codes
+    return change.status.at - HOLD if ends_hold else change.status.at
 
 
 def _is_recent(wait: _Wait, now: float) -> bool:
