@@ -64,7 +64,8 @@ def summarise(verdicts):
     lost, lost_without_field = map(sum, zip(*(verdict.lost for verdict in verdicts), strict=True))
     print(f"users lose {lost:.0f} s of requests with avoid_unsteady, and {lost_without_field:.0f} s without it")
     is_long = len(verdicts) >= LONG_RUN
-    return bool(broken) or (is_long and (lost >= lost_without_field or deaths[HELD] < MIN_HELD_SHARE * deaths.total()))
+    misses_sums = lost >= lost_without_field or deaths[HELD] < MIN_HELD_SHARE * deaths.total()
+    return bool(broken) or (is_long and misses_sums)
 
 
 def main():

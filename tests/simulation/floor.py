@@ -26,12 +26,14 @@ class Duty(NamedTuple):
     """From `due` on, users must not get a server that has failed for them `since` that time.
 
     `kind` is HELD, or the excuse that makes it later than promised. It `is_strict` if another server never looks dead.
+    From the time `noticed` on, the node must show the server as down, even if it has no other.
     """
 
     kind: str
     since: float = inf
     due: float = inf
     is_strict: bool = False
+    noticed: float = inf
 
 
 class Floor:
@@ -59,6 +61,14 @@ class Floor:
                         yield begins
                     elif is_too_often and self._installation.avoid_unsteady:
                         yield ends
+
+    def late_verdicts(self, node, users, server):
+        """The times at which a node still shows a server as up that it should have found down."""
+        for position, world in enumerate(self._worlds):
+            noticed = self.duty(position, node, users, server).noticed
+            for begins, _, answers in self._record.spans(node, max(world.begins, noticed), world.ends):
+                if server not in answers.down[users.name]:
+                    yield begins
 
     def left_at(self, node, users, server, since):
         """When these users first get another answer."""
@@ -98,20 +108,23 @@ class Floor:
         while first and self._continues(first, node, users, server):
             first -= 1
         since = self._worlds[first].begins
+        promised = since + known.detection
+        latest = promised + self._installation.within  # however often other members come and go
         gained_at = known.contact_gained_at(position, node, by_any_path=True)
         lost_at = known.contact_lost_at(position, node, by_any_path=True)
+        delays = [
+            (promised, HELD),
+            (min(gained_at + known.returning, latest), JUST_BACK),
+            (min(lost_at + known.detection, latest), JUST_LOST),
+        ]
+        noticed = max(due for due, _ in delays)
         duties = []
         for doubt, seconds in ((Doubt.BY_CHANCE, 0), (Doubt.BY_REFUSALS, 0), (Doubt.DOWN, self._installation.within)):
-            dues = [
-                (since + known.detection + seconds, HELD),
-                (self._other_server_at(range(first, position + 1), node, users, server, doubt) + seconds, HELD),
-                (gained_at + known.returning + seconds, JUST_BACK),
-                (lost_at + known.detection + seconds, JUST_LOST),
-            ]
-            due, kind = max(dues, key=lambda pair: pair[0])
-            duties.append(Duty(kind, since, due, is_strict=doubt is Doubt.BY_CHANCE))
+            other_at = self._other_server_at(range(first, position + 1), node, users, server, doubt)
+            due, kind = max([(other_at, HELD), *delays], key=lambda pair: pair[0])
+            duties.append(Duty(kind, since, due + seconds, doubt is Doubt.BY_CHANCE, noticed))
         duty = min(duties, key=lambda duty: max(duty.due, self._worlds[position].begins))
-        return duty if duty.due < inf else Duty(NO_OTHER)
+        return duty if duty.due < inf else Duty(NO_OTHER, noticed=noticed)
 
     def _continues(self, position, node, users, server):
         """Whether the server has failed just before this state too, at the same locations."""

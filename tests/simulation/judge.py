@@ -107,7 +107,7 @@ class _Judge:
         first_answers = {node: history[:1] for node, history in self._record.answers.items()}
         floor = Floor(self._story, replace(self._record, answers=first_answers), self._known)
         groups = product(first_answers, self._installation.users, self._installation.servers)
-        return any(next(floor.late_moves(*group), None) for group in groups)
+        return any(any(floor.late_moves(*group)) or any(floor.late_verdicts(*group)) for group in groups)
 
     def violations(self):
         yield from (Violation(0.0, 0, error) for error in self._record.errors)
@@ -121,6 +121,8 @@ class _Judge:
         for node, users, server in product(self._nodes, self._installation.users, self._installation.servers):
             for at in self._floor.late_moves(node, users, server):
                 yield Violation(at, 1, f"{node} gives {users.name} {server}, which they cannot reach")
+            for at in self._floor.late_verdicts(node, users, server):
+                yield Violation(at, 4, f"{node} shows {server} as up for {users.name}, who cannot reach it")
             yield from self._untold_outages(node, users, server)
             yield from self._half_dead_servers_that_stay(node, users, server)
         for pair in combinations(self._nodes, 2):
