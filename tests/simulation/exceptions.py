@@ -140,7 +140,7 @@ EXCEPTIONS = {
     ),
     "locations that find a server shaky count with one that finds it unsteady": (
         (Voting._why_unsteady, "voter.steadiness.grade is not Grade.STEADY", "self._is_unsteady(voter)"),
-        "a server refuses a tenth of its connections, and five locations vote",
+        "a server refuses 15 % of its connections, and five locations vote",
     ),
     "a tie keeps the state": (
         (Voting._decides, "self._keeps_tie(against)", "False"),

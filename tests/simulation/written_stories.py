@@ -265,11 +265,11 @@ STORIES = {
         users_get=stay(70),
     ),
     # Who decides
-    "a server refuses a tenth of its connections, and five locations vote": story(
+    "a server refuses 15 % of its connections, and five locations vote": story(
         replace(GOING_LIVE, by_line=False, avoid_unsteady=True),
-        refuses_some(MOBILE, 0.1).at(10, 190),
+        refuses_some(MOBILE, 0.15).at(10, 190),
         users_get=("mobile", TELECOM, 140, 200),
-        seed=2,
+        seed=4,
     ),
     "a carrier loses a server that a node beside it still reaches": story(
         GOING_LIVE,

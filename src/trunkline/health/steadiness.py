@@ -12,11 +12,11 @@ from enum import StrEnum
 from trunkline.reasons.reason import Reason
 
 STRIKES_PER_ROW = 2.4
-"""The most that one outage counts. Two are enough only with at most eight passed checks between them."""
+"""The most that one outage counts. Two are enough only with at most nine passed checks between them."""
 
-PASSES_PER_STRIKE = 16
+PASSES_PER_STRIKE = 10
 SHAKY_STRIKES = 2.5
-UNSTEADY_STRIKES = 4.25
+UNSTEADY_STRIKES = 3.85
 MAX_STRIKES = 6
 
 HOLD = 120.0
