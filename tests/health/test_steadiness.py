@@ -11,7 +11,7 @@ from trunkline.health.status import Rank
 from trunkline.health.steadiness import Grade
 from trunkline.health.tally import Rules, Tally
 from trunkline.node.disk.saved_state import SavedState, rows_of, state_of
-from trunkline.reasons.reason import text
+from trunkline.reasons.reason import Reason, text
 
 TASK = Task("a", "web", 80)
 RULES = Rules(3)
@@ -122,6 +122,13 @@ def test_locations_vote_on_the_rank(locations, rank):
 def test_a_server_that_waits_for_its_recovery_is_passing(rules):
     assert verdict_of("+---+", rules=rules).rank is Rank.PASSING
     assert verdict_of("+---+-", rules=rules).rank is Rank.DOWN
+
+
+@pytest.mark.parametrize(("checks", "rank"), [("+---+", Rank.PASSING), ("+---", Rank.DOWN)])
+def test_a_rate_limit_does_not_change_the_rank(checks, rank):
+    limited = Reason("cannot_check", cause=Reason("http_rate_limited"))
+    report = replace(report_of(checks, rules=Rules(3, recovery_count=3)), reason=limited, unable=True)
+    assert given.voting("here").verdict([report], 1200).rank is rank
 
 
 @pytest.mark.parametrize(

@@ -13,6 +13,9 @@ from tests.support.waiting import wait_until
 from trunkline.control.diagnostics.explain import explain, explain_at
 from trunkline.control.diagnostics.simulate import Failing, simulate
 from trunkline.documents.settings import Settings
+from trunkline.health.status import Health, Status
+from trunkline.node.disk.saved_state import status_json
+from trunkline.reasons.reason import Reason
 from trunkline.store.contract import STATUS, LogEntry
 
 pytestmark = pytest.mark.anyio
@@ -75,3 +78,12 @@ async def test_simulation_counts_recent_changes_against_the_limit(tmp_path: Path
         second = given.domain("two.example.com", ["Right", "Third"], policy="sequence")
         await harness.put(*third, first, second)
         assert "1 of them already" in (await simulate(harness.node, Failing(addresses=["right"]))).brake
+
+
+async def test_a_past_explanation_says_that_a_held_server_may_have_been_used(tmp_path: Path) -> None:
+    async with healthy(NodeHarness(tmp_path)) as harness:
+        at = time.time() + 60
+        held = Status(Health.EXCEPTIONAL, False, Reason("recovering", good=1, count=3))
+        await harness.store.record([LogEntry(STATUS, at, "address", "left", status_json(held))])
+        then = await explain_at(harness.node, *QUERY, at)
+        assert "users may have kept it" in then.pools[0].addresses[0].because

@@ -144,6 +144,39 @@ def test_the_brake_holds_a_move_from_unsteady_servers():
     assert (set(state.held.statuses), servers(state.compiled, "mobile")) == ({"mobile", "telecom"}, {"mobile"})
 
 
+@pytest.mark.parametrize("then", ["-jj", "~ee"])
+def test_the_brake_holds_a_move_from_an_unsteady_server_that_had_kept_its_users(then):
+    state = given.state(three_sites(Settings.model_validate({"brake": {"per_cent": 10}})).config)
+    for grades in ("~jj", then):
+        state = advance_health(state, verdicts(grades), CARRIERS, now=0, monotonic=0).state
+    assert (set(state.held.statuses), servers(state.compiled, "mobile")) == ({"mobile"}, {"mobile"})
+
+
+def test_a_held_server_that_keeps_its_users_spills_over():
+    installation = three_sites(capacity=100)
+    demand = Demand(installation.rates({KEY: {"mobile": 180}}))
+    well, held = (Availability.of(installation.config, verdicts(grades)) for grades in ("+e+", "pe+"))
+    compiled = (installation.compiler.compile(installation.config, one, demand) for one in (well, held))
+    usual_shares, shares = (percent_on(one, "mobile") for one in compiled)
+    assert shares == usual_shares
+
+
+def test_servers_of_a_disabled_pool_are_no_replacement():
+    addresses = [given.address(name, f"192.0.2.{number}", monitors=["web"]) for number, name in enumerate(CARRIERS, 1)]
+    pools = [given.pool(name, [name], enabled=name != "unicom") for name in CARRIERS]
+    domain = given.domain(pools=list(CARRIERS), policy="sequence")
+    config = given.config(given.zone(), given.monitor(), *addresses, *pools, domain)
+    (chosen,) = choose(domain, (), config, Availability.of(config, verdicts("~+j"))).pools
+    assert chosen.name == "telecom"
+
+
+@pytest.mark.parametrize(("grades", "code"), [("~p-", "only_unsteady"), ("pp-", "held_but_passing")])
+def test_a_name_is_said_to_have_passing_servers_only_if_no_user_gets_a_failing_one(grades, code):
+    config = three_sites().config
+    pools = Availability.of(config, verdicts(grades)).pools
+    assert domain_status(config.access_domains[KEY], config, pools).reason.code == code
+
+
 def test_spill_over_sends_nobody_to_an_unsteady_server():
     installation = three_sites(capacity=100)
     demand = Demand(installation.rates({KEY: {"mobile": 150}}))

@@ -329,12 +329,12 @@ class Gate:
         yield from self._staying_down(config, availability, now)
 
     def _staying_down(self, config: Config, availability: Availability, now: float) -> Iterator[StatusChange]:
-        """The failures of flapping addresses that have lasted. An unsteady one is out, but not dead."""
+        """The failures of flapping addresses that have lasted. A held one is out, but not dead."""
         for subject, (wait, change) in list(self._down.items()):
             _, name = subject
             if subject not in self._flapping:
                 del self._down[subject]
-            elif wait.is_over(now) and availability.addresses[name].is_unsteady_somewhere:
+            elif wait.is_over(now) and availability.addresses[name].tolerated:
                 self._down[subject] = _Delayed(_Wait(now, now + STAYS_DOWN), change)
             elif wait.is_over(now):
                 del self._down[subject]

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
 from dataclasses import replace
+from statistics import median_high
 
 from trunkline.documents.config import Config
 from trunkline.documents.host import TYPE_OF_POOL
@@ -114,7 +115,9 @@ def _health_of(address: Address, config: Config, verdicts: Verdicts, resolutions
         by_ip = _tasks_by_ip(address, config, resolutions)
         status_by_ip = {ip: _checked_status(address, tasks, verdicts) for ip, tasks in by_ip.items()}
         unchecked_status = _NOT_CHECKED if address.monitors else UNMONITORED_ADDRESS
-        return flattened_health(config.hosts_of(address), resolutions, status_by_ip, unchecked_status)
+        status = flattened_health(config.hosts_of(address), resolutions, status_by_ip, unchecked_status)
+        ranks = [of_ip.comparable_to for of_ip in status_by_ip.values() if of_ip.available]
+        return replace(status, comparable_to=median_high(ranks)) if any(ranks) else status
     if address.name in config.cname_addresses and (dead_end := config.why_no_address(address.endpoint)):
         return Status(Health.EXCEPTIONAL, False, dead_end)
     return _checked_status(address, tasks_of(address, config), verdicts) if address.monitors else UNMONITORED_ADDRESS

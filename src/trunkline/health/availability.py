@@ -236,7 +236,9 @@ def domain_status(domain: SteeringSettings, config: Config, pools: Mapping[str, 
     if lines := lines_without_pool(domain, config, passing):
         return Status(Health.EXCEPTIONAL, False, _fallback_for(lines))
     if not up:
-        return Status(health, True, Reason("held_but_passing"))
+        statuses = (pools[ref.pool] for ref in domain.pools)
+        some_fail = any(pool.tolerating(Rank.PASSING) != pool.tolerating(Rank.FAILING_OFTEN) for pool in statuses)
+        return Status(health, True, Reason("only_unsteady" if some_fail else "held_but_passing"))
     down = tuple(ref.pool for ref in domain.pools if ref.pool not in up)
     reasons = [Reason("some_pools_down", pools=down)] if down else []
     reasons += (Reason("pool_down_for", pool=name, lines=pools[name].down_lines) for name in split_pools)

@@ -10,6 +10,7 @@ from dataclasses import dataclass, replace
 from functools import partial
 from typing import Literal
 
+from trunkline.documents.monitors.http import TURNED_AWAY
 from trunkline.health.by_line import ByLine, for_client
 from trunkline.health.counting import Deadlines, counting_reports
 from trunkline.health.observation import Report
@@ -223,7 +224,8 @@ class Voting:
 
 def _held_rank(voter: Report, *, is_unsteady: bool) -> Rank:
     """What the last checks of one location show of a task that is out."""
-    if voter.state is TaskState.ALERT and voter.reason.code not in RECOVERING:
+    was_passing = voter.reason.codes & TURNED_AWAY and voter.steadiness.checks and not voter.steadiness.last_failed
+    if voter.state is TaskState.ALERT and voter.reason.code not in RECOVERING and not was_passing:
         return Rank.FAILING_IN_A_ROW if is_unsteady and not voter.steadiness.is_dead_now else Rank.DOWN
     return Rank.FAILING_OFTEN if is_unsteady and not voter.steadiness.passes_now else Rank.PASSING
 

@@ -71,10 +71,16 @@ def refusal(brake: Brake, changed: int, changing: int, total: int) -> Reason | N
 
 
 def with_hold(choice: Choice, domain: AccessDomain, config: Config, availability: Availability) -> Choice:
-    """The choice, with the availability that it was made from, so that `still_held` can examine it later."""
+    """The choice, with the availability that it was made from, so that `still_held` can examine it later.
+
+    A held server that has kept its users beside one that is up counts as up, because their failover is still to come.
+    """
     if choice.hold:
         return choice
     statuses = {name: availability.addresses[name] for name in _members(domain.settings.pool_names, config)}
+    if choice.keeps_held_server and any(status.available for status in statuses.values()):
+        kept = {address.name for pool in choice.pools for address in pool.addresses}
+        statuses = {name: status for name, status in statuses.items() if name not in kept}
     return replace(choice, hold=Hold(_failing(statuses, config)))
 
 

@@ -208,8 +208,8 @@ class Choice:
         return self.rule in FALLBACK_RULES or NOTHING_FOR_LINE in self.steps or ONLY_UNSTEADY in self.steps
 
     @property
-    def has_only_available_servers(self) -> bool:
-        return not (self.lacks_server or UNSTEADY_KEPT in self.steps or HELD_BUT_PASSING in self.steps)
+    def keeps_held_server(self) -> bool:
+        return UNSTEADY_KEPT in self.steps or HELD_BUT_PASSING in self.steps
 
     @property
     def fallback_line(self) -> str | None:

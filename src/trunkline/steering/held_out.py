@@ -34,7 +34,8 @@ def tolerated_ranks(domain: AccessDomain, config: Config, availability: Availabi
         return (Rank.UP,)
     if any(map(is_non_preemptive, _lists_of(domain, config))):
         return Rank.UP, Rank.FAILING_OFTEN, Rank.FAILING_IN_A_ROW
-    names = {member.address for ref in domain.pools for member in config.pools[ref.pool].addresses}
+    pools = (config.pools[ref.pool] for ref in domain.pools if availability.pools[ref.pool].anywhere.available)
+    names = {member.address for pool in pools for member in pool.addresses}
     statuses = (availability.addresses[name] for name in names)
     replacements = [status.comparable_to for status in statuses if status.available]
     return median_high(replacements or [Rank.UP]), Rank.FAILING_OFTEN, Rank.FAILING_IN_A_ROW

@@ -91,7 +91,7 @@ class Portions:
 
         def portion_of(share: Share, view: View) -> _Portion:
             choice = self.choices[view]
-            if not can_spill or not choice.has_only_available_servers:
+            if not can_spill or choice.lacks_server:
                 return _fixed(share)
             is_own = order.is_own(view, share.pool, share.address)
             if is_own and share.address not in leaving:

@@ -32,6 +32,7 @@ from trunkline.errors import NotFound
 from trunkline.health.address_status import address_status
 from trunkline.health.availability import Availability, pool_status
 from trunkline.health.status import Status
+from trunkline.health.tally import RECOVERING
 from trunkline.lines.catalogue import canonical
 from trunkline.lines.table import LineTable, Match
 from trunkline.node.disk.saved_state import read_status
@@ -363,4 +364,6 @@ def _status(entry: LogEntry) -> Status:
     if entry.body.get("held"):
         was_available = not status.available or status.is_split
         return Status(status.health, was_available, Reason("was_held", cause=status.reason))
+    if not status.available and not status.reason.codes.isdisjoint(("unsteady", *RECOVERING)):
+        return replace(status, reason=Reason("was_held_out", cause=status.reason))
     return status

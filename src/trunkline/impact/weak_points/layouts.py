@@ -207,7 +207,7 @@ class Layout:
         return Trial(choices, lines, self._positions, self._clients, partial(self._reachable, availability), before)
 
     def _reachable(self, availability: Availability, view: View, choice: Choice) -> Iterator[tuple[list[str], float]]:
-        if self._order is None or not choice.has_only_available_servers:
+        if self._order is None or choice.lacks_server:
             yield from (([share.address], share.part) for share in shares(choice))
             return
         seen = seen_by(view, self.example, self._config, availability)

@@ -109,6 +109,10 @@ TEXTS = {
         "因切换保护保持原状态，目前检查正常（{cause}）",
     ),
     "was_held": Text("held by the brake; its checks report: {cause}", "曾因切换保护保持原状态；检查结果：{cause}"),
+    "was_held_out": Text(
+        "{cause}; users may have kept it all the same, which `trunkline log answers` shows",
+        "{cause}；用户仍可能继续使用该地址，详见 `trunkline log answers`",
+    ),
     # What is wrong now, and what clients get because of it
     "set_by_hand": Text("{why}[ ({by})][; checks fail ({cause})]", "{why}[（{by}）][；检查失败（{cause}）]"),
     "effect_unused": Text("no access domain uses it", "未被任何接入域名使用"),
