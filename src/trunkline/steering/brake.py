@@ -79,8 +79,8 @@ def with_hold(choice: Choice, domain: AccessDomain, config: Config, availability
         return choice
     statuses = {name: availability.addresses[name] for name in _members(domain.settings.pool_names, config)}
     if choice.keeps_held_server and any(status.available for status in statuses.values()):
-        kept = {address.name for pool in choice.pools for address in pool.addresses}
-        statuses = {name: status for name, status in statuses.items() if name not in kept}
+        answered = {address.name for pool in choice.pools for address in pool.addresses}
+        statuses = {name: status for name, status in statuses.items() if name not in answered}
     return replace(choice, hold=Hold(_failing(statuses, config)))
 
 
