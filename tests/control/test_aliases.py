@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import dns.edns
+import dns.rdatatype
 import pytest
 
 from tests.support import given
@@ -55,6 +56,8 @@ def provider(records, *, knows_subnets=True):
         (subnet,) = query.options
         lines = [line for line, text in lookup_subnets().items() if dns.edns.ECSOption.from_text(text) == subnet]
         record = next((records[name, line] for line in lines if (name, line) in records), records.get(name))
+        if record and record.startswith("AAAA") and query.question[0].rdtype != dns.rdatatype.AAAA:
+            record = records.get(name)
         message = response(query, record) if record else response(query, rcode="NXDOMAIN")
         message.use_edns(options=[subnet] if knows_subnets else [])
         return message
@@ -69,6 +72,7 @@ def provider(records, *, knows_subnets=True):
         (provider({WWW: STEERED}), WWW, [], ""),
         (provider({WWW: "CNAME Web.example.com.", "web.example.com": STEERED}), WWW, [], ""),
         (provider({WWW: STEERED, (WWW, "mobile"): "A 192.0.2.9"}), WWW, ["users on mobile get 192.0.2.9"], ""),
+        (provider({WWW: STEERED, (WWW, "mobile"): "AAAA 2001:db8::9"}), WWW, ["users on mobile get 2001:db8::9"], ""),
         (provider({WWW: "A 192.0.2.9"}), None, ["users on telecom, unicom, mobile, oversea get 192.0.2.9"], ""),
         (
             provider({WWW: STEERED, (WWW, "unicom"): "CNAME old.example.com."}),
@@ -82,7 +86,7 @@ def provider(records, *, knows_subnets=True):
         (provider({WWW: STEERED}, knows_subnets=False), WWW, [], "provider_ignores_subnets"),
         (lambda query: response(query, rcode="REFUSED"), WWW, [], "alias_servers_silent"),
     ],
-    ids=["good", "chain", "left on a line", "proxied", "typo", "loop", "missing", "unused", "no subnets", "refused"],
+    ids=["good", "chain", "old A", "old AAAA", "proxied", "typo", "loop", "missing", "unused", "no subnets", "refused"],
 )
 async def test_each_line_is_followed_to_its_end(respond, host, detours, obstacle):
     traces = AliasTraces(DnsClient(Network(destinations=DEFAULT)))

@@ -92,7 +92,7 @@ class _Tracer:
         lines_by_end: dict[_End, list[str]] = defaultdict(list)
         try:
             for line in LINES:
-                if end := await self._follow(lookup_subnets()[line]):
+                if end := await self._find_end(lookup_subnets()[line]):
                     lines_by_end[end].append(line)
         except NotReady as error:
             self._obstacle = reason_of(error)
@@ -107,16 +107,25 @@ class _Tracer:
             return Reason("alias_has_addresses", lines=tuple(lines), addresses=end.addresses, name=last_name)
         return Reason("alias_has_no_address", lines=tuple(lines), name=last_name)
 
-    async def _follow(self, subnet: str) -> _End | None:
-        """None if the users of this subnet reach an access domain. Raises NotReady."""
+    async def _find_end(self, subnet: str) -> _End | None:
+        """None if the users of this subnet reach an access domain. Raises NotReady.
+
+        Providers answer each type by itself, so an old AAAA record may remain beside the CNAME record of another line.
+        """
+        if end := await self._follow(subnet, RdataType.A):
+            return end
+        end = await self._follow(subnet, RdataType.AAAA)
+        return end if end and end.addresses else None
+
+    async def _follow(self, subnet: str, record_type: RdataType) -> _End | None:
         name = self._alias.name
         for _ in range(MAX_CNAMES):
-            response = await self._query(name, subnet)
+            response = await self._query(name, record_type, subnet)
             owner = parse_name(name)
             records = [record for rrset in response.answer if rrset.name == owner for record in rrset]
             targets = [to_text(record.target).lower() for record in records if record.rdtype == RdataType.CNAME]
             if not targets:
-                return _End(name, tuple(sorted(record.address for record in records if record.rdtype == RdataType.A)))
+                return _End(name, tuple(sorted(record.address for record in records if record.rdtype == record_type)))
             name = targets[0]
             if self._is_steered(name):
                 return None
@@ -129,7 +138,7 @@ class _Tracer:
         is_covered = any(f"*.{parent}" in self._alias.targets for parent in parents)
         return is_covered or any(domain and domain.enabled for domain in domains)
 
-    async def _query(self, name: str, subnet: str) -> dns.message.Message:
+    async def _query(self, name: str, record_type: RdataType, subnet: str) -> dns.message.Message:
         """The first authoritative response of a name server of `name`. Raises NotReady."""
         lookup = self._lookup_for(name)
         if name not in self._servers:
@@ -140,7 +149,7 @@ class _Tracer:
         servers = self._servers[name]
         while servers:
             with suppress(dns.exception.DNSException, OSError):
-                response = await lookup.query(servers[0], parse_name(name), RdataType.A, subnet=subnet)
+                response = await lookup.query(servers[0], parse_name(name), record_type, subnet=subnet)
                 if response.flags & dns.flags.AA and response.rcode() in (Rcode.NOERROR, Rcode.NXDOMAIN):
                     if not any(isinstance(option, ECSOption) for option in response.options):
                         self._obstacle = Reason("provider_ignores_subnets", address=servers[0])
