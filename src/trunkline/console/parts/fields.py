@@ -100,10 +100,14 @@ class Fields:
         self._other_errors.show()
 
     def _nearest_input(self, field: str) -> ShowsError | None:
-        """The input of the field, or else of the nearest field that contains it: "networks" for "networks.2"."""
+        """The input of the field, or else of the nearest field that contains it: "networks" for "networks.2".
+        None if that input is hidden, because the user would not see its error."""
         while field and field not in self._fields:
             field = field.rpartition(".")[0]
-        return self._fields.get(field)
+        control = self._fields.get(field)
+        if isinstance(control, ui.element) and not all(part.visible for part in control.ancestors(include_self=True)):
+            return None
+        return control
 
 
 def field_error(field: str, message: str) -> DocumentError:
