@@ -187,6 +187,31 @@ def test_mistakes_are_shown_at_their_field_and_cancel_asks(open_page: Open, t: T
     page.wait_for_url("**/domains")
 
 
+def test_a_server_with_both_ip_versions_is_created_enabled_and_drained_as_one(
+    open_page: Open, console: TutorialConsole
+) -> None:
+    t = Translator()
+    page = open_page("/domains/new")
+    choose_scenario(page, t, "Active-standby failover")
+    field(page, "Domain name").fill("both.example.com")
+    field(page, "Primary addresses").fill("127.0.1.1, 127.0.1.2, ::1")
+    field(page, "Standby addresses").fill("127.0.1.3")
+    button(page, "Create").click()
+    expect(page.locator(".refused").filter(visible=True)).to_contain_text("give both addresses of each server")
+    field(page, "Primary addresses").fill("127.0.1.1, ::1")
+    expect(page.locator("td.answer")).to_have_text(["127.0.1.1", "127.0.1.3", "::1"])
+    with console.tutorial.node.client() as client:
+        create(page, t)
+        for name in ("both Primary-DC 1", "both AAAA Primary-DC 1"):
+            client.patch("address", name, {"monitors": []})
+        button(page, "Enable both.example.com").click()
+        agree(page, t)
+        expect(page.locator("td.answer")).to_have_text(["127.0.1.1", "::1"])
+    page = open_page("/addresses")
+    button(page, "Drain both Primary-DC 1").click()
+    expect(page.get_by_role("checkbox", name="Also drain the other addresses of this server")).to_be_checked()
+
+
 def test_names_in_two_zones_may_begin_alike_and_replacing_records_has_a_preview(
     open_page: Open, console: TutorialConsole
 ) -> None:

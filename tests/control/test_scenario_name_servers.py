@@ -41,6 +41,11 @@ def test_the_nodes_are_the_default(nodes, parameters, glue):
     assert completed(nodes, zone=ZONE, **parameters) == (glue, "")
 
 
+def test_name_servers_without_ipv4_are_named():
+    _, note = completed([node("here", "2001:db8::1")], zone=ZONE)
+    assert f"no name server of {ZONE} has an IPv4 address" in note
+
+
 def test_no_node_is_left_out_in_silence():
     glue, note = completed([NS1, node("ns2", "10.0.0.2", "https://10.0.0.2:8443")], zone=ZONE)
     assert (glue, "no public address of ns2" in note) == ({}, True)

@@ -39,6 +39,7 @@ from trunkline.reasons.reason import Reason
 from trunkline.results.doctor import Checkup
 from trunkline.results.nodes import DnsListener, Member, NodeRole, Upkeep
 from trunkline.scenarios.presets import SCENARIOS
+from trunkline.scenarios.way_in import address_type
 
 ZONE = "gtm.example.com"
 DOMAIN = f"www.{ZONE}/A"
@@ -71,7 +72,7 @@ def well_made() -> Installation:
     config = given.config(
         given.zone(ZONE, records=(ns_records, *glue)),
         scenario.backend_documents(is_apex=False),
-        given.domain(f"www.{ZONE}", ttl=scenario.answer_ttl, **scenario.access_domain_fields()),
+        given.domain(f"www.{ZONE}", ttl=scenario.answer_ttl, **scenario.access_domain_fields("A")),
         [ClusterNode(name=name, joined=0) for name in ("ns1", "ns2")],
         [Location(name=carrier, lines=(carrier,)) for carrier in CARRIERS],
         ContactGroup.model_validate({"name": "on call", "channels": [{"url": "json://127.0.0.1:9"}]}),
@@ -157,7 +158,7 @@ def fault(code: str, reason: Reason) -> Plant:
 
 def name_servers(*addresses: str, **fields: Any) -> Plant:
     names = [f"ns{number}" for number in range(1, len(addresses) + 1)]
-    glue = [given.records(name, "A", address) for name, address in zip(names, addresses, strict=True)]
+    glue = [given.records(name, address_type(address), address) for name, address in zip(names, addresses, strict=True)]
     return put(given.zone(ZONE, records=(given.records("@", "NS", *names), *glue), **fields))
 
 
@@ -207,6 +208,14 @@ CLOSED_ELSEWHERE: list[tuple[str, tuple[Plant, ...], str]] = [
         "name_not_steered:www.example.com",
         (facts(aliases={Alias("www.example.com", (f"www.{ZONE}",)): AliasTrace((NO_ADDRESS,))}),),
         f"www.example.com. CNAME www.{ZONE}.",
+    ),
+    (
+        f"no_ipv4_name_server:{ZONE}",
+        (
+            name_servers("2001:db8::1", "2001:db8::2"),
+            facts(nodes=(node("ns1", "2001:db8::1"), replace(NS2, dns=node("ns2", "2001:db8::2").dns))),
+        ),
+        f"trunkline edit zone {ZONE}",
     ),
     ("one_name_server", (*ALONE, name_servers("192.0.2.1")), "trunkline invite node ns2"),
     (

@@ -47,7 +47,8 @@ class Filter:
     """
 
     contains: Annotated[
-        Contains, Query(description="only those with this text in the name, endpoint or remark, in upper or lower case")
+        Contains,
+        Query(description="only those with this text in the name, endpoint, server or remark, in upper or lower case"),
     ] = None
     team: Annotated[str | None, Query(description="only those of this team; zones in which it has names")] = None
 
@@ -64,7 +65,7 @@ class Filter:
         if search_text in document.name.casefold() or search_text in document.remark.casefold():
             return True
         if isinstance(document, Address):
-            return search_text in document.endpoint.casefold()
+            return search_text in document.endpoint.casefold() or search_text in (document.server or "").casefold()
         is_punycode = "xn--" in document.name
         return is_punycode and search_text in unicode_name(document.name).casefold()
 

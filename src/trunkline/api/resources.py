@@ -50,8 +50,8 @@ class Resource:
     model: type[Document]
 
     async def read(self, request: Request, node: ThisNode, caller: Caller) -> Response:
-        """The ETag is the revision of the object. An address can also be found by its endpoint; for a member of
-        teams, the addresses of its teams come first."""
+        """The ETag is the revision of the object. An address can also be found by its endpoint or server; for a
+        member of teams, the addresses of its teams come first."""
         config = node.stored
         key = self.model.kind, find_key(config, self.model.kind, self._name_in(request), caller.teams)
         document = require_document(config, key)

@@ -29,9 +29,8 @@ from trunkline.documents.config import Config
 from trunkline.documents.document import Document
 from trunkline.documents.kind_names import SECTION_OF
 from trunkline.errors import DocumentError
-from trunkline.reasons.reason import Reason
 from trunkline.results.documents import ApplyResult, Preset
-from trunkline.scenarios.extras import EXTRAS, fields_too_new
+from trunkline.scenarios.extras import EXTRAS, fields_too_new, notes_on_left_out
 from trunkline.scenarios.presets import SCENARIOS, read_scenario
 from trunkline.scenarios.scenario import Scenario, schema_of
 
@@ -82,7 +81,7 @@ def _add_scenario(code: str, model: type[Scenario]) -> None:
                 if not refused:
                     raise
                 created, result = await _create(request, scenario, refused, dry_run=dry_run)
-                zone_notes += (str(Reason("extras_left_out", fields=tuple(sorted(refused)))),)
+                zone_notes += tuple(map(str, notes_on_left_out(refused)))
         return _respond(node.stored, scenario, created, zone_notes, result)
 
 

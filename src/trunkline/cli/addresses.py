@@ -36,7 +36,7 @@ Addresses = Annotated[
     list[str] | None,
     typer.Argument(
         metavar="ADDRESS…",
-        help="Names of the addresses. An IP address means all addresses that have it.",
+        help="Names of the addresses. An IP address or a server means all addresses that have it.",
         autocompletion=names_of("address"),
     ),
 ]
@@ -164,7 +164,7 @@ def chosen_addresses(client: Client, names: Iterable[str] | None, pools: Iterabl
 
 
 def _names_meant_by(client: Client, text: str) -> Sequence[str]:
-    """The names of the addresses that `text` means: the address of that name, or else all with that endpoint."""
+    """The names of the addresses that `text` means: the address of that name, or else all of that server."""
     try:
         name = full_key(client, "address", text)
     except DocumentError as error:
@@ -173,7 +173,8 @@ def _names_meant_by(client: Client, text: str) -> Sequence[str]:
             raise
         names: Sequence[str] = dict(reason.parameters)["names"]
         listed = first_names(names, MAX_NAMED)
-        print_error(f"{text} is the endpoint of {len(names)} addresses, and means all of them: {listed}")
+        noun = "endpoint" if LIKE_ENDPOINT.search(text) else "server"
+        print_error(f"{text} is the {noun} of {len(names)} addresses, and means all of them: {listed}")
         _warn_of_same_endpoint(client, text, names)
         return names
     if LIKE_ENDPOINT.search(text):

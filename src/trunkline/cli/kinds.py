@@ -80,9 +80,9 @@ def full_key(client: Client, kind: str, key: str) -> str:
     """The normal form of a key. Raises NotFound, or a usage error if several documents match.
 
     Domain names are normalized, and an access domain gets its type: `WWW.example.com` becomes `www.example.com/A`.
-    The endpoint of an address becomes the name of that address.
+    The endpoint or the server of an address becomes the name of that address.
     """
-    if kind == "address" and LIKE_ENDPOINT.search(key):
+    if kind == "address":
         return next(_existing_keys(client, kind, key), key)
     if kind == "zone":
         return _normalized(key)

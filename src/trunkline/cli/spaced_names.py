@@ -19,7 +19,8 @@ def address_names(client: Client, words: Sequence[str]) -> Sequence[str]:
     unknown_words = {word for word in words if not _means_address(client, word)}
     names = set(words) - unknown_words
     for word in unknown_words:
-        names.update(body["name"] for body in client.list("address", contains=word).body)
+        for body in client.list("address", contains=word).body:
+            names.update(filter(None, (body["name"], body.get("server"))))
     return join_words(words, names)
 
 

@@ -30,7 +30,7 @@ def read_parameter(name: str, read: Callable[[str], T], text: str) -> T:
 
 def find_key(config: Config, kind: str, text: str, teams: Collection[str] = ()) -> str:
     """The key of the object that the text means. The text may be a domain name in any spelling, an access domain
-    without its type, or the endpoint of an address. If objects of the `teams` match, it means only these.
+    without its type, or the endpoint or server of an address. If objects of the `teams` match, it means only these.
 
     Returns the text itself if nothing matches; raises DocumentError if several objects match.
     """
@@ -63,6 +63,8 @@ def _matching_keys(config: Config, kind: str, text: str) -> list[str]:
         case "access_domain":
             return [key for key in _possible_domain_keys(text) if key in config.access_domains]
         case "address":
+            if endpoints := {address.endpoint for address in config.addresses.values() if address.server == text}:
+                return [name for name, address in config.addresses.items() if address.endpoint in endpoints]
             endpoint = normalize_endpoint(text)
             return [name for name, address in config.addresses.items() if address.endpoint == endpoint]
     return []

@@ -295,7 +295,8 @@ def _gaps_of_needed_addresses(published: EngineState, name: str, sharing: Set[st
     if not any(other in config.overrides for other in sharing):
         return
     if needed := tuple(sorted(sharing & _answered_despite_override(published))):
-        reason = Reason("drain_same_endpoint_needed", endpoint=config.addresses[name].endpoint, names=needed)
+        address = config.addresses[name]
+        reason = Reason("drain_same_endpoint_needed", endpoint=address.server or address.endpoint, names=needed)
         yield DrainGap.of(GapKind.UNCERTAIN, reason)
 
 

@@ -41,6 +41,11 @@ class Address(TeamObject):
         description="true: the domain name is resolved for each line, and answered with its IP addresses. The address "
         "then belongs in IPv4 and IPv6 pools, and can be used at the apex",
     )
+    server: Name | None = Field(
+        None,
+        description="a name for the machine, such as mobile-1. Addresses with the same name here, or with the same "
+        "endpoint, are one server, which one drain can take out. Each keeps its own health",
+    )
     enabled: bool = Field(True, description="false: never used in answers, whatever its health")
     mode: Literal["auto", "manual"] = Field(
         "auto", description="auto: health checks decide whether it is used; manual: manual_status decides"

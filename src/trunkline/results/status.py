@@ -92,7 +92,8 @@ class GapKind(StrEnum):
     UNCERTAIN = "uncertain"
     """Users may still get the server: from a node that does not respond, a secondary server or another address."""
     RECORDS = "records"
-    """Static records lead to the server, or may do so in a zone that is too large to search."""
+    """Static records lead to the server, or may do so: in a zone that is too large to search, or with the other IP
+    version."""
     STOPPED = "stopped"
     """A node lacks the drain, but gives no answers."""
 

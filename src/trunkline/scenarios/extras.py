@@ -1,10 +1,11 @@
-"""Fields that the product gives to the monitors that it writes, although they are not the defaults."""
+"""Fields that the product gives to the objects that it writes, although they are not the defaults."""
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Iterator, Mapping, Set
 
 from trunkline.errors import DocumentError, TrunklineError
+from trunkline.reasons.reason import Reason
 
 OWN_REDIRECTS: Mapping[str, bool] = {"follow_redirects": True, "same_host_only": True}
 """Most sites redirect port 80 to HTTPS without asking the application. The response of another host, such as a sign-in
@@ -12,7 +13,7 @@ service, says nothing about the checked server."""
 
 AVOID_UNSTEADY: Mapping[str, bool] = {"avoid_unsteady": True}
 
-EXTRAS = frozenset({"same_host_only", *AVOID_UNSTEADY})
+EXTRAS = frozenset({"server", "same_host_only", *AVOID_UNSTEADY})
 """These fields are left out while a node of an earlier release refuses them. The printed failover time still holds."""
 
 
@@ -20,3 +21,11 @@ def fields_too_new(error: TrunklineError) -> frozenset[str]:
     """The fields that were refused because a node of an earlier release does not know them."""
     problems = error.problems if isinstance(error, DocumentError) else ()
     return frozenset(problem.field for problem in problems if "field_too_new" in problem.reason.codes)
+
+
+def notes_on_left_out(fields: Set[str]) -> Iterator[Reason]:
+    """What the operator must know if these EXTRAS were refused."""
+    if of_monitor := fields - {"server"}:
+        yield Reason("extras_left_out", fields=tuple(sorted(of_monitor)))
+    if "server" in fields:
+        yield Reason("server_left_out")

@@ -18,12 +18,12 @@ def next_steps(scenario: Scenario, zone: str, *, is_new_zone: bool, lines: Colle
     `zone` contains the access domain. `lines` are the lines that have locations for health checks. A step may suggest
     switching on the setting `by_line`, so callers pass `lines` only while it is off.
     """
-    key = scenario.key
     steps = []
-    if isinstance(scenario, Custom):
-        steps.append(f"{key} has no pools yet, so the records of its zone answer: declare pools and apply them")
-    if not scenario.enable:
-        steps.append(f"{key} is disabled: `trunkline enable {shell_arguments(key)}` enables it")
+    for key in scenario.keys:
+        if isinstance(scenario, Custom):
+            steps.append(f"{key} has no pools yet, so the records of its zone answer: declare pools and apply them")
+        if not scenario.enable:
+            steps.append(f"{key} is disabled: `trunkline enable {shell_arguments(key)}` enables it")
     carriers = [carrier for carrier in CARRIERS if carrier in lines]
     if len(carriers) > 1 and isinstance(scenario, MultiIsp | ActiveStandbyMultiIsp | ActiveActiveMultiIsp):
         steps.append(

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections import defaultdict
 from collections.abc import Iterable, Iterator
+from itertools import islice
 
 from trunkline.documents.access_domain import AccessDomain
 from trunkline.documents.config import Config
@@ -36,7 +37,7 @@ def price(interval: float, timeout: float, ttl: int) -> Reason:
 
 def notes_on(created: Config, others: Iterable[Address]) -> Iterator[Reason]:
     """The notes on the objects that a scenario creates. `others` are the addresses that existed before."""
-    for domain in created.access_domains.values():
+    for domain in islice(created.access_domains.values(), 1):  # both record types have the same times
         for monitor in created.monitors.values():
             yield promise(domain, created)
             yield price(monitor.interval, monitor.timeout, domain.ttl)
@@ -46,12 +47,12 @@ def notes_on(created: Config, others: Iterable[Address]) -> Iterator[Reason]:
 
 
 def second_addresses(created: Iterable[Address], others: Iterable[Address]) -> Iterator[Reason]:
-    """A note for each created address whose server has another address already."""
+    """A note for each created address whose server has another address already, and no name for them all."""
     names_by_endpoint = defaultdict(list)
     for other in others:
         names_by_endpoint[other.endpoint].append(other.name)
     for address in created:
-        if names := sorted(names_by_endpoint[address.endpoint]):
+        if not address.server and (names := sorted(names_by_endpoint[address.endpoint])):
             named = tuple(names[:MAX_NAMED_ADDRESSES])
             more = len(names) - len(named)
             yield Reason(

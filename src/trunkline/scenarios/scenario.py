@@ -1,14 +1,14 @@
 """The base classes of preset scenarios.
 
-Every scenario creates an access domain, and optionally its zone. All scenarios except `custom` also create a monitor,
-addresses and pools.
+Every scenario creates an access domain for each record type, and optionally its zone. All scenarios except `custom`
+also create a monitor, addresses and pools.
 """
 
 from __future__ import annotations
 
 from abc import abstractmethod
 from collections.abc import Container, Iterable, Iterator, Mapping, Sequence
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from typing import Annotated, Any, ClassVar, Literal, Self, cast
 
 from pydantic import Field, model_validator
@@ -51,7 +51,9 @@ class Scenario(Part):
     """True if all parameters in `servers` are required; False if any one of them is enough."""
 
     name: DomainName = Field(EXAMPLE_NAME, description="the domain name; wildcards such as *.example.com are possible")
-    type: RecordType = Field("A", description="record type; with CNAME all addresses are domain names")
+    type: RecordType = Field(
+        "A", description="record type; with CNAME all addresses are domain names. IPv4 and IPv6 give both A and AAAA"
+    )
     ttl: Integer = Field(60, description="seconds; the TTL of every answer")
     zone: DomainName | None = Field(
         None, description="create this zone if it does not exist; default: a hosted zone must contain the name"
@@ -109,9 +111,14 @@ class Scenario(Part):
         return cls.code.replace("_", "-")
 
     @property
-    def key(self) -> str:
-        """The key of the access domain."""
-        return f"{self.name}/{self.type}"
+    def types(self) -> tuple[RecordType, ...]:
+        """The record types, each of which gets an access domain."""
+        return (self.type,)
+
+    @property
+    def keys(self) -> tuple[str, ...]:
+        """The keys of the access domains."""
+        return tuple(f"{self.name}/{record_type}" for record_type in self.types)
 
     @property
     def zone_nameservers(self) -> tuple[str, ...]:
@@ -138,13 +145,13 @@ class Scenario(Part):
     def documents(self, hosted_zones: Container[str] = ()) -> tuple[Document, ...]:
         """All documents of the scenario; raises DocumentError for a parameter that is not valid in its document."""
         is_apex = self.name == self.zone or self.name in hosted_zones
-        return (*self._zone(), *self.backend_documents(is_apex=is_apex), self._access_domain())
+        return (*self._zone(), *self.backend_documents(is_apex=is_apex), *map(self._access_domain, self.types))
 
     def backend_documents(self, *, is_apex: bool) -> tuple[Document, ...]:
         """The monitor, addresses and pools. `is_apex` says whether the domain name is the apex of a zone."""
         return ()
 
-    def access_domain_fields(self) -> Mapping[str, Any]:
+    def access_domain_fields(self, record_type: RecordType) -> Mapping[str, Any]:
         """The policy and pools of the access domain."""
         return {}
 
@@ -168,9 +175,9 @@ class Scenario(Part):
             addresses.setdefault((name, address_type(address)), []).append(address)
         return [{"name": name, "type": type_, "data": data} for (name, type_), data in addresses.items()]
 
-    def _access_domain(self) -> Document:
-        fields = {"name": self.name, "type": self.type, "ttl": self.answer_ttl, "enabled": self.enable}
-        return build_document("access_domains", **fields, **self.access_domain_fields())
+    def _access_domain(self, record_type: RecordType) -> Document:
+        fields = {"name": self.name, "type": record_type, "ttl": self.answer_ttl, "enabled": self.enable}
+        return build_document("access_domains", **fields, **self.access_domain_fields(record_type))
 
 
 Endpoints = tuple[Endpoint, ...]
@@ -178,16 +185,20 @@ Endpoints = tuple[Endpoint, ...]
 DEFAULT_INTERVAL = 10.0
 """Seconds between checks in a scenario. The default of a monitor is a minute, which would make a failover slow."""
 
+VERSION_OF = {"A": "IPv4", "AAAA": "IPv6"}
+
 TIMING_FIELDS = ("interval", "timeout", "evaluation_count", "retry_interval")
 
 
 @dataclass(frozen=True, slots=True)
 class Server:
-    """An address that the scenario creates, and its weight in a pool."""
+    """An address that the scenario creates, and its weight in a pool. A machine with both IP versions has two, which
+    share the title and the name of the `machine`."""
 
     title: str
     endpoint: str
     weight: int = 1
+    machine: str | None = None
 
 
 @dataclass(frozen=True, slots=True)
@@ -251,12 +262,10 @@ class ServerScenario(Scenario):
         return self
 
     @property
-    def name_prefix(self) -> str:
-        """The prefix of document names. It differs for A and AAAA, so that both can exist for one name."""
-        if self.prefix:
-            return self.prefix
-        label = next((label for label in self.name.split(".") if label != "*"), "any")
-        return label if self.type == "A" else f"{label} {self.type}"
+    def types(self) -> tuple[RecordType, ...]:
+        """A and AAAA if there are addresses of both IP versions."""
+        versions = {endpoint_type(server.endpoint) for plan in self.pools() for server in plan.servers}
+        return ("A", "AAAA") if self.type != "CNAME" and versions >= {"IPv4", "IPv6"} else (self.type,)
 
     @property
     def answer_ttl(self) -> int:
@@ -269,49 +278,55 @@ class ServerScenario(Scenario):
     def pools(self) -> Iterable[PoolPlan]:
         """The pools in their order. A pool without servers is not created. Raises ValueError for invalid parameters."""
 
-    def access_domain_fields(self) -> Mapping[str, Any]:
-        """The policy, and a reference to each pool."""
-        pools = [{"pool": name, **plan.reference} for name, plan in self._named_pools()]
-        return {"policy": self.policy, "pools": pools}
+    def access_domain_fields(self, record_type: RecordType) -> Mapping[str, Any]:
+        """The policy, and a reference to each pool. While only IPv6 is down, an empty answer makes clients use IPv4."""
+        pools = [{"pool": name, **plan.reference} for name, plan in self._named_pools(record_type)]
+        all_down = {"all_down": "empty"} if record_type != self.types[0] else {}
+        return {"policy": self.policy, "pools": pools, **all_down}
 
     def backend_documents(self, *, is_apex: bool) -> tuple[Document, ...]:
         """The monitor, one address for each different endpoint, and the pools."""
         flattened = self._flattened_endpoints(is_apex=is_apex)
-        name_by_endpoint: dict[str, str] = {}
-        for plan in self.pools():
-            for server in plan.servers:
-                name_by_endpoint.setdefault(server.endpoint, self._prefixed(server.title))
-        monitor = self._prefixed("check")
-        addresses = (
-            self._address(name, endpoint, monitor, flatten=endpoint in flattened)
-            for endpoint, name in name_by_endpoint.items()
-        )
-        pools = (self._pool(name, plan, name_by_endpoint, flattened) for name, plan in self._named_pools())
-        return (self._monitor(monitor), *addresses, *pools)
+        monitor = self._prefixed("check", self.types[0])
+        addresses: dict[str, Document] = {}
+        pools = []
+        for record_type in self.types:
+            for name, plan in self._named_pools(record_type):
+                for server in plan.servers:
+                    address = self._address(server, record_type, monitor, flatten=server.endpoint in flattened)
+                    addresses.setdefault(server.endpoint, address)
+                pools.append(self._pool(name, plan, record_type, addresses, flattened))
+        return (self._monitor(monitor), *addresses.values(), *pools)
 
     def _flattened_endpoints(self, *, is_apex: bool) -> set[str]:
         """The endpoints that must be flattened.
 
-        A CNAME is not possible at the apex of a zone, or in a pool that also has IP addresses. In both cases, all host
-        names among the servers are flattened. Otherwise, and for the record type CNAME, the result is empty.
+        A CNAME is not possible at the apex of a zone, in a pool that also has IP addresses, or for only one of two
+        record types. In these cases, all host names among the servers are flattened. Otherwise, and for the record type
+        CNAME, the result is empty.
         """
         pools = [{server.endpoint for server in plan.servers} for plan in self.pools()]
         hosts = {endpoint for pool in pools for endpoint in pool if endpoint_type(endpoint) == "domain"}
         has_mixed_pool = any(pool & hosts and pool - hosts for pool in pools)
-        return hosts if self.type != "CNAME" and (is_apex or has_mixed_pool) else set()
+        return hosts if self.type != "CNAME" and (is_apex or has_mixed_pool or len(self.types) > 1) else set()
 
-    def _address(self, name: str, endpoint: str, monitor: str, *, flatten: bool) -> Document:
-        fields = {**self.address_fields, "flatten": True} if flatten else self.address_fields
-        return build_document("addresses", name=name, endpoint=endpoint, monitors=[monitor], **fields)
+    def _address(self, server: Server, record_type: RecordType, monitor: str, *, flatten: bool) -> Document:
+        name = self._prefixed(server.title, record_type)
+        fields = {"endpoint": server.endpoint, "server": server.machine, "flatten": flatten, **self.address_fields}
+        return build_document("addresses", name=name, monitors=[monitor], **fields)
 
     def _non_empty_pools(self) -> list[PoolPlan]:
         return [plan for plan in self.pools() if plan.servers]
 
-    def _named_pools(self) -> Iterator[tuple[str, PoolPlan]]:
-        """The name and plan of each pool."""
+    def _named_pools(self, record_type: RecordType) -> Iterator[tuple[str, PoolPlan]]:
+        """The name and plan of each pool of this record type."""
         plans = self._non_empty_pools()
-        names = self.pool_names or [self._prefixed(plan.title) for plan in plans]
-        return zip(names, plans, strict=True)
+        given_names = [self._for_type(name, record_type) for name in self.pool_names]
+        names = given_names or [self._prefixed(plan.title, record_type) for plan in plans]
+        other_versions = [VERSION_OF[other] for other in self.types if other != record_type]
+        for name, plan in zip(names, plans, strict=True):
+            if servers := [server for server in plan.servers if endpoint_type(server.endpoint) not in other_versions]:
+                yield name, replace(plan, servers=servers)
 
     def _monitor(self, name: str) -> Document:
         fields = self._given("protocol", "port", "path") | self._timing() | dict(AVOID_UNSTEADY)
@@ -357,31 +372,56 @@ class ServerScenario(Scenario):
         reason = Reason("within_exceeded", values=values, seconds=seconds, within=self.within)
         raise DocumentError([Problem(f"scenario {self.command()}", "within", reason)])
 
-    def _pool(self, name: str, plan: PoolPlan, name_by_endpoint: Mapping[str, str], flattened: set[str]) -> Document:
+    def _pool(
+        self, name: str, plan: PoolPlan, record_type: RecordType, addresses: Mapping[str, Document], flattened: set[str]
+    ) -> Document:
         first_endpoint = plan.servers[0].endpoint
-        type_of_ips = "IPv6" if self.type == "AAAA" else "IPv4"
         by_endpoint: dict[str, Server] = {}
         for server in plan.servers:
             by_endpoint.setdefault(server.endpoint, server)
         return build_document(
             "pools",
             name=name,
-            type=type_of_ips if first_endpoint in flattened else endpoint_type(first_endpoint),
+            type=VERSION_OF[record_type] if first_endpoint in flattened else endpoint_type(first_endpoint),
             policy=plan.policy,
             judgement=self.judgement,
             addresses=[
-                {"address": name_by_endpoint[server.endpoint], "weight": server.weight}
-                for server in by_endpoint.values()
+                {"address": addresses[server.endpoint].name, "weight": server.weight} for server in by_endpoint.values()
             ],
         )
 
-    def _prefixed(self, title: str) -> str:
-        return f"{self.name_prefix} {title}"
+    def _prefixed(self, title: str, record_type: RecordType) -> str:
+        """The name of a document. It differs for A and AAAA, so that both can exist for one name."""
+        if self.prefix:
+            return f"{self._for_type(self.prefix, record_type)} {title}"
+        label = next((label for label in self.name.split(".") if label != "*"), "any")
+        return f"{label} {title}" if record_type == "A" else f"{label} {record_type} {title}"
+
+    def _for_type(self, given_name: str, record_type: RecordType) -> str:
+        """A name that the user has given is for the first record type."""
+        return given_name if record_type == self.types[0] else f"{given_name} {record_type}"
 
 
-def numbered_servers(title: str, endpoints: Iterable[str], weight: int = 1) -> list[Server]:
-    """Servers named with numbers: Primary-DC 1, Primary-DC 2, …"""
-    return [Server(f"{title} {number}", endpoint, weight) for number, endpoint in enumerate(endpoints, start=1)]
+def numbered_servers(title: str, endpoints: Sequence[str], weight: int = 1) -> list[Server]:
+    """Servers named with numbers: Primary-DC 1, Primary-DC 2, …
+
+    The first IPv6 address is paired with the first IPv4 address, and so on. Raises ValueError if some remain.
+    """
+    ipv4 = [endpoint for endpoint in dict.fromkeys(endpoints) if endpoint_type(endpoint) == "IPv4"]
+    ipv6 = [endpoint for endpoint in dict.fromkeys(endpoints) if endpoint_type(endpoint) == "IPv6"]
+    if ipv4 and ipv6 and len(ipv4) != len(ipv6):
+        raise ValueError(Reason("ambiguous_pairs", name=title, ipv4=len(ipv4), ipv6=len(ipv6)))
+    ipv6_of = dict(zip(ipv4, ipv6, strict=False))
+    paired = set(ipv6_of.values())
+    servers: list[Server] = []
+    for number, endpoint in enumerate((endpoint for endpoint in endpoints if endpoint not in paired), start=1):
+        server = Server(f"{title} {number}", endpoint, weight)
+        if endpoint in ipv6_of:
+            server = replace(server, machine=server.title.lower().replace(" ", "-"))
+            servers += server, replace(server, endpoint=ipv6_of[endpoint])
+        else:
+            servers.append(server)
+    return servers
 
 
 def weights_for(centre_count: int, weights: Sequence[Weight]) -> Sequence[Weight]:

@@ -221,6 +221,7 @@ ADDRESS = Layout(
             choices={"available": "Up", "unavailable": "Down"},
             applies=_field_is("mode", "manual"),
         ),
+        Field("server", "Server", "the same name for all addresses of one machine, so that they are drained together"),
         Field(
             "capacity", "Capacity", "DNS queries at one node; with spill-over, at all nodes together", unit="queries/s"
         ),

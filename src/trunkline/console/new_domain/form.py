@@ -9,7 +9,7 @@ from functools import partial
 from nicegui import ui
 
 from trunkline.client import Json
-from trunkline.console.console_state import ConsoleState
+from trunkline.console.console_state import ConsoleState, DocumentId
 from trunkline.console.drafts.draft import Draft, members
 from trunkline.console.drafts.session import apply_draft
 from trunkline.console.forms.dialog import PREVIEW_DELAY
@@ -28,7 +28,7 @@ from trunkline.console.previews.confirm import confirm_action, draw_warning
 from trunkline.console.unsaved_input import leave_page
 from trunkline.documents.access_domain import AccessDomain
 from trunkline.documents.config import Config
-from trunkline.documents.pool import Address
+from trunkline.documents.pool import Address, Pool
 from trunkline.errors import DocumentError, TrunklineError
 from trunkline.reasons.reason import Reason
 from trunkline.scenarios.extras import EXTRAS, fields_too_new
@@ -43,11 +43,12 @@ ALERTS_ONLY = "health_check_only"
 
 
 class NewDomainForm:
-    """Creates a disabled access domain and all its objects in one write. Then passes the access domain and the name
-    that users type to `created`. `node_addresses` are suggested for the name servers of a new zone."""
+    """Creates a disabled access domain and all its objects in one write. Then passes the access domain of each
+    record type and the name that users type to `created`. `node_addresses` are suggested for the name servers of a new
+    zone."""
 
     def __init__(
-        self, ctx: PageContext, node_addresses: Sequence[str], created: Callable[[AccessDomain, str], None]
+        self, ctx: PageContext, node_addresses: Sequence[str], created: Callable[[Sequence[AccessDomain], str], None]
     ) -> None:
         self._ctx = ctx
         self._t = ctx.t
@@ -171,11 +172,12 @@ class NewDomainForm:
     def _draw_summary(self, draft: Draft, planned: ConsoleState) -> None:
         """Draws a row for each pool, how soon users move, and a sentence about the new zone and monitors."""
         t = self._t
-        domain = _domain_of(draft)
+        domain, *_ = _domains_of(draft)
         Text("h2", t("Preview"))
         with draw_table((t("Pool"), t("Lines"), t("Addresses"))).set_visibility(bool(domain.pools)):
-            for reference, pool in zip(domain.pools, members(domain), strict=True):
-                addresses = [planned.documents.get(id) for id in members(planned.documents.get(pool))]
+            for reference in (reference for of_type in _domains_of(draft) for reference in of_type.pools):
+                pool = planned.documents.get(DocumentId(Pool.kind, reference.pool))
+                addresses = [planned.documents.get(id) for id in members(pool)]
                 endpoints = ", ".join(address.shown_endpoint for address in addresses if isinstance(address, Address))
                 lines = t(", ").join(map(t.line, reference.lines)) or t("Everyone")
                 draw_row(Cell(reference.pool, tag="th"), lines, Cell(endpoints, "answer"))
@@ -215,7 +217,7 @@ class NewDomainForm:
                 except TrunklineError as error:
                     self._show_error(error)
                 else:
-                    self._created(_domain_of(draft), self._check.host)
+                    self._created(_domains_of(draft), self._check.host)
                     return
             ui.run_javascript(SHOW_FIRST_ERROR)
 
@@ -236,5 +238,5 @@ SHOW_FIRST_ERROR = """setTimeout(() => {
 }, 60)"""
 
 
-def _domain_of(draft: Draft) -> AccessDomain:
-    return next(document for document in draft.documents() if isinstance(document, AccessDomain))
+def _domains_of(draft: Draft) -> list[AccessDomain]:
+    return [document for document in draft.documents() if isinstance(document, AccessDomain)]

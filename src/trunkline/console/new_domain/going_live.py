@@ -3,11 +3,14 @@
 from __future__ import annotations
 
 import shlex
+from collections.abc import Sequence
 
 from nicegui import ui
 
 from trunkline.console.console_state import ConsoleState, DocumentId
 from trunkline.console.diagnostics.query_form import page_url
+from trunkline.console.drafts.draft import Change, Draft
+from trunkline.console.drafts.session import apply_draft
 from trunkline.console.new_domain.hosted_zone import hosted_zone, name_servers
 from trunkline.console.page import PageContext
 from trunkline.console.parts.data_table import Cell, TableRows, draw_table
@@ -15,7 +18,7 @@ from trunkline.console.parts.formatting import object_path
 from trunkline.console.parts.refresh import DocumentUpdates, RefreshTask
 from trunkline.console.parts.state import UNKNOWN, chip, state_of
 from trunkline.console.parts.widgets import Text, copy_button, panel
-from trunkline.console.previews.confirm import confirm_action, confirm_write, draw_warning
+from trunkline.console.previews.confirm import confirm_action, confirm_plan, draw_warning
 from trunkline.console.previews.harm import as_previewed
 from trunkline.documents.access_domain import AccessDomain
 from trunkline.documents.dns_name import with_parents
@@ -27,14 +30,16 @@ from trunkline.scenarios.way_in import alias_of, cname_record, delegation_record
 
 class GoingLive:
     """Shows the health of the servers and a button that enables the access domain. Once the access domain is
-    enabled, also shows its answers and the records that the user must add in other zones."""
+    enabled, also shows its answers and the records that the user must add in other zones. `domains` has the
+    access domain of each record type."""
 
-    def __init__(self, ctx: PageContext, domain: AccessDomain) -> None:
+    def __init__(self, ctx: PageContext, domains: Sequence[AccessDomain]) -> None:
         self._ctx = ctx
         self._t = ctx.t
         t = ctx.t
-        self._domain = domain
-        self._id = DocumentId.of(domain)
+        self._domain = domain = domains[0]
+        self._domains = domains
+        self._ids = [DocumentId.of(of_type) for of_type in domains]
         self._queried_name = domain.name.replace("*", "any", 1)
         self._shown_warnings: list[str] = []
         self._probe = RefreshTask(self._read_answers)
@@ -51,7 +56,7 @@ class GoingLive:
             self._answers = TableRows[str, ProbeRow](draw_table(titles), self._answer_cells)
             self._dig = self._draw_copyable(t("Run on the node's machine")).props("autogrow")
         with ui.element("p").classes("row related-links"):
-            ui.link(t("Open {name}", name=domain.name), object_path(*self._id))
+            ui.link(t("Open {name}", name=domain.name), object_path(*self._ids[0]))
             ui.link(t("Probe"), page_url("/probe", {"name": self._queried_name, "type": domain.type}))
 
     async def start(self, host: str) -> None:
@@ -64,7 +69,7 @@ class GoingLive:
         with self._live, panel(self._t("Send users to it")):
             self._draw_delegation(zone, servers, glue)
             self._draw_cname(alias_of(self._domain.name, zone, host))
-        await DocumentUpdates(self._ctx, lambda: [self._id], self._show).follow(self._ctx)
+        await DocumentUpdates(self._ctx, lambda: self._ids, self._show).follow(self._ctx)
 
     def _draw_delegation(self, zone: str, servers: list[str], glue: list[tuple[str, str]]) -> None:
         t = self._t
@@ -99,9 +104,9 @@ class GoingLive:
     def _show(self, state: ConsoleState) -> None:
         self._addresses.show({row.name: row for row in state.addresses})
         self._show_warnings(state)
-        domain = state.documents.get(self._id)
-        self._enabling.set_visibility(isinstance(domain, AccessDomain) and not domain.enabled)
-        self._live.set_visibility(isinstance(domain, AccessDomain) and domain.enabled)
+        domains = [domain for domain in map(state.documents.get, self._ids) if isinstance(domain, AccessDomain)]
+        self._enabling.set_visibility(not all(domain.enabled for domain in domains))
+        self._live.set_visibility(any(domain.enabled for domain in domains))
         if self._live.visible:
             self._probe.request()
 
@@ -131,25 +136,28 @@ class GoingLive:
         If a check is doubtful, asks before that."""
         ctx = self._ctx
         t = self._t
-        if warnings := self._check_warnings(await ctx.read_documents([self._id])):
+        state = await ctx.read_documents(self._ids)
+        if warnings := self._check_warnings(state):
             title = t("Enable {name}", name=self._domain.name)
             if not await confirm_action(t, title, warnings[0], t("Enable anyway")):
                 return
-        fetched = await ctx.get(AccessDomain, self._id.key)
-        enabled = fetched.body.model_copy(update={"enabled": True})
-        plan = await ctx.call(ctx.client.plan, [enabled])
-        reason = self._t("new access domain, created in the console")
+        stored = {id: state.documents[id] for id in self._ids if id in state.documents}
+        draft = Draft({id: Change(old, old.model_copy(update={"enabled": True})) for id, old in stored.items()})
+        plan = await ctx.call(ctx.client.plan, draft.documents())
+        reason = t("new access domain, created in the console")
         if plan.warnings or any(row.before for row in plan.answers):
-            await confirm_write(ctx, plan, ctx.client.put, enabled, reason=reason, expected=fetched.revision)
+            await confirm_plan(t, plan, lambda typed: apply_draft(ctx, draft, state, typed), reason)
         else:
             with as_previewed(plan.harm):
-                await ctx.write(ctx.client.put, enabled, why=reason, expected=fetched.revision)
+                await apply_draft(ctx, draft, state, reason)
 
     async def _read_answers(self) -> None:
         domain = self._domain
-        rows = await self._ctx.call(self._ctx.client.probe, self._queried_name, domain.type)
         lines = {"default", *(line for reference in domain.pools for line in reference.lines)}
-        rows_by_line = {row.line: row for row in rows if row.line in lines}
+        rows_by_line: dict[str, ProbeRow] = {}
+        for of_type in self._domains:
+            rows = await self._ctx.call(self._ctx.client.probe, self._queried_name, of_type.type)
+            rows_by_line |= {f"{row.line} {of_type.type}": row for row in rows if row.line in lines}
         self._answers.show(rows_by_line)
         status = self._ctx.state.status
         if status and status.dns and rows_by_line:

@@ -109,7 +109,7 @@ class ScenarioInputs:
         if "weights" in self._schemas:
             self._hint.set_text(t("Commas separate servers, semicolons data centres: 192.0.2.1, 192.0.2.2; 192.0.2.3"))
         else:
-            self._hint.set_text(t("IP addresses or domain names, separated by commas."))
+            self._hint.set_text(t("IP addresses or domain names, separated by commas. IPv4 and IPv6 go in pairs."))
 
     def reveal_errors(self) -> None:
         """Opens "More" if an input in it shows an error."""

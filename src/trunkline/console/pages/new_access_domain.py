@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
+
 from trunkline.console.diagnostics.query_form import page_url
 from trunkline.console.new_domain.form import NewDomainForm
 from trunkline.console.new_domain.going_live import GoingLive
@@ -18,18 +20,19 @@ async def build(ctx: PageContext) -> None:
     """Builds the page."""
     if not ctx.may_change(AccessDomain.kind):
         Text("p", ctx.t("Your token is read-only. Log in with an operator token to set something up."))
-    elif key := ctx.query.get("created"):
+    elif keys := ctx.query.get("created"):
         try:
-            fetched = await ctx.get(AccessDomain, key)
-            await GoingLive(ctx, fetched.body).start(ctx.query.get("host", ""))
+            domains = [(await ctx.get(AccessDomain, key)).body for key in keys.split(",")]
+            await GoingLive(ctx, domains).start(ctx.query.get("host", ""))
         except TrunklineError as error:
             Text("p", ctx.t.refusal(error), "refused")
     else:
         NewDomainForm(ctx, await node_addresses(ctx), _show_next_steps)
 
 
-def _show_next_steps(domain: AccessDomain, host: str) -> None:
-    leave_page(page_url(NEW_DOMAIN_PATH, {"created": domain.key, "host": host}))
+def _show_next_steps(domains: Sequence[AccessDomain], host: str) -> None:
+    keys = ",".join(domain.key for domain in domains)
+    leave_page(page_url(NEW_DOMAIN_PATH, {"created": keys, "host": host}))
 
 
 PAGE = Page(NEW_DOMAIN_PATH, "New access domain", "add", build)

@@ -25,7 +25,7 @@ from trunkline.reasons.reason import Reason
 from trunkline.results.answers import AnswerChange
 from trunkline.results.documents import ChangeKind, Plan
 
-SAME_SERVER = "drain_same_endpoint"
+SAME_SERVER = ("drain_same_endpoint", "drain_same_server")
 """The code of the warning about other addresses of a drained server."""
 
 T = TypeVar("T")
@@ -149,9 +149,9 @@ def draw_consequences(t: Translator, plan: Plan) -> None:
 
 def _without_command(warning: Problem) -> Problem:
     """Leaves out the command that drains the other addresses of a server: the dialog has a checkbox for them."""
-    if warning.reason.code != SAME_SERVER:
+    if warning.reason.code not in SAME_SERVER:
         return warning
-    return replace(warning, reason=Reason(SAME_SERVER, **dict(warning.reason.parameters), remedy=""))
+    return replace(warning, reason=Reason(warning.reason.code, **dict(warning.reason.parameters), remedy=""))
 
 
 def draw_later_answers(t: Translator, plan: Plan) -> None:

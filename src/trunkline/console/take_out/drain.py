@@ -90,6 +90,7 @@ class _DrainForm:
         times = self._is_planned, self._starts, self._duration, self._ends, self._repeat, self._time_zone
         for time_or_addresses in (*times, self._others, self._whole_server):
             time_or_addresses.on_value_change(lambda: refresh.request())
+        self._whole_server.value = any(warning.reason.code == "drain_same_server" for warning in preview.plan.warnings)
 
     def _draw_time(self, field: str, label: str) -> ui.input:
         time_input = self._fields.text(field, label).props("type=datetime-local stack-label")
@@ -186,7 +187,7 @@ class _DrainForm:
 
 def addresses_of_same_server(plan: Plan) -> list[str]:
     """The addresses through which users would still get a drained server, according to the plan's warnings."""
-    reasons = [warning.reason for warning in plan.warnings if warning.reason.code == SAME_SERVER]
+    reasons = [warning.reason for warning in plan.warnings if warning.reason.code in SAME_SERVER]
     return sorted({name for reason in reasons for name in dict(reason.parameters)["names"]})
 
 

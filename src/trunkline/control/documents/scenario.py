@@ -6,6 +6,7 @@ import re
 from collections.abc import Collection, Container, Iterator, Sequence
 from contextlib import contextmanager
 from dataclasses import replace
+from itertools import count
 
 from trunkline.control.delegation.check import addresses_in_zone
 from trunkline.control.documents.change import Change, Draft
@@ -16,7 +17,7 @@ from trunkline.documents.dns_name import parse_name
 from trunkline.documents.document import Document
 from trunkline.documents.monitors.host import host_for
 from trunkline.documents.monitors.monitor import Monitor
-from trunkline.documents.pool import Pool
+from trunkline.documents.pool import Address, Pool
 from trunkline.documents.zones.move_rules import listed_nameservers
 from trunkline.documents.zones.zone import Zone
 from trunkline.errors import DocumentError, Problem
@@ -27,7 +28,7 @@ from trunkline.results.nodes import Member
 from trunkline.scenarios.next_steps import next_steps, provider_records
 from trunkline.scenarios.notes import notes_on
 from trunkline.scenarios.scenario import Scenario, ServerScenario
-from trunkline.scenarios.way_in import is_whole_domain, name_in_zone, small_zone
+from trunkline.scenarios.way_in import address_type, is_whole_domain, name_in_zone, small_zone
 from trunkline.scenarios.within import is_about_new_retry
 
 NAME_SERVER_FIELDS = ("nameservers", "nameserver_addresses")
@@ -40,7 +41,7 @@ def with_name_servers(
 ) -> tuple[Scenario, tuple[str, ...]]:
     """The scenario with the nodes as the name servers of its new zone, unless others are among the `given` parameters.
 
-    Also returns notes: that given name servers are not used, or why the nodes are not.
+    Also returns notes: that given name servers are not used, why the nodes are not, or that they lack IPv4.
     """
     is_given = any(field in given for field in NAME_SERVER_FIELDS)
     if not scenario.zone or scenario.zone in config.zones:
@@ -57,7 +58,10 @@ def with_name_servers(
     if len(labels) == 1 or not all(map(_LABEL.fullmatch, labels)):
         labels = [f"ns{number}" for number in range(1, len(nodes) + 1)]
     servers = tuple(f"{label}.{scenario.zone}" for label in labels)
-    return scenario.model_copy(update={"nameservers": servers, "nameserver_addresses": addresses}), ()
+    lacks_ipv4 = all(address_type(address) == "AAAA" for address in addresses)
+    gap = Reason("gap_no_ipv4_name_server", zone=scenario.zone).with_remedy(Reason("close_no_ipv4_name_server"))
+    notes = (str(gap),) if lacks_ipv4 else ()
+    return scenario.model_copy(update={"nameservers": servers, "nameserver_addresses": addresses}), notes
 
 
 def _has_name_servers(zone: Zone, scenario: Scenario) -> bool:
@@ -72,11 +76,12 @@ def set_up(scenario: Scenario, teams: Sequence[str] = (), without: Collection[st
 
     A zone that already exists stays as it is. If any other object exists, the change is refused with DocumentError.
     `teams` are the caller's teams. The objects go to the team that owns the scenario's name, or else to the first team.
-    The monitor is created `without` these fields.
+    The objects are created `without` these fields.
     """
 
     def derive(present: Config) -> Draft:
-        documents = [_without(document, without) for document in scenario.documents(present.zones)]
+        named = _with_server_names(scenario.documents(present.zones), present)
+        documents = [_without(document, without) for document in named]
         if problems := list(_problems(present, scenario, documents)):
             raise DocumentError(problems)
         new_documents = [document for document in documents if key_of(document) not in present.documents]
@@ -87,8 +92,25 @@ def set_up(scenario: Scenario, teams: Sequence[str] = (), without: Collection[st
     return Change(derive, reason=str(Reason("change_scenario", name=scenario.code)))
 
 
+def _with_server_names(documents: Sequence[Document], present: Config) -> Iterator[Document]:
+    """A machine keeps the name that other addresses give it. A new machine gets a name that nothing else has."""
+    known = {address.endpoint: address.server for address in present.addresses.values() if address.server}
+    taken = {*known.values(), *present.addresses}
+    addresses = [document for document in documents if isinstance(document, Address) and document.server]
+    names = {address.server: known[address.endpoint] for address in addresses if address.endpoint in known}
+    for document in documents:
+        if not (isinstance(document, Address) and document.server):
+            yield document
+            continue
+        if document.server not in names:
+            numbered = (f"{document.server.rpartition('-')[0]}-{number}" for number in count(1))
+            names[document.server] = next(name for name in numbered if name not in taken)
+            taken.add(names[document.server])
+        yield document.model_copy(update={"server": names[document.server]})
+
+
 def _without(document: Document, fields: Collection[str]) -> Document:
-    if not isinstance(document, Monitor):
+    if not isinstance(document, Monitor | Address):
         return document
     model_fields = type(document).model_fields
     return document.model_copy(update={name: model_fields[name].default for name in fields if name in model_fields})
@@ -163,7 +185,7 @@ def _problems(config: Config, scenario: Scenario, documents: Sequence[Document])
         if key_of(document) not in config.documents or isinstance(document, Zone):
             continue
         name_taken = Reason("name_taken", noun=document.kind.replace("_", " "), name=document.key)
-        if document.key == scenario.key:
+        if document.key in scenario.keys:
             remedy = Reason("change_or_delete", kind=document.kind, name=document.key)
             yield Problem(source, "name", name_taken.with_remedy(remedy))
         elif document.kind == Pool.kind and document.name in own_pool_names:

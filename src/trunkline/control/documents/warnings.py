@@ -6,6 +6,7 @@ from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 
 from trunkline.control.documents.weak_failover import warn_of_weak_failover
 from trunkline.control.other_ways import OtherWays
+from trunkline.documents.access_domain import AccessDomain
 from trunkline.documents.config import Config, Key
 from trunkline.documents.host import Host
 from trunkline.documents.line import CustomLine
@@ -15,9 +16,11 @@ from trunkline.documents.zones.zone import Zone
 from trunkline.errors import Problem
 from trunkline.health.host_status import why_unresolved
 from trunkline.health.resolution import Resolutions
+from trunkline.lines.catalogue import DEFAULT, canonical
 from trunkline.lines.custom_lines import unknown_asns
 from trunkline.lines.table import LineTable
 from trunkline.lines.unmatched import warn_of_unmatched
+from trunkline.policies import find_policy
 from trunkline.reasons.reason import Reason
 from trunkline.results.documents import DocumentChange
 
@@ -32,7 +35,24 @@ def find_warnings(config: Config, table: LineTable, changes: Collection[Document
         *warn_of_weak_failover(config, changes),
         *warn_of_unmatched(config, table.unmatched, changed_keys),
         *_warn_of_unknown_asns(config, table, changed_keys),
+        *_warn_of_lines_without_ipv6(config, changed_keys),
     )
+
+
+def _warn_of_lines_without_ipv6(config: Config, changed_keys: Iterable[Key]) -> Iterator[Problem]:
+    """Clients prefer IPv6, also if only their IPv4 address is on their own line."""
+    domains = config.access_domains
+    names = {key.rpartition("/")[0] for kind, key in changed_keys if kind == AccessDomain.kind}
+    for name in sorted(name for name in names if f"{name}/AAAA" in domains and f"{name}/A" in domains):
+        ipv6 = domains[f"{name}/AAAA"]
+        is_unused = domains[f"{name}/A"].enabled and not ipv6.enabled
+        if ipv6.pools and not is_unused and (lines := sorted(_own_lines(domains[f"{name}/A"]) - _own_lines(ipv6))):
+            yield Problem(f"{ipv6.kind} {ipv6.key}", "pools", Reason("lines_without_ipv6", lines=tuple(lines)))
+
+
+def _own_lines(domain: AccessDomain) -> set[str]:
+    references = domain.pools if find_policy(domain.policy).by_line else ()
+    return {canonical(line) for reference in references for line in reference.lines} - {DEFAULT}
 
 
 def _warn_of_unknown_asns(config: Config, table: LineTable, changed_keys: Iterable[Key]) -> Iterator[Problem]:

@@ -43,6 +43,17 @@ def one_name_server(installation: Installation) -> Findings:
         yield Finding("", Reason("gap_one_name_server"), Reason("close_one_name_server"), [command])
 
 
+def no_ipv4_name_server(installation: Installation) -> Findings:
+    """Zones whose name servers are all known to have only IPv6 addresses (RFC 3901)."""
+    for zone in _zones(installation):
+        machines = list(_machines(zone, installation))
+        versions = [set(map(endpoint_type, machine.addresses)) for machine in machines]
+        if versions and all(of_machine == {"IPv6"} for of_machine in versions):
+            summary = Reason("gap_no_ipv4_name_server", zone=zone.name)
+            command = f"trunkline edit zone {shell_arguments(zone.name)}"
+            yield Finding(zone.name, summary, Reason("close_no_ipv4_name_server"), [command])
+
+
 def ns_records_differ(installation: Installation) -> Findings:
     """Nodes that no NS record leads to, and NS records that lead to no node."""
     for zone in _zones(installation):

@@ -19,6 +19,7 @@ RULES: Mapping[str, Callable[[Installation], Findings]] = {
     "no_delegation": name_servers.no_delegation,
     "name_not_steered": aliases.name_not_steered,
     "one_name_server": name_servers.one_name_server,
+    "no_ipv4_name_server": name_servers.no_ipv4_name_server,
     "ns_records_differ": name_servers.ns_records_differ,
     "faulty_delegation": name_servers.faulty_delegation,
     "no_alerts": upkeep.no_alerts,

@@ -59,6 +59,16 @@ TEXTS = {
         "该节点一旦故障，即使服务器正常，所有域名也无法解析",
     ),
     "close_one_name_server": Text("add a node in another network", "请在另一个网络中添加节点"),
+    "gap_no_ipv4_name_server": Text(
+        "no name server of {zone} has an IPv4 address", "{zone} 的 NS 服务器都没有 IPv4 地址"
+    ),
+    "because_of_no_ipv4_name_server": Text(
+        "resolvers without IPv6 cannot resolve its names", "不支持 IPv6 的递归解析器无法解析其中的域名"
+    ),
+    "close_no_ipv4_name_server": Text(
+        "add an A record with the public IPv4 address of each node, to the zone and at its parent",
+        "请在该区域及其父域中，为每个节点添加指向其公网 IPv4 地址的 A 记录",
+    ),
     "gap_ns_records_differ": Text(
         "the NS records of {zone} do not match the nodes: {cause}", "{zone} 的 NS 记录与节点不一致：{cause}"
     ),

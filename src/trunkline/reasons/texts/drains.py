@@ -36,6 +36,16 @@ TEXTS = {
         "users still get {endpoint} through {names:, } | to drain these too: {command}",
         "用户仍会通过 {names:、} 解析到 {endpoint} | 如需一并摘除：{command}",
     ),
+    "drain_same_server": Text(
+        "users still get the server {server} through {names:, } | to drain these too: {command}",
+        "用户仍会通过 {names:、} 解析到服务器 {server} | 如需一并摘除：{command}",
+    ),
+    "drain_one_version": Text(
+        "the answers for {version} are unchanged: {names:, }[ and {more} more] | if one of these is the same machine, "
+        "drain it too, and give both addresses the same `server`",
+        "{version} 的解析结果不变：{names:、}[ 及另外 {more} 个地址] | "
+        "如果其中有同一台机器的地址，请一并摘除，并为两个地址设置相同的 `server`",
+    ),
     "drain_same_endpoint_needed": Text(
         "users still get {endpoint} through {names:, }: taken out too, but nothing else is available | "
         "add another server to those names",

@@ -33,6 +33,21 @@ TEXTS = {
         "the monitor has no {fields:, }, because a node is too old for it | set it after you have upgraded all nodes",
         "有节点版本过旧，因此监控未设置 {fields:、} | 请在升级所有节点后再设置",
     ),
+    "server_left_out": Text(
+        "the addresses have no `server`, because a node is too old for it | until you have upgraded all nodes and set "
+        "it, drain both addresses of a machine",
+        "有节点版本过旧，因此地址未设置 `server` | 在升级所有节点并设置之前，请同时摘除一台机器的两个地址",
+    ),
+    "ambiguous_pairs": Text(
+        "{name} has {ipv4} IPv4 and {ipv6} IPv6 addresses, so it is unclear which belong to one server | give both "
+        "addresses of each server, as in 192.0.2.1,2001:db8::1,192.0.2.2,2001:db8::2; add a server with only one later",
+        "{name} 有 {ipv4} 个 IPv4 地址和 {ipv6} 个 IPv6 地址，无法确定哪些属于同一台服务器 | 请依次填写每台服务器的"
+        "两个地址，如 192.0.2.1,2001:db8::1,192.0.2.2,2001:db8::2；只有一个地址的服务器请稍后添加",
+    ),
+    "non_preemptive_versions": Text(
+        "with non_preemptive, IPv4 and IPv6 could stay at different sites for good | give only one IP version",
+        "使用 non_preemptive 时，IPv4 和 IPv6 可能长期停留在不同的站点 | 请只填写一种 IP 版本的地址",
+    ),
     "checks_ask_for": Text(
         "checks ask for {host} | if users type another name, make it the host of the monitor {monitor}",
         "检查请求的域名是 {host} | 如果用户访问的是其他域名，请将其设为监控 {monitor} 的 host",

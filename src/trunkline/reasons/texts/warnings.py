@@ -143,6 +143,12 @@ TEXTS = {
         "{policy} ignores it | use the policy {policies: or }, or leave sequence_mode out",
         "策略 {policy} 不使用此项 | 请选择策略 {policies: 或 }，或删去 sequence_mode",
     ),
+    "lines_without_ipv6": Text(
+        "only IPv4 has a pool for {lines:, }, so these users will prefer the IPv6 address of another line | "
+        "add an IPv6 server on these lines, or disable this access domain",
+        "{lines:、} 只有 IPv4 的地址池，这些用户会优先使用其他线路的 IPv6 地址 | "
+        "请在这些线路上添加 IPv6 服务器，或停用此接入域名",
+    ),
     "parent_lines_ignored": Text(
         "neither its policy nor that of any pool uses lines | "
         "use the policy {policies: or }, or leave parent_lines out",

@@ -1,0 +1,121 @@
+"""A site whose servers have IPv4 and IPv6 is created by one command, and each machine is drained by one."""
+
+import json
+
+import pytest
+
+from tests.support.node_process import running_node
+from tests.support.waiting import eventually
+from trunkline.errors import DocumentError
+from trunkline.scenarios.presets import read_scenario
+
+MOBILE = "--mobile 127.1.1.1,2001:db8::1"
+CARRIERS = f"{MOBILE} --telecom 2001:db8::2,127.2.2.2"
+
+
+@pytest.fixture(scope="module")
+def node(tmp_path_factory):
+    """Its checks of IPv6 addresses must not leave this machine."""
+    with running_node(tmp_path_factory.mktemp("node"), "--deny-destination", "2001:db8::/32") as process:
+        yield process
+
+
+def create(run, name, options):
+    done = run("scenario", "multi-isp", f"{name}.example.com", "--zone", "example.com", "--enable", *options.split())
+    assert done.exit_code == 0, done.output
+    return done
+
+
+def servers(gtm):
+    return {body["name"]: body.get("server") for body in gtm.list("address").body}
+
+
+def drained(gtm):
+    return {row.name for row in gtm.statuses("address") if row.override}
+
+
+def answer(gtm, name, record_type, line):
+    (row,) = (row for row in gtm.probe(name, record_type) if row.line == line)
+    return list(row.answer)
+
+
+def test_one_command_creates_both_types_and_one_undo_takes_them_back(run, gtm):
+    done = create(run, "www", CARRIERS)
+    assert done.stdout.count("users move within") == 1
+    assert servers(gtm) == {
+        "www Mobile 1": "mobile-1",
+        "www AAAA Mobile 1": "mobile-1",
+        "www Telecom 1": "telecom-1",
+        "www AAAA Telecom 1": "telecom-1",
+    }
+    assert {body["type"]: body["all_down"] for body in gtm.list("access_domain").body} == {
+        "A": "all_addresses",
+        "AAAA": "empty",
+    }
+    (address, *_) = gtm.statuses("address", contains="AAAA")
+    eventually(lambda: "cannot_check" in gtm.statuses("address", contains=address.name)[0].reason.codes)
+    assert run("undo", str(gtm.list("address").revision), "--yes").exit_code == 0
+    assert servers(gtm) == {}
+
+
+def test_a_machine_keeps_its_name_and_another_gets_a_free_one(run, gtm):
+    create(run, "www", CARRIERS)
+    create(run, "shop", "--mobile 127.5.5.5,2001:db8::5,127.1.1.1,2001:db8::1")
+    of_shop = {name: server for name, server in servers(gtm).items() if name.startswith("shop AAAA")}
+    assert of_shop == {"shop AAAA Mobile 1": "mobile-2", "shop AAAA Mobile 2": "mobile-1"}
+
+
+def test_the_name_of_a_server_means_all_its_addresses(run, gtm):
+    create(run, "www", CARRIERS)
+    create(run, "shop", "--mobile 127.1.1.1 --telecom 127.2.2.2")
+    done = run("drain", "mobile-1", "--reason", "disks", "--yes")
+    assert "3 addresses are no longer in any answer" in done.stdout, done.output
+    assert drained(gtm) == {"www Mobile 1", "www AAAA Mobile 1", "shop Mobile 1"}
+    assert answer(gtm, "www.example.com", "AAAA", "mobile") == ["2001:db8::2"]
+    assert run("undrain", "mobile-1", "--yes").exit_code == 0
+    assert drained(gtm) == set()
+
+
+def test_a_drain_of_one_address_is_uncertain_while_its_server_is_answered(run, gtm):
+    create(run, "www", CARRIERS)
+    (gap,) = json.loads(run("drain", "127.1.1.1", "--reason", "disks", "--yes", "--json").stdout)["gaps"]
+    assert gap["kind"] == "uncertain"
+    assert gap["because"].startswith("users still get the server mobile-1 through www AAAA Mobile 1")
+
+
+def test_without_the_field_a_drain_names_the_other_version(run, gtm):
+    create(run, "www", "--mobile 127.1.1.1 --telecom 127.2.2.2")
+    create(run, "www", "--type AAAA --mobile 2001:db8::1 --telecom 2001:db8::2")
+    done = run("drain", "127.1.1.1", "--reason", "disks", "--yes")
+    assert "the answers for IPv6 are unchanged: www AAAA Mobile 1, www AAAA Telecom 1" in done.stdout
+    assert "no longer in any answer" not in done.stdout
+    done = run("drain", "127.1.1.1", "2001:db8::1", "--reason", "disks", "--yes")
+    assert "2 addresses are no longer in any answer" in done.stdout
+
+
+def test_a_carrier_without_ipv6_is_a_warning(run):
+    assert "only IPv4 has a pool for telecom" in create(run, "www", f"{MOBILE} --telecom 127.2.2.2").output
+
+
+@pytest.mark.parametrize(
+    ("parameters", "remedy"),
+    [
+        ({"primary": ["192.0.2.1", "192.0.2.2", "2001:db8::1"]}, "give both addresses of each server"),
+        ({"primary": ["192.0.2.1", "2001:db8::1"], "sequence_mode": "non_preemptive"}, "give only one IP version"),
+    ],
+)
+def test_what_could_go_wrong_is_refused(parameters, remedy):
+    with pytest.raises(DocumentError, match=remedy):
+        read_scenario("active_standby", {"name": "www.example.com", "standby": ["192.0.2.9"], **parameters})
+
+
+def test_given_names_are_for_ipv4_and_a_host_is_flattened_for_both():
+    parameters = {"name": "www.example.com", "prefix": "web", "pool_names": ["Main", "CDN"]}
+    addresses = {"primary": ["192.0.2.1", "2001:db8::1"], "standby": ["cdn.example.net"]}
+    documents = read_scenario("active_standby", parameters | addresses).documents()
+    assert {pool.name: (pool.type, pool.addresses[0].address) for pool in documents if pool.kind == "pool"} == {
+        "Main": ("IPv4", "web Primary-DC 1"),
+        "CDN": ("IPv4", "web Backup-DC 1"),
+        "Main AAAA": ("IPv6", "web AAAA Primary-DC 1"),
+        "CDN AAAA": ("IPv6", "web Backup-DC 1"),
+    }
