@@ -77,7 +77,7 @@ def run_batch(runs, subject, setup_turn, results):
                 _report(run, outcome, Path(folder), results)
                 return
             _report(run, outcome, Path(folder), results)
-            if _may_flap(run) and any(map(_may_flap, runs[runs.index(run) + 1 :])):
+            if _may_flap(run):
                 return  # its next failure would continue the incident
 
 
