@@ -194,9 +194,16 @@ class _Judge:
             moved = self._floor.left_at(node, users, server, since)
             if not since < moved < ends or not self._worlds[positions[0] - 1].serves(server, users.name):
                 continue
-            _, _, answers = next(self._record.spans(node, moved, ends))
-            if server in answers.down[users.name]:  # otherwise they have left for another reason, before any check
+            if not self._have_left_for_another_reason(node, users, server, since, moved):
                 yield from self._untold_outage(node, users, server, since, moved, ends)
+
+    def _have_left_for_another_reason(self, node, users, server, since, moved):
+        """The node still shows the server as up, or had held it out before and the users return to a better one."""
+        _, _, before = next(self._record.spans(node, since, moved))
+        _, _, after = next(self._record.spans(node, moved, self._story.seconds))
+        preferences = self._installation.preferences(users)
+        have_returned = all(preferences.index(given) < preferences.index(server) for given in after.servers[users.name])
+        return server not in after.down[users.name] or (server in before.down[users.name] and have_returned)
 
     def _untold_outage(self, node, users, server, since, moved, ends):
         alerts = [alert for alert in self._record.alerts if alert.subject == server and alert.at <= ends]

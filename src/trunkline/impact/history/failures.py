@@ -160,8 +160,7 @@ def _failure_time(reports: Iterable[Report], gaps: Iterable[ReportGap], config: 
     all_findings = [_Finding(report, config.monitors[report.task.monitor]) for report in reports]
     findings = [finding for finding in all_findings if finding.report.state is TaskState.ALERT]
     if not findings:  # fewer failures have made it unsteady
-        failed = (finding for finding in all_findings if finding.report.steadiness.last_failed)
-        return Bounds(now - max(map(_detection_time, failed), default=0.0), now)
+        return Bounds(now - max(map(_detection_time, all_findings), default=0.0), now)
     newest = max(report.since for report, _ in findings)
     # A location that has found the address down for much longer has seen another failure.
     findings = [finding for finding in findings if newest - finding.report.since <= 2 * _detection_time(finding)]
