@@ -4,7 +4,7 @@ promotion, so that a primary that was replaced while it was away learns of that.
 from __future__ import annotations
 
 import asyncio
-from collections.abc import Callable, Collection, Mapping
+from collections.abc import Callable, Collection
 from contextlib import suppress
 from pathlib import Path
 
@@ -22,10 +22,9 @@ from trunkline.replication.promote import roles_of
 from trunkline.replication.remote_node import RemoteNode
 from trunkline.replication.roles import NodeRoles
 from trunkline.replication.same_name import OWN_URL
-from trunkline.replication.unreplicated import saved_writes
 from trunkline.replication.unwritten_messages import meet
 from trunkline.results.nodes import Member, NodeRole
-from trunkline.results.problem_types import NAME_TAKEN, UNREPLICATED
+from trunkline.results.problem_types import NAME_TAKEN
 from trunkline.runtime.logs import log
 from trunkline.runtime.supervise import restart_on_error
 from trunkline.runtime.threads import is_set_within
@@ -36,7 +35,7 @@ PROMOTION_INTERVAL = 1.0
 """Seconds between two messages to a node about which node is the primary."""
 
 UPKEEP_INTERVAL = 5.0
-"""Seconds between checks for files with unreplicated writes, and for the token of this node."""
+"""Seconds between checks for the token of this node."""
 
 STORE_POLL_INTERVAL = 0.1
 """Seconds between checks whether the store is open."""
@@ -87,7 +86,6 @@ class ReplicaSet:
                 self._exchange_promotions,
                 self._announce_primary,
                 self._watch_addresses,
-                self._report_unreplicated,
                 self._restore_token,
             ):
                 group.create_task(restart_on_error(loop, loop.__qualname__))
@@ -252,17 +250,6 @@ class ReplicaSet:
         if other.url not in self._follower_connections:
             self._follower_connections[other.url] = self._connect(other.url)
         return await self._follower_connections[other.url].exchange_promotion(roles.promotion)
-
-    async def _report_unreplicated(self) -> None:
-        """Reports a problem while the state folder has files with unreplicated writes."""
-        counts_by_file: Mapping[Path, int] = {}
-        while True:
-            with suppress(OSError):  # such as no free file descriptor: the next attempt may succeed
-                counts_by_file = await asyncio.to_thread(saved_writes, self._state)
-            paths = tuple(map(str, counts_by_file))
-            reason = Reason(UNREPLICATED.code, count=sum(counts_by_file.values()), paths=paths)
-            self._node.problems.note(UNREPLICATED, reason if counts_by_file else None)
-            await asyncio.sleep(UPKEEP_INTERVAL)
 
     async def _restore_token(self) -> None:
         """Stores the token of this node, which the other nodes must accept, if the store lacks it.

@@ -24,17 +24,22 @@ from trunkline.documents.sign_in import SIGN_IN_AUTHOR
 from trunkline.documents.token import Token
 from trunkline.errors import Conflict, StoreNotWritable
 from trunkline.node.disk.unwritten_file import UNWRITTEN, read_unwritten, save_unwritten
+from trunkline.node.problems import Problems
 from trunkline.reasons.reason import Reason
 from trunkline.replication.remote_node import RemoteNode
 from trunkline.replication.replicated_store import ReplicatedStore
 from trunkline.replication.revocations import revocations_in
 from trunkline.replication.source import Copy, digest_of
+from trunkline.results.problem_types import UNREPLICATED
 from trunkline.runtime.logs import log
 from trunkline.store.contract import Body, Contents, Revision, StoredChange, StoredDocument, Write
 from trunkline.store.json_object import fields_of
 
 PREFIX = "unreplicated-"
 SUFFIX = ".yaml"
+
+SEARCH_INTERVAL = 5.0
+"""Seconds between searches for these files."""
 
 MAX_OWN_REVISIONS = 100
 """How many writes `_unreplicated` goes back from a promotion, at most, to find the last write that both nodes have."""
@@ -194,6 +199,18 @@ def save_writes(folder: Path, writes: Sequence[Write], primary: str) -> None:
         path.unlink()
         raise
     log.warning(f"{len(operator_writes)} writes that only this node had are saved in {path}; {primary} never got them")
+
+
+async def report_saved_writes(folder: Path, problems: Problems) -> None:
+    """Reports a problem while the folder has files with unreplicated writes. Runs until cancelled."""
+    counts_by_file: Mapping[Path, int] = {}
+    while True:
+        with suppress(OSError):  # such as no free file descriptor: the next attempt may succeed
+            counts_by_file = await asyncio.to_thread(saved_writes, folder)
+        paths = tuple(map(str, counts_by_file))
+        reason = Reason(UNREPLICATED.code, count=sum(counts_by_file.values()), paths=paths)
+        problems.note(UNREPLICATED, reason if counts_by_file else None)
+        await asyncio.sleep(SEARCH_INTERVAL)
 
 
 def saved_writes(folder: Path) -> Mapping[Path, int]:

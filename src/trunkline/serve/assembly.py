@@ -45,6 +45,7 @@ from trunkline.replication.mesh import Mesh
 from trunkline.replication.notified_zones import NotifiedZones
 from trunkline.replication.replica_set import ReplicaSet
 from trunkline.replication.rollout import Rollout
+from trunkline.replication.unreplicated import report_saved_writes
 from trunkline.results.problem_types import XDP_UNUSABLE
 from trunkline.runtime.destinations import is_local, plain_http_warning
 from trunkline.runtime.logs import log, set_up_logs
@@ -208,6 +209,7 @@ def _connect(parts: Parts, sharing: Mesh | ReplicaSet, xdp: XdpInterfaces) -> Jo
         "NOTIFY to other servers": parts.announcements.run,
         "answers to NOTIFY": dns_requests.run,
         "exchange with other nodes": sharing.run,
+        "search for unreplicated writes": partial(report_saved_writes, node.state_folder, node.problems),
     }
     if xdp.names:
         jobs["watch over interfaces"] = partial(xdp.follow, partial(node.problems.note, XDP_UNUSABLE))

@@ -20,7 +20,8 @@ from trunkline.replication.etcd.log import EtcdLog, Head
 from trunkline.replication.etcd.transaction import Item
 from trunkline.replication.history import copy_of
 from trunkline.replication.replicated_store import ReplicatedStore
-from trunkline.replication.source import SentWrite, WriteRequest
+from trunkline.replication.source import Copy, SentWrite, WriteRequest, Writes
+from trunkline.replication.unreplicated import save_own_objects
 from trunkline.runtime.logs import log
 from trunkline.runtime.supervise import restart_on_error
 from trunkline.runtime.threads import off_loop
@@ -53,8 +54,10 @@ class EtcdSource:
         self.shared = shared
         self._store = store
         self._local_copy = store.local_copy
+        self._local_copy.save_own_objects = self._save_lost_objects
+        self._differs_at: Revision | None = None
+        """The revision of the local copy when etcd was last found to lack its write."""
         self.copy = shared.copy
-        self.writes = shared.writes
         self.whole_writes = shared.whole_writes
         self.revision = shared.revision
         self.do_all_read_diffs: Callable[[], bool] = lambda: False
@@ -83,6 +86,21 @@ class EtcdSource:
             self._checkpoint_task.cancel()
             await asyncio.wait({self._checkpoint_task})
         await self.shared.close()
+
+    async def writes(self, after: Revision, digest: str) -> Writes:
+        """See Source.writes."""
+        try:
+            return await self.shared.writes(after, digest)
+        except Conflict:
+            self._differs_at = after
+            raise
+
+    async def _save_lost_objects(self, copy: Copy) -> None:
+        """Saves this node's objects if etcd has lost writes. A node that has only missed a checkpoint saves nothing,
+        because all its writes came from etcd."""
+        revision = self._local_copy.revision
+        if revision == self._differs_at or copy.contents.revision <= revision:
+            await save_own_objects(self._store, copy)
 
     async def earlier_writes(self, before: Revision, *, diffs: bool) -> tuple[Write, ...]:
         """See Source.earlier_writes. There are none, because writes are deleted when they are in a checkpoint."""
