@@ -216,7 +216,7 @@ class Node:
             self._restart_state.file,
             self.problems,
             self.change_feed,
-            lambda: self.documents.meet_others(),
+            lambda: self._follower.ask_for_active_members(),
             takes_over=takes_over,
         )
         """Decides when to publish."""

@@ -108,7 +108,7 @@ class PublishLoop:
         state_file: StateFile,
         problems: Problems,
         changes: ChangeFeed,
-        meet_others: Callable[[], Awaitable[None]],
+        ask_for_active_members: Callable[[], Awaitable[None]],
         *,
         takes_over: bool,
     ) -> None:
@@ -127,7 +127,7 @@ class PublishLoop:
         self._state_file = state_file
         self._problems = problems
         self._changes = changes
-        self._meet_others = meet_others
+        self._ask_for_active_members = ask_for_active_members
         self._takes_over = takes_over
         self._is_running = False
         self._work = asyncio.Event()
@@ -258,7 +258,7 @@ class PublishLoop:
             await self._next_work()
         if self._documents.config.shares_active_members and not (self.published or self._takes_over):
             self.reason = Reason("asking_for_active_members")
-            await self._meet_others()
+            await self._ask_for_active_members()
         await self._wait_for_hosts(self._documents.config)
         if not self.published:
             # An outdated failure of an active member would move its clients for good.

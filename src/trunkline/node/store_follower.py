@@ -72,6 +72,14 @@ class StoreFollower:
         if not self._publishing.ready:
             self._publishing.reason = Reason("store_being_read")
 
+    async def ask_for_active_members(self) -> None:
+        """Meets the other nodes at a start. If they know of no failover, the snapshot answers until the documents are
+        published, which may have to wait for a health check."""
+        await self._documents.meet_others()
+        has_failover = any(change.is_active_member for change in self._documents.unwritten.lasting)
+        if not has_failover and self._restart_state.is_snapshot_usable(self._documents.config.revision):
+            self._publishing.answer_from_disk()
+
     async def documents_changed(self) -> None:
         """Passes the newest documents on to the staged rollout, the loops and the publisher."""
         if not self._staged.has_documents and applies_later(self._documents.config, self._node):
