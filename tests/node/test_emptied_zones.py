@@ -17,7 +17,7 @@ from tests.support.waiting import wait_until
 from trunkline.control.dns_requests.update import Updates
 from trunkline.control.transfers.fetch import write_records
 from trunkline.documents.zones.zone import RecordSet, Zone
-from trunkline.node.loops.emptied_zones import REPORT_HOURS, WINDOW, EmptiedZones
+from trunkline.node.loops.emptied_zones import WINDOW, EmptiedZones
 from trunkline.node.loops.loop import Now
 
 pytestmark = pytest.mark.anyio
@@ -39,10 +39,10 @@ def secondary(count: int, primary: str = "127.0.0.1:1") -> Zone:
     return Zone.model_validate({"name": ZONE, "primaries": [primary], "records": [*APEX, *hosts(count)]})
 
 
-def dynamic(count: int, record_type: str = "A") -> Zone:
+def dynamic(count: int, record_type: str = "A", remark: str = "") -> Zone:
     updates = [{"key": KEY, "names": ["*"], "types": ["A", "TXT"]}]
     fields = {"records": APEX, "updates": updates, "dynamic_records": hosts(count, record_type)}
-    return Zone.model_validate({"name": ZONE, **fields})
+    return Zone.model_validate({"name": ZONE, "remark": remark, **fields})
 
 
 def messages(harness: NodeHarness) -> list[str]:
@@ -62,7 +62,9 @@ def messages(harness: NodeHarness) -> list[str]:
         pytest.param([dynamic(40), dynamic(37)], 1, False, id="one application of many"),
         pytest.param([dynamic(3), dynamic(0)], 1, False, id="the only application"),
         pytest.param([dynamic(40, "TXT"), dynamic(0)], 1, False, id="challenges"),
-        pytest.param([dynamic(40), dynamic(0), dynamic(0)], REPORT_HOURS * 3600 + 1, False, id="a day later"),
+        pytest.param([dynamic(40), dynamic(0), dynamic(0)], 30 * 86_400, True, id="a month later"),
+        pytest.param([dynamic(40), dynamic(0), dynamic(0, remark="retired")], 1, False, id="explained"),
+        pytest.param([dynamic(40, remark="lab"), dynamic(0, remark="lab")], 1, True, id="an earlier remark"),
     ],
 )
 async def test_only_a_sudden_loss_of_most_names_is_a_problem(

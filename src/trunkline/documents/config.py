@@ -222,7 +222,7 @@ class Config:
     zone_deletions = _of_kind(node_documents.ZoneDeletion)
     """For each zone, the last time that the deletion of a document changed the records for the zone's secondaries."""
     emptied_zones = _of_kind(node_documents.EmptiedZone)
-    """The zones that have recently lost most of their names through a transfer or dynamic updates."""
+    """The zones that have lost most of their names through a transfer or dynamic updates."""
     kept_serials = _of_kind(node_documents.KeptSerial)
     """For each zone, the SOA serial from which it continues counting, so that its serial never decreases."""
 

@@ -170,13 +170,13 @@ class ZoneDeletion(Document):
 
 
 class EmptiedZone(Document):
-    """A zone that has recently lost most of the names that it had from transfers or from dynamic updates."""
+    """A zone that has lost most of the names that it had from transfers or from dynamic updates."""
 
     kind: ClassVar[str] = "emptied_zone"
 
     name: DomainName = Field(description="the name of the zone")
     names: int = Field(description="how many such names it had before")
-    at: float = Field(description="when, in seconds since the epoch")
+    remark: str = Field("", description="the zone's remark at that time")
 
 
 class KeptSerial(Document):

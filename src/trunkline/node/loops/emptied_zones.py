@@ -1,7 +1,8 @@
 """Reports zones that have lost most of the names that a primary server or dynamic updates gave them.
 
 No operator previews these changes. Tools may delete in several steps, so the losses of some minutes are added up. The
-finding is stored, so that it outlasts a restart and is the same at all nodes.
+finding is stored, so that it outlasts a restart and is the same at all nodes. An operator who intends the loss says
+so in the zone's remark.
 """
 
 from __future__ import annotations
@@ -21,9 +22,6 @@ from trunkline.runtime.threads import in_background
 
 WINDOW = 600.0
 """Seconds after a first loss during which further losses are added to it."""
-
-REPORT_HOURS = 24
-"""After this time without a repair, the loss counts as intended."""
 
 MIN_TRANSFERRED_LOSS = 2
 MIN_DYNAMIC_LOSS = 5
@@ -56,7 +54,7 @@ class EmptiedZones(StoreLoop):
         self._counts: dict[str, _Count] = {}
 
     async def step(self, now: Now) -> Outcome:
-        """Stores the new losses, reports the stored ones, and deletes those that are repaired or old."""
+        """Stores the new losses, reports the stored ones, and deletes those that are repaired or explained."""
         config = self._documents.config
         if config.zones is not self._zones:
             self._counts = await in_background(self._count_all, config.zones, now.monotonic)
@@ -64,17 +62,14 @@ class EmptiedZones(StoreLoop):
         put = [loss for loss in self._losses(config, now) if loss.name not in config.emptied_zones]
         deleted = []
         findings = []
-        delays = []
         for name, loss in config.emptied_zones.items():
             count = self._counts.get(name)
-            remaining = loss.at + REPORT_HOURS * 3600 - (now.earliest or now.wall)
-            if count is None or 2 * count.names >= loss.names or remaining <= 0:
+            if count is None or 2 * count.names >= loss.names or config.zones[name].remark != loss.remark:
                 deleted.append((loss.kind, name))
             else:
                 findings.append(_finding(config.zones[name], loss.names, count.names))
-                delays.append(remaining)
         change = DerivedChange(config, Reason("change_emptied_zones"), put, deleted)
-        return Outcome(change, findings=findings, due_in=min(delays, default=None))
+        return Outcome(change, findings=findings)
 
     def _count_all(self, zones: Mapping[str, Zone], now: float) -> dict[str, _Count]:
         watched = (zone for zone in zones.values() if zone.primaries or zone.updates)
@@ -85,12 +80,12 @@ class EmptiedZones(StoreLoop):
             minimum = MIN_TRANSFERRED_LOSS if config.zones[name].primaries else MIN_DYNAMIC_LOSS
             is_large = 2 * count.names < count.peak and count.peak - count.names >= minimum
             if is_large and now.monotonic - count.falls_since <= WINDOW:
-                yield EmptiedZone(name=name, names=count.peak, at=now.wall)
+                yield EmptiedZone(name=name, names=count.peak, remark=config.zones[name].remark)
 
 
 def _count(zone: Zone, earlier: _Count | None, now: float) -> _Count:
-    """Counting begins anew if an operator has changed where the records come from."""
-    source = zone.primaries, zone.updates
+    """Counting begins anew if an operator has changed where the records come from, or the remark."""
+    source = zone.primaries, zone.updates, zone.remark
     records = zone.records if zone.primaries else zone.dynamic_records
     if earlier and earlier.records is records and earlier.source == source:
         return earlier
@@ -104,5 +99,5 @@ def _count(zone: Zone, earlier: _Count | None, now: float) -> _Count:
 
 def _finding(zone: Zone, before: int, left: int) -> Finding:
     code = "zone_emptied_by_transfer" if zone.primaries else "zone_emptied_by_update"
-    reason = Reason(code, zone=zone.name, before=before, left=left, hours=REPORT_HOURS)
+    reason = Reason(code, zone=zone.name, before=before, left=left)
     return Finding(ZONE_EMPTIED, reason, zone=zone.name, objects={Zone.kind: {zone.name}})

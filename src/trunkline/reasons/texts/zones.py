@@ -272,15 +272,18 @@ TEXTS = {
     ),
     "zone_emptied_by_transfer": Text(
         "{zone} has only {left:,} of its {before:,} names left after a transfer | "
-        "restore the zone at its primary server. If the loss is intended, this problem ends after {hours} hours",
+        "restore the zone at its primary server. If the loss is intended, say why: "
+        "`trunkline set zone {zone} remark=TEXT`",
         "区域传送之后，{zone} 原有的 {before:,} 个名称只剩 {left:,} 个 | "
-        "请在主服务器上恢复该区域。如果这是预期的删除，此问题将在 {hours} 小时后结束",
+        "请在主服务器上恢复该区域。如果这是预期的删除，请注明原因："
+        "`trunkline set zone {zone} remark=TEXT`",
     ),
     "zone_emptied_by_update": Text(
         "dynamic updates have left {zone} only {left:,} of the {before:,} names that they had added | "
-        "check the tool that `trunkline log history` names. If the loss is intended, this problem ends after "
-        "{hours} hours",
+        "check the tool that `trunkline log history` names. If the loss is intended, say why: "
+        "`trunkline set zone {zone} remark=TEXT`",
         "动态更新曾在 {zone} 中添加 {before:,} 个名称，现在只剩 {left:,} 个 | "
-        "请检查 `trunkline log history` 中显示的工具。如果这是预期的删除，此问题将在 {hours} 小时后结束",
+        "请检查 `trunkline log history` 中显示的工具。如果这是预期的删除，请注明原因："
+        "`trunkline set zone {zone} remark=TEXT`",
     ),
 }
