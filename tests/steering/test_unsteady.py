@@ -122,8 +122,10 @@ def test_a_non_preemptive_list_leaves_its_active_member_only_for_one_that_is_up(
     domain = given.domain(pools=["P"])
     active = ActiveMember(name="pool P", member="telecom")
     config = given.config(given.zone(), given.monitor(), *addresses, pool, domain, active)
-    (chosen,) = choose(domain, (), config, Availability.of(config, verdicts(grades))).pools
+    availability = Availability.of(config, verdicts(grades))
+    (chosen,) = choose(domain, (), config, availability).pools
     assert [address.name for address in chosen.addresses] == [expected]
+    assert domain_status(domain, config, availability.pools).available == (expected != "telecom")
 
 
 def test_a_drained_server_stays_out_although_it_is_the_last_that_works_at_all():

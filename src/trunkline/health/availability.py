@@ -235,6 +235,8 @@ def domain_status(domain: SteeringSettings, config: Config, pools: Mapping[str, 
         return Status(health, False, Reason("fallback_active"))
     if lines := lines_without_pool(domain, config, passing):
         return Status(Health.EXCEPTIONAL, False, _fallback_for(lines))
+    if not up and (is_non_preemptive(domain) or all(is_non_preemptive(config.pools[name]) for name in passing)):
+        return Status(Health.EXCEPTIONAL, False, Reason("fallback_active"))  # the active member stays, even if dead
     if not up:
         statuses = (pools[ref.pool] for ref in domain.pools)
         some_fail = any(pool.tolerating(Rank.PASSING) != pool.tolerating(Rank.FAILING_OFTEN) for pool in statuses)
@@ -248,6 +250,11 @@ def domain_status(domain: SteeringSettings, config: Config, pools: Mapping[str, 
 def _fallback_for(lines: Sequence[str]) -> Reason:
     unnamed = len(lines[MAX_NAMED_LINES:])
     return Reason("fallback_active_for", lines=tuple(lines[:MAX_NAMED_LINES]), more=unnamed or None)
+
+
+def is_non_preemptive(owner: SteeringSettings | Pool) -> bool:
+    """Whether the active member stays active when an earlier one in the list recovers."""
+    return owner.sequence_mode == "non_preemptive" and find_policy(owner.policy).keeps_active
 
 
 def stays_on_lines(domain: SteeringSettings) -> bool:

@@ -16,7 +16,7 @@ from trunkline.documents.config import Config
 from trunkline.documents.node_documents import LineOrder, list_name
 from trunkline.documents.pool import Pool
 from trunkline.documents.reference import Share
-from trunkline.health.availability import can_serve
+from trunkline.health.availability import can_serve, is_non_preemptive
 from trunkline.health.status import Status
 from trunkline.lines.catalogue import DEFAULT, ancestors, canonical
 from trunkline.policies import find_policy
@@ -137,11 +137,6 @@ def answer_key(domain: AccessDomain, config: Config) -> AnswerKey:
         remembered.addresses if remembered else None,
         ranking_of(domain, config),
     )
-
-
-def is_non_preemptive(owner: Owner) -> bool:
-    """Whether the active member stays active when an earlier one in the list recovers."""
-    return owner.sequence_mode == "non_preemptive" and find_policy(owner.policy).keeps_active
 
 
 def why_not(

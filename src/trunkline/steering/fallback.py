@@ -8,13 +8,13 @@ from trunkline.documents.access_domain import AccessDomain
 from trunkline.documents.config import Config
 from trunkline.documents.pool import Pool
 from trunkline.documents.reference import Judgement
-from trunkline.health.availability import Availability, pool_status
+from trunkline.health.availability import Availability, is_non_preemptive, pool_status
 from trunkline.health.status import Health, Status
 from trunkline.lines.catalogue import DEFAULT
 from trunkline.policies import find_policy
 from trunkline.policies.policy import Member, Members, selected
 from trunkline.reasons.reason import Reason
-from trunkline.steering.candidates import active_member, is_non_preemptive
+from trunkline.steering.candidates import active_member
 from trunkline.steering.choice import Choice, ChosenAddress, ChosenPool, Draw
 from trunkline.steering.flatten import flattened_addresses
 

@@ -11,10 +11,10 @@ from statistics import median_high
 
 from trunkline.documents.access_domain import AccessDomain
 from trunkline.documents.config import Config
-from trunkline.health.availability import Availability
+from trunkline.health.availability import Availability, is_non_preemptive
 from trunkline.health.status import Rank
 from trunkline.reasons.reason import Reason
-from trunkline.steering.candidates import Owner, active_member, is_non_preemptive
+from trunkline.steering.candidates import Owner, active_member
 from trunkline.steering.choice import HELD_BUT_PASSING, Choice
 
 

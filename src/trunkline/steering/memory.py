@@ -13,9 +13,9 @@ from trunkline.documents.config import Config, Key
 from trunkline.documents.document import Document
 from trunkline.documents.node_documents import ActiveMember, LastGood, list_name
 from trunkline.documents.pool import Pool
-from trunkline.health.availability import Availability
+from trunkline.health.availability import Availability, is_non_preemptive
 from trunkline.policies.policy import Member
-from trunkline.steering.candidates import Owner, address_members, is_non_preemptive, pool_members
+from trunkline.steering.candidates import Owner, address_members, pool_members
 
 
 def documents_to_store(
