@@ -131,13 +131,16 @@ SHORT_OUTAGES := --within 10s --rows 502 site-primary path-primary --networks 3 
 outages: install ## measure users' seconds without service in each kind of failure, behind real resolvers; WITHIN=10s, SEEDS="1 2 3", ROWS=, PROGRAM=gdnsd; SHORT=1: three rows
 	@PYTHONPATH=examples/carriers:bench $(BIN)/python -m tests.outages $(if $(SHORT),$(SHORT_OUTAGES)) $(OUTAGES_OPTIONS)
 
-simulation: install ## play 2,000 random stories of failures on a virtual clock, and judge who gets which server; STORIES=, FIRST=; SEED=: one story, with its logs; HALF_DEAD=1: partial failures instead; MISTAKES=1: show that the stories find planted mistakes
+simulation: install ## play 2,000 random stories of failures on a virtual clock, and judge who gets which server; STORIES=, FIRST=; SEED=: one story, with its logs; HALF_DEAD=1: partial failures instead; ACTIVE_MEMBERS=1: only non-preemptive lists; MISTAKES=1: show that the stories find planted mistakes
 ifdef HALF_DEAD
 	@$(BIN)/python -m tests.simulation.half_dead $(OPTIONS)
+else ifdef ACTIVE_MEMBERS
+	@$(BIN)/python -m tests.simulation.active_members $(if $(STORIES),--stories $(STORIES)) $(if $(FIRST),--first $(FIRST)) $(if $(filter-out 0,$(SEED)),--seed $(SEED)) $(OPTIONS)
 else ifdef MISTAKES
 	@$(BIN)/python -m tests.simulation.mistakes $(if $(STORIES),--stories $(STORIES)) $(if $(FIRST),--first $(FIRST))
 else
 	@$(BIN)/python -m tests.simulation $(if $(STORIES),--stories $(STORIES)) $(if $(FIRST),--first $(FIRST)) $(if $(filter-out 0,$(SEED)),--seed $(SEED))
+	@$(if $(filter-out 0,$(SEED)),,$(BIN)/python -m tests.simulation.active_members $(if $(STORIES),--stories $$(($(STORIES) / 10))) $(if $(FIRST),--first $(FIRST)))
 endif
 
 SHORT ?=
