@@ -5,12 +5,16 @@ from __future__ import annotations
 import signal
 from pathlib import Path
 
+import pytest
+
+from tests.stories.pruned_history import prune_history
 from tests.support.ports import free_port
 from tests.support.processes import CLIENTS, MOBILE, UNICOM, Node, example, running_node, running_servers
 from tests.support.waiting import eventually
 
 
-def test_planned_switch_then_a_dead_primary_that_comes_back(tmp_path: Path) -> None:
+@pytest.mark.parametrize("is_aged", [False, pytest.param(True, marks=pytest.mark.slow)], ids=["recent", "pruned"])
+def test_planned_switch_then_a_dead_primary_that_comes_back(tmp_path: Path, is_aged: bool) -> None:
     port = free_port()
     http = free_port()
     documents = tmp_path / "gtm.yaml"
@@ -49,6 +53,9 @@ def test_planned_switch_then_a_dead_primary_that_comes_back(tmp_path: Path) -> N
             assert done.returncode == 0, done.stderr
             assert "could not be reached" in done.stdout
             assert first.run("disable", "address", "server-unicom").returncode == 0
+            if is_aged:
+                prune_history(first)
+                prune_history(second)
 
             with running_node(tmp_path / "ns2", *follow) as second:
                 eventually(lambda: "1 write that only this node had" in second.readiness()[1])

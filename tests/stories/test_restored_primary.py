@@ -2,12 +2,11 @@
 
 from __future__ import annotations
 
-import sqlite3
-from contextlib import closing
 from pathlib import Path
 
 import pytest
 
+from tests.stories.pruned_history import prune_history
 from tests.support import given
 from tests.support.forked import run
 from tests.support.ports import free_port
@@ -86,9 +85,7 @@ def age(primary: Node, replica: Node) -> None:
     with replica.client() as client:
         eventually(lambda: client.list("zone").revision >= revision)
     for node in (primary, replica):
-        with closing(sqlite3.connect(node.state / "store.sqlite")) as store, store:
-            store.execute("DELETE FROM changes WHERE revision < ?", (revision,))
-            store.execute("DELETE FROM writes WHERE revision < ?", (revision,))
+        prune_history(node)
 
 
 def names(node: Node) -> set[str]:
