@@ -203,9 +203,14 @@ class Judge:
         yield from self.record.errors
         for node in self.nodes:
             for before, after in pairwise(self.record.answers[node]):
-                (left,), (entered,) = before.servers["users-abroad"], after.servers["users-abroad"]
+                left = min(before.servers["users-abroad"])
+                entered, *others = sorted(after.servers["users-abroad"])
                 at = after.since
-                if left != entered and not (self.is_failover(left, entered, at) or self.is_reunion(node, entered, at)):
+                if others:
+                    yield f"{at:.1f} s: {node} answers with several members"
+                elif left != entered and not (
+                    self.is_failover(left, entered, at) or self.is_reunion(node, entered, at)
+                ):
                     yield f"{at:.1f} s: {node} leaves {left} for {entered}"
         for world in self.story.worlds:
             if world.ends - world.begins < SETTLING:
