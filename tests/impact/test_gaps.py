@@ -5,13 +5,15 @@ from __future__ import annotations
 import shlex
 from collections.abc import Callable
 from dataclasses import replace
-from datetime import date
+from datetime import UTC, date, datetime
 from pathlib import Path
 from typing import Any
 
 import pytest
+import trustme
 
 from tests.support import given
+from tests.support.certificates import client_fields
 from trunkline.api.bodies import merge_patch
 from trunkline.cli.commands.set_fields import read_assignments
 from trunkline.console.i18n import Translator
@@ -152,6 +154,18 @@ def token(role: str, created: float, expires: float, **fields: Any) -> Plant:
     return put(Token.model_validate({"name": "t", "hash": "0" * 64, "role": role, **times, **fields}))
 
 
+def certificates(field: str, *days_left: int) -> Plant:
+    """Gives the monitor certificates that are valid for a year, until these days from now."""
+    issued = []
+    for days in days_left:
+        start, end = (datetime.fromtimestamp(NOW + day * DAY, UTC) for day in (days - 365, days))
+        issued.append(client_fields(trustme.CA(), not_before=start, not_after=end))
+    bundle = "".join(fields["client_certificate"] for fields in issued)
+    settings = issued[0] if field == "client_certificate" else {field: bundle, "verify": True}
+    monitor = well_made().config.monitors[MONITOR].without_defaults()
+    return put(given.monitor(**monitor | {"protocol": "https"} | settings))
+
+
 def fault(code: str, reason: Reason) -> Plant:
     return facts(delegations={ZONE: Observation(reason, [Fault(code, reason)])})
 
@@ -256,6 +270,15 @@ CLOSED_ELSEWHERE: list[tuple[str, tuple[Plant, ...], str]] = [
         (facts(nodes=(replace(NS1, upkeep=Upkeep(0, NOW - 70 * DAY, NOW + 20 * DAY)), NS2)),),
         "--tls-cert",
     ),
+    *(
+        (f"monitor_certificate_expires:{MONITOR}:{field}", (certificates(field, *days_left),), "renewed certificate")
+        for field, *days_left in [
+            ("client_certificate", 29),
+            ("client_certificate", -1),
+            ("ca_certificate", 300, 29),
+            ("ca_certificate", -1),
+        ]
+    ),
     ("no_backup", (facts(nodes=(NS1, replace(NS2, upkeep=Upkeep()))),), ".backup --state /state"),
     ("no_backup", (facts(nodes=(NS1, replace(NS2, upkeep=Upkeep(NOW - 8 * DAY)))),), "trunkline backup"),
     ("old_line_table:asn", (facts(layers=[TableLayer("asn", 366)]),), "trunkline lines update --what asn"),
@@ -292,6 +315,8 @@ HARMLESS: dict[str, tuple[Plant, ...]] = {
     ),
     "a token for a day": (token("operator", -0.9, 0.1),),
     "a token with a year left": (token("replica", -1, 365),),
+    "a client certificate with a month left": (certificates("client_certificate", 31),),
+    "an expired authority beside its successor": (certificates("ca_certificate", -1, 300),),
     "a certificate that ACME is about to renew": (
         facts(nodes=(replace(NS1, upkeep=Upkeep(0, NOW - 61 * DAY, NOW + 29 * DAY)), NS2)),
     ),

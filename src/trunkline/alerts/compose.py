@@ -10,7 +10,7 @@ from itertools import count
 
 from trunkline.alerts.gate import Gate
 from trunkline.alerts.recipients import DNS_NAME, node_recipients, recipients
-from trunkline.alerts.text import AffectedUsers, Alert, IncidentTitle
+from trunkline.alerts.text import REMINDER, AffectedUsers, Alert, IncidentTitle
 from trunkline.documents.access_domain import SteeringSettings
 from trunkline.documents.config import Config, Key
 from trunkline.documents.contact_group import BAD, Event, Severity
@@ -118,6 +118,15 @@ def node_alert(
     message = node_message(event, node, problem_type, reason)
     alert = Alert.of(next(_temporary_numbers), at, event, NODE, key, message, groups, severity)
     return replace(alert, problem=_problem_id(problem_type, reason))
+
+
+def reminder_alert(
+    event: Event, key: str, message: AlertReasons, severity: Severity, config: Config, at: float
+) -> Alert:
+    """The weekly reminder, for the contacts that get the problems of nodes."""
+    groups = _subscribed_groups(node_recipients(event, config), event, severity, config)
+    alert = Alert.of(next(_temporary_numbers), at, event, NODE, key, message, groups, severity)
+    return replace(alert, problem=REMINDER)
 
 
 @dataclass(frozen=True)

@@ -17,7 +17,7 @@ from typing import NamedTuple
 from trunkline.alerts.attempt import TIMEOUT, MessageType, Send, begin, error_within, send
 from trunkline.alerts.channels import destination_of, missing_url, title_of, url_of
 from trunkline.alerts.pace import Pace
-from trunkline.alerts.text import Alert, FinalError, PartialError, message_of_all, still_true
+from trunkline.alerts.text import REMINDER, Alert, FinalError, PartialError, message_of_all, still_true
 from trunkline.documents.contact_group import BAD, Channel, ContactGroup, LanguageCode, Severity
 from trunkline.results.logs import DeliveryResult
 from trunkline.runtime.logs import log
@@ -181,7 +181,9 @@ def _message_type(alerts: Sequence[Alert]) -> MessageType:
     """The type of a message, which follows from its worst alert."""
     if any(alert.is_critical for alert in alerts):
         return "failure"
-    return "warning" if any(alert.event in BAD for alert in alerts) else "success"
+    if any(alert.event in BAD for alert in alerts):
+        return "warning"
+    return "info" if all(alert.problem == REMINDER for alert in alerts) else "success"
 
 
 @dataclass

@@ -22,6 +22,9 @@ from trunkline.reasons.reason import Language, Reason
 from trunkline.results.incidents import LoggedIncident
 from trunkline.runtime.logs import log
 
+REMINDER = "reminder"
+"""In place of a node's problem: the weekly reminder."""
+
 
 class AffectedUsers(NamedTuple):
     """The incident that an alert belongs to: its ID, first names, lines, and the time of its first failed check."""
@@ -203,12 +206,12 @@ Fits = Callable[[str], bool]
 def message_of_all(alerts: Sequence[Alert], limit: TextLimit, language_code: LanguageCode = "en") -> Message:
     """One message for one or more alerts. Several alerts appear in full if they fit, and otherwise only as titles.
 
-    Programs get all alerts. The text leaves out those that no longer hold, and the alert of a pool if it has the alert
-    of an address that caused it. The word trunkline is always included, because chat robots may be set to accept only
-    messages with a keyword.
+    Programs get all alerts but the reminder, which has no end. The text leaves out those that no longer hold, and the
+    alert of a pool if it has the alert of an address that caused it. The word trunkline is always included, because
+    chat robots may be set to accept only messages with a keyword.
     """
     message = _text_of_all(alerts, limit, language_code)
-    return replace(message, alerts=[alert.as_fields() for alert in alerts])
+    return replace(message, alerts=[alert.as_fields() for alert in alerts if alert.problem != REMINDER])
 
 
 def still_true(alerts: Sequence[Alert]) -> list[Alert]:
@@ -441,5 +444,5 @@ def _largest_fitting(limit: int, fits: Callable[[int], bool]) -> int:
 def _severity_and_time(alert: Alert, language: Language) -> str:
     """Severity and local time, such as `Critical, 2026-01-02 11:04:05 UTC+08:00`."""
     if alert.event not in BAD:
-        return language(Reason("resolved_at", at=alert.at))
+        return language(Reason("checked_at" if alert.problem == REMINDER else "resolved_at", at=alert.at))
     return language(Reason("critical_at" if alert.is_critical else "warning_at", at=alert.at))

@@ -150,10 +150,8 @@ class _Form:
         if schema.type == "boolean":
             return {True: self._t("On"), False: self._t("Off")}
         if schema.enum:
-            return {
-                None: self._t("Default"),
-                **{choice: self._t(OPTIONS.get(choice, str(choice))) for choice in schema.enum},
-            }
+            choices = {choice: self._t(OPTIONS.get(choice, str(choice))) for choice in schema.enum}
+            return {None: self._t("Default"), **choices} if schema.default is None else choices
         if path == "alert_events":
             return {event: self._t(label) for event, label in EVENTS.items()}
         if path == "alert_groups":

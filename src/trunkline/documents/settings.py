@@ -166,7 +166,11 @@ class Retention(Part):
         90,
         description="days that incidents, and changes of answers and of health, are kept; explain reaches as far back",
     )
-    node_days: Days = Field(30, description="days until an unreachable node is removed from the list of nodes")
+    node_days: Days = Field(
+        30,
+        description="deprecated and ignored: an unreachable node stays listed until an operator removes it",
+        json_schema_extra={"deprecated": True},
+    )
     log_megabytes: Annotated[int, Field(strict=True, ge=1, le=1_000_000)] = Field(
         500, description="approximate disk space of all logs; above it the oldest entries are deleted earlier"
     )
@@ -191,6 +195,11 @@ class AlertSettings(Part):
         300,
         description="an object is flapping if it fails again within this time after its recovery. One alert reports "
         "that, and the next is sent when the object has been stable for this time; 0: every change is sent",
+    )
+    reminder: Literal["if_needed", "always", "never"] = Field(
+        "if_needed",
+        description="the weekly message about problems that last, and about what expires; always: also if all is well, "
+        "which shows that the channels work",
     )
 
     @property

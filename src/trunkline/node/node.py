@@ -279,6 +279,8 @@ class Node:
         """Turns changes of health, answers and problems into alerts and log entries."""
         self.alerts = self._event_log.alerts
         """Decides whether this node sends an alert, or leaves it to another node."""
+        self.remind = self._event_log.remind
+        """Sends the weekly reminder."""
         self._event_log.on_flapping = self._addresses_changed
         self.loops.add(*self._all_loops())
 

@@ -8,16 +8,13 @@ from collections.abc import Collection, Iterable, Sequence
 from contextlib import suppress
 from dataclasses import dataclass
 
-from trunkline.control.roles import Principal
-from trunkline.documents.role import Role
 from trunkline.errors import TrunklineError
 from trunkline.node.node import Node
-from trunkline.node.store_session import SYSTEM_USER
 from trunkline.reasons.reason import Reason, text
 from trunkline.replication.digest import RecentDigests
 from trunkline.replication.exchange import HEARTBEAT
 from trunkline.replication.members import Members
-from trunkline.replication.membership import announce_schema, remove, withdraw_schemas
+from trunkline.replication.membership import announce_schema, withdraw_schemas
 from trunkline.replication.replicated_store import ReplicatedStore
 from trunkline.replication.same_name import can_connect
 from trunkline.replication.weak_links import agents_with_one_node, has_checked_since, nodes_without_url
@@ -141,7 +138,6 @@ class ClusterWatch:
                 self._report_clocks()
                 self._note_problems_of_others()
                 self._report_weak_links()
-                await self._remove_unreachable()
             else:
                 for problem_type in PROBLEM_TYPES:
                     self._node.problems.clear(problem_type)
@@ -255,17 +251,6 @@ class ClusterWatch:
             async with self._node.writing, self._node.documents.released():
                 pass
         self._node.publishing.publish_all()
-
-    async def _remove_unreachable(self) -> None:
-        """Removes nodes that have been unreachable for `settings.retention.node_days`. Only the time since the start of
-        this process counts."""
-        days = self._node.stored.settings.retention.node_days
-        if not self._members.is_alerting():
-            return
-        for member in self._members.present():
-            if self._lasts(UNREACHABLE, member.name, days * 86_400.0, exists=not member.reachable):
-                log.warning(f"node {member.name} could not be reached for {days} days: it is removed")
-                await remove(self._members, member.name, Principal(SYSTEM_USER, Role.ADMIN), may_return=True)
 
     def _lasts(self, problem_type: ProblemType, name: str, seconds: float, *, exists: bool) -> bool:
         """Whether a problem of a node has lasted for at least `seconds`. `exists` says whether it exists now."""

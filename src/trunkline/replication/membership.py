@@ -80,11 +80,11 @@ async def withdraw_schemas(members: Members) -> None:
             await node.write(edits, str(Reason("change_node_downgraded")), node.place)
 
 
-async def remove(members: Members, name: str, principal: Principal, *, may_return: bool = False) -> Revision:
+async def remove(members: Members, name: str, principal: Principal) -> Revision:
     """Removes a node that has stopped, so that the other nodes no longer wait for its reports. Returns the revision.
 
-    The token of its state folder is revoked. So are its invitation and the token that it got for it, unless it
-    `may_return`. Raises Conflict if the node still runs, because it would add itself again.
+    The token of its state folder is revoked. So are its invitation and the token that it got for it. Raises Conflict
+    if the node still runs, because it would add itself again.
     """
     node = members.node
     if name in node.stored.nodes:
@@ -93,7 +93,7 @@ async def remove(members: Members, name: str, principal: Principal, *, may_retur
         raise NotFound(Reason("node_not_found", name=name))
 
     def derive(config: Config) -> Draft:
-        revoked = [] if may_return else keys_of_member(config, name, MemberRole.NODE)
+        revoked = keys_of_member(config, name, MemberRole.NODE)
         return Draft(deleted=[*keys_of_node(config, name), *revoked])
 
     result = await submit(

@@ -21,6 +21,7 @@ from trunkline.control.delegation.watch import DelegationWatch
 from trunkline.control.dns_client import DnsClient
 from trunkline.control.dns_requests.dispatch import Dispatch
 from trunkline.control.dns_requests.receive import DnsRequests
+from trunkline.control.reminder import Reminder
 from trunkline.control.sign_in.watch import ProviderWatch
 from trunkline.control.tokens import local_secret
 from trunkline.control.transfers.announce import Announcements
@@ -196,7 +197,7 @@ def _connect(parts: Parts, sharing: Mesh | ReplicaSet, xdp: XdpInterfaces) -> Jo
     node.join(KnownNodes(members, rollout, drains), sharing.meet_others)
     copy_watch = CopyWatch(node.documents, lambda: node.published, node.hosts, parts.dns_client)
     move_watch = MoveWatch(node.documents, parts.dns_client, node.cluster.is_responsible)
-    node.loops.add(copy_watch, move_watch, parts.delegations, parts.provider_watch)
+    node.loops.add(copy_watch, move_watch, parts.delegations, parts.provider_watch, Reminder(node, members.present))
     secondary_zones = SecondaryZones(node, parts.dns_client, members.is_alerting)
     notified = NotifiedZones(members, secondary_zones.notify, node.send_status)
     dns_requests = DnsRequests(node.engine, node.documents, Dispatch(node, notified.notify))

@@ -8,8 +8,14 @@ from trunkline.console.labels import layout
 
 EVENTS = {**layout.EVENTS, "node_problem": "Node problem", "node_recovered": "Node problem solved"}
 
-OPTIONS = {"down": "It counts as down", "keep": "It keeps its last status"}
-"""The labels of the values of the setting `tie`."""
+OPTIONS = {
+    "down": "It counts as down",
+    "keep": "It keeps its last status",
+    "if_needed": "If something needs attention",
+    "always": "Also if all is well",
+    "never": "No reminder",
+}
+"""The labels of the values of the settings `tie` and `alerts.reminder`."""
 
 GROUPS = {
     "limits": "Reference limits",
@@ -63,6 +69,7 @@ LABELS = {
     "alerts.console_url": "URL of the console",
     "alerts.time_zone": "Time zone",
     "alerts.flapping_seconds": "Flapping (seconds)",
+    "alerts.reminder": "Weekly reminder",
     "sign_in.issuer": "Issuer",
     "sign_in.title": "Name on the login page",
     "sign_in.client_id": "Client ID",
@@ -82,6 +89,7 @@ HINTS = {
     "alert_events": "With all events of addresses and pools, problems of nodes are sent too.",
     "alerts.flapping_seconds": "A server that fails again within this time causes one alert, not one for "
     "each change. With 0, every change is sent.",
+    "alerts.reminder": "Lists the problems that last, and what expires soon.",
     "brake.per_cent": "If failed checks would change more, the brake holds the answers until an operator "
     "releases it. Empty: no brake.",
     "brake.window": "The brake adds up the changes within this time.",
@@ -94,7 +102,7 @@ HINTS = {
     "rollout.wait": "An alert is sent if the first nodes have not applied a change by then.",
     "retention.history_days": "Rollbacks and explanations reach as far back.",
     "retention.switch_days": "Explanations reach as far back.",
-    "retention.node_days": "They are then removed from the list of nodes.",
+    "retention.node_days": "Ignored: such a node stays listed until you remove it.",
     "retention.log_megabytes": "Above this size, the oldest entries are deleted early.",
     "floods.alike_per_second": "Over UDP. Empty: no limit.",
     "floods.responses_per_second": "Over UDP. Empty: no limit.",
@@ -134,7 +142,7 @@ def _folded_group(group: str) -> Section:
 GENERAL_SECTIONS = (
     Section("Alerts", ("alert_groups", "alerts.console_url", "alerts.time_zone")),
     Section("Brake and spill-over", ("brake.per_cent", "brake.window", "spill_over")),
-    Section(GROUPS["alerts"], ("alert_events", "alerts.flapping_seconds"), is_folded=True),
+    Section(GROUPS["alerts"], ("alert_events", "alerts.flapping_seconds", "alerts.reminder"), is_folded=True),
     *map(_folded_group, ("sign_in", "rollout", "floods", "dns", "retention", "limits")),
 )
 

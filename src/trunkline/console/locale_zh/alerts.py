@@ -6,4 +6,8 @@ WORDS = {
     "Language of alerts": "告警语言",
     "Time zone": "时区",
     "Flapping (seconds)": "状态抖动（秒）",
+    "Weekly reminder": "每周提醒",
+    "If something needs attention": "有事项需要处理时发送",
+    "Also if all is well": "一切正常时也发送",
+    "No reminder": "不发送提醒",
 }

@@ -123,3 +123,13 @@ def first_public_key(certificates: str) -> object | None:
         return x509.load_pem_x509_certificates(certificates.encode())[0].public_key()
     except (ValueError, UnsupportedAlgorithm, x509.InvalidVersion):
         return None
+
+
+def validities(certificates: str | None) -> list[tuple[float, float]]:
+    """From when and until when each certificate is valid, in seconds since the epoch; empty unless all can be read."""
+    if not (certificates and first_public_key(certificates)):
+        return []
+    from cryptography import x509  # a large package that few monitors need
+
+    chain = x509.load_pem_x509_certificates(certificates.encode())
+    return [(member.not_valid_before_utc.timestamp(), member.not_valid_after_utc.timestamp()) for member in chain]

@@ -6,7 +6,7 @@ docs/reference/doctor.md. Its code is part of the API, and stored when a gap is 
 
 from __future__ import annotations
 
-from collections.abc import Callable, Container, Mapping
+from collections.abc import Callable, Container, Iterable, Mapping
 
 from trunkline.documents.accepted_gap import AcceptedGap
 from trunkline.documents.config import Config
@@ -41,6 +41,7 @@ RULES: Mapping[str, Callable[[Installation], Findings]] = {
     "agent_with_one_node": locations.agent_with_one_node,
     "token_expires": upkeep.token_expires,
     "certificate_expires": upkeep.certificate_expires,
+    "monitor_certificate_expires": upkeep.monitor_certificate_expires,
     "no_backup": upkeep.no_backup,
     "old_line_table": upkeep.old_line_table,
     "plan_warning": failover.plan_warning,
@@ -54,14 +55,14 @@ MAX_UNCHECKED = 3
 """The most reasons that are listed for one rule that could not be checked. The others are counted."""
 
 
-def examine(installation: Installation) -> Checkup:
-    """Applies all rules, and leaves out what is accepted."""
+def examine(installation: Installation, codes: Iterable[str] = RULES) -> Checkup:
+    """Applies the rules with these codes, and leaves out what is accepted."""
     accepted = acceptances(installation.config)
     accepted_ids = {acceptance.id for acceptance in accepted}
     gaps: list[Gap] = []
     unchecked: list[Unchecked] = []
     shortened = []
-    for code in RULES:
+    for code in codes:
         if code in accepted_ids:
             continue
         findings, reasons = _apply_rule(code, installation, accepted_ids)

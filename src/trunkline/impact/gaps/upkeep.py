@@ -2,8 +2,10 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from datetime import UTC, datetime
 
+from trunkline.documents.monitors.tls import TlsMonitor, validities
 from trunkline.documents.role import Role
 from trunkline.documents.settings import Settings
 from trunkline.documents.token import Token
@@ -92,6 +94,29 @@ def certificate_expires(installation: Installation) -> Findings:
         elif upkeep.certificate_end and _ends_soon(upkeep.certificate_start, upkeep.certificate_end, installation.now):
             summary = Reason("gap_certificate_expires", name=node.name, at=upkeep.certificate_end)
             yield Finding(node.name, summary, Reason("close_certificate_expires"))
+
+
+def monitor_certificate_expires(installation: Installation) -> Findings:
+    """Monitors in use whose client certificate, or one of whose authorities, ends soon."""
+    config = installation.config
+    used_names = {reference.monitor for address in config.addresses.values() for reference in address.monitors}
+    for name in sorted(used_names):
+        monitor = config.monitors[name]
+        if not isinstance(monitor, TlsMonitor):
+            continue
+        periods_by_field = {
+            "client_certificate": validities(monitor.client_certificate)[:1],
+            "ca_certificate": _current_or_all(validities(monitor.ca_certificate), installation.now),
+        }
+        for field, periods in periods_by_field.items():
+            if ends := [end for start, end in periods if _ends_soon(start, end, installation.now)]:
+                summary = Reason("gap_monitor_certificate_expires", name=name, field=field, at=min(ends))
+                yield Finding(f"{name}:{field}", summary, Reason("close_monitor_certificate_expires", name=name))
+
+
+def _current_or_all(periods: Sequence[tuple[float, float]], now: float) -> Sequence[tuple[float, float]]:
+    """An authority that has expired does no harm beside its successor."""
+    return [(start, end) for start, end in periods if end > now] or periods
 
 
 def no_backup(installation: Installation) -> Findings:

@@ -11,14 +11,14 @@ from functools import partial
 from itertools import chain, islice
 from typing import NamedTuple
 
-from trunkline.alerts.compose import Situation, TeamNews, alerts_for, node_alert, team_alert
+from trunkline.alerts.compose import Situation, TeamNews, alerts_for, node_alert, reminder_alert, team_alert
 from trunkline.alerts.gate import Gate
 from trunkline.alerts.text import Alert
 from trunkline.documents.config import Config
-from trunkline.documents.contact_group import Event
+from trunkline.documents.contact_group import Event, Severity
 from trunkline.documents.pool import Address
 from trunkline.errors import StoreUnreadable
-from trunkline.health.events import StatusChange
+from trunkline.health.events import AlertReasons, StatusChange
 from trunkline.impact.history.news import IncidentNews
 from trunkline.node.engine_update import EngineUpdate
 from trunkline.node.events.alert_sender import ALL_NODES, RESEND_WINDOW, AlertDelivery, AlertSender, logged_alerts
@@ -187,6 +187,14 @@ class EventLog:
         alert = team_alert(news, self._node, key, problem.type, problem.reason, self._config(), now)
         if alert.groups:
             self._send(PendingEvents(now, alerts=[alert]))
+
+    def remind(self, message: AlertReasons, *, is_well: bool, is_critical: bool) -> None:
+        """Sends the weekly reminder, unless another node does."""
+        now = time.time()
+        event = Event.NODE_RECOVERED if is_well else Event.NODE_PROBLEM
+        severity = Severity.CRITICAL if is_critical else Severity.WARNING
+        alert = reminder_alert(event, ALL_NODES, message, severity, self._config(), now)
+        self._send(PendingEvents(now, alerts=[alert]))
 
     async def keep(self, store: Store) -> None:
         """Writes the logs until cancelled. If the store refuses a write, tries again later.

@@ -62,11 +62,24 @@ TEXTS = {
     "critical_at": Text("Critical, {at}", "严重，{at}"),
     "warning_at": Text("Warning, {at}", "警告，{at}"),
     "resolved_at": Text("Resolved, {at}", "已恢复，{at}"),
+    "checked_at": Text("Checked, {at}", "已检查，{at}"),
     "title_of_several": Text("{title} (+{count} more)", "{title}（另有 {count} 条）"),
     "see_troubleshooting": Text("For details and remedies: trunkline status", "详情和处理方法：trunkline status"),
     "characters_left_out": Text("{text} ... {count} more characters", "{text}……省略 {count} 字"),
     "lines_left_out": Text("({count:more line|more lines})", "（省略 {count} 行）"),
     "alerts_left_out": Text("and {count} more in the alert log", "另有 {count} 条，见告警日志"),
+    "reminder_title": Text(
+        "weekly reminder: {count:thing needs|things need} attention", "每周提醒：{count} 项需要处理"
+    ),
+    "reminder_title_well": Text("weekly reminder: all is well", "每周提醒：一切正常"),
+    "reminder_well": Text("No problem lasts, and nothing expires soon", "没有持续存在的问题，近期也没有即将到期的项目"),
+    "reminder_of_problem": Text("- [since {at}: ]{cause}", "- [自 {at} 起：]{cause}"),
+    "reminder_more_problems": Text("- {count:more problem|more problems}", "- 另有 {count} 个问题"),
+    "reminder_of_gap": Text("- {cause}; {effect}", "- {cause}；{effect}"),
+    "reminder_see_doctor": Text(
+        "To close or accept these gaps[ and {more:,} more]: trunkline doctor",
+        "消除或接受以上隐患[及另外 {more:,} 项]：trunkline doctor",
+    ),
     "test_title": Text("a test", "测试消息"),
     "test_body": Text(
         "This is a test: alerts for the contact group {name} are sent to this channel.",

@@ -271,6 +271,16 @@ TEXTS = {
         "replace the files of --tls-cert and --tls-key; the node reads them without a restart",
         "请替换 --tls-cert 和 --tls-key 指定的文件；节点无需重启即可读取",
     ),
+    "gap_monitor_certificate_expires": Text(
+        "the {field} of the monitor {name} is valid only until {at}", "监控 {name} 的 {field} 有效期仅到 {at}"
+    ),
+    "because_of_monitor_certificate_expires": Text(
+        "from then on, its checks cannot find out which servers work, and failover stops",
+        "此后，其检查无法判断哪些服务器正常，故障切换随之失效",
+    ),
+    "close_monitor_certificate_expires": Text(
+        "put a renewed certificate into the monitor {name}", "请为监控 {name} 换上续期后的证书"
+    ),
     "gap_no_backup": Text("none of the present nodes has made a backup", "现有节点都没有做过备份"),
     "gap_old_backup": Text("the last backup was made at {at}", "上次备份的时间是 {at}"),
     "because_of_no_backup": Text(

@@ -1,0 +1,79 @@
+"""When the weekly reminder is sent. tests/simulation/test_years.py shows what it lists."""
+
+import time
+from collections.abc import AsyncIterator
+from pathlib import Path
+from typing import Any
+
+import pytest
+
+from tests.alerts.sent_alerts import group
+from tests.support.in_process_node import NodeHarness, healthy
+from tests.support.local_servers import Webhook
+from trunkline.control.reminder import Reminder
+from trunkline.documents.accepted_gap import AcceptedGap
+from trunkline.documents.pool import Override
+from trunkline.documents.settings import Settings
+from trunkline.node.loops.loop import Now
+from trunkline.reasons.durations import DAY
+
+pytestmark = pytest.mark.anyio
+
+NO_BACKUPS = AcceptedGap(name="no_backup", gap="no_backup", why="snapshots", by="ann", at=0.0)
+
+
+@pytest.fixture
+async def harness(tmp_path: Path) -> AsyncIterator[NodeHarness]:
+    """A node that has never made a backup."""
+    async with healthy(NodeHarness(tmp_path)) as running:
+        yield running
+
+
+async def days_with_reminder(harness: NodeHarness, days: range, **alerts: Any) -> list[int]:
+    """Starts the loop, and lets it take three steps on each of these days from now."""
+    await harness.put(Settings.model_validate({"alerts": {"time_zone": "UTC", **alerts}}))
+    reminder = Reminder(harness.node, tuple)
+    started = time.monotonic()
+    noon = (time.time() // DAY + 1.5) * DAY
+    reminded = []
+    for day in days:
+        harness.node.remind = lambda message, day=day, **_: reminded.append(day)
+        for seconds in (0, 5, 10):
+            await reminder.step(Now(noon + day * DAY + seconds, started + (day - days[0]) * DAY + seconds))
+    return reminded
+
+
+async def test_a_start_causes_no_reminder_and_does_not_shorten_the_week(harness: NodeHarness) -> None:
+    assert await days_with_reminder(harness, range(10)) == [1, 8]
+    assert await days_with_reminder(harness, range(10, 20)) == [15]
+
+
+async def test_a_clock_that_was_years_ahead_does_not_stop_reminders(harness: NodeHarness) -> None:
+    assert await days_with_reminder(harness, range(1000, 1002)) == [1001]
+    assert await days_with_reminder(harness, range(3)) == [1]
+
+
+async def test_the_reminder_can_be_turned_off(harness: NodeHarness) -> None:
+    assert await days_with_reminder(harness, range(3), reminder="never") == []
+
+
+@pytest.mark.parametrize(("ends_after", "days"), [(None, [1]), (30 * DAY, [])])
+async def test_accepted_gaps_and_drains_with_an_end_are_left_out(
+    harness: NodeHarness, ends_after: float | None, days: list[int]
+) -> None:
+    expires = ends_after and time.time() + ends_after
+    await harness.put(NO_BACKUPS, Override(name="left", state="drain", reason="disks", since=1.0, expires=expires))
+    assert await days_with_reminder(harness, range(3)) == days
+
+
+async def test_always_sends_a_message_although_all_is_well(harness: NodeHarness) -> None:
+    async with Webhook().serving() as webhook:
+        settings = Settings.model_validate({"alert_groups": ["ops"], "alerts": {"reminder": "always"}})
+        await harness.put(NO_BACKUPS, group(webhook.url), settings)
+        reminder = Reminder(harness.node, tuple)
+        for _ in range(2):
+            await reminder.step(Now(time.time(), time.monotonic() + DAY))
+        message = await webhook.got.get()
+    assert message["title"] == "trunkline: weekly reminder: all is well"
+    assert (message["type"], message["alerts"]) == ("info", [])
+    assert "Resolved" not in message["message"]
