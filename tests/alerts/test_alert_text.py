@@ -102,6 +102,20 @@ def test_the_servers_of_an_incident_have_one_title_and_a_line_each(language: Lan
     assert "www" not in message.body
 
 
+def test_of_many_servers_those_of_the_busiest_name_have_details() -> None:
+    def headline(name: str) -> Reason:
+        return Reason("users_are_moved", name=name, users=Reason("all_users"))
+
+    alerts = []
+    for number, name in enumerate(["shop", "shop", "www", "www"]):
+        fault = Reason("address_fails", address=f"a{number}")
+        title = Reason("users_first", headline=headline(name), title=fault)
+        reasons = AlertReasons(title, Reason("endpoint_is", endpoint=f"{name}-{number}"))
+        alerts.append(replace(alert(number), reasons=reasons, incident=IncidentTitle("1", headline("www"))))
+    lines = message_of_all(alerts, ROOMY).body.splitlines()
+    assert [line for line in lines if line.startswith("Endpoint")] == ["Endpoint: www-2", "Endpoint: www-3"]
+
+
 def test_an_sms_has_the_event_its_reason_and_the_number_of_omitted_lines() -> None:
     title = "web-1 is down"
     why = "It is not available: 2 of 2 locations see it down"

@@ -162,6 +162,30 @@ async def test_later_alerts_get_as_many_attempts_as_earlier_ones() -> None:
         assert [(outcome.alert, outcome.ok, outcome.tries) for outcome in await results.next()] == [(2, True, 2)]
 
 
+@pytest.mark.parametrize(
+    ("changes", "titles", "is_sent"),
+    [([Event.ADDR_RESUME], ["alert 2"], False), ([Event.ADDR_RESUME, Event.ADDR_ALERT], ["alert 1 (+1 more)"], True)],
+    ids=["it has ended", "it has returned"],
+)
+async def test_a_failure_that_waited_for_its_channel_is_sent_only_if_it_lasts(
+    changes: list[Event], titles: list[str], is_sent: bool
+) -> None:
+    results = Results()
+    post = Post(1)
+    clock = Clock()
+    delivery = Delivery(results, send=post, sleep=clock.sleep)
+    async with running(delivery):
+        delivery.take(alert(1), [OPS])
+        await clock.sleeping()
+        delivery.take(alert(2), [OPS])
+        for event in changes:
+            delivery.note_change(alert(1, event))
+        clock.wake()
+        outcomes = await results.next(2)
+    assert post.titles[1:] == titles
+    assert [(outcome.alert, outcome.ok) for outcome in outcomes] == [(1, is_sent), (2, True)]
+
+
 async def test_only_recoveries_are_sent_as_a_success() -> None:
     results = Results()
     post = Post()

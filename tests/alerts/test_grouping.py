@@ -14,6 +14,8 @@ PROBLEMS = {
     "lost": "node_unreachable",
     "silent": "locations_silent",
     "disk": "state_file",
+    "disagree": "locations_disagree",
+    "cut": "locations_cut_off",
     "brake": "brake",
     "full": "overload",
 }
@@ -26,7 +28,7 @@ def addressed(word, at):
     problem = PROBLEMS.get(name.partition(":")[0])
     if problem:
         event = Event.NODE_PROBLEM if name == word else Event.NODE_RECOVERED
-        severity = Severity.WARNING if problem == "locations_silent" else Severity.CRITICAL
+        severity = Severity.WARNING if problem.startswith("locations_") else Severity.CRITICAL
         fields = {"kind": "node", "key": "all", "problem": f"{problem}/{team}", "severity": severity}
     else:
         event = Event.ADDR_ALERT if name == word else Event.ADDR_RESUME
@@ -111,6 +113,9 @@ STORIES = {
         {0: "a1 silent:m", 20: "+a1", 25: "+silent:m", 45: "silent:m", 70: "+silent:m"},
         {0: "a1 silent:m", 70: "+a1 +silent:m silent:m +silent:m"},
     ),
+    "an agent is lost while locations disagree": ({0: "disagree", 50: "silent:u"}, {0: "disagree", 50: "silent:u"}),
+    "a kept symptom that lasts": ({0: "cut:m", 50: "silent:u"}, {0: "cut:m", 350: "silent:u"}),
+    "a kept failure of a server that lasts": ({0: "a1", 15: "a1", 30: "a1"}, {0: "a1", 15: "a1", 330: "a1"}),
     "other node problems wait for nothing": ({0: "a1", 1: "disk", 2: "+disk"}, {0: "a1", 1: "disk", 2: "+disk"}),
 }
 

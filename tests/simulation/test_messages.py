@@ -173,6 +173,13 @@ def test_a_half_dead_server_that_locations_find_down_in_turn_is_three_messages()
     assert len(messages_of(installation, refuses_some(MOBILE, 0.5).at(10, 60), seconds=530, seed=1)) <= 3
 
 
+@pytest.mark.parametrize("seed", range(3))
+def test_the_first_message_about_a_half_dead_server_blames_no_carrier(seed):
+    installation = replace(GOING_LIVE, avoid_unsteady=True)
+    story = Story(installation, (refuses_some(MOBILE, 0.5).at(10, 60),), 70, seed)
+    assert f"{MOBILE} is down for" not in play(story).messages[0].title
+
+
 def test_a_silent_agent_is_one_calm_message_and_its_end():
     installation = Installation((beside("telecom", "ns1"),), AGENTS[:1], by_line=True, within=90)
     assert types_of(messages_of(installation, stops("mobile").at(15, 120), seconds=460)) == ["warning", "success"]

@@ -64,6 +64,8 @@ class Situation:
     """Whether a location on that line has a current, successful check result for that address."""
     is_in_doubt: Callable[[str], bool] = lambda address: False
     """Whether the last check of that address has failed somewhere, although it still counts as up."""
+    fails_elsewhere: Callable[[str], bool] = lambda address: False
+    """Whether some checks of that address fail at the locations that still find it up."""
     moved_load: Callable[[Collection[str]], MovedLoad] = lambda failed: MovedLoad()
     """Returns the loads with and without the failure of these addresses."""
     critical_addresses: Callable[[], Set[str]] = frozenset
@@ -196,6 +198,8 @@ def _alert(change: StatusChange, users: Users, impacts: _Impacts, config: Config
     announces_flapping = decision.is_flapping and not (decision.not_sent or change.stays_down)
     message = alert_message(change, config, users, impact, flapping_window if announces_flapping else None)
     news = impacts.news(change)
+    if impacts.fails_on_other_lines(change):
+        message = _as_partial_failure(message, key)
     if doubtful := impacts.doubtful_replacements(change):
         doubt = Reason("replacement_in_doubt", names=doubtful)
         message = replace(message, body=Reason("message", sentences=(doubt, message.body)))
@@ -222,6 +226,12 @@ def _alert(change: StatusChange, users: Users, impacts: _Impacts, config: Config
         users=AffectedUsers.of(news.incident) if news else None,
         incident=incident,
     )
+
+
+def _as_partial_failure(message: AlertReasons, address: str) -> AlertReasons:
+    """The first location to find a half-dead server down is so by chance. Its line is not the cause."""
+    title = Reason("address_fails_often", address=address) if message.title.code == "fails_for" else message.title
+    return AlertReasons(title, Reason("message", sentences=(Reason("fails_on_other_lines"), message.body)))
 
 
 def _users_first(message: AlertReasons, news: UserNews, change: StatusChange) -> AlertReasons:
@@ -342,6 +352,12 @@ class _Impacts:
         """The servers that clients get in place of a failed address, and whose last check has failed too."""
         kind, name = change.subject
         return self._doubtful.get(name, ()) if kind == "address" and change.event in BAD else ()
+
+    def fails_on_other_lines(self, change: StatusChange) -> bool:
+        """Whether an address is down for only some lines, although checks on others fail too."""
+        kind, name = change.subject
+        is_down_for_some = kind == "address" and change.event in BAD and bool(change.status.down_lines)
+        return is_down_for_some and self._situation.fails_elsewhere(name)
 
     def _is_incident_in_doubt(self, incident: str) -> bool:
         return incident in self._incidents_in_doubt

@@ -8,17 +8,23 @@ together in one message.
 from __future__ import annotations
 
 import asyncio
+import json
+import math
 import time
+from collections import defaultdict
 from collections.abc import Awaitable, Callable, Iterable, Sequence
-from dataclasses import dataclass, field
-from functools import partial
+from dataclasses import dataclass, field, replace
+from itertools import accumulate, takewhile
 from typing import NamedTuple
 
 from trunkline.alerts.attempt import TIMEOUT, MessageType, Send, begin, error_within, send
-from trunkline.alerts.channels import destination_of, missing_url, title_of, url_of
+from trunkline.alerts.channels import destination_of, missing_url, scheme_of, title_of, url_of
+from trunkline.alerts.limits import TextLimit
 from trunkline.alerts.pace import Pace
-from trunkline.alerts.text import REMINDER, Alert, FinalError, PartialError, message_of_all, still_true
+from trunkline.alerts.pages import PAGING_SCHEMES, PageChange, Pages
+from trunkline.alerts.text import REMINDER, Alert, FinalError, PartialError, TooLargeError, message_of_all, still_true
 from trunkline.documents.contact_group import BAD, Channel, ContactGroup, LanguageCode, Severity
+from trunkline.health.events import Message
 from trunkline.results.logs import DeliveryResult
 from trunkline.runtime.logs import log
 
@@ -37,7 +43,14 @@ MAX_WAITING = 50_000
 are critical, the oldest is dropped."""
 
 MAX_FOR_WEBHOOK = 1000
-"""Maximum number of alerts in one message to a webhook. Their JSON stays below the 1 MB that web servers accept."""
+"""Maximum number of alerts in one message to a webhook."""
+
+MAX_WEBHOOK_BYTES = 800_000
+"""The most JSON that these alerts may have. With the text, a request stays below the 1 MiB that nginx accepts."""
+
+ENDED = "not sent, because it ended before the channel could be reached"
+
+STILL_OPEN = "not sent, because the service's alert stays open until all its failures have ended"
 
 
 class Delivery:
@@ -70,6 +83,8 @@ class Delivery:
         self._outboxes: dict[str, Outbox] = {}
         """The outboxes by destination. The key is the channel's URL. If the environment variable with the URL is not
         set, the key is a text that names this variable."""
+        self._pages: defaultdict[str, Pages] = defaultdict(Pages)
+        """What is open at each paging service, by URL."""
         self._due = asyncio.Event()
         self._start_lock = asyncio.Lock()
 
@@ -80,9 +95,16 @@ class Delivery:
                 if not channel.wants(alert.event, alert.severity):
                     continue
                 destination = destination_of(channel)
-                outbox = self._outboxes.setdefault(destination, Outbox(channel))
-                outbox.put(alert, group.name, channel)
+                if destination not in self._outboxes:
+                    is_paging = scheme_of(destination) in PAGING_SCHEMES
+                    self._outboxes[destination] = Outbox(channel, self._pages[destination] if is_paging else None)
+                self._outboxes[destination].put(alert, group.name, channel)
         self._due.set()
+
+    def note_change(self, alert: Alert) -> None:
+        """Takes each alert as it arises, which may be minutes before its message is due."""
+        for outbox in self._outboxes.values():
+            outbox.note_change(alert)
 
     async def run(self) -> None:
         """Delivers until cancelled. Alerts that still wait are delivered by the next run."""
@@ -101,6 +123,12 @@ class Delivery:
         while not outbox.is_empty:
             if outbox.url and not outbox.attempt:
                 await self._keep_pace(outbox.url, outbox)
+            if failure_count and not outbox.attempt and (ended := outbox.take_ended()):
+                await self._report_all(ended, None, skipped=ENDED)
+                continue
+            if needless := outbox.take_needless():
+                await self._report_all(needless, None, skipped=STILL_OPEN)
+                continue
             error, finished_alerts = await self._attempt(outbox)
             self._attempted(outbox.channel, error)
             failure_count = failure_count + 1 if error else 0
@@ -138,16 +166,22 @@ class Delivery:
         if outbox.attempt is None:
             async with self._start_lock:
                 self._pace.count_message(outbox.url, self._monotonic())
-                outbox.attempt = self._begin(outbox.url, outbox.take_message())
+                outbox.attempt = self._begin(outbox.url, outbox.take_message(), outbox.pages)
                 await asyncio.wait({outbox.attempt.future}, timeout=HEAD_START)
-        future, batch = outbox.attempt
+        future, batch, page_change = outbox.attempt
         error = await error_within(self._timeout, future)
+        if isinstance(error, TooLargeError) and len(batch) > 1:
+            outbox.attempt = None
+            outbox.halve(batch)
+            return await self._attempt(outbox)
+        if error is None and outbox.pages and page_change:
+            outbox.pages.note_sent(page_change)
         for pending in batch:
             pending.tries += 1
         finished_alerts = [pending for pending in batch if error is None or self._gives_up(pending, error)]
         to_retry = [pending for pending in batch if error is not None and not self._gives_up(pending, error)]
         if to_retry and not future.done():
-            outbox.attempt = Attempt(future, to_retry)
+            outbox.attempt = Attempt(future, to_retry, page_change)
         else:
             outbox.attempt = None
             outbox.put_back(to_retry)
@@ -158,18 +192,26 @@ class Delivery:
         max_tries = MAX_CRITICAL_TRIES if must_arrive else len(self._retry_delays) + 1
         return isinstance(error, FinalError) or pending.tries >= max_tries
 
-    def _begin(self, url: str, batch: list[PendingAlert]) -> Attempt:
+    def _begin(self, url: str, batch: list[PendingAlert], pages: Pages | None) -> Attempt:
         """Starts to send these alerts in one message, in the language of the newest."""
         alerts = [pending.alert for pending in batch]
-        write = partial(message_of_all, alerts, language_code=batch[-1].language)
-        future = begin(self._send, url, write, _message_type(still_true(alerts)))
-        return Attempt(future, batch)
+        change = pages.change_for(alerts) if pages else None
 
-    async def _report_all(self, finished: Sequence[PendingAlert], error: str | None) -> None:
+        def write(limit: TextLimit) -> Message:
+            message = message_of_all(alerts, limit, batch[-1].language)
+            if change is None:
+                return message
+            return replace(message, opens=change.page.key if change.opens else "", closes=change.closed)
+
+        future = begin(self._send, url, write, _message_type(still_true(alerts)))
+        return Attempt(future, batch, change)
+
+    async def _report_all(self, finished: Sequence[PendingAlert], error: str | None, skipped: str = "") -> None:
+        """`skipped` says why the alerts were not sent, although nothing has failed."""
         for pending in finished:
             title = pending.alert.title
-            for outcome in pending.outcomes(error):
-                if not outcome.ok:
+            for outcome in pending.outcomes(error or skipped or None):
+                if error:
                     log.error(f"the alert `{title}` did not reach {outcome.group} through {outcome.channel}: {error}")
                 try:
                     await self._report(outcome)
@@ -184,6 +226,10 @@ def _message_type(alerts: Sequence[Alert]) -> MessageType:
     if any(alert.event in BAD for alert in alerts):
         return "warning"
     return "info" if all(alert.problem == REMINDER for alert in alerts) else "success"
+
+
+def _json_size(pending: PendingAlert) -> int:
+    return len(json.dumps(pending.alert.as_fields()))
 
 
 @dataclass
@@ -213,13 +259,15 @@ class Attempt(NamedTuple):
 
     future: asyncio.Future[str | None]
     alerts: list[PendingAlert]
+    page_change: PageChange | None
 
 
 class Outbox:
-    """The alerts that wait for one channel, oldest first, and the running attempt."""
+    """The alerts that wait for one channel, oldest first, and the running attempt. A paging service has `pages`."""
 
-    def __init__(self, channel: Channel) -> None:
+    def __init__(self, channel: Channel, pages: Pages | None) -> None:
         self.channel = channel
+        self.pages = pages
         self.url = url_of(channel)
         self.title = title_of(channel)
         self.attempt: Attempt | None = None
@@ -227,15 +275,53 @@ class Outbox:
         self._waiting: dict[int, PendingAlert] = {}
         """The waiting alerts by their number, oldest first."""
         self._dropped: list[PendingAlert] = []
+        self._is_webhook = scheme_of(self.url or "") in ("json", "jsons")
+        self._max_bytes = MAX_WEBHOOK_BYTES if self._is_webhook else math.inf
+        self._failing: set[str] = set()
+        """The IDs of the failures that were put in."""
+        self._ended: set[str] = set()
+        """The IDs of the failures that have ended since."""
 
     def put(self, alert: Alert, group: str, channel: Channel) -> None:
         """Adds an alert. An alert for several groups is queued only once."""
         pending = self._waiting.setdefault(alert.number, PendingAlert(alert, channel.language))
         pending.receivers.setdefault(group, title_of(channel))
+        if alert.event in BAD:
+            self._failing.add(alert.id)
         if pending.alert.is_critical:
             self.critical_added.set()
         if len(self._waiting) > 2 * MAX_WAITING:  # a search for each of thousands of alerts would take seconds
             self._drop_excess()
+
+    def note_change(self, alert: Alert) -> None:
+        """Notes that a failure has ended, or has returned."""
+        if alert.event in BAD:
+            self._ended.discard(alert.id)
+        elif alert.id in self._failing and alert.is_end:
+            self._ended.add(alert.id)
+
+    def take_ended(self) -> list[PendingAlert]:
+        """Removes and returns the failures that have ended, unless their end waits too: then they are told as past."""
+        waiting = [pending.alert for pending in self._waiting.values()]
+        untrue = self._ended.intersection(alert.id for alert in still_true(waiting) if alert.event in BAD)
+        return [self._waiting.pop(alert.number) for alert in waiting if alert.id in untrue]
+
+    def take_needless(self) -> list[PendingAlert]:
+        """Removes and returns the alerts of the next message, if it would change nothing at a paging service."""
+        if self.pages is None or self.attempt or not self._waiting:
+            return []
+        batch = self.take_message()
+        change = self.pages.change_for([pending.alert for pending in batch])
+        if change.opens or change.closed:
+            self.put_back(batch)
+            return []
+        self.pages.note_sent(change)
+        return batch
+
+    def halve(self, refused: Sequence[PendingAlert]) -> None:
+        """Puts back the alerts of a message that was too large. The next messages have half its size."""
+        self._max_bytes = sum(map(_json_size, refused)) / 2
+        self.put_back(refused)
 
     def put_back(self, failed: Iterable[PendingAlert]) -> None:
         """Adds alerts that could not be sent, in front of the alerts that came meanwhile."""
@@ -251,11 +337,16 @@ class Outbox:
 
     def take_message(self) -> list[PendingAlert]:
         """Removes and returns the alerts for the next message."""
-        pending = self.take_all()
-        if self.url and self.url.startswith(("json://", "jsons://")):
-            self.put_back(pending[MAX_FOR_WEBHOOK:])
-            return pending[:MAX_FOR_WEBHOOK]
-        return pending
+        waiting = self.take_all()
+        batch = waiting[:MAX_FOR_WEBHOOK] if self._is_webhook else waiting
+        if self.pages:
+            batch = [pending for pending in batch if self.pages.share_a_page(waiting[0].alert, pending.alert)]
+        if self._max_bytes < math.inf:
+            fitting = takewhile(lambda size: size <= self._max_bytes, accumulate(map(_json_size, batch)))
+            batch = batch[: max(1, len(list(fitting)))]
+        numbers = {pending.alert.number for pending in batch}
+        self.put_back(pending for pending in waiting if pending.alert.number not in numbers)
+        return batch
 
     def take_dropped(self) -> list[PendingAlert]:
         """Removes and returns the alerts that were dropped because too many waited."""

@@ -11,7 +11,8 @@ from __future__ import annotations
 
 import math
 from collections.abc import Iterable, Sequence
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
+from itertools import count
 from typing import NamedTuple
 
 from trunkline.alerts.gate import MAX_WAIT, Gate
@@ -70,8 +71,13 @@ PARTIAL_END_WAIT = 60.0
 RETRY_WAIT = 1.0
 """Seconds until an end is considered again, if one of its servers has failed anew."""
 
+LONGEST_KEEP = 300.0
+"""Seconds after which a kept failure gets a message of its own, if it lasts."""
+
 MAX_KEPT = 100_000
 """The maximum number of alerts that wait for the next message about one cause."""
+
+_cause_numbers = count(1)
 
 
 class Addressed(NamedTuple):
@@ -85,6 +91,7 @@ class Addressed(NamedTuple):
 class _Cause:
     """What contacts know about one cause, and what they have yet to learn."""
 
+    number: int = field(default_factory=lambda: next(_cause_numbers))
     has_servers: bool = False
     last_failure: float = -math.inf
     """When the newest failure began, in seconds since the epoch."""
@@ -106,6 +113,8 @@ class _Cause:
     kept: list[Addressed] = field(default_factory=list)
     news: dict[str, float] = field(default_factory=dict)
     """The kept failures that need a message, by ID, each with the time at which it is due."""
+    overdue_at: dict[str, float] = field(default_factory=dict)
+    """The other kept failures that last, by ID, each with the time at which it has waited long enough."""
     recoveries: dict[str, Alert] = field(default_factory=dict)
     """The kept recoveries that still hold, by ID."""
 
@@ -174,7 +183,7 @@ class Grouping:
         for cause in self._causes:
             due = self._due_time(cause, now, flapping_seconds)
             if due <= now:
-                due_alerts += cause.kept
+                due_alerts += [Addressed(replace(alert, cause=cause.number), groups) for alert, groups in cause.kept]
                 _note_message(cause, quiet_until=now + flapping_seconds)
             elif due < math.inf:
                 due_times.append(due)
@@ -194,7 +203,7 @@ class Grouping:
         return MAX_WAIT if _is_symptom(alert) else 0.0
 
     def _due_time(self, cause: _Cause, now: float, flapping_seconds: float) -> float:
-        due = min(cause.news.values(), default=math.inf)
+        due = min([*cause.news.values(), *cause.overdue_at.values()], default=math.inf)
         if cause.recoveries:
             last_change = cause.last_server_change if _has_server_recovered(cause) else cause.last_change
             end = last_change + _end_wait(cause, flapping_seconds)
@@ -243,6 +252,7 @@ class Grouping:
         former.failing.discard(id)
         former.told.pop(id, None)
         former.news.pop(id, None)
+        former.overdue_at.pop(id, None)
         former.recoveries.pop(id, None)
         cause.kept += [addressed for addressed in former.kept if addressed.alert.id == id]
         former.kept = [addressed for addressed in former.kept if addressed.alert.id != id]
@@ -268,6 +278,7 @@ def _note_message(cause: _Cause, quiet_until: float) -> None:
         cause.quiet_until = quiet_until
     cause.kept = []
     cause.news = {}
+    cause.overdue_at = {}
     cause.recoveries = {}
 
 
@@ -282,6 +293,8 @@ def _note_failure(cause: _Cause, addressed: Addressed, now: float, wait: float) 
     if is_news:
         cause.news[alert.id] = max(now + wait, cause.quiet_until) if _is_mild_consequence(alert) else now + wait
         cause.told[alert.id] = alert
+    elif not _has_stayed_out(cause, alert):
+        cause.overdue_at.setdefault(alert.id, now + LONGEST_KEEP)
     if _is_symptom(alert) or not alert.problem or (_is_consequence(alert) and not cause.has_servers):
         cause.last_failure = alert.at - alert.delay
     if alert.is_flapping:
@@ -300,7 +313,13 @@ def _note_symptom(cause: _Cause, addressed: Addressed) -> bool:
     told = {(group.name, severity) for group in addressed.groups for severity in (alert.severity, Severity.WARNING)}
     is_first = not told <= cause.told_of_symptom
     cause.told_of_symptom |= told
-    return is_first or (has_spread and is_watched)
+    return is_first or (has_spread and is_watched) or _is_first_loss(cause, alert)
+
+
+def _is_first_loss(cause: _Cause, alert: Alert) -> bool:
+    """Whether a machine is lost, and contacts know only that locations disagree."""
+    is_loss = _code_of(alert) in (problem_types.LOCATIONS_SILENT.code, problem_types.UNREACHABLE.code)
+    return is_loss and set(map(_code_of, cause.told.values())) == {problem_types.LOCATIONS_DISAGREE.code}
 
 
 def _repeats_failure(cause: _Cause, alert: Alert, now: float) -> bool:
@@ -312,8 +331,11 @@ def _repeats_failure(cause: _Cause, alert: Alert, now: float) -> bool:
     stays_down = alert.reasons is not None and "stays_down" in alert.reasons.body.codes
     if told is None or _harm(alert) > _harm(told) or stays_down:
         return False
-    has_stayed_out = alert.id in cause.flapping and not alert.is_flapping
-    return has_stayed_out or now < cause.quiet_until
+    return _has_stayed_out(cause, alert) or now < cause.quiet_until
+
+
+def _has_stayed_out(cause: _Cause, alert: Alert) -> bool:
+    return alert.id in cause.flapping and not alert.is_flapping
 
 
 def _harm(alert: Alert) -> tuple[bool, bool]:
@@ -327,6 +349,7 @@ def _note_recovery(cause: _Cause, alert: Alert, now: float) -> None:
     """
     cause.failing.discard(alert.id)
     cause.flapping.discard(alert.id)
+    cause.overdue_at.pop(alert.id, None)
     cause.recoveries[alert.id] = alert
     if _is_consequence(alert) and cause.has_servers:
         cause.news.pop(alert.id, None)

@@ -16,26 +16,29 @@ import ssl
 import sys
 import time
 from base64 import b64encode
-from collections.abc import Iterator, Mapping
+from collections.abc import Callable, Iterator, Mapping
 from contextlib import contextmanager, suppress
 from contextvars import ContextVar
 from dataclasses import replace
 from functools import partial
+from http import HTTPStatus
 from ipaddress import ip_address
 from typing import Any
-from urllib.parse import unquote
+from urllib.parse import quote, unquote
 
 import requests
 from apprise import Apprise, AppriseAsset, NotifyBase, NotifyFormat, NotifyType
 from apprise.logger import logger
 from apprise.manager_plugins import NotificationManager
+from apprise.plugins.jira import JIRA_API_LOOKUP
+from apprise.plugins.opsgenie import OPSGENIE_API_LOOKUP
 
 from trunkline.alerts.connections import Adapter, ProxyFailed, default_context
 from trunkline.alerts.credentials import misread_credentials
 from trunkline.alerts.limits import TextLimit, limit_of
 from trunkline.alerts.markup import as_plain_text
 from trunkline.alerts.refusals import reason_of, refusal_of
-from trunkline.alerts.text import ComposeMessage, FinalError, PartialError
+from trunkline.alerts.text import ComposeMessage, FinalError, PartialError, TooLargeError
 from trunkline.documents.alert_services import TLS_PORT
 from trunkline.health.events import Message
 from trunkline.runtime.destinations import Destinations
@@ -71,14 +74,13 @@ def error_of(url: str, write: ComposeMessage, message_type: str) -> str | None:
     message = _plain_message(service, write, limit_of(plugin))
     if service == "DingTalk":
         _leave_signature_unencoded(plugin)
-    channel = Apprise(plugin, asset=_ASSET)
     captured: list[Any] = []
     sending = _CAPTURED.set(captured)
     _EXTRA_FIELDS.set(_extra_fields(service, plugin, message))
     try:
-        is_sent = channel.notify(message.body, message.title, NotifyType(message_type), body_format=NotifyFormat.TEXT)
+        is_sent = _SENDERS.get(service, _notify)(plugin, message, message_type)
     except Exception as error:
-        is_sent = None
+        is_sent = False
         captured.append(error)
     finally:
         _CAPTURED.reset(sending)
@@ -88,6 +90,54 @@ def error_of(url: str, write: ComposeMessage, message_type: str) -> str | None:
     if some_refused := _refused_recipients(plugin, captured):
         return some_refused
     return _cause(captured) or reason_of(service, responses, url) or "the service did not accept the message"
+
+
+def _notify(plugin: Any, message: Message, message_type: str) -> bool:
+    channel = Apprise(plugin, asset=_ASSET)
+    return bool(channel.notify(message.body, message.title, NotifyType(message_type), body_format=NotifyFormat.TEXT))
+
+
+def _page_with_pagerduty(plugin: Any, message: Message, message_type: str) -> bool:
+    """Sends an event for each key. A key in the URL replaces those of the message. A test has none."""
+    events = [("resolve", key) for key in message.closes]
+    if message.opens or not message.closes:
+        events.append(("trigger", message.opens))
+    fixed_key = plugin.dedup
+    plugin.request_rate_per_sec = 0
+    for action, key in events:
+        plugin.action = action
+        plugin.dedup = fixed_key or key
+        if not _notify(plugin, message, message_type):
+            return False
+    return True
+
+
+def _page_with_opsgenie(api_urls: Mapping[str, str], plugin: Any, message: Message, message_type: str) -> bool:
+    """Apprise closes only alerts that the same plugin object has opened, and otherwise succeeds without a request."""
+    for key in message.closes:
+        response = requests.post(
+            f"{api_urls[plugin.region_name]}/{quote(plugin.alias or key, safe='')}/close",
+            params={"identifierType": "alias"},
+            json={"source": _ASSET.app_id, "note": f"{message.title}\n{message.body}"},
+            headers={"Authorization": f"GenieKey {plugin.apikey}"},
+            verify=plugin.verify_certificate,
+            timeout=plugin.request_timeout,
+        )
+        if not response.ok:
+            return False
+    if message.closes and not message.opens:
+        return True
+    plugin.action = "new"
+    plugin.alias = plugin.alias or message.opens
+    return _notify(plugin, message, message_type)
+
+
+_SENDERS: Mapping[str, Callable[[Any, Message, str], bool]] = {
+    "PagerDuty": _page_with_pagerduty,
+    "Opsgenie": partial(_page_with_opsgenie, OPSGENIE_API_LOOKUP),
+    "Jira": partial(_page_with_opsgenie, JIRA_API_LOOKUP),
+}
+"""The paging services, by Apprise's class name. Jira Service Management has the API of Opsgenie."""
 
 
 def _plain_message(service: str, write: ComposeMessage, limit: TextLimit) -> Message:
@@ -207,7 +257,8 @@ def _cause(captured: list[Any]) -> str | None:
     """Why sending failed: the first HTTP or SMTP error, or the first exception that `_ERROR_TEXTS` describes."""
     for item in captured:
         if isinstance(item, requests.Response) and not item.ok:
-            return f"the service returned HTTP {item.status_code}"
+            refusal = f"the service returned HTTP {item.status_code}"
+            return TooLargeError(refusal) if item.status_code == HTTPStatus.REQUEST_ENTITY_TOO_LARGE else refusal
         if not isinstance(item, BaseException):
             continue
         is_denied = any(isinstance(error, DestinationDenied) for error in _causes(item))

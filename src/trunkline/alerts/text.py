@@ -87,6 +87,8 @@ class Alert:
     """None if no user is known to be affected."""
     incident: IncidentTitle | None = None
     """The incident of a server or pool, also if it has hurt no user. It is not logged."""
+    cause: int = 0
+    """Alerts with the same number share their messages; see `grouping`. It is not logged."""
     delay: float = 0.0
     """The seconds for which a node problem had lasted at the time `at`. It is not logged."""
     console_url: str = ""
@@ -117,6 +119,12 @@ class Alert:
         """Whether the alert reports a critical problem. A recovery is not urgent, although it has the severity of its
         failure."""
         return self.event in BAD and self.severity is Severity.CRITICAL
+
+    @property
+    def is_end(self) -> bool:
+        """Whether the failure is over. It is not if a server is up again for only some lines."""
+        is_partial = self.reasons is not None and "still_fails_for" in self.reasons.title.codes
+        return self.event not in BAD and not is_partial
 
     @property
     def id(self) -> str:
@@ -168,6 +176,12 @@ class FinalError(PartialError):
     __slots__ = ()
 
 
+class TooLargeError(str):
+    """A web server has refused a message because of its size."""
+
+    __slots__ = ()
+
+
 MAX_TITLE = 240
 """Maximum number of characters of a title, and of an alert's line in a list, even if the service accepts more."""
 
@@ -185,7 +199,7 @@ _RANK = {
 """The order of alerts in one message: lower ranks come first."""
 
 MAX_IN_FULL = 3
-"""If more servers of an incident have failed, a message has the details of only the first."""
+"""If more servers of an incident have failed, a message has details only for its busiest name."""
 
 MAX_IN_TITLE = 3
 """The number of servers that a title names."""
@@ -227,10 +241,11 @@ def _text_of_all(alerts: Sequence[Alert], limit: TextLimit, language_code: Langu
     others = alerts[1:]
     title = alerts[0].written_in(language).title
     if len(servers) > 1:
-        title = language(_title_of_servers(servers))
+        common_title = _title_of_servers(servers)
+        title = language(common_title)
         server_ids = {alert.id for alert in servers}
         others = [alert for alert in alerts if alert.id not in server_ids]
-        alerts = [*_as_details(servers), *others]
+        alerts = [*_as_details(servers, common_title), *others]
     alerts = [alert.written_in(language) for alert in alerts]
     footer = _footer(alerts, language)
     if len(alerts) == 1:
@@ -289,12 +304,27 @@ def _widest(incidents: Sequence[IncidentTitle]) -> list[IncidentTitle]:
     return [incident if incident.readers == readers else incident._replace(cause=None) for incident in incidents]
 
 
-def _as_details(servers: Sequence[Alert]) -> list[Alert]:
-    """The alerts below a common title. Of several recoveries, only the newest knows how the incident has ended."""
-    is_failure = servers[0].event in BAD
-    ordered = servers if is_failure else sorted(servers, key=lambda alert: -alert.at)
-    in_full = len(servers) if is_failure and len(servers) <= MAX_IN_FULL else 1
+def _as_details(servers: Sequence[Alert], title: Reason) -> list[Alert]:
+    """The alerts below a common title. Failures come first if they concern the name in that title, which is the
+    busiest. Of several recoveries, only the newest knows how the incident has ended."""
+    if servers[0].event not in BAD:
+        newest, *earlier = sorted(servers, key=lambda alert: -alert.at)
+        return [_as_detail(newest, has_body=True), *(_as_detail(alert, has_body=False) for alert in earlier)]
+    name = _leading_name(title)
+    of_name = [alert for alert in servers if name and alert.reasons and _leading_name(alert.reasons.title) == name]
+    numbers_of_name = {alert.number for alert in of_name}
+    ordered = [*of_name, *(alert for alert in servers if alert.number not in numbers_of_name)]
+    in_full = next((len(group) for group in (servers, of_name) if 0 < len(group) <= MAX_IN_FULL), 1)
     return [_as_detail(alert, has_body=position < in_full) for position, alert in enumerate(ordered)]
+
+
+def _leading_name(title: Reason) -> str:
+    """The name with which a title begins; empty unless it begins with users."""
+    if title.code != "users_first":
+        return ""
+    headline = dict(dict(title.parameters)["headline"].parameters)
+    subject = dict(headline["names"].parameters) if "names" in headline else headline
+    return str(subject.get("name", ""))
 
 
 def _as_detail(alert: Alert, *, has_body: bool) -> Alert:

@@ -131,11 +131,16 @@ class Users:
 
 @dataclass(frozen=True, slots=True)
 class Message:
-    """A message as text. `alerts` has its alerts as JSON objects, for webhooks."""
+    """A message as text. `alerts` has its alerts as JSON objects, for webhooks.
+
+    At a paging service, it opens the alert with the key `opens`, and closes those with the keys in `closes`.
+    """
 
     title: str
     body: str
     alerts: Sequence[Mapping[str, object]] = field(default=(), compare=False)
+    opens: str = ""
+    closes: tuple[str, ...] = ()
 
 
 @dataclass(frozen=True, slots=True)

@@ -275,10 +275,12 @@ class Node:
             is_sender=lambda: self.cluster.is_responsible(),
             console_url=network.console_url,
             incidents=self.incidents,
+            is_restored=is_restored,
         )
         """Turns changes of health, answers and problems into alerts and log entries."""
         self.alerts = self._event_log.alerts
         """Decides whether this node sends an alert, or leaves it to another node."""
+        self.alerts.on_alert = self._delivery.note_change
         self.remind = self._event_log.remind
         """Sends the weekly reminder."""
         self._event_log.on_flapping = self._addresses_changed

@@ -127,6 +127,22 @@ async def test_reopened_store_does_not_resend_alerts_in_progress(store: Notifyin
     assert [(group, channels) for _, group, channels in outbox.took] == [("o", ["chat"]), ("n", ["chat"])]
 
 
+async def test_nothing_from_before_a_restore_is_sent(store: NotifyingStore) -> None:
+    config = CONFIG.changed([Settings(alert_groups=("o",), alerts=AlertSettings(flapping_seconds=0))], (), 2)
+    before_the_backup = EventLog(HangingOutbox(), lambda: config)
+    before_the_backup.take(replace(publication("a"), config=config))
+    async with running(before_the_backup, store):
+        pass
+    await store.record([alert("o", "t")])
+    outbox = HangingOutbox()
+    for is_restored in (True, False):
+        event_log = EventLog(outbox, lambda: config, is_restored=is_restored)
+        event_log.take(replace(publication(), config=config))
+        async with running(event_log, store):
+            pass
+    assert outbox.took == []
+
+
 async def test_the_end_of_flapping_is_sent_by_the_next_process(store: NotifyingStore, monkeypatch) -> None:
     monkeypatch.setattr("trunkline.alerts.gate.STAYS_DOWN", 3000)  # the earlier process must not have told it
     patient, config = (

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import math
-from collections.abc import Sequence
+from collections.abc import Iterable, Sequence
 from typing import NamedTuple
 
 from trunkline.documents.config import Config
@@ -18,6 +18,8 @@ MAX_SHARE = 0.5
 
 MISS_CHANCE = 0.01
 """How likely it may be that a partial failure began before its earliest beginning, and passed all checks until then."""
+
+RECENT_CHECKS = 6
 
 _CALM = "0" * PASSES_PER_STRIKE
 
@@ -74,6 +76,17 @@ def partial_failure(reports: Sequence[Report], config: Config) -> PartialFailure
     return PartialFailure(first_failed - unnoticed, min(certain, default=math.inf), percent, is_widespread)
 
 
+def fails_where_up(reports: Iterable[Report]) -> bool:
+    """Whether the locations that still find an address up have lately seen it fail and pass in turn. A single failed
+    check may be a lost packet."""
+    passing = (report for report in reports if report.state is TaskState.OK)
+    recent = [_results_of(report)[-RECENT_CHECKS:] for report in passing]
+    return any("10" in results for results in recent) and sum(results.count("1") for results in recent) > 1
+
+
+def _results_of(report: Report) -> str:
+    return f"{report.steadiness.results:b}"[1:]
+
+
 def _trouble_in(report: Report) -> _Trouble:
-    results = f"{report.steadiness.results:b}"[1:]
-    return _Trouble(report, results.rpartition(_CALM)[2].lstrip("0"))
+    return _Trouble(report, _results_of(report).rpartition(_CALM)[2].lstrip("0"))

@@ -84,6 +84,8 @@ class AlertSender:
         self._console_url = console_url
         self._newest_sent = 0.0
         self.last = 0.0
+        self.on_alert: Callable[[Alert], None] = lambda alert: None
+        """Called with each alert as it arises."""
 
     def send(self, alerts: Iterable[Alert]) -> None:
         """Sends alerts to their contact groups."""
@@ -92,13 +94,17 @@ class AlertSender:
 
     async def resend(self, store: Store, logged: Iterable[Alert], since: float) -> None:
         """Sends the `logged` alerts that an earlier process did not deliver to all channels."""
+        self._hand_over(await self.undelivered(store, logged, since))
+
+    async def undelivered(self, store: Store, logged: Iterable[Alert], since: float) -> list[Addressed]:
+        """The `logged` alerts of earlier processes, each with the channels for which the log has no result."""
         groups = self._config().contact_groups
         delivered: dict[tuple[int, str], set[str]] = {}
         async for entry in _entries_since(store, DELIVERY, since):
             body = entry.body
             delivered.setdefault((body["alert"], body["group"]), set()).add(body["channel"])
         unsent = [alert for alert in logged if _id(alert) not in self._sent]
-        self._hand_over(Addressed(alert, _not_reached(alert, delivered, groups)) for alert in unsent)
+        return [Addressed(alert, _not_reached(alert, delivered, groups)) for alert in unsent]
 
     def release(self, after: float) -> None:
         """Called when this node becomes the sender. Sends the kept alerts for events later than `after`, which is the
@@ -124,6 +130,7 @@ class AlertSender:
         """Keeps an alert for its message, or for another node. Returns whether a message may have become due."""
         alert = addressed.alert
         self._sent[_id(alert)] = None
+        self.on_alert(alert)
         is_for_all_nodes = alert.kind != NODE or alert.key == ALL_NODES
         ends_own_message = alert.event not in BAD and self._grouping.is_failing(alert)
         if is_for_all_nodes and not (ends_own_message or is_sender()):

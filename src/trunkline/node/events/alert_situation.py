@@ -9,6 +9,7 @@ from trunkline.alerts.compose import Situation
 from trunkline.health.by_line import lines_of_location
 from trunkline.health.observation import Report
 from trunkline.impact.analyses import incidents_of, outages_of
+from trunkline.impact.history.partial import fails_where_up
 from trunkline.impact.incidents import find_effects
 from trunkline.impact.moved_load import MovedLoad, moved_load
 from trunkline.impact.server_problems import critical_addresses
@@ -56,11 +57,16 @@ def live_situation(publisher: Publisher, checks: HealthChecks, queries: QuerySum
         reports = checks.counted_reports(name, config)
         return any(_is_undecided(report) or (_is_new_failure(report) and not is_decided_by_line) for report in reports)
 
+    def fails_elsewhere(name: str) -> bool:
+        config = publisher.compiled.config
+        return name in config.addresses and fails_where_up(checks.counted_reports(name, config))
+
     return Situation(
         effects=effects,
         overloads=overload.overloads,
         is_reached=is_reached,
         is_in_doubt=is_in_doubt,
+        fails_elsewhere=fails_elsewhere,
         moved_load=find_moved_load,
         critical_addresses=find_critical_addresses,
     )

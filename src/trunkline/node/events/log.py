@@ -11,11 +11,12 @@ from functools import partial
 from itertools import chain, islice
 from typing import NamedTuple
 
+from trunkline.alerts.channels import title_of
 from trunkline.alerts.compose import Situation, TeamNews, alerts_for, node_alert, reminder_alert, team_alert
 from trunkline.alerts.gate import Gate
 from trunkline.alerts.text import Alert
 from trunkline.documents.config import Config
-from trunkline.documents.contact_group import Event, Severity
+from trunkline.documents.contact_group import BAD, Event, Severity
 from trunkline.documents.pool import Address
 from trunkline.errors import StoreUnreadable
 from trunkline.health.events import AlertReasons, StatusChange
@@ -54,6 +55,8 @@ PROBLEM_DELAY = 5.0
 WATCH_INTERVAL = 1.0
 """Seconds between two looks at the clocks."""
 
+FROM_BACKUP = "not sent, because it is from before a restore"
+
 
 class _Publication(NamedTuple):
     """What the alerts and incidents of one moment are made from. `state` is None if the answers have not changed."""
@@ -69,7 +72,8 @@ class EventLog:
     """Turns changes of health, answers and problems into alerts and log entries. Only for the event loop's thread.
 
     `config` returns the newest documents. `node` is the name of this node in alerts. Errors while writing the logs are
-    reported to `problems`. `situation` has the functions that find what is wrong now.
+    reported to `problems`. `situation` has the functions that find what is wrong now. If the store comes from a
+    backup (`is_restored`), nothing that happened before the start is sent.
     """
 
     def __init__(
@@ -84,7 +88,9 @@ class EventLog:
         is_sender: Callable[[], bool] = lambda: True,
         console_url: str = "",
         incidents: IncidentRecord | None = None,
+        is_restored: bool = False,
     ) -> None:
+        self._is_restored = is_restored
         self._incidents = incidents or IncidentRecord()
         self._incident_entries: dict[tuple[str, str], LogEntry] = {}
         """The entries about incidents that wait for the store; only the last one of each subject is needed."""
@@ -205,6 +211,10 @@ class EventLog:
         logged = statuses_of(await store.last_per_subject(STATUS))
         since = time.time() - RESEND_WINDOW
         alerts = await logged_alerts(store, since)
+        if self._is_restored:
+            await self._give_up(store, alerts, since)
+            alerts = []
+            since = time.time()
         if not self._statuses.knows_log:
             async with self._using_gate:
                 await asyncio.to_thread(self._gate.restore, alerts, logged, since, self._config())
@@ -212,6 +222,7 @@ class EventLog:
             await uninterrupted(self._restore_incidents(await store.last_per_subject(INCIDENT)))
         await self._catch_up(logged)
         await self._alerts.resend(store, alerts, since)
+        self._is_restored = False
         del alerts  # frees the list, because this method never returns
         while True:
             self._due.clear()
@@ -219,6 +230,13 @@ class EventLog:
                 if not await uninterrupted(self._write_next(store, logged)):
                     await asyncio.sleep(RETRY_DELAY)
             await self._due.wait()
+
+    async def _give_up(self, store: Store, alerts: Sequence[Alert], since: float) -> None:
+        """Logs that the undelivered alerts of a backup are not sent, so that no later process sends them either."""
+        for alert, groups in await self._alerts.undelivered(store, alerts, since):
+            for group in groups:
+                for title in map(title_of, group.channels):
+                    self.delivered(DeliveryResult(alert.number, group.name, title, False, 0, FROM_BACKUP), time.time())
 
     async def _restore_incidents(self, logged: Sequence[LogEntry]) -> None:
         await self._record_incidents(partial(self._incidents.restore, logged, self._config(), time.time()), len(logged))
@@ -338,6 +356,8 @@ class EventLog:
         The alerts are logged before the statuses. Otherwise the alerts would be lost if the process ended in between.
         """
         missed = self._statuses.missed(logged)
+        if self._is_restored:  # a recovery may have come at any time since the backup
+            missed = [change for change in missed if change.event in BAD]
         alerts = await self._alerts_for(missed, self._situation, time.time())
         outdated = {
             change.subject for change in missed if self._statuses.newest.get(change.subject) is not change.status

@@ -15,6 +15,11 @@ TEXTS = {
         "The last check of {names:, } has failed too, so these users may have no working server",
         "{names:、} 的最近一次检查也未通过，这些用户可能没有可用的服务器",
     ),
+    "address_fails_often": Text("{address} fails many of its checks", "{address} 的检查频繁失败"),
+    "fails_on_other_lines": Text(
+        "Some checks also fail at locations that still find it up, so users on other lines may be affected too",
+        "仍判定其正常的探测点也有检查失败，因此其他线路的用户也可能受到影响",
+    ),
     "cause_is": Text("Cause: {cause}", "原因：{cause}"),
     "address_degraded": Text("{address} is degraded", "{address} 部分异常"),
     "fails_for": Text("[{address}][pool {pool}] is down for {lines:, }", "[{address}][地址池 {pool}] 对{lines:、}异常"),
