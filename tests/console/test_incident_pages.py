@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import csv
 import re
 
 import pytest
@@ -68,6 +69,24 @@ def test_an_outage_can_be_reported(console: TutorialConsole, browser: Browser, s
             expect(dialog.get_by_role("textbox")).to_have_value(re.compile(wanted))
         console.open_page_as(page, CANVAS, console.token)
         expect(page.locator(".availability tr").filter(has_text=other_lines)).to_contain_text(re.compile(r"\.\d{3} %"))
+
+
+def test_a_month_can_be_chosen_and_saved_as_csv(console: TutorialConsole, browser: Browser) -> None:
+    def saved_rows() -> list[list[str]]:
+        with page.expect_download() as download:
+            page.get_by_role("button", name="Download CSV").click()
+        return list(csv.reader(download.value.path().read_text(encoding="utf-8-sig").splitlines()))
+
+    with browser.new_context(base_url=console.url, reduced_motion="reduce", **SIZES["laptop"]) as context:
+        page = context.new_page()
+        console.open_page_as(page, "/incidents", console.token)
+        assert any("gtm.example.com" in row and "All users" in row for row in saved_rows())
+        console.open_page_as(page, CANVAS, console.token)
+        page.locator(".period .q-select").click()
+        page.get_by_role("option").last.click()
+        expect(page.locator(".availability")).to_contain_text("Incidents: 0")
+        titles, first, *_ = saved_rows()
+        assert dict(zip(titles, first, strict=True))["Available at least (%)"] == "0.0"
 
 
 def test_the_command_lists_the_incident_and_prints_its_report(console: TutorialConsole) -> None:

@@ -84,7 +84,9 @@ async def name_availability(
         since = max(end - WINDOW, recorded) if recorded <= end else end - WINDOW
     created = min([await _created_after(node, domain, since) for domain in domains])
     period = (created if created <= end else since), end
-    unknown = [*record.unknown_times(now), UnknownTime(ANY, -math.inf, created if created <= now else since)]
+    pools = [config.pools[pool] for domain in domains for pool in domain.settings.pool_names]
+    addresses = {member.address for pool in pools for member in pool.addresses}
+    unknown = [*record.unknown_times(now, addresses), UnknownTime(ANY, -math.inf, created if created <= now else since)]
     lines = {line for domain in domains for line in configured_lines(domain, config)}
     incidents = record.tracker.incidents.all()
     return await asyncio.to_thread(

@@ -43,7 +43,7 @@ from trunkline.node.cluster import Alone, Cluster
 from trunkline.node.disk.documents_file import DOCUMENTS, DocumentsFile
 from trunkline.node.disk.journal import last_written
 from trunkline.node.disk.restart_state import RestartState
-from trunkline.node.disk.state_file import HealthChange
+from trunkline.node.disk.state_file import STATE, HealthChange
 from trunkline.node.disk.unwritten_file import UNWRITTEN, UnwrittenFile
 from trunkline.node.engine_update import EngineUpdate
 from trunkline.node.events.alert_situation import live_situation
@@ -263,8 +263,10 @@ class Node:
         """Sends alerts, and repeats failed attempts."""
         name = platform.node() if place == "here" else place
         situation = live_situation(self.publisher, self.checks, self.queries, self.overload)
-        last_ran = last_written(saved, saved.with_name(SERIES))
-        self.incidents = IncidentRecord(self.checks.counted_reports, last_ran, lambda: self.queries.read().counts)
+        last_ran = None if is_restored else last_written(saved, saved.with_name(STATE), saved.with_name(SERIES))
+        self.incidents = IncidentRecord(
+            self.checks.counted_reports, last_ran, lambda: self.queries.read().counts, takes_over=takes_over
+        )
         """Who had no service because of failures, and for how long."""
         self._event_log = EventLog(
             self._delivery,
@@ -281,6 +283,8 @@ class Node:
         self.alerts = self._event_log.alerts
         """Decides whether this node sends an alert, or leaves it to another node."""
         self.alerts.on_alert = self._delivery.note_change
+        self.cover_absence = self._event_log.cover_absence
+        """Takes another node's word for the time in which this one did not run."""
         self.remind = self._event_log.remind
         """Sends the weekly reminder."""
         self._event_log.on_flapping = self._addresses_changed

@@ -138,10 +138,18 @@ class ClusterWatch:
                 self._report_clocks()
                 self._note_problems_of_others()
                 self._report_weak_links()
+                self._cover_absence()
             else:
                 for problem_type in PROBLEM_TYPES:
                     self._node.problems.clear(problem_type)
             await asyncio.sleep(CHECK_INTERVAL)
+
+    def _cover_absence(self) -> None:
+        """The time in which this node did not run is not unknown, if another node has seen that all was well."""
+        wrong_clocks = self._members.wrong_clocks()
+        for member in self._members.others():
+            if member.calm_since and member.heard and member.name not in wrong_clocks:
+                self._node.cover_absence(member.calm_since, member.heard)
 
     def _note_problems_of_others(self) -> None:
         """Wakes the clients that wait for changes, such as Home, when the problems of another node have changed."""

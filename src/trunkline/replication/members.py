@@ -229,6 +229,7 @@ class Members:
             dns=tuple(DnsListener(host, port) for host, port in node.network.dns),
             problems=self._problems.describe(node.problem_sources),
             moved=self.moved,
+            calm_since=node.incidents.calm_since if node.ready else None,
         )
 
     def _rollout_state(self) -> tuple[RolloutState, str]:

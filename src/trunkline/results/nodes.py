@@ -100,6 +100,7 @@ class Member:
     `dns`            where it answers DNS queries
     `problems`       its own worst problems; None if it cannot be reached, or runs an earlier release
     `moved`          the other nodes that it has found at a new address, each with the URL that it should advertise
+    `calm_since`     since when it has seen all users served; None if they are not now, or for an earlier release
     """
 
     name: str
@@ -133,6 +134,7 @@ class Member:
     upkeep: Upkeep | None = None
     problems: tuple[MemberProblem, ...] | None = None
     moved: Mapping[str, str] = field(default_factory=dict)
+    calm_since: float | None = None
 
     @property
     def own_problems(self) -> tuple[MemberProblem, ...]:

@@ -114,7 +114,7 @@ class Site:
     def availability(self, name=NAME, lines=(), since=START, until=None):
         """By line."""
         incidents = self.record.tracker.incidents.all()
-        unknown = self.record.unknown_times(self.now)
+        unknown = self.record.unknown_times(self.now, addresses=())
         found = availability_of(name, lines, incidents, unknown, (since, until or self.now), self.now)
         return {line.line: line for line in found.lines}
 

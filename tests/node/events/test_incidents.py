@@ -1,17 +1,21 @@
 """A running node records incidents, and the next process reads them from the event log."""
 
+import os
 import time
 
 import pytest
 
-from tests.support.in_process_node import UP, NodeHarness, healthy
+from tests.support.in_process_node import UP, FragileStore, NodeHarness, healthy
 from tests.support.waiting import wait_until
 from trunkline.control.incidents import list_incidents, name_availability, record_extent
 from trunkline.documents.node_documents import ClusterNode
 from trunkline.errors import BadRequest, NotFound
 from trunkline.health.observation import Observation
+from trunkline.node.events.incident_entries import day_entry
 from trunkline.node.loops.loop import Now
 from trunkline.node.loops.retention import Retention
+from trunkline.node.node import Node
+from trunkline.node.traffic.series_recorder import SERIES
 from trunkline.reasons.durations import DAY
 from trunkline.reasons.reason import text
 from trunkline.store.contract import INCIDENT
@@ -40,6 +44,23 @@ async def test_an_incident_survives_a_restart_and_ends_afterwards(tmp_path) -> N
         assert (await name_availability(second.node, "two.example.com")).lines[0].seconds.high == 0
         with pytest.raises(NotFound):
             await name_availability(second.node, "three.example.com")
+
+
+@pytest.mark.parametrize(
+    ("start", "unknown_seconds"), [({"takes_over": True}, 0), ({}, 300), ({"is_restored": True}, 600)], ids=str
+)
+async def test_a_reload_has_no_unknown_time_and_a_restore_all_since_the_backup(
+    tmp_path, start, unknown_seconds
+) -> None:
+    store = FragileStore()
+    await store.record([day_entry(time.time() - 600)])
+    (tmp_path / SERIES).touch()
+    os.utime(tmp_path / SERIES, (time.time() - 300,) * 2)
+    harness = NodeHarness(tmp_path, store, node_type=lambda *parts, **options: Node(*parts, **options | start))
+    async with healthy(harness):
+        await wait_until(lambda: harness.node.incidents.is_restored)
+        lengths = [gap.until - gap.since for gap in harness.node.incidents.gaps]
+    assert lengths == ([pytest.approx(unknown_seconds, abs=100)] if unknown_seconds else [])
 
 
 async def test_nothing_expires_in_the_moment_after_the_clock_has_jumped(tmp_path, monkeypatch) -> None:

@@ -9,6 +9,7 @@ from nicegui import ui
 
 from trunkline.client.incident_report import length_of, percent_text
 from trunkline.console.i18n import Translator
+from trunkline.console.incidents.periods import CSV_TIME, SECONDS_TITLES, PeriodControls, Row
 from trunkline.console.page import PageContext
 from trunkline.console.parts.formatting import line_users
 from trunkline.console.parts.markup import Markup, MarkupElement, html_tag, join_markup
@@ -34,17 +35,38 @@ class AvailabilityPanel(RefreshTask):
         self._ctx = ctx
         self._name = name
         with ui.element("section").classes("panel availability").set_visibility(False) as self._section:
-            with title_row(ctx.t("Availability over 30 days")):
+            with title_row(ctx.t("Availability")):
                 self._link = ui.link("", f"/incidents?name={quote(name, safe='')}")
+            self._controls = PeriodControls(ctx, ctx.t("Last 30 days"), self.request, "availability", self._read_rows)
             self._content = MarkupElement("div")
         ctx.run_every(UPDATE_INTERVAL, self._read)
 
     async def _read(self) -> None:
         t = self._ctx.t
-        availability = await self._ctx.call(self._ctx.client.availability, self._name)
+        period = self._controls.period
+        availability = await self._availability()
+        if period != self._controls.period:
+            return
         self._link.set_text(t("Incidents: {count}", count=availability.incidents))
         self._content.show(_table(t, availability), _notes(t, availability))
         self._section.set_visibility(True)
+
+    async def _availability(self) -> NameAvailability:
+        since, until = self._controls.period
+        return await self._ctx.call(self._ctx.client.availability, self._name, since=since, until=until)
+
+    async def _read_rows(self) -> list[Row]:
+        t = self._ctx.t
+        availability = await self._availability()
+        titles = ("Name", "From", "Until", "Line", "Available at least (%)", *SECONDS_TITLES, "Unknown (seconds)")
+        period = (t.time(at, CSV_TIME) for at in (availability.since, availability.until))
+        subject = availability.name, *period
+        rows: list[Row] = [[*map(t, titles)]]
+        for line in availability.lines:
+            percent = math.floor(line.percent.low * 1000) / 1000
+            seconds = math.floor(line.seconds.low), math.ceil(line.seconds.high), math.ceil(line.unknown_seconds)
+            rows.append([*subject, line_users(t, line.line), percent, *seconds])
+        return rows
 
 
 def _table(t: Translator, availability: NameAvailability) -> Markup:

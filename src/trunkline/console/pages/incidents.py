@@ -2,8 +2,9 @@
 
 from __future__ import annotations
 
+import math
 import time
-from collections.abc import Iterable
+from collections.abc import Iterable, Sequence
 from contextlib import suppress
 
 from nicegui import ui
@@ -14,10 +15,11 @@ from trunkline.console import event_markup
 from trunkline.console.diagnostics.query_form import page_url
 from trunkline.console.i18n import LANGUAGES, Translator
 from trunkline.console.incidents.listing import UPDATE_INTERVAL, incident_row, incident_state
+from trunkline.console.incidents.periods import CSV_TIME, SECONDS_TITLES, PeriodControls, Row
 from trunkline.console.incidents.timelines import timelines
 from trunkline.console.page import Page, PageContext
 from trunkline.console.parts import widgets
-from trunkline.console.parts.formatting import document_title, object_path
+from trunkline.console.parts.formatting import document_title, line_users, object_path
 from trunkline.console.parts.markup import Markup, MarkupElement, html_tag, item, span
 from trunkline.console.parts.refresh import RefreshTask
 from trunkline.console.parts.relative_time import time_zone_name, utc_time
@@ -47,6 +49,7 @@ class _IncidentList(RefreshTask):
         with ui.element("section").classes("panel"):
             if self._name:
                 Text("h2", self._name)
+            self._controls = PeriodControls(ctx, ctx.t("Any time"), self.request, "incidents", self._read_rows)
             self._list = MarkupElement("ol", classes="incident-list")
             self._note = Text("p", "", "quiet")
             self._more = ui.button(ctx.t("Older incidents"), on_click=self._show_more).props("flat")
@@ -55,7 +58,7 @@ class _IncidentList(RefreshTask):
     async def _read(self) -> None:
         t = self._ctx.t
         try:
-            incidents = await self._ctx.call(self._ctx.client.logged_incidents, name=self._name, limit=self._limit)
+            incidents = await self._incidents(self._limit)
         except TrunklineError as error:
             self._note.set_text(t.refusal(error))
             return
@@ -63,9 +66,37 @@ class _IncidentList(RefreshTask):
         self._note.set_text("" if incidents else t("This node has seen no failure that affected users."))
         self._more.set_visibility(len(incidents) == self._limit < MAX_LISTED)
 
+    async def _incidents(self, limit: int) -> Sequence[LoggedIncident]:
+        since, until = self._controls.period
+        read = self._ctx.client.logged_incidents
+        return await self._ctx.call(read, name=self._name, since=since, until=until, limit=limit)
+
+    async def _read_rows(self) -> list[Row]:
+        """A row for each incident and line."""
+        t = self._ctx.t
+        incidents = await self._incidents(MAX_LISTED)
+        titles = ("Incident", "From", "Until", "Names", "Causes", "Line", *SECONDS_TITLES)
+        rows: list[Row] = [[*map(t, titles)]]
+        for incident in incidents:
+            began = t.time(incident.began.high, CSV_TIME)
+            ended = t.time(incident.ended.high, CSV_TIME) if incident.ended else ""
+            names = _listed(t, incident.typed_names or incident.names, incident.name_count)
+            causes = _listed(t, [cause.name for cause in incident.causes], incident.cause_count)
+            for timeline in incident.timelines:
+                seconds = math.floor(timeline.seconds.low), math.ceil(timeline.seconds.high)
+                rows.append([incident.id, began, ended, names, causes, line_users(t, timeline.line), *seconds])
+        if len(incidents) == MAX_LISTED:
+            rows.append([t("Only the newest {count} incidents are listed.", count=MAX_LISTED)])
+        return rows
+
     def _show_more(self) -> None:
         self._limit += BATCH_SIZE
         self.request()
+
+
+def _listed(t: Translator, names: Sequence[str], total: int) -> str:
+    more = [t("and {count} more", count=total - len(names))] if total > len(names) else []
+    return ", ".join([*names, *more])
 
 
 async def build_list(ctx: PageContext) -> None:

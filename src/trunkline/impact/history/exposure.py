@@ -112,6 +112,14 @@ def caught_users(before: EngineState, failed: Statuses) -> list[Exposure]:
     return _exposures(_given_failing(groups, before, "failover", failing, known), before)
 
 
+def answered_among(addresses: Collection[str], state: EngineState) -> set[str]:
+    """The names of those of the addresses that some users get."""
+    pools = {pool for name in addresses for pool in state.config.pools_of_address.get(name, ())}
+    all_choices = (state.compiled.choices[keys[0]] for keys in keys_by_choices(state.compiled, pools))
+    answered = (address for choices in all_choices for choice in choices.values() for address in _addresses(choice))
+    return {address.name for address in answered}.intersection(addresses)
+
+
 def has_relapsed(before: Status | None, now: Status) -> bool:
     """Whether an address that was held out while it passed its checks, and so may have had users, fails again."""
     if before is None or not before.tolerated:

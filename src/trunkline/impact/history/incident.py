@@ -2,7 +2,8 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Sequence
+from collections.abc import Iterable, Iterator, Sequence
+from dataclasses import replace
 from functools import cached_property
 from itertools import chain
 from typing import NamedTuple
@@ -65,7 +66,7 @@ class Incident:
     @cached_property
     def interruptions(self) -> Sequence[Interruption]:
         """Empty if no user was hurt."""
-        return [period for failure in self.failures for period in failure.interruptions]
+        return [period for failure in self.failures for period in _interruptions_of(failure)]
 
     @cached_property
     def names(self) -> frozenset[str]:
@@ -141,6 +142,15 @@ def last_end(ends: Sequence[Bounds | None]) -> Bounds | None:
     if len(known) < len(ends):
         return None
     return Bounds(max(end.low for end in known), max(end.high for end in known))
+
+
+def _interruptions_of(failure: Failure) -> Iterator[Interruption]:
+    """If only some checks have failed, perhaps for being slow, no time is certain to have been without service."""
+    for period in failure.interruptions:
+        if failure.failed_percent and period.ended:
+            yield replace(period, ended=Bounds(min(period.began.high, period.ended.low), period.ended.high))
+        else:
+            yield period
 
 
 def _names_in(interruptions: Iterable[Interruption]) -> frozenset[str]:

@@ -146,6 +146,11 @@ class IncidentTracker:
         if len(self.incidents) - self.incidents.lasting_count > MAX_FAILURES:
             self.forget(before=0.0, now=at)
 
+    @property
+    def has_unserved_users(self) -> bool:
+        """Whether some users have no service now."""
+        return bool(self._suffering)
+
     def note_stop(self, stop: Bounds) -> None:
         """Notes a time in which the node did not run. What it notices right afterwards may have happened in it."""
         self._stop = stop
@@ -228,7 +233,8 @@ class IncidentTracker:
                 began = _onset_after(step.began[cause], self._up_since.get(address, {}).get(audience.line, 0.0))
                 users = audience._replace(is_partial=True) if failure.failed_percent else audience
                 interruption = Interruption(users, self._shared(moved), ttl, began)
-                self._add(failure, interruption.end(step.at, step.at))
+                has_begun_unseen = began.high <= self._stop.high  # other nodes may have moved the users at once
+                self._add(failure, interruption.end(began.high if has_begun_unseen else step.at, step.at))
                 step.reviewed[failure.id] = None
 
     def _note_lines_up_again(self, step: _Step) -> None:

@@ -2,12 +2,13 @@
 
 The kinds of entries:
 
-    failure  one failure, with its interruptions; their names are given as the key of an entry of the kind `names`
-    names    a set of names, which may be large and is shared by many failures
-    gap      a period without reports from a location
-    unknown  a period without evidence about the users on a line
-    clock    what the `ExpiryClock` showed
-    day      written daily, so that the oldest entry shows since when the log is complete
+    failure    one failure, with its interruptions; their names are given as the key of an entry of the kind `names`
+    names      a set of names, which may be large and is shared by many failures
+    gap        a period without reports from a location
+    unknown    a period without evidence about the users on a line
+    half_dead  a period in which users got an address that failed many of its checks
+    clock      what the `ExpiryClock` showed; written hourly, so that a backup shows until when it is complete
+    day        written daily, so that the oldest entry shows since when the log is complete
 """
 
 from __future__ import annotations
@@ -28,6 +29,7 @@ FAILURE = "failure"
 NAMES = "names"
 GAP = "gap"
 UNKNOWN = "unknown"
+HALF_DEAD = "half_dead"
 CLOCK = "clock"
 DAY = "day"
 
@@ -63,7 +65,7 @@ def names_entry(at: float, names: frozenset[str]) -> LogEntry:
 
 
 def gap_entry(kind: str, at: float, gap: ReportGap) -> LogEntry:
-    """The entry of the kind `gap` or `unknown`."""
+    """The entry of the kind `gap`, `unknown` or `half_dead`."""
     return LogEntry(INCIDENT, at, kind, f"{gap.since!r} {gap.location}", asdict(gap))
 
 
@@ -92,7 +94,7 @@ def names_of(entry: LogEntry) -> frozenset[str]:
 
 
 def gap_of(entry: LogEntry) -> ReportGap:
-    """The gap in an entry of the kind `gap` or `unknown`."""
+    """The gap in an entry of the kind `gap`, `unknown` or `half_dead`."""
     return ReportGap(entry.body["location"], entry.body["since"], entry.body["until"])
 
 

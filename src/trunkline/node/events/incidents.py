@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import math
 import time
-from collections.abc import Callable, Collection, Iterable, Mapping, Sequence
+from collections.abc import Callable, Collection, Container, Iterable, Mapping, Sequence
 from dataclasses import replace
 from functools import cache
 from typing import NamedTuple
@@ -13,6 +13,7 @@ from trunkline.documents.config import Config, Key
 from trunkline.health.demand import Counts
 from trunkline.health.observation import Report
 from trunkline.impact.history.availability import UnknownTime
+from trunkline.impact.history.exposure import answered_among
 from trunkline.impact.history.failures import Onset, onset_of
 from trunkline.impact.history.incident import Incident
 from trunkline.impact.history.summary import described
@@ -30,6 +31,9 @@ from trunkline.store.contract import LogEntry
 MIN_GAP = 5.0
 """Seconds for which this node must be paused, or a location be silent after the node's start, until that is a gap."""
 
+HALF_DEAD_NOTICE = 120.0
+"""Seconds that it may take until a half-dead server is a problem."""
+
 ReportsOn = Callable[[str, Config], Iterable[Report]]
 """Returns the reports that count for an address. It is called in a thread."""
 
@@ -45,8 +49,8 @@ class IncidentRecord:
     """`advance`, `shift` and `restore` may run in a thread, one at a time. The methods `note_…` belong to the event
     loop's thread. They return the entries to log. Any thread may read.
 
-    `last_ran` is a time at which the previous process still ran, if there was one. `queries` are those of the last
-    minute.
+    `last_ran` is a time at which the previous process still ran, if there was one; with `takes_over`, it runs until
+    this one answers. `queries` are those of the last minute.
     """
 
     def __init__(
@@ -54,6 +58,8 @@ class IncidentRecord:
         reports_on: ReportsOn = lambda address, config: (),
         last_ran: float | None = None,
         queries: Callable[[], Counts] = dict,
+        *,
+        takes_over: bool = False,
     ) -> None:
         self.tracker = IncidentTracker()
         self.is_restored = False
@@ -62,7 +68,7 @@ class IncidentRecord:
         self._queries = queries
         self._config = Config()
         self._started = time.time()
-        self._last_ran = last_ran
+        self._last_ran = self._started if takes_over else last_ran
         self._clock_set = -math.inf
         self._expiry_clock = ExpiryClock(self._started)
         self._oldest_entry = self._started
@@ -71,9 +77,16 @@ class IncidentRecord:
         """By location. The empty one is this node, which was not running."""
         self._unknown = Gaps(entries.UNKNOWN)
         """By line. `any` has the times that the clock has skipped."""
+        self._half_dead = Gaps(entries.HALF_DEAD)
+        """By address."""
         self._skipped = Bounds(0.0, 0.0)
         """From where to where the last steps of the clock have led together."""
-        self._stop = ReportGap("", min(last_ran or self._started, self._started), self._started)
+        self._stop = ReportGap("", min(self._last_ran or self._started, self._started), self._started)
+        self._absence: ReportGap | None = None
+        """The last time in which this node did not run, unless another node has covered it."""
+        self._disturbed = self._started
+        """The last time at which users may have had no service, or this process had no evidence of them."""
+        self._state: EngineState | None = None
         self._pause: Bounds | None = None
         self._logged_names: dict[frozenset[str], str] = {}
         """The keys of the sets of names that were logged since the last renewal."""
@@ -110,11 +123,20 @@ class IncidentRecord:
         """The periods without reports, oldest first."""
         return [gap for gap in self._silences.all() if gap.since != gap.until]
 
-    def unknown_times(self, now: float) -> list[UnknownTime]:
-        """The times without evidence, including all before the record began."""
-        stops = (UnknownTime(ANY, gap.since, gap.until) for gap in self.gaps if not gap.location)
+    def unknown_times(self, now: float, addresses: Container[str]) -> list[UnknownTime]:
+        """The times without evidence for a name with these addresses, including all before the record began."""
+        stops = (gap for gap in self.gaps if not gap.location)
+        half_dead = (gap for gap in self._half_dead.all() if gap.location in addresses)
+        of_all = (UnknownTime(ANY, gap.since, gap.until) for gap in (*stops, *half_dead))
         of_lines = (UnknownTime(gap.location, gap.since, gap.until) for gap in self._unknown.all())
-        return [UnknownTime(ANY, -math.inf, self.complete_since(now)), *stops, *of_lines]
+        return [UnknownTime(ANY, -math.inf, self.complete_since(now)), *of_all, *of_lines]
+
+    @property
+    def calm_since(self) -> float | None:
+        """Since when this process has seen all users served; None if they are not now."""
+        if not self.is_restored or self.tracker.has_unserved_users:
+            return None
+        return max(self._disturbed, self._clock_set)
 
     def complete_since(self, now: float) -> float:
         """The time since which this node has a record of all incidents that it has seen."""
@@ -149,7 +171,9 @@ class IncidentRecord:
         started = self._started
         last_ran = max(self._last_ran or 0.0, logged[-1].at if logged else 0.0) or started
         stopped = max([min(last_ran, started), *(entry.at for entry in logged if entry.at <= started)])
-        if self._stop.since + LARGE_STEP <= stopped:  # the previous process ended with its clock behind
+        was_clock_behind = self._stop.since + LARGE_STEP <= stopped
+        has_only_log = self._last_ran is None and stopped < started  # as after a restore
+        if was_clock_behind or has_only_log:
             self._silences.forget([self._stop])
             self._stop = replace(self._stop, since=stopped)
             self._silences.keep([self._stop], now)
@@ -160,7 +184,8 @@ class IncidentRecord:
         unreadable = [entry.at for entry, failure in failures if failure is None]
         first_entry = next((entry.at for entry in logged if entry.at <= started or set_back), started)
         self._oldest_entry = max([first_entry, *unreadable])
-        gaps = [*self._silences.restore(logged, stopped, started), *self._unknown.restore(logged, stopped, started)]
+        gaps = [entry for record in self._all_gaps for entry in record.restore(logged, stopped, started)]
+        self._absence = self._absence or self._stop
         self.tracker.restore([failure for _, failure in failures if failure], stopped, started, set_back)
         self.is_restored = True
         return [*gaps, *self.advance(None, config, now)]
@@ -170,27 +195,63 @@ class IncidentRecord:
         if now - self._started < MIN_GAP:
             return []
         since = {name: max(heard, self._started, self._clock_set) for name, heard in last_contacts.items()}
-        return [*self._silences.follow(since, now), *self._unknown.follow(silent_lines(since, self._config), now)]
+        lines = silent_lines(since, self._config)
+        if lines:
+            self._disturbed = max(self._disturbed, now)
+        return [*self._silences.follow(since, now), *self._unknown.follow(lines, now)]
+
+    def note_half_dead(self, addresses: Collection[str], now: float) -> list[LogEntry]:
+        """Takes the addresses that often fail their checks. If users get one and most locations see it fail, some
+        requests may fail too, although no answer changes."""
+        since = {}
+        for address in answered_among(addresses, self._state) if self._state and addresses else ():
+            steadiness = [report.steadiness for report in self._reports_on(address, self._config)]
+            first_failures = [location.first_failed for location in steadiness if location.fails_often]
+            if 2 * len(first_failures) > len(steadiness):
+                since[address] = max(min(first_failures), now - HALF_DEAD_NOTICE, self._clock_set)
+                self._disturbed = max(self._disturbed, now)
+        return self._half_dead.follow(since, now)
+
+    def cover_absence(self, calm_since: float, seen_at: float) -> list[LogEntry]:
+        """Shortens this node's last absence by the time in which another node has seen all users served."""
+        absence = self._absence
+        if absence is None or absence.until is None or not calm_since < absence.until <= seen_at - MIN_GAP:
+            return []
+        self._absence = None
+        if absence.since == absence.until:
+            return []
+        return self._silences.keep([replace(absence, until=max(absence.since, calm_since))], seen_at)
+
+    def note_running(self, now: float) -> list[LogEntry]:
+        """The entry that shows that the log is complete until now."""
+        return [entries.clock_entry(now, self._expiry_clock.read(now))] if self.is_restored else []
 
     def note_pause(self, since: float, now: float) -> list[LogEntry]:
         """Notes that this process was paused, as in a paused virtual machine."""
         self._pause = Bounds(since, now)
-        return self._silences.keep([ReportGap("", since, now)], now)
+        self._absence = ReportGap("", since, now)
+        self._disturbed = max(self._disturbed, now)
+        return self._silences.keep([self._absence], now)
 
     def note_clock_step(self, seconds: float, now: float) -> tuple[ClockStep, list[LogEntry]]:
         """Notes that the clock has jumped to `now`. Pass the step to `shift`, after the states from before it."""
         before = now - seconds
-        logged = [*self._silences.follow({}, before), *self._unknown.follow({}, before)]
+        logged = [entry for record in self._all_gaps for entry in record.follow({}, before)]
+        self._absence = None
+        self._disturbed += seconds
         self._started += seconds
         self._renewed += seconds
         self._clock_set = now
         self._expiry_clock.note_step(seconds, now)
-        if self.is_restored:
-            logged.append(entries.clock_entry(now, self._expiry_clock.read(now)))
+        logged += self.note_running(now)
         if seconds <= -LARGE_STEP and self._last_ran and self._stop.since <= self._started < (self._stop.until or 0.0):
             self._stop = replace(self._stop, until=self._started)  # the clock was ahead at the start
             return ClockStep(seconds, self._started - seconds / 2), [*logged, *self._silences.keep([self._stop], now)]
         return ClockStep(seconds, -math.inf), [*logged, *self._note_skipped(before, now)]
+
+    @property
+    def _all_gaps(self) -> Sequence[Gaps]:
+        return self._silences, self._unknown, self._half_dead
 
     def _note_skipped(self, before: float, now: float) -> list[LogEntry]:
         """Nothing is known about the time that the clock has skipped, unless it is set back again."""
@@ -210,6 +271,7 @@ class IncidentRecord:
             return onset_of(self._reports_on(address, state.config), last_gaps(), state.config, at)
 
         self._config = state.config
+        self._state = state
         if self._pause and self._pause.high <= at:
             self.tracker.note_stop(self._pause)
             self._pause = None
@@ -225,7 +287,7 @@ class IncidentRecord:
         self.tracker.forget(expiry, now)
         for failure in self.tracker.incidents.lasting():
             self.tracker.incidents.mark_as_changed(failure)
-        gaps = [*self._silences.renew(expiry, now), *self._unknown.renew(expiry, now)]
+        gaps = [entry for record in self._all_gaps for entry in record.renew(expiry, now)]
         return [entries.day_entry(now), entries.clock_entry(now, clock), *gaps]
 
     def _changed_entries(self, at: float) -> list[LogEntry]:
@@ -237,5 +299,8 @@ class IncidentRecord:
                 self._logged_names[names] = new_names[-1].key
             return self._logged_names[names]
 
-        failures = [entries.failure_entry(at, failure, key_of) for failure in self.tracker.incidents.pop_changed()]
+        changed = list(self.tracker.incidents.pop_changed())
+        ends = (period.ended.high for failure in changed for period in failure.interruptions if period.ended)
+        self._disturbed = max(self._disturbed, max(ends, default=0.0))
+        failures = [entries.failure_entry(at, failure, key_of) for failure in changed]
         return [*new_names, *failures]

@@ -138,12 +138,20 @@ class EventLog:
         if self._look_at_clocks():  # the times are from before the step
             return
         self._log_incidents(self._incidents.note_silent(last_contacts, now))
+        often_failing = (problem for problem in self._problems.present if problem.type is CHECKS_OFTEN_FAIL)
+        half_dead = [name for problem in often_failing for name in problem.objects.get(Address.kind, ())]
+        self._log_incidents(self._incidents.note_half_dead(half_dead, now))
         if self._incidents.is_renewal_due(now) and not self._without_alerts:
             self._queue(PendingEvents(now))
 
+    def cover_absence(self, calm_since: float, seen_at: float) -> None:
+        """Called with the time since which another node had seen all users served, at the time `seen_at`."""
+        self._log_incidents(self._incidents.cover_absence(calm_since, seen_at))
+
     def expiry_time(self, now: float) -> float | None:
-        """See IncidentRecord.expiry_time. The clock may have been set since the last look at it."""
+        """See IncidentRecord.expiry_time. The clock may have been set since the last look at it. Called hourly."""
         self._look_at_clocks()
+        self._log_incidents(self._incidents.note_running(time.time()))
         return self._incidents.expiry_time(now)
 
     async def watch_clocks(self) -> None:
