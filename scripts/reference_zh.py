@@ -115,7 +115,7 @@ TEXTS = {
     "response header in which the server states its utilisation, as 0.83 or 83%": "服务器上报利用率所用的响应头，取值如 0.83 或 83%",
     "One request over HTTP/1.1 and TLS. Certificates are verified only with `verify`.": "通过 HTTP/1.1 和 TLS 发送一次请求。只有设置了 `verify` 才验证证书。",
     "send the host name in the TLS handshake (SNI)": "在 TLS 握手时发送主机名（SNI）",
-    "warn when the certificate expires within this number of days": "证书距到期不足该天数时发出警告",
+    "warn when the certificate expires within this number of days; default: a sixth of its life, at most 30 days": "证书距到期不足该天数时发出警告；默认：有效期的六分之一，最多 30 天",
     "with follow_redirects: follow only redirects to the same host, at the checked server": (
         "与 follow_redirects 同用：只跟随指向同一主机的重定向，请求仍发往被检查的服务器"
     ),

@@ -1,10 +1,12 @@
 """What an https check requires of the server's certificate: nothing, unless the monitor enables verification."""
 
 import ssl
+from collections.abc import Iterator
 from datetime import UTC, datetime, timedelta
 from typing import Any
 
 import pytest
+import trustme
 
 from tests.checks.conftest import Serve
 from tests.checks.web_servers import responding, serve
@@ -12,6 +14,7 @@ from trunkline.checks.prober import NetworkProber
 from trunkline.documents.monitors.http import DAY, HttpMonitor, HttpsMonitor
 from trunkline.documents.monitors.requests import HttpReply
 from trunkline.health.observation import Observation
+from trunkline.runtime import browser_view
 
 pytestmark = pytest.mark.anyio
 
@@ -50,7 +53,7 @@ async def test_verified_certificate_must_match_the_requested_name_or_address(
     assert ok or "certificate is not valid for 'www.example.org'" in seen.detail
 
 
-@pytest.mark.usefixtures("trusted")
+@pytest.mark.usefixtures("trusted", "fresh_authorities")
 async def test_expired_certificate_is_not_trusted(certified: Serve) -> None:
     over = certified("www.example.com", not_after=datetime.now(UTC) - timedelta(days=1))
     seen = await check(over, host="www.example.com")
@@ -84,6 +87,55 @@ async def test_only_the_checked_server_s_certificate_counts_after_a_redirect(
         seen = await NetworkProber().check(monitor, "127.0.0.1", port)
     assert seen.ok
     assert ("the certificate has expired" in seen.detail) is is_reported
+
+
+@pytest.fixture
+def fresh_authorities() -> Iterator[None]:
+    """The authorities of this machine are read once, and results are cached."""
+    caches = browser_view._authorities, browser_view._examine
+    for cached in caches:
+        cached.cache_clear()
+    yield
+    for cached in caches:
+        cached.cache_clear()
+
+
+@pytest.mark.usefixtures("trusted", "fresh_authorities")
+@pytest.mark.parametrize(
+    ("fields", "issuer", "refusal"),
+    [
+        ({"host": "www.example.com"}, "intermediate", ""),
+        ({"host": "www.example.com"}, "intermediate that is not sent", "it is not signed by an authority"),
+        ({"host": "www.example.com"}, "unknown", "it is not signed by an authority"),
+        ({"host": "example.com"}, "intermediate", "the certificate is not valid for 'example.com'"),
+        ({"host": "example.com", "tls_name": "cdn.example.com"}, "intermediate", ""),
+        ({"host": "example.com", "sni": False}, "unknown", ""),
+        ({}, "unknown", ""),
+    ],
+)
+async def test_a_certificate_that_browsers_refuse_is_reported_and_passes(
+    authority: trustme.CA, fields: dict[str, Any], issuer: str, refusal: str
+) -> None:
+    issued = (trustme.CA() if issuer == "unknown" else authority.create_child_ca()).issue_cert("*.example.com")
+    if issuer == "intermediate that is not sent":
+        issued = trustme.LeafCert(issued.private_key_pem.bytes(), issued.cert_chain_pems[0].bytes(), [])
+    context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
+    issued.configure_cert(context)
+    seen = await check(context, **fields)
+    _, _, cause = seen.detail.partition("; browsers refuse its certificate: ")
+    assert seen.ok
+    assert cause.startswith(refusal)
+    assert bool(cause) == bool(refusal)
+
+
+@pytest.mark.parametrize(("life", "left", "is_reported"), [(90, 16, False), (90, 14, True), (398, 31, False)])
+async def test_by_default_an_expiry_is_reported_in_the_last_sixth_of_the_life(
+    certified: Serve, life: int, left: int, is_reported: bool
+) -> None:
+    expiry = datetime.now(UTC) + timedelta(days=left)
+    seen = await check(certified("www.example.com", not_before=expiry - timedelta(days=life), not_after=expiry))
+    assert seen.ok
+    assert ("the certificate expires in" in seen.detail) is is_reported
 
 
 LEFT = [(30.0, None), (29.9, "expires in 29 days"), (0.5, "expires in less than a day"), (-0.1, "has expired")]

@@ -117,6 +117,26 @@ async def test_a_certificate_is_one_problem_before_its_expiry_and_another_after_
     assert await problems(90) == {}
 
 
+OTHER_NAME = Reason("certificate_of_other_name", name="www.example.com")
+SELF_SIGNED = Reason("certificate_self_signed")
+
+
+@pytest.mark.parametrize(
+    ("left", "right", "servers"),
+    [(OTHER_NAME, OTHER_NAME, {"left", "right"}), (None, SELF_SIGNED, {"right"}), (SELF_SIGNED, SELF_SIGNED, set())],
+)
+async def test_a_wrong_name_is_a_problem_and_so_is_an_untrusted_chain_beside_a_trusted_one(
+    left: Reason | None, right: Reason | None, servers: set[str]
+) -> None:
+    watch = Watch("left", "right", protocol="https")
+    for name, refusal in {"left": left, "right": right}.items():
+        watch.names = (name,)
+        watch.report(watch.monitor.request(0).judge(HttpReply(200, 0.003, certificate_refusal=refusal)).reason)
+    outcome = await ServerCertificateWatch(watch.health, lambda: watch.config).step(Now(NOW, NOW))
+    problems = {finding.type.code: finding.subjects for finding in outcome.findings}
+    assert problems == ({"server_certificate_refused": servers} if servers else {})
+
+
 async def test_the_location_is_named_if_others_get_another_status() -> None:
     watch = Watch()
     watch.respond(200)

@@ -9,7 +9,6 @@ from __future__ import annotations
 import asyncio
 import ssl
 import time
-from datetime import datetime
 from functools import lru_cache
 from math import inf
 from typing import cast
@@ -146,23 +145,6 @@ def _is_valid_sni(name: str) -> bool:
     except UnicodeError:
         return False
     return True
-
-
-def certificate_expiry(connection: Connection) -> datetime | None:
-    """When the server's certificate expires; None without TLS, or if the certificate cannot be parsed."""
-    tls = connection.transport.get_extra_info("ssl_object")
-    certificate = tls.getpeercert(binary_form=True) if tls else None
-    return _expiry_of_server(certificate) if certificate else None
-
-
-@lru_cache(MAX_CONTEXTS)
-def _expiry_of_server(certificate: bytes) -> datetime | None:
-    from cryptography import x509  # a large module that only monitors with TLS need
-
-    try:
-        return x509.load_der_x509_certificate(certificate).not_valid_after_utc
-    except (ValueError, x509.InvalidVersion):  # cryptography is stricter than OpenSSL, which accepted the certificate
-        return None
 
 
 @lru_cache(MAX_CONTEXTS)

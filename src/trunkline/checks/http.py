@@ -11,13 +11,12 @@ import os
 import re
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass, replace
-from datetime import datetime
 from functools import partial
 from time import monotonic, time
 from urllib.parse import SplitResult, quote, unquote, urljoin, urlsplit
 
 from trunkline.checks import http1
-from trunkline.checks.connection import Connection, certificate_expiry, connect
+from trunkline.checks.connection import Connection, connect
 from trunkline.checks.cookies import Cookies
 from trunkline.checks.errors import BadReply, Unfinished, Unprocessed, find_cause
 from trunkline.checks.http1 import only_decoded
@@ -28,6 +27,7 @@ from trunkline.documents.monitors.http import REDIRECTS
 from trunkline.documents.monitors.requests import HttpReply, HttpRequest, TlsOptions
 from trunkline.errors import CannotProbe
 from trunkline.reasons.reason import Reason
+from trunkline.runtime.browser_view import ServerCertificate, server_certificate
 
 DEFAULT_PORT = {"http": 80, "https": 443}
 DEFAULT_HEADERS = {"User-Agent": "trunkline", "Accept": "*/*", "Accept-Encoding": "identity", "Connection": "close"}
@@ -74,17 +74,12 @@ async def send_request(request: HttpRequest, target: Target) -> HttpReply:
     hop = first_hop
     cookies = Cookies()
     hop_with_cookies = hop
-    previous = None
+    certificate = None
     for _ in range(1 + request.redirects):
         try:
-            reply = await _send(hop_with_cookies, target, began)
+            reply, certificate = await _send(hop_with_cookies, target, began, certificate)
         except Unprocessed:  # repeating it is safe (RFC 9113 section 8.7)
-            reply = await _send(hop_with_cookies, target, began)
-        if previous and previous.certificate_date and not reply.certificate_date:
-            reply = replace(
-                reply, certificate_left=previous.certificate_left, certificate_date=previous.certificate_date
-            )
-        previous = reply
+            reply, certificate = await _send(hop_with_cookies, target, began, certificate)
         if not request.redirects or not _is_redirect(reply):
             return reply
         if request.same_host and _leaves_host(hop, reply):
@@ -129,11 +124,15 @@ def headers_from(environment: Mapping[str, str], variables: Mapping[str, str]) -
     return headers
 
 
-async def _send(hop: _Hop, target: Target, began: float) -> HttpReply:
+async def _send(
+    hop: _Hop, target: Target, began: float, earlier: ServerCertificate | None
+) -> tuple[HttpReply, ServerCertificate | None]:
+    """The reply, and the checked server's certificate. That is the `earlier` one if this request shows none."""
     request = hop.request
     connection = await _connect(hop, target, "h2" if request.http2 else "http/1.1")
-    expiry = certificate_expiry(connection) if request.tls and request.tls.read_expiry else None
+    certificate = earlier
     try:
+        certificate = _certificate_of(connection, hop) or earlier
         if request.http2:
             from trunkline.checks import http2  # few monitors use it
 
@@ -143,19 +142,35 @@ async def _send(hop: _Hop, target: Target, began: float) -> HttpReply:
             fields = _with_defaults(request.headers, decode=request.read > 0)
             headers = [("Host", hop.host), *fields.items()]
             reply = await http1.exchange(connection, request, headers, began)
-        return _with_expiry(reply, expiry)
+        return _with_certificate(reply, certificate), certificate
     except asyncio.CancelledError as cancelled:
         if unfinished := find_cause(cancelled, Unfinished):
-            raise cancelled from Unfinished(_with_expiry(unfinished.args[0], expiry))
+            raise cancelled from Unfinished(_with_certificate(unfinished.args[0], certificate))
         raise
     finally:
         connection.close()
 
 
-def _with_expiry(reply: HttpReply, expiry: datetime | None) -> HttpReply:
-    if expiry is None:
+def _certificate_of(connection: Connection, hop: _Hop) -> ServerCertificate | None:
+    """It is judged as a browser would if the monitor asks for a name, and the handshake has not verified it."""
+    tls = hop.request.tls
+    if tls is None or not tls.read_expiry:
+        return None
+    is_judged = tls.sni and not tls.verify and bool(tls.name or hop.request.host)
+    name = (tls.name or hop.name) if is_judged else ""
+    return server_certificate(connection.transport.get_extra_info("ssl_object"), name)
+
+
+def _with_certificate(reply: HttpReply, certificate: ServerCertificate | None) -> HttpReply:
+    if certificate is None:
         return reply
-    return replace(reply, certificate_left=expiry.timestamp() - time(), certificate_date=expiry.date().isoformat())
+    return replace(
+        reply,
+        certificate_left=certificate.expires.timestamp() - time(),
+        certificate_date=certificate.expires.date().isoformat(),
+        certificate_lifetime=certificate.lifetime,
+        certificate_refusal=certificate.refusal,
+    )
 
 
 async def _connect(hop: _Hop, target: Target, alpn: str) -> Connection:

@@ -1,4 +1,4 @@
-"""Finds servers that pass their checks with a certificate that has expired, or expires within `certificate_days`.
+"""Finds servers that pass their checks with a certificate that has expired, or expires soon.
 
 Such a server stays in answers, because the others may have the same certificate. But browsers will refuse it.
 """

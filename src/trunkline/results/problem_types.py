@@ -83,7 +83,10 @@ SERVER_CERTIFICATE_EXPIRED = ProblemType("server_certificate_expired", kinds.NOT
 """Servers pass their checks with an expired certificate."""
 
 SERVER_CERTIFICATE_EXPIRES = ProblemType("server_certificate_expires", kinds.NOTICE, shared=True)
-"""The certificates of servers expire within the `certificate_days` of their monitors."""
+"""The certificates of servers expire soon."""
+
+SERVER_CERTIFICATE_REFUSED = ProblemType("server_certificate_refused", kinds.NOTICE, shared=True)
+"""Servers pass their checks with a certificate for another name, or with one that is not trusted."""
 
 CHECKS_LATE = ProblemType("checks_late", kinds.UNCHECKED, shared=True)
 """The checks of some locations begin late, so a failover may take longer than its printed time."""

@@ -4,6 +4,10 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Sequence
 from pathlib import Path
+from typing import TYPE_CHECKING
+
+if TYPE_CHECKING:
+    from cryptography.x509 import Certificate
 
 
 def names_in(path: Path) -> tuple[str, ...] | None:
@@ -11,11 +15,20 @@ def names_in(path: Path) -> tuple[str, ...] | None:
     from cryptography import x509  # large, and not needed without TLS
 
     try:
-        certificate = x509.load_pem_x509_certificate(path.read_bytes())
+        return names_of(x509.load_pem_x509_certificate(path.read_bytes()))
+    except (OSError, ValueError, x509.InvalidVersion):
+        return None
+
+
+def names_of(certificate: Certificate) -> tuple[str, ...] | None:
+    """The host names and IP addresses of a certificate; None if they cannot be read."""
+    from cryptography import x509
+
+    try:
         names = certificate.extensions.get_extension_for_class(x509.SubjectAlternativeName).value
     except x509.ExtensionNotFound:
         return ()
-    except (OSError, ValueError, x509.InvalidVersion, x509.DuplicateExtension, x509.UnsupportedGeneralNameType):
+    except (ValueError, x509.DuplicateExtension, x509.UnsupportedGeneralNameType):
         return None
     hosts = [*names.get_values_for_type(x509.DNSName), *names.get_values_for_type(x509.IPAddress)]
     return tuple(str(host).lower() for host in hosts)

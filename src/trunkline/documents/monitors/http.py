@@ -25,6 +25,11 @@ from trunkline.documents.reading.text_length import ADDRESS, CONTENT, SHORT_TEXT
 from trunkline.reasons.reason import Reason, several
 
 DEFAULT_THRESHOLD: Final = 500
+NOTICE_SHARE = 1 / 6
+"""By default, an expiry is reported in this last share of a certificate's life. ACME clients renew at a third."""
+
+MAX_NOTICE_DAYS = 30
+
 REDIRECTS = (301, 302, 303, 307, 308)
 MAX_REDIRECTS = 5
 BODY_LIMIT = 64 * 1024
@@ -157,12 +162,16 @@ class WebMonitor(PatternMonitor):
         yield from host_problems(self.host)
 
     def judge(self, reply: HttpReply) -> CheckResult:
-        """Evaluates the response, and adds a note if the certificate has expired or expires soon."""
+        """Evaluates the response, and adds a note if browsers refuse the certificate, or soon will."""
         if obstacle := self._obstacle(reply):
             return CheckResult(False, obstacle, says_nothing=True)
         result = self._judge_response(reply)
-        expiry = self._expiry(reply)
-        return replace(result, reason=several([result.reason, expiry])) if expiry else result
+        notes = []
+        if result.ok and reply.certificate_refusal:
+            notes.append(Reason("browsers_refuse", cause=reply.certificate_refusal))
+        if expiry := self._expiry(reply):
+            notes.append(expiry)
+        return replace(result, reason=several([result.reason, *notes])) if notes else result
 
     def _obstacle(self, reply: HttpReply) -> Reason | None:
         """Why the response says nothing about the server; None if it counts."""
@@ -175,7 +184,8 @@ class WebMonitor(PatternMonitor):
 
     def _expiry(self, reply: HttpReply) -> Reason | None:
         seconds_left = reply.certificate_left
-        if seconds_left is None or seconds_left >= self._warning_days * DAY:
+        usual_notice = min(MAX_NOTICE_DAYS * DAY, NOTICE_SHARE * reply.certificate_lifetime)
+        if seconds_left is None or seconds_left >= (self._warning_days * DAY or usual_notice):
             return None
         date = reply.certificate_date
         if seconds_left < DAY:
@@ -313,7 +323,12 @@ class HttpsMonitor(TlsMonitor, WebMonitor):
     protocol: Literal["https"] = Field(description="how to check")
     sni: bool = Field(True, description="send the host name in the TLS handshake (SNI)")
     certificate_days: int | None = Field(
-        None, strict=True, ge=1, le=825, description="warn when the certificate expires within this number of days"
+        None,
+        strict=True,
+        ge=1,
+        le=825,
+        description="warn when the certificate expires within this number of days; default: a sixth of its "
+        "life, at most 30 days",
     )
     certificate_fails: bool = Field(False, description="true: expiry within certificate_days fails the check")
 

@@ -142,6 +142,10 @@ class HttpReply:
     head: bytes = b""
     certificate_date: str | None = None
     lacks_body: bool = False
+    certificate_lifetime: float = 0.0
+    """The seconds for which that certificate was issued."""
+    certificate_refusal: Reason | None = None
+    """Why browsers refuse it, apart from its expiry."""
 
 
 @dataclass(frozen=True, slots=True)

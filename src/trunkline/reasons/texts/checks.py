@@ -140,6 +140,12 @@ TEXTS = {
     "certificate_expires": Text(
         "the certificate expires in {days:day|days}[ ({date})]", "证书将在 {days} 天后过期[（{date}）]"
     ),
+    "browsers_refuse": Text("browsers refuse its certificate: {cause}", "浏览器会拒绝其证书：{cause}"),
+    "refused_certificates": Text(
+        "{causes:; }[; and {more} more] | install a certificate for that name, with its intermediate certificates: "
+        "the server stays in answers",
+        "{causes:；}[；另有 {more} 项] | 请安装适用于该域名的证书及其中间证书：该服务器仍留在应答中",
+    ),
     "certificate_of_servers": Text("{servers}: {cause}", "{servers}：{cause}"),
     "server_certificates": Text(
         "{causes:; }[; and {more} more] | renew the certificate and reload the web server: browsers refuse an expired "

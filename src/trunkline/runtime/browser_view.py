@@ -1,0 +1,114 @@
+"""What a browser would say about the certificate of a connection that was made without verifying it."""
+
+from __future__ import annotations
+
+import ssl
+import time
+import warnings
+from contextlib import suppress
+from datetime import UTC, datetime
+from functools import cache, lru_cache
+from ipaddress import ip_address
+from typing import TYPE_CHECKING, Any, NamedTuple
+
+from trunkline.reasons.durations import DAY
+from trunkline.reasons.reason import Reason
+from trunkline.runtime.certificate_names import names_of, uncovered
+from trunkline.runtime.trust import trusting_context
+
+if TYPE_CHECKING:  # cryptography is large, and only monitors with TLS need it
+    from cryptography import x509
+
+MAX_CACHED = 4096
+
+MAX_INTERMEDIATES = 10
+
+
+class ServerCertificate(NamedTuple):
+    """`lifetime` is in seconds. `refusal` says why browsers refuse the certificate, apart from its expiry."""
+
+    expires: datetime
+    lifetime: float
+    refusal: Reason | None
+
+
+def server_certificate(tls: Any, name: str) -> ServerCertificate | None:
+    """The certificate of an `ssl.SSLObject`; None if it cannot be read. It is judged only if `name` is a host name."""
+    chain = tls._sslobj.get_unverified_chain() if tls else None  # Python has a public method only since 3.13
+    if not chain:
+        return None
+    return _examine(tuple(member.public_bytes() for member in chain), name, int(time.time() // DAY))
+
+
+@lru_cache(MAX_CACHED)
+def _examine(chain: tuple[str, ...], name: str, day: int) -> ServerCertificate | None:
+    """Each `day` has its own result, because an intermediate certificate may expire."""
+    leaf = _read(chain[0])
+    if leaf is None:
+        return None
+    expires = leaf.not_valid_after_utc
+    intermediates = list(filter(None, map(_read, chain[1:])))
+    refusal = _refusal(leaf, intermediates, name.lower().rstrip(".")) if _is_host_name(name) else None
+    return ServerCertificate(expires, (expires - leaf.not_valid_before_utc).total_seconds(), refusal)
+
+
+def _refusal(leaf: x509.Certificate, intermediates: list[x509.Certificate], name: str) -> Reason | None:
+    if uncovered([name], names_of(leaf)):
+        return Reason("certificate_of_other_name", name=name)
+    if _leads_to_authority(leaf, intermediates):
+        return None
+    return Reason("certificate_self_signed" if _has_issued(leaf, leaf) else "certificate_of_unknown_authority")
+
+
+def _leads_to_authority(leaf: x509.Certificate, intermediates: list[x509.Certificate]) -> bool:
+    """Follows only signatures and expiries, because the result is a warning and protects nothing. The verifier of
+    cryptography also refuses extensions that browsers accept."""
+    now = datetime.now(UTC)
+    unused = [member for member in intermediates[:MAX_INTERMEDIATES] if member.not_valid_after_utc > now]
+    reached = [leaf]
+    while reached:
+        certificate = reached.pop()
+        if any(certificate == authority or _has_issued(authority, certificate) for authority in _authorities()):
+            return True
+        issuers = [member for member in unused if _has_issued(member, certificate)]
+        unused = [member for member in unused if member not in issuers]
+        reached += issuers
+    return False
+
+
+def _has_issued(issuer: x509.Certificate, certificate: x509.Certificate) -> bool:
+    from cryptography.exceptions import InvalidSignature, UnsupportedAlgorithm
+
+    try:
+        certificate.verify_directly_issued_by(issuer)
+    except (ValueError, TypeError, InvalidSignature, UnsupportedAlgorithm):
+        return False
+    return True
+
+
+@cache
+def _authorities() -> list[x509.Certificate]:
+    """The authorities of this machine. If it has them only in a folder, which OpenSSL does not list, the public ones."""
+    import certifi
+
+    listed: list[bytes] = []
+    with suppress(OSError):  # an unreadable SSL_CERT_FILE must not fail a check that does not verify
+        listed = trusting_context().get_ca_certs(binary_form=True)
+    listed = listed or trusting_context(file=certifi.where()).get_ca_certs(binary_form=True)
+    return list(filter(None, (_read(ssl.DER_cert_to_PEM_cert(authority)) for authority in listed)))
+
+
+def _read(certificate: str) -> x509.Certificate | None:
+    """None if cryptography refuses it: that library is stricter than OpenSSL, and warns of some old authorities."""
+    from cryptography import x509
+
+    with warnings.catch_warnings(action="ignore"), suppress(ValueError, x509.InvalidVersion):
+        return x509.load_pem_x509_certificate(certificate.encode())
+    return None
+
+
+def _is_host_name(name: str) -> bool:
+    with suppress(ValueError):
+        ip_address(name)
+        return False
+    return bool(name)
