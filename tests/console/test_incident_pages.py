@@ -80,7 +80,8 @@ def test_a_month_can_be_chosen_and_saved_as_csv(console: TutorialConsole, browse
     with browser.new_context(base_url=console.url, reduced_motion="reduce", **SIZES["laptop"]) as context:
         page = context.new_page()
         console.open_page_as(page, "/incidents", console.token)
-        assert any("gtm.example.com" in row and "All users" in row for row in saved_rows())
+        titles, first, *_ = saved_rows()
+        assert dict(zip(titles, first, strict=True))["Names"] == "gtm.example.com"
         console.open_page_as(page, CANVAS, console.token)
         page.locator(".period .q-select").click()
         page.get_by_role("option").last.click()

@@ -88,7 +88,7 @@ def _has_issued(issuer: x509.Certificate, certificate: x509.Certificate) -> bool
 
 @cache
 def _authorities() -> list[x509.Certificate]:
-    """The authorities of this machine. If it has them only in a folder, which OpenSSL does not list, the public ones."""
+    """The authorities of this machine, or the public ones if it has only a folder, which OpenSSL does not list."""
     import certifi
 
     listed: list[bytes] = []

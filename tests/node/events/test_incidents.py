@@ -8,10 +8,12 @@ import pytest
 from tests.support.in_process_node import UP, FragileStore, NodeHarness, healthy
 from tests.support.waiting import wait_until
 from trunkline.control.incidents import list_incidents, name_availability, record_extent
+from trunkline.documents.config import Config
 from trunkline.documents.node_documents import ClusterNode
 from trunkline.errors import BadRequest, NotFound
 from trunkline.health.observation import Observation
 from trunkline.node.events.incident_entries import day_entry
+from trunkline.node.events.incidents import IncidentRecord
 from trunkline.node.loops.loop import Now
 from trunkline.node.loops.retention import Retention
 from trunkline.node.node import Node
@@ -61,6 +63,16 @@ async def test_a_reload_has_no_unknown_time_and_a_restore_all_since_the_backup(
         await wait_until(lambda: harness.node.incidents.is_restored)
         lengths = [gap.until - gap.since for gap in harness.node.incidents.gaps]
     assert lengths == ([pytest.approx(unknown_seconds, abs=100)] if unknown_seconds else [])
+
+
+def test_a_backup_shows_within_an_hour_until_when_its_record_is_complete(monkeypatch) -> None:
+    started = time.time()
+    record = IncidentRecord()
+    logged = [*record.restore([], Config(), started), *record.note_running(started + 7200)]
+    monkeypatch.setattr(time, "time", lambda: started + 9000)
+    restored = IncidentRecord()
+    restored.restore(logged, Config(), time.time())
+    assert [(gap.since, gap.until) for gap in restored.gaps] == [(started + 7200, started + 9000)]
 
 
 async def test_nothing_expires_in_the_moment_after_the_clock_has_jumped(tmp_path, monkeypatch) -> None:

@@ -21,6 +21,8 @@ from trunkline.results.incidents import LineAvailability, NameAvailability
 UPDATE_INTERVAL = 5.0
 """Seconds between two reads."""
 
+UNKNOWN = "Unknown for up to {length}, in which this node was not running or kept no record."
+
 METHOD = (
     "Each second counts in which some users may have had a failing server: from the last good check until the answer "
     "has expired from caches. Failures that no health check finds are not included."
@@ -48,7 +50,7 @@ class AvailabilityPanel(RefreshTask):
         if period != self._controls.period:
             return
         self._link.set_text(t("Incidents: {count}", count=availability.incidents))
-        self._content.show(_table(t, availability), _notes(t, availability))
+        self._content.show(_table(t, availability), _notes(t, availability, is_month=period.since is not None))
         self._section.set_visibility(True)
 
     async def _availability(self) -> NameAvailability:
@@ -83,10 +85,12 @@ def _row(t: Translator, line: LineAvailability) -> Markup:
     return html_tag("tr", {}, html_tag("th", {"scope": "row"}, name), *(html_tag("td", {}, cell) for cell in cells))
 
 
-def _notes(t: Translator, availability: NameAvailability) -> Markup:
-    notes = [t("Recorded since {when}.", when=t.time(availability.since, "%Y-%m-%d %H:%M"))]
+def _notes(t: Translator, availability: NameAvailability, *, is_month: bool) -> Markup:
+    since, until = (t.time(at, "%Y-%m-%d %H:%M") for at in (availability.since, availability.until))
+    month = t("From {since} until {until}.", since=since, until=until)
+    notes = [month if is_month else t("Recorded since {when}.", when=since)]
     if unknown_seconds := math.ceil(availability.unknown_seconds):
         length = t.reason(duration(unknown_seconds))
-        notes.append(t("Unknown for up to {length}, in which this node was not running.", length=length))
+        notes.append(t(UNKNOWN, length=length))
     paragraphs = (" ".join(notes), t(METHOD))
     return join_markup(*(html_tag("p", {"class": "quiet"}, text) for text in paragraphs))

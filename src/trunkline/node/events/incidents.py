@@ -31,6 +31,8 @@ from trunkline.store.contract import LogEntry
 MIN_GAP = 5.0
 """Seconds for which this node must be paused, or a location be silent after the node's start, until that is a gap."""
 
+HALF_HOUR = 1800.0
+
 HALF_DEAD_NOTICE = 120.0
 """Seconds that it may take until a half-dead server is a problem."""
 
@@ -223,8 +225,9 @@ class IncidentRecord:
         return self._silences.keep([replace(absence, until=max(absence.since, calm_since))], seen_at)
 
     def note_running(self, now: float) -> list[LogEntry]:
-        """The entry that shows that the log is complete until now."""
-        return [entries.clock_entry(now, self._expiry_clock.read(now))] if self.is_restored else []
+        """The entry that shows that the log is complete until now. Soon after a start, other entries show that."""
+        is_due = self.is_restored and now - self._started >= HALF_HOUR
+        return [entries.clock_entry(now, self._expiry_clock.read(now))] if is_due else []
 
     def note_pause(self, since: float, now: float) -> list[LogEntry]:
         """Notes that this process was paused, as in a paused virtual machine."""
@@ -243,7 +246,8 @@ class IncidentRecord:
         self._renewed += seconds
         self._clock_set = now
         self._expiry_clock.note_step(seconds, now)
-        logged += self.note_running(now)
+        if self.is_restored:
+            logged.append(entries.clock_entry(now, self._expiry_clock.read(now)))
         if seconds <= -LARGE_STEP and self._last_ran and self._stop.since <= self._started < (self._stop.until or 0.0):
             self._stop = replace(self._stop, until=self._started)  # the clock was ahead at the start
             return ClockStep(seconds, self._started - seconds / 2), [*logged, *self._silences.keep([self._stop], now)]
