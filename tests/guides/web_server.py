@@ -27,7 +27,7 @@ class Requests(BaseHTTPRequestHandler):
 if __name__ == "__main__":
     address = "".join(sys.argv[1:])
     tls = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
-    trustme.CA().issue_cert("www.example.com").configure_cert(tls)
+    trustme.CA().issue_cert("*.example.com", "*.gtm.example.com").configure_cert(tls)
     secure = ThreadingTCPServer((address, 443), Requests)  # HTTPServer would look up the name of its host
     secure.socket = tls.wrap_socket(secure.socket, server_side=True, do_handshake_on_connect=False)
     threading.Thread(target=secure.serve_forever, daemon=True).start()

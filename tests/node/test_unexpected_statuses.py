@@ -122,13 +122,18 @@ SELF_SIGNED = Reason("certificate_self_signed")
 
 
 @pytest.mark.parametrize(
-    ("left", "right", "servers"),
-    [(OTHER_NAME, OTHER_NAME, {"left", "right"}), (None, SELF_SIGNED, {"right"}), (SELF_SIGNED, SELF_SIGNED, set())],
+    ("protocol", "left", "right", "servers"),
+    [
+        ("https", OTHER_NAME, OTHER_NAME, {"left", "right"}),
+        ("https", None, SELF_SIGNED, {"right"}),
+        ("https", SELF_SIGNED, SELF_SIGNED, set()),
+        ("http", None, SELF_SIGNED, set()),
+    ],
 )
 async def test_a_wrong_name_is_a_problem_and_so_is_an_untrusted_chain_beside_a_trusted_one(
-    left: Reason | None, right: Reason | None, servers: set[str]
+    protocol: str, left: Reason | None, right: Reason | None, servers: set[str]
 ) -> None:
-    watch = Watch("left", "right", protocol="https")
+    watch = Watch("left", "right", protocol=protocol)
     for name, refusal in {"left": left, "right": right}.items():
         watch.names = (name,)
         watch.report(watch.monitor.request(0).judge(HttpReply(200, 0.003, certificate_refusal=refusal)).reason)

@@ -19,9 +19,12 @@ from trunkline.health.availability import Availability
 from trunkline.node.engine_update import EngineUpdate
 from trunkline.node.events import entries as event_entries
 from trunkline.node.events.log import EventLog
-from trunkline.reasons.reason import text
+from trunkline.node.problems import NodeProblem
+from trunkline.node.store_session import HANDOVER
+from trunkline.reasons.reason import Reason, text
 from trunkline.results.answers import AnswerChange
 from trunkline.results.logs import DeliveryResult
+from trunkline.results.problem_types import STATE_NOT_SAVED, STORE_FAILS
 from trunkline.store.contract import ALERT, DELIVERY, STATUS, SWITCH, LogEntry
 
 pytestmark = pytest.mark.anyio
@@ -191,3 +194,14 @@ async def test_latest_status_is_kept_when_too_many_publications_wait(
 @pytest.fixture
 def store() -> NotifyingStore:
     return NotifyingStore()
+
+
+async def test_a_replica_sends_no_alert_while_the_primary_is_reloaded() -> None:
+    config = CONFIG.changed([Settings(alert_groups=("o",))], (), 2)
+    outbox = HangingOutbox()
+    event_log = EventLog(outbox, lambda: config, problem_delay=0.0)
+    not_followed = Reason("source_not_followed", name="ns1", error=HANDOVER)
+    event_log.node_problem(NodeProblem(STORE_FAILS, Reason("without_store", cause=not_followed), 0.0), True)
+    event_log.node_problem(NodeProblem(STATE_NOT_SAVED, text("the disk is full"), 0.0), True)
+    await wait_until(lambda: outbox.took)
+    assert len(outbox.took) == 1

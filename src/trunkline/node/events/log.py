@@ -35,6 +35,7 @@ from trunkline.node.events.entries import (
 from trunkline.node.events.incidents import MIN_GAP, ClockStep, IncidentRecord
 from trunkline.node.events.status_tracker import Statuses, StatusTracker, log_answers
 from trunkline.node.problems import PRIMARY_GONE, NodeProblem, Problems
+from trunkline.node.store_session import HANDOVER
 from trunkline.reasons.flapping import Flaps
 from trunkline.reasons.reason import Reason
 from trunkline.results.logs import DeliveryResult
@@ -340,11 +341,13 @@ class EventLog:
         self._send(PendingEvents(now, alerts=[replace(alert, delay=delay)]))
 
     def _is_left_out(self, event: Event, problem: NodeProblem) -> bool:
-        """Whether to leave out the alert for this event, because there is another alert about its cause.
+        """Whether to leave out the alert for this event, because there is another alert about its cause, or because
+        the primary is being reloaded.
 
         Problems whose alerts were left out are remembered, so that the alerts about their end are left out too.
         """
-        if event is Event.NODE_PROBLEM and (problem.reason.codes & PRIMARY_GONE or self._repeats_flapping(problem)):
+        is_about_primary = bool(problem.reason.codes & {*PRIMARY_GONE, HANDOVER.code})
+        if event is Event.NODE_PROBLEM and (is_about_primary or self._repeats_flapping(problem)):
             self._left_out.add(problem.code)
             return True
         is_left_out = problem.code in self._left_out

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable, Iterable, Mapping
 
 from trunkline.documents.config import Config
-from trunkline.documents.monitors.http import WebMonitor
+from trunkline.documents.monitors.http import HttpsMonitor, WebMonitor
 from trunkline.documents.pool import Address
 from trunkline.health.certificates import find_expiring, has_expired, warning_of_expiry
 from trunkline.health.health_state import HealthState
@@ -68,13 +68,14 @@ def _find_refused(tasks: Iterable[Task], health: HealthState, config: Config, no
     trusting: set[tuple[str, str]] = set()
     for task in tasks:
         address = config.addresses.get(task.address)
-        if not (isinstance(config.monitors.get(task.monitor), WebMonitor) and address and address.enabled):
+        monitor = config.monitors.get(task.monitor)
+        if not (isinstance(monitor, WebMonitor) and address and address.enabled):
             continue
         for report in reports_of_up(task, health, now):
             parts = reasons_among(value for _, value in report.reason.parameters)
             if refusal := next((part for part in parts if part.code == "browsers_refuse"), None):
                 refusals[task, report.place] = refusal
-            elif "http_ok" in report.reason.codes:
+            elif isinstance(monitor, HttpsMonitor) and "http_ok" in report.reason.codes:  # others may have seen no TLS
                 trusting.add((task.monitor, report.place))
     return {
         task: refusal
