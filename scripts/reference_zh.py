@@ -135,7 +135,7 @@ TEXTS = {
     "An IP address or domain name, its monitors, and whether health checks decide if it is used.": "一个 IP 地址或域名、其监控，以及是否由健康检查决定其使用。",
     "an IPv4 or IPv6 address, or a domain name, which is answered as a CNAME record unless flattened": "IPv4 地址、IPv6 地址或域名；域名未展平时以 CNAME 记录返回",
     "true: the domain name is resolved for each line, and answered with its IP addresses. The address then belongs in IPv4 and IPv6 pools, and can be used at the apex": "true：按线路分别解析该域名，并返回其 IP 地址。这样的地址应放入 IPv4 和 IPv6 地址池，也可以用于根域名",
-    "a name for the machine, such as mobile-1. Addresses with the same name here, or with the same endpoint, are one server, which one drain can take out. Each keeps its own health": "机器的名称，如 mobile-1。该名称相同或 endpoint 相同的地址属于同一台服务器，可以一次全部摘除；各地址的健康状态相互独立",
+    "a name for the machine, such as mobile-1. Addresses with the same such name, or with the same endpoint, are one server, which one drain can take out. Each keeps its own health": "机器的名称，如 mobile-1。该名称相同或 endpoint 相同的地址属于同一台服务器，可以一次全部摘除；各地址的健康状态相互独立",
     "false: never used in answers, whatever its health": "false：无论健康状态如何，都不用于应答",
     "auto: health checks decide whether it is used; manual: manual_status decides": "auto：由健康检查决定是否使用；manual：由 manual_status 决定",
     "used in manual mode only": "仅在 manual 模式下生效",

@@ -86,4 +86,4 @@ async def test_a_past_explanation_says_that_a_held_server_may_have_been_used(tmp
         held = Status(Health.EXCEPTIONAL, False, Reason("recovering", good=1, count=3))
         await harness.store.record([LogEntry(STATUS, at, "address", "left", status_json(held))])
         then = await explain_at(harness.node, *QUERY, at)
-        assert "users may have kept it" in then.pools[0].addresses[0].because
+        assert "users may still have kept it" in then.pools[0].addresses[0].because

@@ -156,8 +156,8 @@ def test_a_flapping_server_that_stays_down_gets_a_message():
 
 def test_a_hold_does_not_prolong_the_alert_about_two_short_outages():
     installation = Installation((on("", "ns1"),), carriers=("mobile", "telecom"), avoid_unsteady=True)
-    faults = (stops(server).at(20, 15).repeated(2, pause=30) for server in installation.servers)
-    *_, end = messages_of(installation, *faults, seconds=430)
+    faults = (stops(server).at(20, 15).repeated(2, pause=38) for server in installation.servers)
+    *_, end = messages_of(installation, *faults, seconds=440)
     assert end.type == "success"
 
 

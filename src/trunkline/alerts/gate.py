@@ -51,7 +51,7 @@ IncidentOf = Callable[[str], str]
 """Returns the ID of the incident of a failed address; empty if it has none."""
 
 _RECOVERIES = {"address": Event.ADDR_RESUME, "pool": Event.ADDR_POOL_AVAILABLE}
-_PARTIAL_TITLES = frozenset({"fails_for", "address_degraded"})
+_PARTIAL_TITLES = frozenset({"fails_for", "address_degraded", "address_fails_often"})
 
 
 @dataclass(frozen=True, slots=True)

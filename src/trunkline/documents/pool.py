@@ -43,7 +43,7 @@ class Address(TeamObject):
     )
     server: Name | None = Field(
         None,
-        description="a name for the machine, such as mobile-1. Addresses with the same name here, or with the same "
+        description="a name for the machine, such as mobile-1. Addresses with the same such name, or with the same "
         "endpoint, are one server, which one drain can take out. Each keeps its own health",
     )
     enabled: bool = Field(True, description="false: never used in answers, whatever its health")

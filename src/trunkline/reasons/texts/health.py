@@ -110,7 +110,7 @@ TEXTS = {
     ),
     "was_held": Text("held by the brake; its checks report: {cause}", "曾因切换保护保持原状态；检查结果：{cause}"),
     "was_held_out": Text(
-        "{cause}; users may have kept it all the same, which `trunkline log answers` shows",
+        "{cause}; users may still have kept it, which `trunkline log answers` shows",
         "{cause}；用户仍可能继续使用该地址，详见 `trunkline log answers`",
     ),
     # What is wrong now, and what clients get because of it
