@@ -47,6 +47,9 @@ class Knowledge:
         self.detection = within - self.ttl
         """Seconds from a failure until the answer must have changed, so that the youngest cache keeps the promise."""
         expiry = 3 * INTERVAL[within] + TIMEOUT[within]
+        self.between_checks = 1.1 * INTERVAL[within] + TIMEOUT[within]
+        self.dissent = expiry + self.between_checks
+        """Seconds for which a lost location that has disagreed with the others may still outvote them."""
         recovery = (installation.recovery_count - 1) * INTERVAL[within] * 1.1
         recovery += installation.fail_back_delay
         self.settling = RECONNECTION + expiry + self.detection + recovery
