@@ -64,9 +64,14 @@ async def everything(store: Store) -> list[Any]:
 
 
 @pytest.mark.slow
-@pytest.mark.usefixtures("_small_sizes")
 @pytest.mark.parametrize("seed", range(12))
-async def test_a_store_reads_large_documents_as_a_simple_one_does(seed: int, tmp_path: Path) -> None:
+async def test_a_store_reads_large_documents_as_a_simple_one_does(
+    seed: int, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr("trunkline.store.sqlite.diffs.MIN_RUN", 4)
+    monkeypatch.setattr(text_parts, "PART_LENGTH", 60)
+    monkeypatch.setattr(text_parts, "MAX_INSERTION_LENGTH", 200)
+    monkeypatch.setattr(text_parts, "LARGE_TEXT_LENGTH", (300, 2000, 200_000)[seed % 3])
     chance = random.Random(seed)
     simple = MemoryStore()
     path = tmp_path / "store"

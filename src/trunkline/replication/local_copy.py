@@ -215,9 +215,8 @@ class LocalCopy:
             await self._local.prepend_history(whole_writes)
             return
         # Go back in time write by write, undoing each diff, so that only one write with whole objects is in memory.
-        contents = await self._local.read_at(first_revision - 1)
-        texts = {(document.kind, document.key): encode(document.body) for document in contents.documents}
-        del contents  # frees its memory
+        keys = {key for sent in earlier_writes for key in diffed_keys(sent.changes)}
+        texts = {key: await self._local.text_at(*key, first_revision - 1) or "{}" for key in keys}
         for sent in earlier_writes:
             if isinstance(sent, DiffWrite):
                 write = await asyncio.to_thread(undo_diffs, sent, texts)

@@ -1,7 +1,7 @@
-"""The difference between two versions of a large object's text.
+"""The difference between two versions of an object's text.
 
-The history stores a small change of a large object as such a difference. It computes earlier versions by undoing the
-differences on the current version.
+The history stores a small change of a zone or a large object as such a difference. It computes earlier versions by
+undoing the differences on a later version.
 """
 
 from __future__ import annotations
@@ -19,6 +19,9 @@ from trunkline.store.text_parts import ChangedRange, changed_ranges, cut, is_lar
 
 MAX_DIFF_SHARE = 0.25
 """A difference is used only if it is shorter than this share of the new text."""
+
+SHORT_PART_LENGTH = 60
+"""Texts that are not large are compared in parts of at least this length, so that two changes stay apart."""
 
 
 class Replacement(NamedTuple):
@@ -65,7 +68,7 @@ class EarlierObject(JsonObject):
 
 
 def diff_of(change: StoredChange) -> TextDiff | None:
-    """The difference that a SQLite store keeps for this change; None if the store keeps whole texts."""
+    """The difference that a SQLite store keeps for this change of a large object; None for other changes."""
     return change.before.next_diff if isinstance(change.before, EarlierObject) else None
 
 
@@ -77,11 +80,25 @@ def diff_between(before: str | None, after: str | None) -> TextDiff | None:
     return diff_of_ranges(parts, changed_ranges(parts, after), after)
 
 
+def short_diff_between(before: str, after: str) -> TextDiff | None:
+    """The difference between two texts that are not large; None if much has changed.
+
+    One replacement suits a change at one place, also in a text that repeats itself. Parts suit several places.
+    """
+    parts = cut(before, max(SHORT_PART_LENGTH, len(before) // 100))
+    at_one_place = diff_of_ranges([before], [ChangedRange(0, 1, 0, after)], after)
+    at_several_places = diff_of_ranges(parts, changed_ranges(parts, after), after)
+    return min(filter(None, (at_one_place, at_several_places)), key=_length_of, default=None)
+
+
 def diff_of_ranges(parts: Sequence[str], ranges: Iterable[ChangedRange], new_text: str) -> TextDiff | None:
     """The difference between `parts` and `new_text`, given their changed `ranges`; None if much has changed."""
     diff = tuple(_replacement(parts, changed) for changed in ranges)
-    length = sum(len(replacement.before) + len(replacement.after) for replacement in diff)
-    return diff if length < MAX_DIFF_SHARE * len(new_text) else None
+    return diff if _length_of(diff) < MAX_DIFF_SHARE * len(new_text) else None
+
+
+def _length_of(diff: TextDiff) -> int:
+    return sum(len(replacement.before) + len(replacement.after) for replacement in diff)
 
 
 def apply_diff(text: str, replacements: Iterable[Replacement]) -> str:

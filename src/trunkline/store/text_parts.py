@@ -37,9 +37,9 @@ def is_large(text: object) -> TypeGuard[str]:
     return isinstance(text, str) and len(text) >= LARGE_TEXT_LENGTH
 
 
-def cut(text: str) -> list[str]:
-    """Cuts a text into one or more parts of about equal length."""
-    count = max(len(text) // PART_LENGTH, 1)
+def cut(text: str, part_length: int | None = None) -> list[str]:
+    """Cuts a text into one or more parts of about equal length, by default PART_LENGTH."""
+    count = max(len(text) // (part_length or PART_LENGTH), 1)
     boundaries = [len(text) * index // count for index in range(count + 1)]
     return [text[start:stop] for start, stop in pairwise(boundaries)]
 

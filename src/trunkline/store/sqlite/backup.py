@@ -13,6 +13,7 @@ from trunkline.store.contract import Revision
 from trunkline.store.sqlite.backup_extras import Origin, PackedLineTable, add_extras
 from trunkline.store.sqlite.damage import check_pages, connect_read_only
 from trunkline.store.sqlite.errors import translate_errors
+from trunkline.store.sqlite.free_pages import release_free_pages
 from trunkline.store.sqlite.history import last_revision
 
 
@@ -55,6 +56,7 @@ def _copy(store: Path, draft: Path, extras: tuple[PackedLineTable, Origin] | Non
         copy.execute("PRAGMA journal_mode = DELETE")  # the copy must be a single file, without a WAL file
         if damage := check_pages(copy):
             raise StoreUnreadable(Reason("store_damaged", path=str(store), error=damage))
+        release_free_pages(copy, draft, max_share=0.0)
         if extras:
             with translate_errors(draft):
                 add_extras(copy, *extras)

@@ -15,9 +15,10 @@ from typing import NamedTuple
 from trunkline.store.contract import Contents, Revision, StoredChange, StoredDocument, Write
 from trunkline.store.edits import TextChange, require_known_revision, stored_change
 from trunkline.store.json_object import JsonObject, encode
+from trunkline.store.sqlite.diffs import StoredDiffs
 from trunkline.store.sqlite.documents import Documents, Key
 from trunkline.store.sqlite.tables import Conditions, all_of, insert, without_unset
-from trunkline.store.text_diff import EarlierObject, TextDiff, decode_diff, diff_between, encode_diff
+from trunkline.store.text_diff import EarlierObject, TextDiff, diff_between
 
 MAX_WRITES_PER_READ = 100
 """The most writes that a watch reads at once."""
@@ -83,6 +84,7 @@ class History:
     def __init__(self, connection: sqlite3.Connection, documents: Documents) -> None:
         self._connection = connection
         self._documents = documents
+        self._diffs = StoredDiffs(connection, documents)
 
     def first_revision(self) -> Revision:
         """See Store.first_revision."""
@@ -97,14 +99,18 @@ class History:
         rows = self._connection.execute(_CHANGED_SINCE, {"revision": revision, "floor": first - 1})
         for kind, key, text, is_diff, last_change_revision in rows:
             if is_diff:
-                later_changes = self._changes_of_large_document(kind, key, revision + 1)
-                body = later_changes[min(later_changes)].before
-                assert body is not None
-            else:
-                body = JsonObject(text, (kind, key))
-            documents.append(StoredDocument(kind, key, body, last_change_revision))
+                text = self.text_at(kind, key, revision)
+            documents.append(StoredDocument(kind, key, JsonObject(text, (kind, key)), last_change_revision))
         documents.sort(key=attrgetter("kind", "key"))
         return Contents(revision, tuple(documents))
+
+    def text_at(self, kind: str, key: str, revision: Revision) -> str | None:
+        """The JSON text of a document at a revision that the history reaches; None if it did not exist."""
+        later_changes = self._diffs.changes_from(kind, key, revision + 1)
+        if not later_changes:
+            return self._documents.text_of(kind, key)
+        body = later_changes[min(later_changes)].before
+        return None if body is None else encode(body)
 
     def search(
         self, write_filter: Conditions, change_filter: Conditions, limit: int, max_changes: int | None
@@ -140,7 +146,8 @@ class History:
         text."""
         insert(self._connection, "writes", [(revision, *info)])
         rows = (
-            _change_row(revision, index, change, diffs.get(change.document)) for index, change in enumerate(changes)
+            self._row(revision, index, change, diffs.get(change.document), is_newest=True)
+            for index, change in enumerate(changes)
         )
         insert(self._connection, "changes", rows)
         stored = [_stored_change(change, diffs.get(change.document), revision) for change in changes]
@@ -177,7 +184,9 @@ class History:
         """Adds writes that were made in another store."""
         insert(self._connection, "writes", ((write.revision, write.at, write.by, write.why) for write in writes))
         rows = (
-            _copied_row(write.revision, index, change) for write in writes for index, change in enumerate(write.changes)
+            self._copied_row(write.revision, index, change)
+            for write in writes
+            for index, change in enumerate(write.changes)
         )
         insert(self._connection, "changes", rows)
 
@@ -194,19 +203,19 @@ class History:
         Each write has only the changes that match `change_filter`. Changes beyond `max_changes` are only counted.
         """
         query = f"""
-        SELECT revision, at, by, why, kind, key, before, after, diff IS NOT NULL
+        SELECT revision, at, by, why, kind, key, before, CASE WHEN diff IS NULL THEN after END, diff IS NOT NULL
         FROM writes JOIN changes USING (revision)
         WHERE revision IN ({revisions_query}) AND {all_of(change_filter)} ORDER BY revision, place"""
         rows = map(_ChangeRow._make, self._connection.execute(query, [*values, *change_filter.values()]))
-        large_document_changes: dict[Key, Mapping[Revision, StoredChange]] = {}
+        computed_changes: dict[Key, Mapping[Revision, StoredChange]] = {}
 
         def change_in(row: _ChangeRow) -> StoredChange:
             if not row.is_diff:
                 return stored_change(TextChange(row.kind, row.key, row.before, row.after), row.revision)
             document = (row.kind, row.key)
-            if document not in large_document_changes:
-                large_document_changes[document] = self._changes_of_large_document(row.kind, row.key, row.revision)
-            return large_document_changes[document][row.revision]
+            if row.revision not in computed_changes.get(document, ()):
+                computed_changes[document] = self._diffs.changes_from(row.kind, row.key, row.revision)
+            return computed_changes[document][row.revision]
 
         writes = []
         for (revision, at, by, reason), rows_of_write in groupby(rows, attrgetter("revision", "at", "by", "reason")):
@@ -215,39 +224,17 @@ class History:
             writes.append(Write(revision, at, by, reason, changes, left_out))
         return writes
 
-    def _changes_of_large_document(self, kind: str, key: str, first: Revision) -> Mapping[Revision, StoredChange]:
-        """The changes of a large document from revision `first` on, computed backwards from its current text."""
-        source = (kind, key, "in the history")
-        whole_text = self._documents.text_of(kind, key)
-        diffs: list[TextDiff] = []  # newest first; undoing them on `whole_text` gives the earlier versions
-        after = None if whole_text is None else JsonObject(whole_text, source)
-        changes = {}
-        query = """SELECT revision, before, diff FROM changes WHERE key = ? AND kind = ? AND revision >= ?
-        ORDER BY revision DESC"""
-        for revision, text_before, diff in self._connection.execute(query, (key, kind, first)):
-            if diff is None:
-                whole_text = text_before
-                diffs = []
-                before = None if whole_text is None else JsonObject(whole_text, source)
-            else:
-                diffs.append(decode_diff(diff, source))
-                before = EarlierObject(later_text=whole_text or "", diffs=diffs, count=len(diffs), source=source)
-            changes[revision] = StoredChange(kind, key, before, after)
-            after = before
-        return changes
+    def _row(
+        self, revision: Revision, index: int, change: TextChange, diff: TextDiff | None, *, is_newest: bool
+    ) -> Sequence[object]:
+        """The row for the table `changes`. `diff` is that of a large document."""
+        return revision, index, change.kind, change.key, *self._diffs.columns(change, diff, is_newest=is_newest)
 
-
-def _change_row(revision: Revision, index: int, change: TextChange, diff: TextDiff | None) -> Sequence[object]:
-    """The row for the table `changes`."""
-    if diff is None:
-        return revision, index, change.kind, change.key, change.before, change.after, None
-    return revision, index, change.kind, change.key, None, None, encode_diff(diff)
-
-
-def _copied_row(revision: Revision, index: int, change: StoredChange) -> Sequence[object]:
-    before = None if change.before is None else encode(change.before)
-    after = None if change.after is None else encode(change.after)
-    return _change_row(revision, index, TextChange(change.kind, change.key, before, after), diff_between(before, after))
+    def _copied_row(self, revision: Revision, index: int, copied: StoredChange) -> Sequence[object]:
+        before = None if copied.before is None else encode(copied.before)
+        after = None if copied.after is None else encode(copied.after)
+        change = TextChange(copied.kind, copied.key, before, after)
+        return self._row(revision, index, change, diff_between(before, after), is_newest=False)
 
 
 def _stored_change(change: TextChange, diff: TextDiff | None, revision: Revision) -> StoredChange:

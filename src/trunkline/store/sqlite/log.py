@@ -112,14 +112,6 @@ def prune(connection: sqlite3.Connection, log: str, expiry: Expiry, after: int, 
     return continue_after
 
 
-def used_bytes(connection: sqlite3.Connection) -> int:
-    """The size of the file without its free pages."""
-    (pages,) = connection.execute("PRAGMA page_count").fetchone()
-    (free_pages,) = connection.execute("PRAGMA freelist_count").fetchone()
-    (page_size,) = connection.execute("PRAGMA page_size").fetchone()
-    return int((pages - free_pages) * page_size)
-
-
 class LogSize:
     """Adds up the sizes of the entries of all logs, in steps and newest first, until the sum exceeds `max_bytes`."""
 

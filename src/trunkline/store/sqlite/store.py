@@ -32,9 +32,10 @@ from trunkline.store.sqlite import groups as sqlite_groups
 from trunkline.store.sqlite import log as sqlite_log
 from trunkline.store.sqlite.documents import Documents
 from trunkline.store.sqlite.file import open_file
+from trunkline.store.sqlite.free_pages import release_free_pages, used_bytes
 from trunkline.store.sqlite.history import History, WriteInfo, last_revision
 from trunkline.store.sqlite.idempotency import UsedKeys
-from trunkline.store.sqlite.log import LogSize, used_bytes
+from trunkline.store.sqlite.log import LogSize
 from trunkline.store.sqlite.thread import StoreThread
 from trunkline.store.watch import Notifier, follow
 
@@ -42,6 +43,9 @@ T = TypeVar("T")
 
 MAX_PRUNED_ROWS = 2000
 """The most rows that one pruning step deletes or measures, so that other operations need not wait for long."""
+
+MAX_FREE_SHARE = 0.5
+"""If pruning leaves more than this share of the file unused, the file is rewritten. Writes wait meanwhile."""
 
 
 class KnownWrites(list[Write]):
@@ -90,6 +94,10 @@ class SqliteStore:
     async def text_of(self, kind: str, key: str) -> str | None:
         """The JSON text of one document, to which a TextDiff can be applied; None if the document does not exist."""
         return await self._run(lambda: self._documents.text_of(kind, key))
+
+    async def text_at(self, kind: str, key: str, revision: Revision) -> str | None:
+        """The JSON text of one document at a revision that the history reaches; None if it did not exist."""
+        return await self._run(lambda: self._history.text_at(kind, key, revision))
 
     async def revision(self) -> Revision:
         """See Store.revision."""
@@ -329,6 +337,7 @@ class SqliteStore:
         has_more = True
         while has_more:
             has_more = await self._thread.run_transaction(prune_some)
+        await self._run(lambda: release_free_pages(self._connection, self.path, MAX_FREE_SHARE))
 
     async def record(self, entries: Sequence[LogEntry]) -> tuple[int, ...]:
         """See Store.record."""

@@ -35,7 +35,8 @@ HISTORY_TABLES = (
     "CREATE INDEX changes_by_key ON changes (key, kind, revision)",
     "CREATE INDEX changes_by_kind ON changes (kind, revision)",
 )
-"""A change has the texts `before` and `after`, or only a `diff`. Its `place` is its index within the write."""
+"""A change has the texts `before` and `after`, or a `diff`. Beside some diffs, `after` has the text compressed with
+zlib. The `place` of a change is its index within the write."""
 
 IDEMPOTENCY_TABLES = (
     """CREATE TABLE client_tokens (
