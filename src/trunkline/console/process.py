@@ -22,7 +22,7 @@ from trunkline.errors import AddressInUse
 from trunkline.reasons.reason import Reason
 from trunkline.results.problem_types import ProblemType
 from trunkline.runtime.logs import log, set_up_logs
-from trunkline.runtime.memory import tune_gc
+from trunkline.runtime.memory import CONSOLE_GC_THRESHOLDS, tune_gc
 from trunkline.runtime.tls import Certificate
 from trunkline.runtime.tls_files import TlsFiles
 from trunkline.runtime.trusted_proxies import ProxyNetworks, trusted_peers
@@ -88,7 +88,7 @@ def run_console(settings: Settings) -> None:
         remove_former_logins(settings.folder)  # the port is ours, so no earlier console still uses these files
         cookie_secret = _cookie_secret(settings.folder / "cookie_secret")
         app = create_console(settings.url, cookie_secret, settings.pacing)
-        tune_gc()
+        tune_gc(CONSOLE_GC_THRESHOLDS)
         config = uvicorn.Config(
             app,
             log_config=None,

@@ -16,6 +16,9 @@ GC_THRESHOLDS = (10_000, 4, 250)
 all collections take 1 to 5 ms, because they search only new objects. With the defaults (700, 10, 10), applying many
 documents would spend a third of its time on garbage collection."""
 
+CONSOLE_GC_THRESHOLDS = (700, 10, 10)
+"""Each page of the console is a reference cycle that lives for a minute or more, so only a full collection frees it.
+With GC_THRESHOLDS, that would come after a gigabyte of pages."""
 
 M_MMAP_THRESHOLD = -3
 """The number of this `mallopt` option in glibc's malloc.h."""
@@ -34,14 +37,14 @@ def collect_rarely() -> None:
     atexit.register(gc.freeze)
 
 
-def tune_gc() -> None:
+def tune_gc(thresholds: tuple[int, int, int] = GC_THRESHOLDS) -> None:
     """Sets up the garbage collector for a long-running process, and switches it on. Call this after all imports.
 
     The collector then ignores the objects of the loaded modules. Otherwise a full collection would delay health checks
     by 0.1 s.
     """
     gc.freeze()
-    gc.set_threshold(*GC_THRESHOLDS)
+    gc.set_threshold(*thresholds)
     gc.enable()
 
 
