@@ -51,6 +51,8 @@ def test_metrics_show_available_addresses(node: NodeProcess, gtm: Client) -> Non
     assert samples['trunkline_pool_available{pool="P"}'] == samples['trunkline_pool_enabled{pool="P"}'] == 1
     assert samples['trunkline_access_domain_available{name="gtm.example.com",type="A"}'] == 1
     assert samples["trunkline_ready"] == 1
+    assert samples["trunkline_disk_free_bytes"] > 0
+    assert "trunkline_store_bytes" in samples
     assert samples["trunkline_revision"] == samples["trunkline_store_revision"] == gtm.documents().revision
 
 

@@ -221,6 +221,9 @@ class _CurrentMetrics(Collector):
         yield gauge("names_down", help_text, listed.names_down)
         yield gauge("revision", "The revision that the node answers from.", compiled.config.revision)
         yield gauge("store_revision", "The newest revision known.", node.stored.revision)
+        if space := node.disk_watch.space:
+            yield gauge("disk_free_bytes", "The free space on the disk of the state folder.", space.free)
+            yield gauge("store_bytes", "The size of this node's store on the disk.", space.store)
 
     def _nodes(self) -> Iterator[Metric]:
         """The metrics of each node that shares this configuration. A node that runs alone has none of them."""

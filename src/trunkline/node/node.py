@@ -58,6 +58,7 @@ from trunkline.node.loops.blind_spots import BlindSpotWatch
 from trunkline.node.loops.check_problems import CheckProblems
 from trunkline.node.loops.cookie_secret import CookieRotation
 from trunkline.node.loops.disabled_names import DisabledNameWatch
+from trunkline.node.loops.disk_space import DiskWatch
 from trunkline.node.loops.dnstap_watch import DnstapWatch
 from trunkline.node.loops.emptied_zones import EmptiedZones
 from trunkline.node.loops.expired_sign_ins import ExpiredSignIns
@@ -255,6 +256,8 @@ class Node:
         """Runs the loops that derive state."""
         self.alert_watch = AlertWatch(lambda: self.stored, self.state_folder)
         """Knows the channels that fail."""
+        self.disk_watch = DiskWatch(self.state_folder)
+        """Knows the free space on the disk."""
 
         # Alerts and logs
         self.send_alert = send_alert
@@ -355,6 +358,7 @@ class Node:
             ProxyDropWatch(self.engine.proxy_drops),
             self.alert_watch,
             TeamAlerts(lambda: self.problems.present, lambda: self.stored, self._event_log.alert_team),
+            self.disk_watch,
             DnstapWatch(self.engine.dnstap_status),
         )
 

@@ -134,6 +134,9 @@ DEMAND_INCOMPLETE = ProblemType("demand_incomplete", kinds.NOTICE, shared=True)
 
 # Store and disk
 
+DISK_FILLING = ProblemType("disk_filling", kinds.NOTICE)
+"""The disk of the state folder is nearly full."""
+
 STORE_FAILS = ProblemType("store", kinds.NODE)
 """The store cannot be read or written."""
 

@@ -43,6 +43,7 @@ TEXTS = {
     "fault_demand_incomplete": Text(
         "spill-over lacks query counts[ of {nodes:, }]", "溢出调度缺少[ {nodes:、} 的]查询量"
     ),
+    "fault_disk_filling": Text("the disk is nearly full", "磁盘即将写满"),
     "fault_store": Text("the store fails", "存储故障"),
     "fault_writes_blocked": Text("a write does not end", "写入一直未完成"),
     "fault_event_log": Text("the event log cannot be written", "无法写入事件日志"),

@@ -229,6 +229,14 @@ TEXTS = {
         f"{_WHICH_DOCUMENTS.en}",
         f"对方节点的配置版本 {{revision}} 与从节点的内容不同：两者的配置不一致 | {_WHICH_DOCUMENTS.zh}",
     ),
+    "disk_filling": Text(
+        "the disk of {folder} has only {free:,} MB free, and the store takes {store:,} MB. A full disk stops all "
+        "writes | make room until {enough:,} MB are free: remove old backups or other files, or lower "
+        "`retention.history_days` or `retention.log_megabytes` in the settings",
+        "{folder} 所在的磁盘只剩 {free:,} MB 可用，存储占用 {store:,} MB。磁盘写满后将无法写入 | "
+        "请腾出空间，使可用空间达到 {enough:,} MB：删除旧备份或其他文件，或调低设置中的 "
+        "`retention.history_days` 或 `retention.log_megabytes`",
+    ),
     "etcd_is_older": Text(
         "etcd is at revision {found}, this node at {revision}: etcd was recreated, or restored from a backup | to "
         "lose no write, move the configuration of the node with the highest revision to another prefix with "
