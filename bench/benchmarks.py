@@ -60,6 +60,10 @@ BENCHMARKS = {
         "1,000 ALIAS records: the CPU time of their lookups, and the delay of a change; fails if a target is missed",
         "python -m flatten",
     ),
+    "history": Benchmark(
+        "1,000 updates of one record in zones of 10 to 4,000; fails above 2 MB, or if old changes are slow to read",
+        "python -m history_growth",
+    ),
     "home": Benchmark(
         "1, 2,000 and 20,000 failing servers: CPU time, the first alert and Home; fails above a limit",
         "python -m home",
@@ -109,6 +113,11 @@ BENCHMARKS = {
     "sizing": Benchmark(
         "memory, CPU time, apply, failover and restart of a node with 10 to 100,000 names; fails on a wrong answer",
         "python -m sizing",
+        (INSTALL_BROWSER,),
+    ),
+    "soak": Benchmark(
+        "an hour of writes, flapping servers, visitors and an open Home; fails if node or console keep growing",
+        "python -m soak",
         (INSTALL_BROWSER,),
     ),
     "spill-live": Benchmark(

@@ -56,6 +56,7 @@ PARTS = {
     "zone": Part("zone"),
     "writers": Part("writers", "--no-limit"),
     "logs": Part("logs"),
+    "history": Part("history"),
     "provinces": Part("provinces"),
 }
 """By the names that the templates use."""
