@@ -37,6 +37,9 @@ HALF_DEAD_PROMISES = 4
 AFTERMATH = 60
 """Seconds after the last repair for which the story without `avoid_unsteady` is played."""
 
+PLAYS = 4
+"""Chance decides which checks fail. So a story with a regret is played this often, and the means are judged."""
+
 OFTEN_FAIL = "many checks fail"
 
 DELIVERY = 0.1
@@ -74,15 +77,27 @@ def play_and_judge(story, log=None):
     verdict = _Judge(story, record).verdict()
     if not story.installation.avoid_unsteady:
         return verdict
-    plain_installation = replace(story.installation, avoid_unsteady=False)
-    last = story.worlds[-1]
-    plain_story = replace(story, installation=plain_installation, seconds=min(last.begins + AFTERMATH, last.ends))
     lost = lost_seconds(story, record)
-    plain_lost = lost_seconds(plain_story, play(plain_story))
-    for users in regrets(lost, plain_lost, story.installation.within)[:1]:
-        text = f"{users} lose {lost[users]:.0f} s of requests, and {plain_lost[users]:.0f} s without the field"
+    plain_lost = _lost_without_field(story)
+    verdict = verdict._replace(lost=(lost.total(), plain_lost.total()))
+    if not regrets(lost, plain_lost, story.installation.within):
+        return verdict
+    for number in range(1, PLAYS):
+        repetition = replace(story, seed=story.seed + number * 1_000_000)
+        lost += lost_seconds(repetition, play(repetition))
+        plain_lost += _lost_without_field(repetition)
+    for users in regrets(lost, plain_lost, PLAYS * story.installation.within)[:1]:
+        mean, plain_mean = lost[users] / PLAYS, plain_lost[users] / PLAYS
+        text = f"{users} lose {mean:.0f} s of requests, and {plain_mean:.0f} s without the field"
         verdict.violations.append(Violation(story.seconds, 6, text))
-    return verdict._replace(lost=(lost.total(), plain_lost.total()))
+    return verdict
+
+
+def _lost_without_field(story):
+    installation = replace(story.installation, avoid_unsteady=False)
+    last = story.worlds[-1]
+    plain_story = replace(story, installation=installation, seconds=min(last.begins + AFTERMATH, last.ends))
+    return lost_seconds(plain_story, play(plain_story))
 
 
 class _Judge:
