@@ -54,7 +54,7 @@ class Knowledge:
         recovery += installation.fail_back_delay
         self.settling = RECONNECTION + expiry + self.detection + recovery
         """Seconds after any change until nothing is left of the state before it."""
-        self.returning = RECONNECTION + self.detection
+        self.returning = max(RECONNECTION, self.between_checks) + self.detection
         """Seconds after a member has come back until it has taken part in a detection."""
         self._locations = {location.name: location for location in installation.locations}
         self.views = cache(self._views)

@@ -202,7 +202,6 @@ class Gate:
     def _take(self, change: StatusChange, config: Config, now: float, incident_of: IncidentOf) -> list[StatusChange]:
         """Delays a change, or returns it. A failure that ends while it waits is returned with its end."""
         kind, _ = change.subject
-        self._down.pop(change.subject, None)
         short_failure = []
         if delayed := self._delayed.pop(change.subject, None):
             # The delayed change was never reported, so the event is derived from the status before that change.
@@ -329,12 +328,13 @@ class Gate:
         yield from self._staying_down(config, availability, now)
 
     def _staying_down(self, config: Config, availability: Availability, now: float) -> Iterator[StatusChange]:
-        """The failures of flapping addresses that have lasted. A held one is out, but not dead."""
+        """The failures of flapping addresses that have lasted. A held one is out, but not dead, and a newer
+        change may yet be undone while it waits."""
         for subject, (wait, change) in list(self._down.items()):
             _, name = subject
             if subject not in self._flapping:
                 del self._down[subject]
-            elif wait.is_over(now) and availability.addresses[name].tolerated:
+            elif wait.is_over(now) and (subject in self._delayed or availability.addresses[name].tolerated):
                 self._down[subject] = _Delayed(_Wait(now, now + STAYS_DOWN), change)
             elif wait.is_over(now):
                 del self._down[subject]
