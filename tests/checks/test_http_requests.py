@@ -192,9 +192,9 @@ async def test_a_redirect_puts_no_default_port_into_the_host_header(
 ) -> None:
     hops = []
 
-    async def send(hop: Any, *_: object) -> HttpReply:
+    async def send(hop: Any, *_: object) -> tuple[HttpReply, None]:
         hops.append((hop.host, hop.port))
-        return HttpReply(301, 0.0, {"location": location}) if len(hops) == 1 else HttpReply(200, 0.0)
+        return HttpReply(301, 0.0, {"location": location}) if len(hops) == 1 else HttpReply(200, 0.0), None
 
     monkeypatch.setattr("trunkline.checks.http._send", send)
     monitor = Monitor.model_validate({"name": "web", "protocol": "http", "host": host, "follow_redirects": True})

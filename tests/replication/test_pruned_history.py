@@ -18,8 +18,8 @@ from trunkline.errors import StoreNotWritable
 from trunkline.node.disk.unwritten_file import UNWRITTEN, read_unwritten
 from trunkline.replication.promote import OtherNodes
 from trunkline.replication.replicated_store import ReplicatedStore
-from trunkline.replication.unreplicated import saved_writes
-from trunkline.store.contract import Edit
+from trunkline.replication.unreplicated import save_writes, saved_writes
+from trunkline.store.contract import Edit, StoredChange, Write
 from trunkline.store.document_codec import edit_of
 
 pytestmark = pytest.mark.anyio
@@ -130,3 +130,10 @@ async def test_a_replica_that_was_only_away_saves_nothing(join: Join, connection
     connections.repair()
     await until_same(second, first)
     assert (await pools(second), saved_text(second)) == ([2, 3, 4], "")
+
+
+def test_a_second_attempt_saves_the_same_writes_no_second_time(tmp_path):
+    writes = [Write(7, 0.0, "local", "", (StoredChange("pool", "P", None, {"name": "P"}),))]
+    for _ in range(2):
+        save_writes(tmp_path, writes, "ns1")
+    assert list(saved_writes(tmp_path).values()) == [1]

@@ -184,17 +184,19 @@ def save_writes(folder: Path, writes: Sequence[Write], primary: str) -> None:
     if not operator_writes:
         log.info(f"taking over the configuration of {primary}: no write is lost")
         return
+    entries = "\n".join([*map(_comment_on, operator_writes), *_document_lines(operator_writes)]) + "\n"
+    if any(path.read_text(encoding="utf-8").endswith(entries) for path in saved_writes(folder)):
+        return  # an earlier attempt was interrupted before it could replace the documents
     now = datetime.now(UTC)
     path = folder / f"{PREFIX}{now:%Y%m%dT%H%M%S}{SUFFIX}"
     path.touch(mode=0o600, exist_ok=False)  # documents can contain passwords
     lines = [
         "# Writes that only this node had when it took the configuration of the primary.",
         f"# What they would change now: trunkline plan {path}",
-        *map(_comment_on, operator_writes),
-        *_document_lines(operator_writes),
+        entries,
     ]
     try:
-        path.write_text("\n".join(lines) + "\n", encoding="utf-8")
+        path.write_text("\n".join(lines), encoding="utf-8")
     except OSError:
         path.unlink()
         raise

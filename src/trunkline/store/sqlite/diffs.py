@@ -70,7 +70,7 @@ class StoredDiffs:
         source = (kind, key, "in the history")
         query = """SELECT revision, before, after, diff FROM changes WHERE key = ? AND kind = ? AND revision >= ?
         ORDER BY revision"""
-        diffs = {}
+        diffs: dict[Revision, TextDiff] = {}
         for revision, before, after, diff in self._connection.execute(query, (key, kind, first)):
             if diff is None:
                 whole_change = stored_change(TextChange(kind, key, before, after), revision)
