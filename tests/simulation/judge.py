@@ -230,8 +230,9 @@ class _Judge:
         lines = {"any", users.carrier if users.carrier in self._installation.carriers else "default", users.carrier}
         may_continue = self._known.doubters(self._known.recent(self._story.position_at(since))[:-1], node, server)
         may_continue |= self._known.may_avoid(self._story.position_at(since) - 1, server, since)
+        is_during_other_failure = bool(self._worlds[self._story.position_at(since) - 1].refused_shares)
         for period in display.periods if display else ():
-            latest = ends if may_continue else period.latest
+            latest = ends if may_continue or is_during_other_failure else period.latest
             has_beginning = period.earliest - DELIVERY <= since <= latest + DELIVERY
             has_end = period.ended is None or period.ended >= moved + self._known.ttl
             if period.line in lines and has_beginning and has_end:

@@ -14,6 +14,7 @@ from typing import Self
 from trunkline.documents.failover_time import JITTER, detection_time, lasts, monitor_detection_time
 from trunkline.documents.monitors.monitor import Monitor
 from trunkline.health.observation import Report
+from trunkline.health.tally import RECOVERING
 from trunkline.results.checks import TaskState
 
 DELIVERY_TIME = 1.0
@@ -87,7 +88,7 @@ def with_lost_ups_expired(reports: Mapping[str, Report], deadlines: Deadlines, n
     unseen_before = max(min(deadlines.checked_at(failure), failure.since + deadlines.lag) for failure in failures)
     expired = {}
     for location, report in reports.items():
-        is_lost_up = report.state is TaskState.OK and deadlines.lost_at(report) <= now
+        is_lost_up = _passes(report) and deadlines.lost_at(report) <= now
         if is_lost_up and 0 < report.checked < unseen_before:
             without_result = replace(report, state=TaskState.NO_DATA)  # it is still heard to say that it cannot check
             expired[location] = without_result if report.unable else replace(report, expires=report.checked)
@@ -98,5 +99,10 @@ def next_review(reports: Sequence[Report], deadlines: Deadlines, now: float) -> 
     """When the verdict on a task may turn to down without a new report, because an "up" becomes overdue."""
     if not any(report.state is TaskState.ALERT for report in reports):
         return inf
-    times = (deadlines.lost_at(report) for report in reports if report.state is TaskState.OK)
+    times = (deadlines.lost_at(report) for report in reports if _passes(report))
     return min((time for time in times if time > now), default=inf)
+
+
+def _passes(report: Report) -> bool:
+    """A server that waits for its recovery may have users too."""
+    return report.state is TaskState.OK or (report.reason.code in RECOVERING and not report.unable)
