@@ -87,7 +87,7 @@ EXCEPTIONS = {
         "a site is lost with its agent",
     ),
     "unless that location has seen the failure, and disagreed": (
-        (counting.with_lost_ups_expired, "failure.since + deadlines.lag", "inf"),
+        (counting.Deadlines.seen_by_all_at, "began + self.lag", "inf"),
         "a node that has long been alone in reaching a server pauses",
     ),
     "or the location with the failure is lost too": (

@@ -27,6 +27,7 @@ class Deadlines:
 
     validity: float
     """How long a report counts."""
+    interval: float
     report_gap: float
     """The longest time between two reports of a location that is in contact."""
     timeout: float
@@ -40,7 +41,8 @@ class Deadlines:
         check_gap = (1 + JITTER) * monitor.interval + monitor.timeout
         report_gap = min(check_gap + DELIVERY_TIME, monitor_detection_time(monitor))
         without_retries = detection_time(monitor.interval, monitor.timeout, monitor.evaluation_count)
-        return cls(lasts(monitor), report_gap, monitor.timeout, max(without_retries, monitor_detection_time(monitor)))
+        lag = max(without_retries, monitor_detection_time(monitor))
+        return cls(lasts(monitor), monitor.interval, report_gap, monitor.timeout, lag)
 
     def checked_at(self, report: Report) -> float:
         """The time of the last check that had a result. Agents of the first release do not state it."""
@@ -53,6 +55,13 @@ class Deadlines:
     def lost_at(self, report: Report) -> float:
         """When the location counts as lost. If the report has got another lifetime, so has its location."""
         return max(self.overdue_at(report), self.valid_until(report) - self.validity + self.report_gap)
+
+    def seen_by_all_at(self, failure: Report) -> float:
+        """When each location has had the time to find this failure. A server that waits for its recovery is down all
+        along, so only the last failed checks in a row count."""
+        failed_checks = failure.steadiness.failed_in_a_row if failure.steadiness.checks else inf
+        began = max(failure.since, self.checked_at(failure) - failed_checks * self.interval)
+        return min(self.checked_at(failure), began + self.lag)
 
     def valid_until(self, report: Report) -> float:
         """When the result in a report expires. A location that cannot check does not renew its last result."""
@@ -85,11 +94,11 @@ def with_lost_ups_expired(reports: Mapping[str, Report], deadlines: Deadlines, n
     failures = [failure for failure in failures if now < deadlines.overdue_at(failure)]
     if not failures:
         return reports
-    unseen_before = max(min(deadlines.checked_at(failure), failure.since + deadlines.lag) for failure in failures)
+    unseen_before = max(map(deadlines.seen_by_all_at, failures))
     expired = {}
     for location, report in reports.items():
         is_lost_up = _passes(report) and deadlines.lost_at(report) <= now
-        if is_lost_up and 0 < report.checked < unseen_before:
+        if is_lost_up and (0 < report.checked < unseen_before or report.steadiness.last_failed):
             without_result = replace(report, state=TaskState.NO_DATA)  # it is still heard to say that it cannot check
             expired[location] = without_result if report.unable else replace(report, expires=report.checked)
     return {**reports, **expired}

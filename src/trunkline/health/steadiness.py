@@ -85,6 +85,10 @@ class Steadiness:
         return self._failed_among(1) == 1
 
     @property
+    def failed_in_a_row(self) -> int:
+        return len(self._rows[-1])
+
+    @property
     def passes_now(self) -> bool:
         """One passed check shows that an outage is over. After scattered failures, it may be luck."""
         has_only_outages = all(len(row) >= OUTAGE_ROW for row in self._rows[1:] if row)  # the first may be cut off
@@ -135,7 +139,7 @@ class Steadiness:
         return after if strikes else Steadiness(after.results, calm_since=calm_since if at < calm_since + MEMORY else 0)
 
     def after_failure(self, cause: Reason, at: float) -> Steadiness:
-        left_for_row = max(0.0, STRIKES_PER_ROW - len(self._rows[-1]))
+        left_for_row = max(0.0, STRIKES_PER_ROW - self.failed_in_a_row)
         if ASKS_FOR_FEWER in cause.codes and (self.is_in_doubt or self.last_failed):  # the check was an early one
             left_for_row = 0.0
         strikes = min(MAX_STRIKES, self.strikes + min(1.0, left_for_row))

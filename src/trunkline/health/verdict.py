@@ -142,7 +142,7 @@ class Voting:
             return None
         verdict = self._vote(voters, reports, now)
         if verdict.state is TaskState.OK:
-            return verdict if any(voter.place in heard for voter in voters) else None
+            return verdict if any(voter.place in heard for voter in voters if voter.state is TaskState.OK) else None
         if not verdict.unsteady:
             failed = [voter for voter in voters if voter.state is TaskState.ALERT]
             reason = Reason("at_locations", failing=len(failed), count=len(voters), cause=_first_reason(failed))

@@ -12,7 +12,7 @@ from statistics import median_high
 from trunkline.documents.access_domain import AccessDomain
 from trunkline.documents.config import Config
 from trunkline.health.availability import Availability, is_non_preemptive
-from trunkline.health.status import Rank
+from trunkline.health.status import Rank, Status
 from trunkline.reasons.reason import Reason
 from trunkline.steering.candidates import Owner, active_member
 from trunkline.steering.choice import HELD_BUT_PASSING, Choice
@@ -36,9 +36,15 @@ def tolerated_ranks(domain: AccessDomain, config: Config, availability: Availabi
         return Rank.UP, Rank.FAILING_OFTEN, Rank.FAILING_IN_A_ROW
     pools = (config.pools[ref.pool] for ref in domain.pools if availability.pools[ref.pool].anywhere.available)
     names = {member.address for pool in pools for member in pool.addresses}
-    statuses = (availability.addresses[name] for name in names)
+    statuses = [availability.addresses[name] for name in names]
     replacements = [status.comparable_to for status in statuses if status.available]
+    replacements = replacements or [_rank_by_line(status) for status in statuses if status.anywhere.available]
     return median_high(replacements or [Rank.UP]), Rank.FAILING_OFTEN, Rank.FAILING_IN_A_ROW
+
+
+def _rank_by_line(status: Status) -> Rank:
+    """Of a server that is up only for some lines. If it is unsteady for the others, these have merely been lucky."""
+    return Rank.FAILING_OFTEN if status.unsteady else Rank.UP
 
 
 def keeps_active_members(choice: Choice, domain: AccessDomain, config: Config) -> bool:

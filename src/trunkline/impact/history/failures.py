@@ -197,10 +197,12 @@ def _detection_time(finding: _Finding) -> float:
 
 
 def _first_failed_check(finding: _Finding) -> float:
-    """The latest time at which the first of the failed checks can have run."""
+    """The latest time at which the first of the failed checks can have run. They are closer together than their pause
+    if a flattened host has got another IP address meanwhile."""
     report, monitor = finding
     pause = monitor.retry_interval if report.retries and monitor.retry_interval else (1 - JITTER) * monitor.interval
-    return report.since - (monitor.evaluation_count - 1) * pause
+    by_schedule = report.since - (monitor.evaluation_count - 1) * pause
+    return min(report.since, max(by_schedule, report.steadiness.first_failed))
 
 
 def _recovery_time(monitor: Monitor) -> float:
