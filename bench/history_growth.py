@@ -42,7 +42,7 @@ class Growth(NamedTuple):
 def main() -> None:
     """Prints the figures, and fails if one is above its limit."""
     parser = argparse.ArgumentParser(description=__doc__)
-    parser.add_argument("--records", type=int, nargs="+", default=[10, 100, 1000, 2500, 4000], help="sizes of zones")
+    parser.add_argument("--records", type=int, nargs="+", default=[10, 100, 1000, 3500, 4000], help="sizes of zones")
     parser.add_argument("--updates", type=int, default=1000)
     options = parser.parse_args()
     growths = []

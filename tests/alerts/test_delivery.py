@@ -15,6 +15,7 @@ from trunkline.alerts.pace import BURST, INTERVAL, Pace
 from trunkline.alerts.text import Alert, ComposeMessage
 from trunkline.documents.contact_group import Channel, ContactGroup, Event, Severity
 from trunkline.health.events import Message
+from trunkline.reasons.reason import Reason
 from trunkline.results.logs import DeliveryResult
 
 pytestmark = pytest.mark.anyio
@@ -164,11 +165,15 @@ async def test_later_alerts_get_as_many_attempts_as_earlier_ones() -> None:
 
 @pytest.mark.parametrize(
     ("changes", "titles", "is_sent"),
-    [([Event.ADDR_RESUME], ["alert 2"], False), ([Event.ADDR_RESUME, Event.ADDR_ALERT], ["alert 1 (+1 more)"], True)],
-    ids=["it has ended", "it has returned"],
+    [
+        ([alert(1, Event.ADDR_RESUME)], ["alert 2"], False),
+        ([alert(1, Event.ADDR_RESUME), alert(1)], ["alert 1 (+1 more)"], True),
+        ([replace(alert(1, Event.ADDR_RESUME), not_sent=Reason("unsent_while_flapping"))], ["alert 1 (+1 more)"], True),
+    ],
+    ids=["it has ended", "it has returned", "it is flapping"],
 )
 async def test_a_failure_that_waited_for_its_channel_is_sent_only_if_it_lasts(
-    changes: list[Event], titles: list[str], is_sent: bool
+    changes: list[Alert], titles: list[str], is_sent: bool
 ) -> None:
     results = Results()
     post = Post(1)
@@ -178,12 +183,13 @@ async def test_a_failure_that_waited_for_its_channel_is_sent_only_if_it_lasts(
         delivery.take(alert(1), [OPS])
         await clock.sleeping()
         delivery.take(alert(2), [OPS])
-        for event in changes:
-            delivery.note_change(alert(1, event))
+        for change in changes:
+            delivery.note_change(change)
         clock.wake()
         outcomes = await results.next(2)
     assert post.titles[1:] == titles
     assert [(outcome.alert, outcome.ok) for outcome in outcomes] == [(1, is_sent), (2, True)]
+    assert outcomes[0].skipped != is_sent
 
 
 async def test_only_recoveries_are_sent_as_a_success() -> None:

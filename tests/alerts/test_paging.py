@@ -90,12 +90,13 @@ def alert_of(word: str, number: int) -> Alert:
 
 
 STORIES = {
-    "an incident gets worse, and ends in steps": [("b1", "open 1"), ("a1", ""), ("+b1", ""), ("+a1", "close 1")],
+    "an incident gets worse, and ends in steps": [("b1", "open 1"), ("a1", ""), ("+b1", "-"), ("+a1", "close 1")],
     "two incidents overlap": [("a1 b2", "open 1,open 2"), ("+b2", "close 2"), ("+a1", "close 1"), ("a3", "open 3")],
+    "one of two servers fails anew": [("a1 b1", "open 1"), ("+a1", "-"), ("a2", "open 2"), ("+a2", "close 2")],
     "another process sends the end": [("b1 a1", "open 1"), ("restart", ""), ("+b7 +a7", "close 1")],
     "a failure is over before its message": [("a1 +a1", "")],
 }
-"""The alerts of each message, and what happens at the service."""
+"""The alerts of each message, and what happens at the service. With `-`, it gets no request."""
 
 
 @pytest.mark.parametrize("url", URLS.values(), ids=URLS)
@@ -115,8 +116,8 @@ async def test_one_incident_opens_and_closes_one_alert(
                 delivery.take(alert_of(word, number), [group(url.format(key=KEY))])
             async with running(delivery):
                 outcomes = await results.next(len(words.split()))
-            assert ",".join(service.events) == events
-            assert {outcome.ok for outcome in outcomes} == {words != "+b1"}, "without a request, nothing is sent"
+            assert ",".join(service.events) == events.strip("-")
+            assert {outcome.ok for outcome in outcomes} == {events != "-"}, "without a request, nothing is sent"
             service.events.clear()
 
 

@@ -1,21 +1,28 @@
 """When the weekly reminder is sent. tests/simulation/test_years.py shows what it lists."""
 
+import sys
 import time
 from collections.abc import AsyncIterator
 from pathlib import Path
 from typing import Any
 
 import pytest
+import yaml
 
 from tests.alerts.sent_alerts import group
+from tests.stories.one_name import DOCUMENTS
+from tests.stories.programs import running_program
 from tests.support.in_process_node import NodeHarness, healthy
 from tests.support.local_servers import Webhook
+from tests.support.waiting import eventually
 from trunkline.control.reminder import Reminder
 from trunkline.documents.accepted_gap import AcceptedGap
 from trunkline.documents.pool import Override
 from trunkline.documents.settings import Settings
 from trunkline.node.loops.loop import Now
 from trunkline.reasons.durations import DAY
+from trunkline.reasons.reason import text
+from trunkline.results.problem_types import DISK_FILLING
 
 pytestmark = pytest.mark.anyio
 
@@ -77,3 +84,32 @@ async def test_always_sends_a_message_although_all_is_well(harness: NodeHarness)
     assert message["title"] == "trunkline: weekly reminder: all is well"
     assert (message["type"], message["alerts"]) == ("info", [])
     assert "Resolved" not in message["message"]
+
+
+async def test_all_is_not_well_during_a_new_problem(harness: NodeHarness) -> None:
+    await harness.put(NO_BACKUPS, Settings.model_validate({"alerts": {"reminder": "always"}}))
+    harness.node.problems.report(DISK_FILLING, text("the disk is nearly full"))
+    bodies = []
+    harness.node.remind = lambda message, **_: bodies.append(str(message.body))
+    reminder = Reminder(harness.node, tuple)
+    for _ in range(2):
+        await reminder.step(Now(time.time(), time.monotonic() + DAY))
+    assert "the disk is nearly full" in bodies[0]
+
+
+@pytest.mark.slow
+def test_serve_sends_the_reminder(tmp_path: Path) -> None:
+    documents = tmp_path / "gtm.yaml"
+    documents.write_text(yaml.safe_dump(DOCUMENTS))
+    with running_program(tmp_path / "state") as node:
+        eventually(node.is_ready)
+        assert node.run("apply", str(documents)).returncode == 0
+    program = tmp_path / "settled.py"
+    program.write_text(
+        "from trunkline.__main__ import main\n"
+        "from trunkline.control import reminder\n"
+        "reminder.SETTLING_TIME = 0\n"
+        "main()\n"
+    )
+    with running_program(tmp_path / "state", command=[sys.executable, str(program)]) as node:
+        eventually(lambda: "weekly reminder: 1 thing needs attention" in node.run("log", "alerts").stdout)

@@ -142,6 +142,22 @@ async def test_a_wrong_name_is_a_problem_and_so_is_an_untrusted_chain_beside_a_t
     assert problems == ({"server_certificate_refused": servers} if servers else {})
 
 
+async def test_an_untrusted_standby_stays_a_problem_while_it_has_the_users() -> None:
+    watch = Watch("primary", "standby", protocol="https")
+    loop = ServerCertificateWatch(watch.health, lambda: watch.config)
+
+    async def refused_after(name: str, refusal: Reason | None, state: TaskState = TaskState.OK) -> list[object]:
+        watch.names = (name,)
+        passed = watch.monitor.request(0).judge(HttpReply(200, 0.003, certificate_refusal=refusal)).reason
+        watch.report(passed if state is TaskState.OK else Reason("refused"), state)
+        return [finding.subjects for finding in (await loop.step(Now(NOW, NOW))).findings]
+
+    assert await refused_after("primary", None) == []
+    assert await refused_after("standby", SELF_SIGNED) == [{"standby"}]
+    assert await refused_after("primary", None, TaskState.ALERT) == [{"standby"}]
+    assert await refused_after("primary", SELF_SIGNED) == []
+
+
 async def test_the_location_is_named_if_others_get_another_status() -> None:
     watch = Watch()
     watch.respond(200)

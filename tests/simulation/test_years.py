@@ -12,10 +12,11 @@ import pytest
 import trustme
 
 from tests.simulation import configuration, members
+from tests.simulation.installation import on
 from tests.simulation.play import play
 from tests.simulation.processes import FIRST_DAY, Timeline
 from tests.simulation.story import Story, stops
-from tests.simulation.written_stories import GOING_LIVE
+from tests.simulation.written_stories import GOING_LIVE, TWO_NODES
 from tests.support import given
 from tests.support.certificates import client_fields
 from trunkline.control.reminder import Reminder
@@ -149,3 +150,11 @@ def test_a_dead_node_stays_a_problem(dead, survivor):
     assert last.at > 240 * DAY
     assert last.title.startswith("weekly reminder")
     assert f"node {dead} cannot be reached" in last.body
+
+
+def test_a_node_that_hands_the_alerts_back_resolves_only_the_node_that_has_returned():
+    installation = replace(GOING_LIVE, nodes=(*TWO_NODES, on("", "ns3")), agents=())
+    with patch("tests.simulation.play.run_node", run_node):
+        record = play(Story(installation, (stops("ns1").at(20, 100), stops("ns3").at(20, 300)), 300))
+    ends = [alert.title for alert in record.alerts if "cannot be reached" in alert.title and not alert.is_failure]
+    assert ends == ["resolved: node ns1 cannot be reached (node ns2)"]

@@ -4,6 +4,7 @@ import math
 import sqlite3
 from contextlib import closing
 from pathlib import Path
+from types import SimpleNamespace
 from typing import Any
 from unittest.mock import patch
 
@@ -25,19 +26,19 @@ def zone(records: int, version: int) -> dict[str, Any]:
     return {"name": "z", "records": hosts}
 
 
-async def store_with_versions(path: Path, records: int, versions: range) -> SqliteStore:
+async def store_with_versions(path: Path, records: int, versions: range, kind: str = "zone") -> SqliteStore:
     store = SqliteStore.open(path)
     for version in versions:
-        await store.write([Edit("zone", "z", zone(records, version))], by="ann", why="", at=1.0)
+        await store.write([Edit(kind, "z", zone(records, version))], by="ann", why="", at=1.0)
     return store
 
 
-@pytest.mark.parametrize("records", [10, 100, 1000])
-async def test_a_small_change_of_a_zone_takes_little_space_and_can_be_read(tmp_path: Path, records: int) -> None:
+@pytest.mark.parametrize(("kind", "records"), [("zone", 10), ("pool", 100), ("zone", 1000)])
+async def test_a_small_change_takes_little_space_and_can_be_read(tmp_path: Path, kind: str, records: int) -> None:
     path = tmp_path / "store"
-    await (await store_with_versions(path, records, range(1, 2))).close()
+    await (await store_with_versions(path, records, range(1, 2), kind)).close()
     size = path.stat().st_size
-    store = await store_with_versions(path, records, range(2, 112))
+    store = await store_with_versions(path, records, range(2, 112), kind)
     for revision in (2, 101, 102, 103, 111):
         ((change,),) = [write.changes for write in await store.history(limit=1, before=revision + 1)]
         assert (change.before, change.after) == (zone(records, revision - 1), zone(records, revision))
@@ -81,9 +82,11 @@ async def test_a_damaged_whole_text_is_named(tmp_path: Path) -> None:
     await store.close()
 
 
-@pytest.mark.parametrize(("remaining", "shrinks"), [(0, True), (4_000_000, False)])
+@pytest.mark.parametrize(
+    ("remaining", "free", "shrinks"), [(0, 10**9, True), (4_000_000, 10**9, False), (4_000_000, 10**7, True)]
+)
 async def test_a_backup_and_a_mostly_unused_file_lose_their_free_pages(
-    tmp_path: Path, remaining: int, shrinks: bool
+    tmp_path: Path, remaining: int, free: int, shrinks: bool
 ) -> None:
     path = tmp_path / "store"
     store = SqliteStore.open(path)
@@ -91,7 +94,8 @@ async def test_a_backup_and_a_mostly_unused_file_lose_their_free_pages(
     await store.write(edits, by="ann", why="", at=1.0)
     await store.write([Edit(edit.kind, edit.key, None) for edit in edits], by="ann", why="", at=1.0)
     await store.write([Edit("pool", "last", {})], by="ann", why="x" * remaining, at=2.0)
-    await store.prune_history(math.inf)
+    with patch("shutil.disk_usage", lambda path: SimpleNamespace(free=free)):
+        await store.prune_history(math.inf)
     back_up(path, tmp_path / "backup")
     assert (path.stat().st_size < remaining + 500_000) == shrinks
     assert (tmp_path / "backup").stat().st_size < remaining + 500_000

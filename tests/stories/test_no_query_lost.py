@@ -82,6 +82,7 @@ def test_replacement_after_sighup_loses_no_query_and_gives_no_wrong_answer(node:
     assert node.ask("192.0.2.53", NAME, tcp=True) == {SERVER}
     with node.client() as client:
         client.patch("address", "server", {"endpoint": NEW})
+        assert client.availability(NAME).unknown_seconds == 0
     assert node.ask("192.0.2.53", NAME) == {NEW}
 
 

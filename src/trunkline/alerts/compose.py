@@ -37,7 +37,7 @@ from trunkline.impact.history.parts import Parts, Readers
 from trunkline.impact.moved_load import MovedLoad
 from trunkline.lines.catalogue import DEFAULT, chain
 from trunkline.reasons.reason import Reason, reasons_among
-from trunkline.results.problem_types import LOCATIONS_SILENT, ProblemType
+from trunkline.results.problem_types import LOCATIONS_SILENT, UNREACHABLE, ProblemType
 from trunkline.runtime.logs import log
 
 NODE = "node"
@@ -118,6 +118,9 @@ def node_alert(
     severity = Severity.CRITICAL if was_critical else _severity_of(problem_type, reason)
     groups = _subscribed_groups(node_recipients(event, config), event, severity, config)
     message = node_message(event, node, problem_type, reason)
+    lost_nodes = dict(reason.parameters).get("nodes", ()) if problem_type is UNREACHABLE else ()
+    if event is Event.NODE_RECOVERED and lost_nodes and config.nodes.keys().isdisjoint(lost_nodes):
+        message = AlertReasons(Reason("lost_node_removed_title", nodes=lost_nodes), Reason("lost_node_removed"))
     alert = Alert.of(next(_temporary_numbers), at, event, NODE, key, message, groups, severity)
     return replace(alert, problem=_problem_id(problem_type, reason))
 

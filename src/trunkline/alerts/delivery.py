@@ -210,7 +210,7 @@ class Delivery:
         """`skipped` says why the alerts were not sent, although nothing has failed."""
         for pending in finished:
             title = pending.alert.title
-            for outcome in pending.outcomes(error or skipped or None):
+            for outcome in pending.outcomes(error, skipped):
                 if error:
                     log.error(f"the alert `{title}` did not reach {outcome.group} through {outcome.channel}: {error}")
                 try:
@@ -243,13 +243,13 @@ class PendingAlert:
     """For each contact group that has a channel with this URL, the title of that channel."""
     tries: int = 0
 
-    def outcomes(self, error: str | None) -> list[DeliveryResult]:
-        """The result of the delivery, once for each contact group. `error` is None if the alert was sent."""
-        number = self.alert.number
-        tries = self.tries
-        ok = error is None
+    def outcomes(self, error: str | None, skipped: str) -> list[DeliveryResult]:
+        """The result of the delivery, once for each contact group. The alert was sent unless a cause is given."""
+        ok = error is None and not skipped
+        detail = error or skipped or "sent"
         return [
-            DeliveryResult(number, group, title, ok, tries, error or "sent") for group, title in self.receivers.items()
+            DeliveryResult(self.alert.number, group, title, ok, self.tries, detail, skipped=bool(skipped))
+            for group, title in self.receivers.items()
         ]
 
 
@@ -294,10 +294,11 @@ class Outbox:
             self._drop_excess()
 
     def note_change(self, alert: Alert) -> None:
-        """Notes that a failure has ended, or has returned."""
+        """Notes that a failure has ended, or has returned. Flapping does not end with one recovery."""
+        is_flapping = alert.not_sent is not None and alert.not_sent.code == "unsent_while_flapping"
         if alert.event in BAD:
             self._ended.discard(alert.id)
-        elif alert.id in self._failing and alert.is_end:
+        elif alert.id in self._failing and alert.is_end and not is_flapping:
             self._ended.add(alert.id)
 
     def take_ended(self) -> list[PendingAlert]:

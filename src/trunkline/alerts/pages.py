@@ -16,7 +16,7 @@ from trunkline.documents.contact_group import BAD
 
 PAGING_SCHEMES = frozenset({"pagerduty", "opsgenie", "jira"})
 
-MAX_GUESSED_KEYS = 5
+MAX_GUESSED_KEYS = 20
 """If the page of some recoveries is unknown, the keys of this many are closed. Services ignore unknown keys."""
 
 
@@ -54,7 +54,7 @@ class Pages:
         ended = {alert.id for alert in newest if alert.is_end}
         page = self._page_of(alerts[0])
         known = page.failing if page else frozenset()
-        key = page.key if page else _key_of(min(failed or {alerts[0].id}))
+        key = page.key if page else self._unused_key(sorted(failed or {alerts[0].id}), alerts[-1].cause)
         failing = (known | failed) - ended
         guessed_keys = map(_key_of, sorted(ended - known)[:MAX_GUESSED_KEYS])
         closed = [guessed for guessed in guessed_keys if guessed not in self._open]
@@ -68,6 +68,11 @@ class Pages:
             self._open[change.page.key] = change.page
         elif change.page.key in change.closed:
             self._open.pop(change.page.key, None)
+
+    def _unused_key(self, alert_ids: Sequence[str], cause: int) -> str:
+        """A failure that returns may have given its key to a page that is still open for other failures."""
+        unused_keys = (key for key in map(_key_of, alert_ids) if key not in self._open)
+        return next(unused_keys, _key_of(f"{alert_ids[0]} {cause}"))
 
     def _page_of(self, alert: Alert) -> _Page | None:
         with_subject = (page for page in self._open.values() if alert.id in page.failing)

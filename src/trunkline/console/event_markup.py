@@ -106,7 +106,9 @@ def delivery_lines(t: Translator, row: LoggedAlert, deliveries: Sequence[LoggedD
     if reached_contacts := [_contact(delivery) for delivery in deliveries if delivery.ok]:
         yield _text_line(t("Delivered to {contacts}", contacts=", ".join(reached_contacts)), "quiet")
     for delivery in deliveries:
-        if not delivery.ok:
+        if delivery.skipped:
+            yield _text_line(t("No message was needed for {contact}", contact=_contact(delivery)), "quiet")
+        elif not delivery.ok:
             text = t("Not delivered to {contact}: {cause}", contact=_contact(delivery), cause=delivery.detail)
             yield _text_line(text, "undelivered")
     attempted_groups = {delivery.group for delivery in deliveries}

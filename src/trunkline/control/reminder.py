@@ -90,9 +90,11 @@ class Reminder(Loop):
         folder = str(node.state_folder)
         installation = Installation(node.stored, now, node.place, folder, self._members(), layers=layers)
         checkup = await asyncio.to_thread(examine, installation, RULES_OF_AGE)
+        if not (problems or checkup.gaps):
+            if not also_if_well:
+                return
+            problems = [problem for problem in listed.problems if problem.severity != "planned"]
         is_well = not (problems or checkup.gaps)
-        if is_well and not also_if_well:
-            return
         message = _all_is_well() if is_well else _message_about(problems, checkup.gaps)
         node.remind(message, is_well=is_well, is_critical=any(problem.severity == "critical" for problem in problems))
         self._reminded = today

@@ -171,9 +171,20 @@ class ClusterWatch:
             self._report_others(own_status, others)
         else:
             self._report_rollout(())
+            self._keep_only_returned(others)
             for problem_type in (UNREACHABLE, OWN_URL_FAILS, DIFFERS, LAGS):
                 self._node.problems.clear(problem_type)
             await self._repair_if_different(own_status, alerting_node)
+
+    def _keep_only_returned(self, others: Collection[Member]) -> None:
+        """Another node takes over the unreachable nodes. The end of this node's problem must not name them."""
+        reachable = {member.name for member in others if member.reachable}
+        for problem in self._node.problems.present:
+            if problem.type is UNREACHABLE:
+                returned = tuple(sorted(reachable.intersection(dict(problem.reason.parameters)["nodes"])))
+                if returned:
+                    reason = Reason(problem.reason.code, nodes=returned)
+                    self._node.problems.report(UNREACHABLE, reason, log_update=False)
 
     def _report_others(self, own_status: Member, others: Collection[Member]) -> None:
         """Reports the nodes that are unreachable, answer differently, or are behind."""

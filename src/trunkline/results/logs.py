@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Mapping
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 
 from trunkline.reasons.reason import Reason
 
@@ -41,7 +41,8 @@ class LoggedAlert(Logged):
 
 @dataclass(frozen=True)
 class LoggedDelivery(Logged):
-    """The result of sending alert number `alert` through one channel of a contact group."""
+    """The result of sending alert number `alert` through one channel of a contact group. `skipped` says that it was
+    left out on purpose, and that nothing has failed."""
 
     alert: int
     group: str
@@ -49,6 +50,7 @@ class LoggedDelivery(Logged):
     ok: bool
     tries: int
     detail: str
+    skipped: bool = False
 
 
 @dataclass(frozen=True)
@@ -124,6 +126,7 @@ class DeliveryResult:
     ok: bool
     tries: int
     detail: str
+    skipped: bool = field(default=False, kw_only=True)
 
 
 @dataclass(frozen=True)

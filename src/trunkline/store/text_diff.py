@@ -1,6 +1,6 @@
 """The difference between two versions of an object's text.
 
-The history stores a small change of a zone or a large object as such a difference. It computes earlier versions by
+The history stores a small change of all but the shortest objects as such a difference. It computes earlier versions by
 undoing the differences on a later version.
 """
 

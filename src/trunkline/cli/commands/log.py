@@ -190,7 +190,7 @@ def _notifications(entries: Iterable[LoggedDelivery]) -> output.Output:
     rows = output.table("alert", output.time_column("time"), "group", "channel", "sent", "attempts", "detail")
     for entry in entries:
         time = output.time_cell(entry.at)
-        sent = sent_text(entry.ok)
+        sent = "skipped" if entry.skipped else sent_text(entry.ok)
         rows.add_row(str(entry.alert), time, entry.group, entry.channel, sent, str(entry.tries), entry.detail)
     yield rows
 

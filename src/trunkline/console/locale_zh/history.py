@@ -26,6 +26,7 @@ WORDS = {
     "Not sent: {cause}": "未发送：{cause}",
     "no contact receives it": "没有联系人接收",
     "Delivered to {contacts}": "已送达 {contacts}",
+    "No message was needed for {contact}": "无需向 {contact} 发送消息",
     "Not delivered to {contact}: {cause}": "未送达 {contact}：{cause}",
     "Not delivered yet to {contacts}": "尚未送达 {contacts}",
     "Answers changed for {name}": "{name} 的应答发生变化",

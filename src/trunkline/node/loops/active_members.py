@@ -24,9 +24,6 @@ REASON = Reason("change_active_members")
 USUAL_DELAY = 10.0
 """Seconds within which a failover reaches all nodes that are in contact."""
 
-REPORT_HOURS = 24
-"""For how long different active members stay a problem."""
-
 
 class ActiveMembers(Loop):
     """Stores active members and last available addresses, for the access domains recompiled since the last write."""
@@ -75,7 +72,7 @@ class ActiveMembers(Loop):
 
 class SplitMembers(Loop):
     """Reports the lists for which this node has kept answering with one member after another node had chosen another.
-    Clients may then have written to two databases."""
+    Clients may then have written to two databases. An operator ends that by changing the list's remark."""
 
     name = "split_members"
     triggers = frozenset({Trigger.DOCUMENTS})
@@ -85,6 +82,8 @@ class SplitMembers(Loop):
         self._documents = documents
         self._answers_since = answers_since
         self._splits: dict[str, Overruled] = {}
+        self._remarks: dict[str, str | None] = {}
+        """The remark that each of these lists had then."""
 
     async def step(self, now: Now) -> Outcome:
         """Finds the replacements of active members that came late."""
@@ -94,13 +93,17 @@ class SplitMembers(Loop):
             split = noted.popleft()
             if split.noticed - max(split.chosen + clock_lead, self._answers_since()) > USUAL_DELAY:
                 self._splits[split.name] = split
-        oldest = now.wall - REPORT_HOURS * 3600
-        self._splits = {name: split for name, split in self._splits.items() if split.noticed > oldest}
-        if not self._splits:
-            return Outcome()
-        return Outcome(
-            findings=[self._finding()], due_in=min(split.noticed for split in self._splits.values()) - oldest
-        )
+                self._remarks[split.name] = self._remark_of(split.name)
+        for name, remark in tuple(self._remarks.items()):
+            if remark is None or remark != self._remark_of(name):
+                del self._splits[name], self._remarks[name]
+        return Outcome(findings=[self._finding()] if self._splits else [])
+
+    def _remark_of(self, name: str) -> str | None:
+        """None if the list no longer exists."""
+        kind, _, key = name.partition(" ")
+        owner = self._documents.config.of_kind(kind).get(key)
+        return owner.remark if owner else None
 
     def _finding(self) -> Finding:
         latest = max(self._splits.values(), key=attrgetter("noticed"))

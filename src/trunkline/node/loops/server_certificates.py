@@ -1,15 +1,17 @@
-"""Reports checked servers whose certificate has expired, expires soon, or is refused by browsers."""
+"""Reports servers that pass their checks with a certificate that has expired, expires soon, or is refused by browsers.
+
+Such a server stays in answers, because the others may have the same certificate.
+"""
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable, Mapping
+from collections.abc import Callable, Collection, Iterable, Mapping
 
 from trunkline.documents.config import Config
 from trunkline.documents.monitors.http import HttpsMonitor, WebMonitor
 from trunkline.documents.pool import Address
-from trunkline.health.certificates import find_expiring, has_expired, warning_of_expiry
 from trunkline.health.health_state import HealthState
-from trunkline.health.observation import Task
+from trunkline.health.observation import Report, Task
 from trunkline.health.unexpected_status import MAX_NAMED, has_just_failed, named_servers, reports_of_up
 from trunkline.node.loops.loop import WATCH_CPU_SHARE, Loop, Now, Outcome
 from trunkline.node.problems import Finding
@@ -18,8 +20,20 @@ from trunkline.results.problem_types import (
     SERVER_CERTIFICATE_EXPIRED,
     SERVER_CERTIFICATE_EXPIRES,
     SERVER_CERTIFICATE_REFUSED,
+    ProblemType,
 )
 from trunkline.runtime.threads import off_loop
+
+_PROBLEM_TYPES = {
+    "certificate_expired": SERVER_CERTIFICATE_EXPIRED,
+    "certificate_expires_today": SERVER_CERTIFICATE_EXPIRES,
+    "certificate_expires": SERVER_CERTIFICATE_EXPIRES,
+    "browsers_refuse": SERVER_CERTIFICATE_REFUSED,
+}
+"""The reasons with which a check reports a certificate, the worst first, and the problems that they cause."""
+
+Flaws = dict[tuple[Task, bool], Reason]
+"""For each task, the worst refusal of its certificate (True) and the worst expiry (False)."""
 
 
 class ServerCertificateWatch(Loop):
@@ -33,66 +47,72 @@ class ServerCertificateWatch(Loop):
         super().__init__()
         self._health = health
         self._config = config
-        self._reported: Mapping[Task, Reason] = {}
-        self._refused: Mapping[Task, Reason] = {}
+        self._flaws: Flaws = {}
+        self._trusted: set[tuple[Task, str]] = set()
+        """The tasks whose chain a location trusted at their last passed check, each with that location. A server
+        stays in it while it is down, because its users then get the untrusted one."""
 
     async def step(self, now: Now) -> Outcome:
         """Reads the latest reports. One failed check does not end a problem, which would cause a second alert."""
-        health = self._health
         config = self._config()
-        tasks = tuple(health.reports)
-        expiring = await off_loop(lambda: find_expiring(tasks, health, config, now.wall), len(tasks))
-        refused = await off_loop(lambda: _find_refused(tasks, health, config, now.wall), len(tasks))
-        self._reported = self._with_unknown(expiring, self._reported, now.wall)
-        self._refused = self._with_unknown(refused, self._refused, now.wall)
-        findings = [_finding_of_refusals(self._refused)] if self._refused else []
-        for problem, is_over in ((SERVER_CERTIFICATE_EXPIRED, True), (SERVER_CERTIFICATE_EXPIRES, False)):
-            expiries = {task: expiry for task, expiry in self._reported.items() if has_expired(expiry) == is_over}
-            if addresses := {task.address for task in expiries}:
-                findings.append(
-                    Finding(problem, warning_of_expiry(expiries), addresses, objects={Address.kind: addresses})
-                )
-        return Outcome(findings=findings)
+        tasks = set(self._health.reports)
+        flaws = await off_loop(lambda: self._find_flaws(tasks, config, now.wall), len(tasks))
+        for task, is_refusal in self._flaws.keys() - flaws.keys():
+            if has_just_failed(task, self._health, now.wall):
+                flaws[task, is_refusal] = self._flaws[task, is_refusal]
+        self._flaws = flaws
+        by_type: dict[ProblemType, dict[Reason, set[str]]] = {}
+        for (task, _), flaw in flaws.items():
+            by_type.setdefault(_PROBLEM_TYPES[flaw.code], {}).setdefault(flaw, set()).add(task.address)
+        return Outcome(findings=[_finding(problem_type, addresses) for problem_type, addresses in by_type.items()])
 
-    def _with_unknown(
-        self, present: dict[Task, Reason], former: Mapping[Task, Reason], now: float
-    ) -> Mapping[Task, Reason]:
-        ended = former.keys() - present.keys()
-        return present | {task: former[task] for task in ended if has_just_failed(task, self._health, now)}
+    def _find_flaws(self, tasks: Collection[Task], config: Config, now: float) -> Flaws:
+        """A wrong name always counts. An untrusted chain counts only if the same location trusts another server of the
+        monitor: otherwise users may trust a private authority that the location does not know."""
+        web_tasks = (task for task in tasks if isinstance(config.monitors.get(task.monitor), WebMonitor))
+        reports = [report for task in web_tasks for report in reports_of_up(task, self._health, now)]
+        self._trusted = {(task, location) for task, location in self._trusted if task in tasks}
+        self._note_trust(reports, config)
+        trusting = {(task.monitor, location) for task, location in self._trusted}
+        flaws: Flaws = {}
+        for report in reports:
+            address = config.addresses.get(report.task.address)
+            for flaw in _flaws_in(report.reason) if address and address.enabled else ():
+                is_refusal = _PROBLEM_TYPES[flaw.code] is SERVER_CERTIFICATE_REFUSED
+                is_about_chain = is_refusal and "certificate_of_other_name" not in flaw.codes
+                if not is_about_chain or (report.task.monitor, report.place) in trusting:
+                    key = report.task, is_refusal
+                    flaws[key] = min(flaw, flaws.get(key, flaw), key=_urgency)
+        return flaws
 
-
-def _find_refused(tasks: Iterable[Task], health: HealthState, config: Config, now: float) -> dict[Task, Reason]:
-    """A wrong name always counts. An untrusted chain counts only if the same location trusts another server of the
-    monitor: otherwise users may trust a private authority that the location does not know."""
-    refusals: dict[tuple[Task, str], Reason] = {}
-    trusting: set[tuple[str, str]] = set()
-    for task in tasks:
-        address = config.addresses.get(task.address)
-        monitor = config.monitors.get(task.monitor)
-        if not (isinstance(monitor, WebMonitor) and address and address.enabled):
-            continue
-        for report in reports_of_up(task, health, now):
-            parts = reasons_among(value for _, value in report.reason.parameters)
-            if refusal := next((part for part in parts if part.code == "browsers_refuse"), None):
-                refusals[task, report.place] = refusal
-            elif isinstance(monitor, HttpsMonitor) and "http_ok" in report.reason.codes:  # others may have seen no TLS
-                trusting.add((task.monitor, report.place))
-    return {
-        task: refusal
-        for (task, location), refusal in refusals.items()
-        if "certificate_of_other_name" in refusal.codes or (task.monitor, location) in trusting
-    }
+    def _note_trust(self, reports: Iterable[Report], config: Config) -> None:
+        for report in reports:
+            is_https = isinstance(config.monitors[report.task.monitor], HttpsMonitor)  # others may have seen no TLS
+            if not is_https or "browsers_refuse" in report.reason.codes:
+                self._trusted.discard((report.task, report.place))
+            elif "http_ok" in report.reason.codes:
+                self._trusted.add((report.task, report.place))
 
 
-def _finding_of_refusals(refusal_by_task: Mapping[Task, Reason]) -> Finding:
-    addresses_by_refusal: dict[Reason, set[str]] = {}
-    for task, refusal in refusal_by_task.items():
-        addresses_by_refusal.setdefault(refusal, set()).add(task.address)
-    refusals = sorted(addresses_by_refusal, key=str)
+def _flaws_in(reason: Reason) -> list[Reason]:
+    """A check adds the flaws to its result. With `verify`, an expiry is the cause of a failure instead."""
+    if reason.code != "several":
+        return [reason] if reason.code in _PROBLEM_TYPES else []
+    parts = reasons_among(value for _, value in reason.parameters)
+    return [flaw for part in parts for flaw in _flaws_in(part)]
+
+
+def _urgency(flaw: Reason) -> tuple[int, int, str]:
+    return list(_PROBLEM_TYPES).index(flaw.code), dict(flaw.parameters).get("days", 0), str(flaw)
+
+
+def _finding(problem_type: ProblemType, addresses_by_flaw: Mapping[Reason, set[str]]) -> Finding:
+    flaws = sorted(addresses_by_flaw, key=_urgency)
     causes = tuple(
-        Reason("certificate_of_servers", servers=named_servers(addresses_by_refusal[refusal]), cause=refusal)
-        for refusal in refusals[:MAX_NAMED]
+        Reason("certificate_of_servers", servers=named_servers(addresses_by_flaw[flaw]), cause=flaw)
+        for flaw in flaws[:MAX_NAMED]
     )
-    reason = Reason("refused_certificates", causes=causes, more=len(refusals[MAX_NAMED:]) or None)
-    addresses = {task.address for task in refusal_by_task}
-    return Finding(SERVER_CERTIFICATE_REFUSED, reason, addresses, objects={Address.kind: addresses})
+    code = "refused_certificates" if problem_type is SERVER_CERTIFICATE_REFUSED else "server_certificates"
+    reason = Reason(code, causes=causes, more=len(flaws[MAX_NAMED:]) or None)
+    addresses = set[str]().union(*addresses_by_flaw.values())
+    return Finding(problem_type, reason, addresses, objects={Address.kind: addresses})

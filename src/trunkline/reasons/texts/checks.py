@@ -142,9 +142,10 @@ TEXTS = {
     ),
     "browsers_refuse": Text("browsers refuse its certificate: {cause}", "浏览器会拒绝其证书：{cause}"),
     "refused_certificates": Text(
-        "{causes:; }[; and {more} more] | install a certificate for that name, with its intermediate certificates: "
-        "the server stays in answers",
-        "{causes:；}[；另有 {more} 项] | 请安装适用于该域名的证书及其中间证书：该服务器仍留在应答中",
+        "{causes:; }[; and {more} more] | install a certificate for that name, with its intermediate certificates. "
+        "If users type another name, make that the monitor's `host`. The server stays in answers",
+        "{causes:；}[；另有 {more} 项] | 请安装适用于该域名的证书及其中间证书。"
+        "如果用户输入的是另一个域名，请将其设为监控的 `host`。该服务器仍留在应答中",
     ),
     "certificate_of_servers": Text("{servers}: {cause}", "{servers}：{cause}"),
     "server_certificates": Text(

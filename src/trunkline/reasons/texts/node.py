@@ -277,10 +277,10 @@ TEXTS = {
     "active_members_differed": Text(
         "while nodes were apart, they answered with both {members: and } for {owner}[; now {active} is active]"
         "[. This also happened to {more:other list|other lists}] | clients may have written to both: compare their "
-        "data. This problem ends after a day, or when the node is reloaded",
+        "data. Then write the result in the `remark` of {owner}, which ends this problem",
         "节点之间失去联系期间，{owner} 同时解析到了 {members: 和 }[；现在的当前成员是 {active}]"
         "[。另有 {more} 个列表也是如此] | 客户端可能同时写入了两者：请核对两者的数据。"
-        "此问题在一天后或节点重新加载后结束",
+        "然后将核对结果写入 {owner} 的 `remark`，此问题即告结束",
     ),
     "asking_for_active_members": Text("asking the other nodes for the active members", "正在向其他节点查询当前成员"),
     "unreplicated_writes": Text(

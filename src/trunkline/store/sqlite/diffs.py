@@ -20,9 +20,8 @@ from trunkline.store.sqlite.documents import Documents, Key
 from trunkline.store.text_diff import EarlierObject, TextDiff, decode_diff, encode_diff, short_diff_between
 from trunkline.store.text_parts import is_large
 
-KIND_WITH_SHORT_DIFFS = "zone"
-"""Machines change zones all day. Other documents get diffs only if they are large, because one write may have very many
-of them."""
+MIN_DIFFED_LENGTH = 500
+"""A shorter text is always kept whole. That takes little space too, and one write may have very many such texts."""
 
 MIN_RUN = 100
 """The number of diffs between two whole texts, unless the text is long."""
@@ -47,7 +46,7 @@ class StoredDiffs:
         """The values of `before`, `after` and `diff` for a change that is added at one end of the history."""
         if change.before is None or change.after is None:
             return change.before, change.after, None
-        if change.kind == KIND_WITH_SHORT_DIFFS and not (is_large(change.before) and is_large(change.after)):
+        if len(change.after) >= MIN_DIFFED_LENGTH and not (is_large(change.before) and is_large(change.after)):
             diff = short_diff_between(change.before, change.after)
         if diff is None:
             return change.before, change.after, None

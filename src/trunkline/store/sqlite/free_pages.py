@@ -11,6 +11,9 @@ from trunkline.runtime.logs import log
 MIN_RELEASED_BYTES = 1_000_000
 """Less is not worth rewriting a file."""
 
+MAX_SHARE_ON_FULL_DISK = 0.1
+"""The unused share from which a file is rewritten if the disk has less than three times its size free."""
+
 
 def used_bytes(connection: sqlite3.Connection) -> int:
     """The size of the file without its free pages."""
@@ -25,7 +28,10 @@ def release_free_pages(connection: sqlite3.Connection, path: Path, max_share: fl
     connection.execute("PRAGMA wal_checkpoint(PASSIVE)")  # or the file may lack the newest pages
     size = path.stat().st_size
     used = used_bytes(connection)
-    has_room = shutil.disk_usage(path).free > 2 * used  # for a temporary copy and the journal
+    free = shutil.disk_usage(path).free
+    has_room = free > 2 * used  # for a temporary copy and the journal
+    if free < 3 * size:
+        max_share = min(max_share, MAX_SHARE_ON_FULL_DISK)
     if size - used < max(MIN_RELEASED_BYTES, max_share * size) or not has_room:
         return
     try:
