@@ -242,7 +242,9 @@ class BlindSpotWatch(Loop):
             verdict = self._health.verdicts.get(task, UNKNOWN).on(lines_of_location(location, config))
             delay = max(DISAGREEMENT_DELAY, _lag_of_other_locations([task], config))
             condition = LOCATIONS_DISAGREE, task.address, location
-            if verdict.state is TaskState.OK and self._durations.has_lasted(condition, delay):
+            is_up = verdict.state is TaskState.OK
+            has_lasted = (is_up or verdict.unsteady) and self._durations.has_lasted(condition, delay)
+            if is_up and has_lasted:  # a hold hides the disagreement, but does not end it
                 locations.add(location)
                 addresses.add(task.address)
         addresses.difference_update(config.silences)
