@@ -46,12 +46,18 @@ service:
   # Local: nodes see the addresses of clients, by which they choose the answers.
   externalTrafficPolicy: Local
   annotations: {}
+  # On Amazon EKS, UDP and TCP on one port need the AWS Load Balancer Controller, and:
+  #  service.beta.kubernetes.io/aws-load-balancer-type: external
+  #  service.beta.kubernetes.io/aws-load-balancer-nlb-target-type: ip
+  #  service.beta.kubernetes.io/aws-load-balancer-scheme: internet-facing
+  #  service.beta.kubernetes.io/aws-load-balancer-enable-tcp-udp-listener: "true"
 
 # Not in the image without console and alerts.
 console:
   enabled: true
 
 persistence:
+  # Most disks of Alibaba Cloud need at least 20Gi, and those of Tencent Cloud 10Gi. An upgrade cannot change it.
   size: 1Gi
   storageClass: ""  # default: that of the cluster
 
