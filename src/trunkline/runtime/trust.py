@@ -4,11 +4,15 @@ from __future__ import annotations
 
 import os
 import ssl
+from contextlib import suppress
 from pathlib import Path
 
 VERIFY_FLAGS = ssl.VERIFY_X509_TRUSTED_FIRST | ssl.VERIFY_X509_PARTIAL_CHAIN
 """The flags that curl uses: a trusted intermediate certificate is enough. VERIFY_X509_STRICT, a default since Python
 3.13, is not used: it refuses private authorities that were created with `openssl req -x509`."""
+
+SYSTEM_BUNDLES = ("/etc/ssl/certs/ca-certificates.crt", "/etc/pki/tls/certs/ca-bundle.crt", "/etc/ssl/ca-bundle.pem")
+"""Where Debian, Red Hat and SUSE keep their authorities. A Python from another source may read only its own list."""
 
 
 def trusting_context(certificates: str | None = None, *, file: str | None = None) -> ssl.SSLContext:
@@ -23,19 +27,29 @@ def trusting_context(certificates: str | None = None, *, file: str | None = None
         context.load_verify_locations(cadata=certificates.encode("ascii", "replace").decode())
     elif file:
         context.load_verify_locations(file)
-    elif _has_authorities():
-        context.load_default_certs()
     else:
-        import certifi  # the public authorities, which come with httpx
-
-        context.load_verify_locations(certifi.where())
+        _load_authorities_of_machine(context)
     return context
 
 
-def _has_authorities() -> bool:
-    """Whether this machine has a list of authorities, or the environment names one."""
+def _load_authorities_of_machine(context: ssl.SSLContext) -> None:
+    """Those that the environment names, or else those of Python and of the system, or else the public ones."""
+    context.load_default_certs()
     paths = ssl.get_default_verify_paths()
-    if paths.cafile or paths.openssl_cafile_env in os.environ or paths.openssl_capath_env in os.environ:
+    if paths.openssl_cafile_env in os.environ or paths.openssl_capath_env in os.environ:
+        return
+    bundle = next((Path(name) for name in SYSTEM_BUNDLES if os.access(name, os.R_OK)), None)
+    if bundle and not (paths.cafile and bundle.samefile(paths.cafile)):
+        with suppress(ssl.SSLError):  # it is empty
+            context.load_verify_locations(bundle)
+    elif not (bundle or _has_authorities(paths)):
+        import certifi  # the public authorities, which come with httpx
+
+        context.load_verify_locations(certifi.where())
+
+
+def _has_authorities(paths: ssl.DefaultVerifyPaths) -> bool:
+    if paths.cafile:
         return True
     try:
         return bool(paths.capath) and any(Path(paths.capath).iterdir())
