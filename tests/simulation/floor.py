@@ -115,7 +115,7 @@ class Floor:
         delays = [
             (promised, HELD),
             (min(gained_at + known.returning, latest), JUST_BACK),
-            (min(lost_at + self._wait_after_loss(first, users, server), latest), JUST_LOST),
+            (min(lost_at + self._wait_after_loss(first, node, server), latest), JUST_LOST),
         ]
         noticed = max(due for due, _ in delays)
         duties = []
@@ -126,13 +126,12 @@ class Floor:
         duty = min(duties, key=lambda duty: max(duty.due, self._worlds[position].begins))
         return duty if duty.due < inf else Duty(NO_OTHER, noticed=noticed)
 
-    def _wait_after_loss(self, position, users, server):
-        """If the server has failed until just before this state, the others may never have seen it up. The lost
-        location has then disagreed with them, and its report counts until it expires."""
+    def _wait_after_loss(self, position, node, server):
+        """If a location has found the server down until just before this state, its checks show nothing new. The lost
+        location has then disagreed with it, and its report counts until it expires."""
         since = self._worlds[position].begins - self._known.between_checks
-        has_just_failed = any(
-            world.ends > since and not world.serves(server, users.name) for world in self._worlds[:position]
-        )
+        earlier = (at for at in range(position) if self._worlds[at].ends > since)
+        has_just_failed = any(View.DOWN in self._known.views(at, node, server).values() for at in earlier)
         return self._known.dissent if has_just_failed else self._known.detection
 
     def _continues(self, position, node, users, server):
