@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import httpx
 
-from tests.support.given import address, domain, override, pool, zone
+from tests.support.given import address, domain, monitor, override, pool, zone
 from trunkline.client import Client
 
 ON_LINES = [{"pool": "East", "lines": ["cn_telecom_guangdong"]}, {"pool": "West", "lines": ["default"]}]
@@ -17,6 +17,7 @@ CASES = [
     ("access_domains", ["policy:weight"], ["shop.example.com"]),
     ("access_domains", ["policy"], []),
     ("access_domains", ["checkout"], ["shop.example.com"]),
+    ("access_domains", ["www.example.net"], ["www.gtm.example.net"]),
     ("addresses", ["state:drain"], ["spare"]),
     ("addresses", ["nothing reason:draining", "disks"], ["spare"]),
     ("addresses", ["east", " "], ["one"]),
@@ -33,6 +34,9 @@ def test_rows_are_found_that_have_an_alternative_of_each_word(gtm: Client, http:
             *(pool("East", ["one"]), pool("West", ["two"]), pool("Old", ["spare"], enabled=False)),
             *(domain(f"{name}.example.com", ON_LINES, policy="source_nearest") for name in ("near", "twin")),
             domain("shop.example.com", ["West"], policy="weight", remark="Checkout"),
+            *(zone("gtm.example.net"), monitor("web", protocol="http", host="www.example.net")),
+            *(address("site", "127.9.0.9", monitors=["web"]), pool("Site", ["site"])),
+            domain("www.gtm.example.net", ["Site"]),
             override("spare", "drain", "new disks"),
         ]
     )

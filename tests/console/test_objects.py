@@ -15,7 +15,8 @@ from trunkline.console.parts.state import state_of
 from trunkline.console.search_dialog import Match, find
 from trunkline.documents.kinds import KINDS
 from trunkline.documents.reading.read import read_document
-from trunkline.reasons.reason import text
+from trunkline.errors import Conflict
+from trunkline.reasons.reason import Reason, text
 from trunkline.results.line_table import CatalogueLine
 from trunkline.results.status import NO_REFERRERS, AddressStatus, DomainStatus, MonitorStatus, PoolStatus, ZoneStatus
 
@@ -120,6 +121,9 @@ def test_the_main_settings_and_changed_ones_are_shown_in_words(
         ("unicom", "/lines?line=unicom"),
         ("联通", "/lines?line=unicom"),
         ("address", "/addresses"),
+        ("健康检查模板", "/monitors"),
+        ("可用率", "/"),
+        ("load balancing", "/domains"),
         ("", "/"),
     ],
 )
@@ -127,6 +131,14 @@ def test_the_best_of_pages_documents_and_lines_is_first(typed: str, first: str) 
     t = Translator(lines={"unicom": CatalogueLine("unicom", "China Unicom", "中国联通", "default", "isp")})
     documents = [Match(kind, row) for kind, row in DOCUMENTS if typed.lower() in row.name.lower()]
     assert find(t, all_pages(), typed, documents)[0].path == first
+
+
+@pytest.mark.parametrize(
+    ("reason", "blames_another_user"),
+    [(Reason("store_changed", revision=2, expected=1), True), (Reason("invitation_needs_https"), False)],
+)
+def test_only_a_write_that_came_first_is_blamed_on_another_user(reason: Reason, blames_another_user: bool) -> None:
+    assert ("Another user" in T.refusal_with_advice(Conflict(reason))) == blames_another_user
 
 
 def test_only_the_best_of_many_results_are_returned() -> None:

@@ -23,6 +23,7 @@ from trunkline.documents.monitors.monitor import Monitor
 from trunkline.documents.pool import Pool
 from trunkline.documents.words import has_word
 from trunkline.health.status import Status
+from trunkline.impact.typed_names import name_behind
 from trunkline.snapshot.compile import Compiled
 
 Mentions = Annotated[
@@ -48,11 +49,13 @@ class _Term:
     """One filter for each word. It looks for the word in the object's name, remark and endpoint."""
 
     @classmethod
-    def parse(cls, mention: str) -> _Term:
+    def parse(cls, mention: str, config: Config) -> _Term:
+        """A name that users type also finds the access domain behind it."""
         alternatives = mention.casefold().split()
         codes = frozenset(word for word in alternatives if word.startswith(CODE_PREFIXES))
         words = [word for word in alternatives if word not in codes]
-        return cls(codes, words, [Filter(word) for word in words])
+        names = {*words, *(name_behind(word, config) for word in words if "." in word)}
+        return cls(codes, words, [Filter(name) for name in names])
 
     def is_in_name(self, document: Document, config: Config) -> bool:
         return any(name_filter.matches(document, config) for name_filter in self.name_filters)
@@ -63,7 +66,7 @@ class Search:
 
     def __init__(self, compiled: Compiled, mentions: Sequence[str]) -> None:
         self._compiled = compiled
-        self._terms = [_Term.parse(mention) for mention in mentions if mention.strip()]
+        self._terms = [_Term.parse(mention, compiled.config) for mention in mentions if mention.strip()]
         self._missing_terms: dict[object, list[_Term]] = {}
         """For each row, a cache of the terms that its status does not match. The row matches only if its name has these
         terms. Access domains with the same settings and answers share an entry."""

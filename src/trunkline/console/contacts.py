@@ -31,6 +31,7 @@ from trunkline.documents.contact_group import Channel, ContactGroup, Severity
 from trunkline.documents.reading.read import read_data
 from trunkline.documents.settings import Settings
 from trunkline.errors import Conflict
+from trunkline.reasons.reason import Reason
 from trunkline.results.documents import ApplyResult
 from trunkline.results.logs import DeliveryResult
 
@@ -326,11 +327,11 @@ def set_alerted(client: Client, name: str, alerted: bool, new: Json = None) -> A
     meanwhile, this function tries again.
     """
     if new:
-        reason = "new contact for alerts"
+        reason = str(Reason("change_new_contact"))
     elif alerted:
-        reason = f"{name} receives all alerts"
+        reason = str(Reason("change_contact_alerted", name=name))
     else:
-        reason = f"{name} no longer receives all alerts"
+        reason = str(Reason("change_contact_not_alerted", name=name))
 
     def write() -> ApplyResult:
         fetched = client.list("settings")

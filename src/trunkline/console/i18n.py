@@ -66,6 +66,12 @@ option, and the console has an input field instead."""
 REASONS: Mapping[str, Mapping[str, str]] = {"en": ENGLISH_REASONS, "zh": CHINESE_TEMPLATES}
 """Language → reason code → template."""
 
+_OVERTAKEN = frozenset(
+    {"document_exists", "document_changed", "document_deleted", "store_changed", "revision_changed", "changed_by"}
+    | {"draft_outdated", "conflicts_with_newer_write"}
+)
+"""The conflicts in which another write came first. The others have their own remedies."""
+
 
 @dataclass(frozen=True)
 class Translator:
@@ -137,9 +143,10 @@ class Translator:
         return self.reason(reason_of(error))
 
     def refusal_with_advice(self, error: Exception) -> str:
-        """The message for a failed write. For a conflict, it also says what the user should do."""
+        """The message for a failed write. If another write came first, it also says what the user should do."""
+        is_overtaken = isinstance(error, Conflict) and not _OVERTAKEN.isdisjoint(reason_of(error).codes)
         advice = self("Another user changed this in the meantime. Check the current version and try again.")
-        return f"{advice} ({self.refusal(error)})" if isinstance(error, Conflict) else self.refusal(error)
+        return f"{advice} ({self.refusal(error)})" if is_overtaken else self.refusal(error)
 
 
 def zone_of(text: str) -> tzinfo | None:

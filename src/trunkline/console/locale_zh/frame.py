@@ -3,6 +3,8 @@
 WORDS = {
     # Frame, login and roles
     "Disconnected": "连接已断开",
+    "Health check templates": "健康检查模板",
+    "Load balancing policies": "负载均衡策略",
     "Page not found": "页面不存在",
     "Log in": "登录",
     "Log out": "退出登录",

@@ -248,4 +248,6 @@ def _pool_links(pools: Sequence[str]) -> Markup:
     return join_markup(first, *(join_markup(", ", part) for part in others))
 
 
-PAGE = Page(PATH, "Access domains", "language", build, position=9, group=Group.OBJECTS)
+PAGE = Page(
+    PATH, "Access domains", "language", build, position=9, group=Group.OBJECTS, parts={"Load balancing policies": PATH}
+)

@@ -214,4 +214,4 @@ def describe_changes(t: Translator, changes: Iterable[RecordedChange]) -> str:
     return t("; ").join(phrases)
 
 
-PAGE = Page("/", "Home", "home", build, position=0)
+PAGE = Page("/", "Home", "home", build, position=0, parts={"Availability": "/", "Incidents": "/incidents"})

@@ -396,11 +396,16 @@ def summary(t: Translator, row: ObjectStatus) -> str:
     return f"{row.type} · {policy_name(t, row.policy, sticky=row.sticky)}"
 
 
-def _pages(kind: str, list_title: str, object_title: str, icon: str, position: int) -> tuple[Page, Page]:
-    """The list of a kind, and the page of one of its objects."""
+def _pages(
+    kind: str, list_title: str, object_title: str, icon: str, position: int, other_title: str = ""
+) -> tuple[Page, Page]:
+    """The list of a kind, and the page of one of its objects. The search also finds the list by its `other_title`."""
     path = OBJECT_PATHS[kind]
+    parts = {other_title: path} if other_title else {}
     return (
-        Page(path, list_title, icon, partial(build_list, kind=kind), position=position, group=Group.OBJECTS),
+        Page(
+            path, list_title, icon, partial(build_list, kind=kind), position=position, group=Group.OBJECTS, parts=parts
+        ),
         Page(f"{path}/{{name}}", object_title, icon, partial(build_object, kind=kind)),
     )
 
@@ -408,5 +413,5 @@ def _pages(kind: str, list_title: str, object_title: str, icon: str, position: i
 PAGES = (
     *_pages("pool", "Pools", "Pool", icon="workspaces", position=10),
     *_pages("address", "Addresses", "Address", icon="computer", position=11),
-    *_pages("monitor", "Monitors", "Monitor", icon="monitor_heart", position=12),
+    *_pages("monitor", "Monitors", "Monitor", icon="monitor_heart", position=12, other_title="Health check templates"),
 )
