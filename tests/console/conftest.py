@@ -67,7 +67,8 @@ def shared_console(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Tutoria
     file = folder / "gtm.yaml"
     file.write_text(example(port))
     record_day(folder / "state")
-    with running_servers(port) as servers, running_node(folder / "state") as node:
+    denied = "--deny-destination", "2001:db8::/32"
+    with running_servers(port) as servers, running_node(folder / "state", *denied) as node:
         eventually(node.is_ready)
         tutorial = Tutorial(node, servers, port, file)
         tutorial.restore()

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import re
+import socket
 
 from playwright.sync_api import expect
 
@@ -11,6 +12,8 @@ from tests.console.console_server import TutorialConsole
 from tests.console.steps import EVERY_CHANGE, IS_AS_WIDE_AS_THE_WINDOW, PHONE
 from tests.console.translated_steps import button, in_both_languages
 from tests.support import given
+from tests.support.processes import SERVERS
+from tests.support.real_site import FOR_DOCUMENTATION, real_site
 from trunkline.console.i18n import Translator
 from trunkline.documents.monitors.monitor import Location
 
@@ -45,10 +48,12 @@ def test_a_dead_server_is_a_column_and_can_be_drained(open_page: Open, console: 
     card = page.locator(".problem-list > li")
     expect(card.get_by_role("heading")).to_contain_text("server-unicom")
     expect(card.get_by_role("columnheader")).to_contain_text(["server-unicom", "server-mobile"])
-    expect(card.locator("tbody td:nth-child(2)")).to_contain_text([re.compile(rf"{t('Down')}\d+ ?%")] * 4)
+    expect(card.locator("tbody td:nth-child(2)")).to_contain_text(
+        [re.compile(t("Down") + t("for {count} s", count=r"\d+"))] * 4
+    )
     row = card.get_by_role("row").filter(has_text=UNICOM[t.language])
     expect(row.get_by_role("rowheader")).to_contain_text(t("Failed over"))
-    expect(row.get_by_role("cell").nth(1)).to_contain_text(t("Get this"))
+    expect(row.get_by_role("rowheader")).to_contain_text(t("Answer: {servers}", servers="server-mobile"))
     expect(card).to_be_in_viewport(ratio=1)
     expect(names).to_be_hidden()
     assert page.evaluate(IS_AS_WIDE_AS_THE_WINDOW)
@@ -63,8 +68,43 @@ def test_a_dead_server_is_a_column_and_can_be_drained(open_page: Open, console: 
     report_as_unsteady(console, "server-telecom")
     card = card.filter(has=page.get_by_role("heading", name="server-telecom"))
     row = card.get_by_role("row").filter(has_text=TELECOM[t.language])
-    expect(row.get_by_role("cell").first).to_contain_text(t("Unsteady"))
+    expect(row.get_by_role("cell").first).to_contain_text(re.compile(rf"{t('Unsteady')}\d+ ?%"))
     button(card, t("Use it now …")).click()
     page.get_by_label(t("Reason (visible to all users)")).fill("repaired")
     button(page.get_by_role("dialog"), t("Force up")).click()
-    expect(row.get_by_role("cell").first).to_contain_text(t("Get this"))
+    expect(row.get_by_role("rowheader")).to_contain_text(t("Answer: {servers}", servers="server-telecom"))
+
+
+@in_both_languages
+def test_a_dead_machine_with_two_names_and_both_versions_is_one_column(
+    open_page: Open, console: TutorialConsole, t: Translator
+) -> None:
+    """Loopback has only one IPv6 address, so those of the other servers are not checked."""
+    port = console.tutorial.port
+    endpoints = {carrier: (address, FOR_DOCUMENTATION[carrier][1]) for carrier, address in SERVERS.items()}
+    documents = [
+        document.model_copy(update={"monitors": ()}) if "2001:" in getattr(document, "endpoint", "") else document
+        for document in real_site(endpoints | {"unicom": (SERVERS["unicom"], "::1")})
+    ]
+    monitor = given.monitor(protocol="tcp", port=port, interval=1, timeout=1, evaluation_count=2)
+    with socket.create_server(("::1", port), family=socket.AF_INET6, backlog=1000):
+        with console.tutorial.node.client() as client:
+            client.apply([given.zone(), monitor, *documents, EVERY_CHANGE], prune=True)
+        page = open_page("/", locale=t.language, viewport=PHONE)
+        console.tutorial.servers["unicom"].kill()
+    card = page.locator(".problem-list > li")
+    expect(card.get_by_role("heading")).to_have_text(re.compile("^unicom-1 "))
+    expect(card.get_by_role("columnheader")).to_have_text([t("Users"), "unicom-1", "telecom-1", "mobile-1"])
+    expect(card.locator("h3 + a")).to_have_text(re.compile(r"^\w+\.example\.com \D+ 1 "))
+    row = card.get_by_role("row").filter(has_text=UNICOM[t.language])
+    expect(row.get_by_role("rowheader")).to_contain_text(t("Answer: {servers}", servers="telecom-1"))
+    assert page.evaluate(IS_AS_WIDE_AS_THE_WINDOW)
+    assert "unicom-1 down" in console.tutorial.node.run("status").stdout.splitlines()[0]
+
+    button(card, t("Drain …")).click()
+    page.get_by_label(t("Reason (visible to all users)")).fill("new disks")
+    button(page.get_by_role("dialog"), t("Drain")).click()
+    expect(card).to_contain_text([re.compile("unicom-1 .*new disks")])
+    button(card, t("Put back …")).click()
+    button(page.get_by_role("dialog"), t("Apply")).click()
+    expect(card.get_by_role("columnheader")).to_have_count(4)

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Collection, Mapping
+from itertools import cycle
 
 from tests.support import given
 from trunkline.documents.config import Config
@@ -24,6 +25,8 @@ CARRIERS = ("mobile", "telecom", "unicom")
 UP = Verdict(TaskState.OK, text("passed"))
 DOWN = Verdict(TaskState.ALERT, text("refused"))
 
+ENDPOINTS = (f"198.51.100.{number}" for number in cycle(range(1, 255)))
+
 Paths = Mapping[str, Collection[str]]
 """For a server: the carriers that do not reach it."""
 
@@ -34,7 +37,7 @@ def site(name: str) -> list[Document]:
     members = [{"address": server, "lines": [carrier]} for carrier, server in servers.items()]
     members[1]["lines"] = ["telecom", "default"]
     return [
-        *given.addresses(*servers.values(), monitors=["web"]),
+        *(given.address(server, next(ENDPOINTS), monitors=["web"]) for server in servers.values()),
         given.pool(name, members, policy="source_nearest"),
         given.domain(f"{name}.example.com", [name]),
     ]

@@ -10,11 +10,13 @@ from itertools import count
 
 from trunkline.alerts.gate import Gate
 from trunkline.alerts.recipients import DNS_NAME, node_recipients, recipients
+from trunkline.alerts.servers import ServerPart
 from trunkline.alerts.text import REMINDER, AffectedUsers, Alert, IncidentTitle
 from trunkline.documents.access_domain import SteeringSettings
 from trunkline.documents.config import Config, Key
 from trunkline.documents.contact_group import BAD, Event, Severity
 from trunkline.documents.line_names import lines_in
+from trunkline.documents.servers import Server, Servers
 from trunkline.health.availability import Availability, missed_pools
 from trunkline.health.by_line import main_lines
 from trunkline.health.events import (
@@ -228,6 +230,7 @@ def _alert(change: StatusChange, users: Users, impacts: _Impacts, config: Config
         is_flapping=decision.is_flapping,
         users=AffectedUsers.of(news.incident) if news else None,
         incident=incident,
+        parts=impacts.server_parts(change, users, impact),
     )
 
 
@@ -293,6 +296,7 @@ class _Impacts:
         self._news_for = cache(self._find_news_for)
         self._titles = cache(self._find_title)
         self._is_in_doubt = cache(situation.is_in_doubt)
+        self._moved_from = cache(self._find_moved_from)
 
     def of(self, change: StatusChange, users: Users) -> Impact:
         """What a change means for the clients of the access domains in `users`."""
@@ -316,6 +320,22 @@ class _Impacts:
         common_effect = effects.pop() if len(effects) == 1 else None
         loads = (*self._moved(change, users), *_overloads(users, situation))
         return Impact(domains_without_server, common_effect, loads)
+
+    def server_parts(self, change: StatusChange, users: Users, impact: Impact) -> tuple[ServerPart, ...]:
+        """What the alert adds to the paragraph of its server; empty unless that has a name or several addresses."""
+        config = self._situation.config
+        kind, name = change.subject
+        server = config.servers.of(name) if kind == "address" else None
+        if server is None or not (server.is_named or len(server.types) > 1):
+            return ()
+        effect = _with_servers(impact.effect, config.servers) if impact.effect else None
+        warnings = (*self._moved_from(server), *_overloads(users, self._situation)) if impact.loads else ()
+        return (ServerPart(server, name, config.addresses[name].endpoint, users.first, effect, warnings),)
+
+    def _find_moved_from(self, server: Server) -> tuple[Reason, ...]:
+        failed = [name for name in server.types if (("address", name), Event.ADDR_ALERT) in self.events]
+        reason = self._loads.reason(failed, replacements=())
+        return (reason,) if reason else ()
 
     def news(self, change: StatusChange) -> UserNews | None:
         """Which users a failure affects, or what a recovery has ended for them."""
@@ -349,7 +369,7 @@ class _Impacts:
             return IncidentTitle(id)
         headline = news.headline_of(id, is_in_doubt=self._is_incident_in_doubt(id))
         whole = None if part is incident else self._titles(id, self._parts.readers_of_incident(incident))
-        return IncidentTitle(id, headline, part.cause.reason, readers, whole)
+        return IncidentTitle(id, headline, part.cause(self._situation.config.servers).reason, readers, whole)
 
     def doubtful_replacements(self, change: StatusChange) -> tuple[str, ...]:
         """The servers that clients get in place of a failed address, and whose last check has failed too."""
@@ -448,6 +468,16 @@ def _servers_in(effect: Reason) -> Iterator[str]:
     for change in reasons_among([dict(effect.parameters).get("changes")]):
         for server in dict(change.parameters).get("after", ()):
             yield dict(server.parameters)["name"] if isinstance(server, Reason) else server
+
+
+def _with_servers(effect: Reason, servers: Servers) -> Reason:
+    """An effect of `impact.incidents` in which clients get servers in place of addresses."""
+    changes = []
+    for change in reasons_among([dict(effect.parameters).get("changes")]):
+        parameters = dict(change.parameters)
+        after = (servers.of(title).name if isinstance(title, str) else title for title in parameters["after"])
+        changes.append(Reason(change.code, **parameters | {"after": tuple(dict.fromkeys(after))}))
+    return Reason(effect.code, **dict(effect.parameters) | {"changes": tuple(changes) or None})
 
 
 def _overloads(users: Users, situation: Situation) -> tuple[Reason, ...]:

@@ -16,6 +16,7 @@ from zoneinfo import ZoneInfo
 
 from trunkline.alerts.language import alert_language
 from trunkline.alerts.limits import TextLimit
+from trunkline.alerts.servers import ServerPart, fault_of, paragraph, subject_of
 from trunkline.documents.contact_group import BAD, Event, LanguageCode, Severity
 from trunkline.health.events import AlertReasons, Message
 from trunkline.reasons.reason import Language, Reason
@@ -87,6 +88,8 @@ class Alert:
     """None if no user is known to be affected."""
     incident: IncidentTitle | None = None
     """The incident of a server or pool, also if it has hurt no user. It is not logged."""
+    parts: tuple[ServerPart, ...] = ()
+    """For an address whose server has others: what it adds to the server's paragraph. It is not logged."""
     cause: int = 0
     """Alerts with the same number share their messages; see `grouping`. It is not logged."""
     delay: float = 0.0
@@ -235,7 +238,7 @@ def still_true(alerts: Sequence[Alert]) -> list[Alert]:
 
 
 def _text_of_all(alerts: Sequence[Alert], limit: TextLimit, language_code: LanguageCode) -> Message:
-    alerts = _by_importance(_without_consequences(still_true(alerts)))
+    alerts = _by_server(_by_importance(_without_consequences(still_true(alerts))))
     language = alert_language(language_code, alerts[0].time_zone)
     servers = _servers_of_first_incident(alerts)
     others = alerts[1:]
@@ -274,6 +277,26 @@ def _without_consequences(alerts: Sequence[Alert]) -> list[Alert]:
     return [alert for alert in alerts if not follows_from_address(alert)]
 
 
+def _by_server(alerts: Sequence[Alert]) -> list[Alert]:
+    """Joins the alerts that say the same about addresses of one server."""
+    groups: dict[Hashable, list[Alert]] = {}
+    for alert in alerts:
+        fault = (alert.parts[0].server.name, fault_of(alert.reasons.title)) if alert.parts and alert.reasons else None
+        groups.setdefault((fault or alert.id, alert.event), []).append(alert)
+    return [_joined(group) for group in groups.values()]
+
+
+def _joined(alerts: Sequence[Alert]) -> Alert:
+    """The worst failure leads, or the newest recovery, which knows how the incident has ended."""
+    first = alerts[0] if alerts[0].event in BAD else max(alerts, key=lambda alert: alert.at)
+    if not (first.parts and first.reasons):
+        return first
+    parts = tuple(part for alert in alerts for part in alert.parts)
+    incident = next((title for title in _incidents_of(alerts) if title.headline), first.incident)
+    headline = incident.headline if incident and len(alerts) > 1 else None
+    return replace(first, reasons=paragraph(first.reasons, parts, headline), parts=parts, incident=incident)
+
+
 def _servers_of_first_incident(alerts: Sequence[Alert]) -> list[Alert]:
     """The alerts of the servers that have failed, or recovered, in the same incident as the first one."""
     first = alerts[0]
@@ -284,18 +307,19 @@ def _servers_of_first_incident(alerts: Sequence[Alert]) -> list[Alert]:
 
 def _title_of_servers(servers: Sequence[Alert]) -> Reason:
     """Such as "www.example.com is down for all users (failure of a, b, c at the same time)"."""
-    newest_first = sorted(servers, key=lambda alert: -alert.at)
-    incidents = _widest([alert.incident for alert in newest_first if alert.incident])
+    incidents = _incidents_of(servers)
     headline = next((incident.headline for incident in incidents if incident.headline), None)
-    names = [alert.key for alert in servers]
+    names = [subject_of(alert.parts) if alert.parts else alert.key for alert in servers]
     code = "servers_fail" if servers[0].event in BAD else "servers_pass"
     listed = Reason(code, names=tuple(names[:MAX_IN_TITLE]), more=len(names[MAX_IN_TITLE:]) or None)
     title = next((incident.cause for incident in incidents if incident.cause), listed)
     return Reason("users_first", headline=headline, title=title) if headline else title
 
 
-def _widest(incidents: Sequence[IncidentTitle]) -> list[IncidentTitle]:
-    """Who gets the alerts of all teams reads of the whole incident. The cause of one part is not that of several."""
+def _incidents_of(alerts: Sequence[Alert]) -> list[IncidentTitle]:
+    """The newest first. Who gets the alerts of all teams reads of the whole incident. The cause of one part is not that
+    of several."""
+    incidents = [alert.incident for alert in sorted(alerts, key=lambda alert: -alert.at) if alert.incident]
     parts = {incident.readers for incident in incidents if incident.readers}
     readers = frozenset().union(*parts)
     wholes = [incident.whole for incident in incidents if incident.whole and incident.whole.readers <= readers]

@@ -28,8 +28,9 @@ def report_of(incident: LoggedIncident) -> Reason:
 
 
 def causes_of(incident: LoggedIncident) -> Iterator[Reason]:
-    """What the failures share, unless it is just one server, and a sentence for each of them."""
-    if incident.cause_reason and incident.cause_kind not in ("server", "configuration"):
+    """What the failures share, unless it is just one address, and a sentence for each of them."""
+    is_single = incident.cause_kind == "server" and incident.cause_count == 1
+    if incident.cause_reason and not is_single and incident.cause_kind != "configuration":
         yield Reason("report_shared_cause", cause=incident.cause_reason)
     for cause in incident.causes:
         kind = cause.kind.replace("_", " ")

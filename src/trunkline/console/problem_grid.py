@@ -5,6 +5,7 @@ from __future__ import annotations
 from trunkline.console.i18n import Translator
 from trunkline.console.parts.formatting import line_users, object_path, percent_failed
 from trunkline.console.parts.markup import Markup, html_tag, icon, join_markup, span
+from trunkline.console.parts.relative_time import duration
 from trunkline.console.parts.state import (
     BY_EFFECT,
     DOWN,
@@ -32,7 +33,8 @@ CELL_STATES = {
 
 def grid_markup(t: Translator, grid: Grid) -> Markup:
     """The table and its legend."""
-    links = (html_tag("a", {"href": object_path("address", name)}, name) for name in grid.servers)
+    columns = zip(grid.servers, grid.titles or grid.servers, strict=True)
+    links = (html_tag("a", {"href": object_path("address", name)}, title) for name, title in columns)
     titles = (html_tag("th", {"scope": "col"}, title) for title in (t("Users"), *links))
     head = html_tag("thead", {}, html_tag("tr", {}, *titles))
     body = html_tag("tbody", {}, *(_row(t, row) for row in grid.rows))
@@ -42,8 +44,8 @@ def grid_markup(t: Translator, grid: Grid) -> Markup:
 
 def _row(t: Translator, row: GridRow) -> Markup:
     title = span(line_users(t, row.line) + ("" if row.is_checked else " *"), "name")
-    # A fallback has no cell, and a server may be among those that are left out.
-    answer = "" if any(cell.is_answered for cell in row.cells) else span("→ " + ", ".join(row.answer), "answer")
+    servers = t.reason(row.answered_reason) if row.answered_reason else ", ".join(row.answer)
+    answer = span(t("Answer: {servers}", servers=servers or "–"), "quiet row-answer")
     heading = html_tag("th", {"scope": "row"}, title, chip(t, BY_EFFECT.get(row.effect, UNKNOWN)), answer)
     return html_tag("tr", {}, heading, *(_cell(t, cell) for cell in row.cells))
 
@@ -51,10 +53,13 @@ def _row(t: Translator, row: GridRow) -> Markup:
 def _cell(t: Translator, cell: GridCell) -> Markup:
     state = CELL_STATES.get(cell.state, UNKNOWN)
     label = span(join_markup(icon(state.icon), span(t(state.label))), "cell-state")
-    share = "" if cell.failed_share is None else span(percent_failed(t, cell.failed_share), "cell-share")
-    mark = span(join_markup(icon("arrow_forward"), t("Get this")), "cell-mark") if cell.is_answered else ""
+    notes: list[str] = [t("{version} only", version=cell.version)] if cell.version else []
+    if cell.state == "unsteady" and cell.failed_share is not None:
+        notes.append(percent_failed(t, cell.failed_share))
+    elif cell.state in ("down", "failing") and cell.since:
+        notes.append(duration(t, cell.since))
     classes = f"state-{state.code} answered" if cell.is_answered else f"state-{state.code}"
-    return html_tag("td", {"class": classes}, label, share, mark)
+    return html_tag("td", {"class": classes}, label, *(span(note, "cell-note") for note in notes))
 
 
 def _legend(t: Translator, grid: Grid) -> list[Markup]:
@@ -62,7 +67,7 @@ def _legend(t: Translator, grid: Grid) -> list[Markup]:
     if not all(row.is_checked for row in grid.rows):
         notes.append(t("*: checked only from other networks"))
     if grid.more_servers:
-        notes.append(t("Servers not shown: {count}", count=f"{grid.more_servers:,}"))
+        notes.append(t("Addresses not shown: {count}", count=f"{grid.more_servers:,}"))
     if grid.more_lines:
         notes.append(t("Lines not shown: {count}", count=grid.more_lines))
     return [span(note) for note in notes]

@@ -191,12 +191,15 @@ def _heading(t: Translator, problem: ListedProblem) -> Markup:
     if not (problem.grid and problem.cause_reason):
         return join_markup(t.reason(problem.summary_reason), " ", age)
     key = problem.grid.access_domain
-    more = max(problem.access_domains - 1, 0) or None
-    names = Reason("first_names", names=(problem.grid.typed_name,), more=more)
+    has_all_names = problem.access_domains == len(problem.examples)
+    more = len({example.rpartition("/")[0] for example in problem.examples}) - 1 if has_all_names else 0
+    names = Reason("first_names", names=(problem.grid.typed_name,), more=max(more, 0) or None)
     link = html_tag("a", {"href": object_path("access_domain", key)}, t.reason(names))
-    milder = t("{count} more with a milder effect", count=f"{problem.also_affected:,}")
-    others = span(milder, "quiet age") if problem.also_affected else ""
-    return join_markup(html_tag("h3", {}, t.reason(problem.cause_reason)), link, " ", others, " ", age)
+    notes = [] if has_all_names else [t("{count} access domains in all", count=f"{problem.access_domains:,}")]
+    if problem.also_affected:
+        notes.append(t("{count} more with a milder effect", count=f"{problem.also_affected:,}"))
+    others = (join_markup(span(note, "quiet age"), " ") for note in notes)
+    return join_markup(html_tag("h3", {}, t.reason(problem.cause_reason)), link, " ", *others, age)
 
 
 def _may_drain_all(problem: ListedProblem) -> bool:
@@ -226,18 +229,20 @@ def _incident_path(problem: ListedProblem) -> str:
 
 
 def _actions(ctx: PageContext, problem: ListedProblem) -> Iterator[tuple[str, Callable[[], Awaitable[object]]]]:
-    """The buttons. Several addresses can only be drained together; their pages have the other actions."""
+    """The buttons. Several addresses are drained and put back together; their pages have the other actions."""
     if not problem.addresses:
         return
     t = ctx.t
     name, *others = problem.addresses
-    if problem.kind in KINDS_TO_DRAIN and not problem.overridden and (not others or _may_drain_all(problem)):
+    has_recovered = problem.kind == "flapping" and not problem.cause  # it may have taken over from another server
+    may_drain = problem.kind in KINDS_TO_DRAIN and not (problem.overridden or has_recovered)
+    if may_drain and (not others or _may_drain_all(problem)):
         yield t("Drain …"), partial(drain_address, ctx, name, *others)
+    if problem.overridden and problem.address_count <= len(problem.addresses):
+        yield t("Put back …"), partial(put_back, ctx, name, *others)
     if others:
         return
-    if problem.overridden:
-        yield t("Put back …"), partial(put_back, ctx, name)
-    elif _is_out_as_unsteady(problem):
+    if not problem.overridden and _is_out_as_unsteady(problem):
         yield t("Use it now …"), partial(force_up, ctx, name, SHORT_OVERRIDE)
     if problem.kind == "silenced":
         yield t("End silence"), partial(end_silence, ctx, name)

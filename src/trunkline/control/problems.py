@@ -81,7 +81,7 @@ def _results_on(node: Node, published: EngineState, name: str) -> list[LocationR
 def _result_of(report: Report) -> LocationResult:
     steadiness = report.steadiness
     is_down = report.state is TaskState.ALERT
-    return LocationResult(report.place, is_down, steadiness.failed_share, steadiness.fails_often)
+    return LocationResult(report.place, is_down, steadiness.failed_share, steadiness.fails_often, report.since)
 
 
 def _with_start(node: Node, problem: ListedProblem) -> ListedProblem:

@@ -29,6 +29,7 @@ from trunkline.documents.line import CustomLine
 from trunkline.documents.maintenance import Maintenance
 from trunkline.documents.monitors.monitor import Location, Monitor
 from trunkline.documents.pool import Address, Override, Pool
+from trunkline.documents.servers import Servers
 from trunkline.documents.settings import DEFAULT_SETTINGS, Settings
 from trunkline.documents.silence import Silence
 from trunkline.documents.team import NameOwners, Team, team_of
@@ -244,6 +245,11 @@ class Config:
     def cname_addresses(self) -> Mapping[str, Address]:
         """The addresses that are answered as a CNAME, by name."""
         return self._index.cname_addresses
+
+    @cached_property
+    def servers(self) -> Servers:
+        """The addresses by their server. The first use reads all addresses."""
+        return Servers(self.addresses, self.pools_of_address, self.domains_of_pool)
 
     def hosts_of(self, address: Address) -> tuple[Host, ...]:
         """The hosts to resolve for a flattened address: its name with the record type of each pool that it is in, or

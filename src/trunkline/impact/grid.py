@@ -11,6 +11,7 @@ from statistics import fmean
 from typing import NamedTuple
 
 from trunkline.documents.config import Config
+from trunkline.documents.kind_names import ACCESS_DOMAIN_TYPES
 from trunkline.documents.line_names import lines_in
 from trunkline.health.by_line import (
     category_of,
@@ -22,6 +23,7 @@ from trunkline.health.by_line import (
 )
 from trunkline.health.status import Health
 from trunkline.impact.incidents import ANY, widest_lines
+from trunkline.impact.server_problems import first_names
 from trunkline.impact.typed_names import typed_name
 from trunkline.lines.catalogue import DEFAULT, Category, ancestors, chain
 from trunkline.reasons.causes import spares_users
@@ -50,6 +52,9 @@ EFFECTS = ("all_down", "failing", "failed_over", "reduced", "spilling", "normal"
 BAD_STATES = ("down", "unsteady", "failing")
 """The states of a server that fails the users who get it."""
 
+STATES = (*BAD_STATES, "forced_down", "drained", "up", "unknown", "not_monitored")
+"""A server is shown in the first of these states that one of its addresses has."""
+
 
 class LocationResult(NamedTuple):
     """What one location reports on one check of a server."""
@@ -58,6 +63,7 @@ class LocationResult(NamedTuple):
     is_down: bool
     failed_share: float | None = None
     fails_often: bool = False
+    since: float | None = None
 
 
 class GridMaker:
@@ -81,28 +87,44 @@ class GridMaker:
         key = self._leading_domain(problem, listed, is_cause)
         if key is None:
             return None
-        choices = self._state.compiled.choices[key]
-        members = _members(key, self._config)
-        causes = [name for name in members if is_cause(name)]
-        choice_by_line = dict(_choices_of(self._lines(key, [*causes[:MAX_SERVERS], *listed]), choices))
-        worst_first = sorted(choice_by_line.values(), key=lambda choice: EFFECTS.index(_effect(choice)))
-        answered = dict.fromkeys(name for choice in worst_first for name in _answered(choice))
-        replacements = [name for name in answered if not is_cause(name)]
+        config = self._config
+        name = config.access_domains[key].name
+        choices = self._state.compiled.choices
+        keys = dict.fromkeys([key, *filter(choices.get, (f"{name}/{type_}" for type_ in ACCESS_DOMAIN_TYPES))])
+        members = dict.fromkeys(member for of_type in keys for member in _members(of_type, config))
+        causes = list(filter(is_cause, members))
+        answers = self._answers(keys, [*causes[:MAX_SERVERS], *listed])
+        all_choices = (choice for by_type in answers.values() for choice in by_type.values())
+        worst_first = sorted(all_choices, key=lambda choice: EFFECTS.index(_effect(choice)))
+        answered = dict.fromkeys(address for choice in worst_first for address in _answered(choice))
+        failed = config.servers.grouped([*causes, *listed])
+        replacements = [server for server in config.servers.grouped(answered) if server not in failed]
         own_count = MAX_SERVERS - min(len(replacements), MAX_REPLACEMENTS)
-        shown_causes = list(dict.fromkeys([*causes, *listed]))[:own_count]
-        servers = [*shown_causes, *replacements][:MAX_SERVERS]
-        domain = self._config.access_domains[key]
-        rows = _distinct([self._row(line, choice, servers, domain.type) for line, choice in choice_by_line.items()])
+        servers = [*islice(failed, own_count), *replacements][:MAX_SERVERS]
+        of_name = config.servers.grouped([*causes, *answered, *members])
+        columns = [of_name.get(server) or failed[server] for server in servers]
+        rows = _distinct([self._row(line, by_type, columns, members) for line, by_type in answers.items()])
         shown = sorted(rows, key=lambda row: EFFECTS.index(row.effect))[:MAX_LINES]
-        more_servers = max(problem.address_count, len(shown_causes)) + len(replacements) - len(servers)
+        on_servers = {address for server in servers for address in (*server.types, *failed.get(server, ()))}
+        hidden_causes = max(problem.address_count - sum(map(is_cause, on_servers)), 0)
         return Grid(
             access_domain=key,
-            typed_name=typed_name(domain.name, self._config),
-            servers=tuple(servers),
+            typed_name=typed_name(name, config),
+            servers=tuple(column[0] for column in columns),
             rows=tuple(row for row in rows if row in shown),
-            more_servers=more_servers,
+            more_servers=hidden_causes + sum(not is_cause(address) for address in answered.keys() - on_servers),
             more_lines=len(rows) - len(shown),
+            titles=tuple(server.name for server in servers),
         )
+
+    def _answers(self, keys: Collection[str], addresses: Sequence[str]) -> dict[str, dict[str, Choice]]:
+        """The choices of the access domains of one name, by line and record type."""
+        lines = self._lines(keys, addresses)
+        answers: dict[str, dict[str, Choice]] = {line: {} for line in lines}
+        for key in keys:
+            for line, choice in _choices_of(lines, self._state.compiled.choices[key]):
+                answers[line][self._config.access_domains[key].type] = choice
+        return {line: by_type for line, by_type in answers.items() if by_type}
 
     def _leading_domain(
         self, problem: ListedProblem, listed: Sequence[str], is_cause: Callable[[str], bool]
@@ -127,10 +149,10 @@ class GridMaker:
         is_failing = effect != "all_down" and any(map(is_cause, _answered(choice)))
         return "failing" if is_failing else effect
 
-    def _lines(self, key: str, servers: Iterable[str]) -> list[str]:
-        """The lines of the access domain, those for which a server is down, and the carriers that check the servers."""
+    def _lines(self, keys: Iterable[str], servers: Iterable[str]) -> list[str]:
+        """The lines of the name, those for which a server is down, and the carriers that check the servers."""
         config = self._config
-        lines = set(configured_lines(config.access_domains[key], config))
+        lines = {line for key in keys for line in configured_lines(config.access_domains[key], config)}
         for name in servers:
             lines.update(main_lines(self._state.current.addresses[name].down_lines))
             for result in self._results_of(name):
@@ -138,21 +160,37 @@ class GridMaker:
                 lines.update(line for line in of_location if category_of(line) is Category.ISP)
         return [*sorted(lines - {DEFAULT}, key=lambda line: (category_of(line), line)), DEFAULT]
 
-    def _row(self, line: str, choice: Choice, servers: Sequence[str], record_type: str) -> GridRow:
+    def _row(
+        self, line: str, by_type: Mapping[str, Choice], columns: Sequence[Sequence[str]], members: Collection[str]
+    ) -> GridRow:
         lines = chain(*lines_in(line))
-        answered = _answered(choice)
-        cells = tuple(self._cell(name, lines, record_type, is_answered=name in answered) for name in servers)
-        effect = _effect(choice)
-        if effect != "all_down" and any(cell.is_answered and cell.state in BAD_STATES for cell in cells):
+        answered = {name: type_ for type_, choice in by_type.items() for name in _answered(choice)}
+        shown = [name for column in columns for name in column]
+        first_type = next(iter(by_type))
+        states = {name: self._state_of(name, lines, answered.get(name, first_type)) for name in shown}
+        cells = tuple(self._cell(column, lines, states, answered) for column in columns)
+        effect = min(map(_effect, by_type.values()), key=EFFECTS.index)
+        if effect != "all_down" and any(states.get(name) in BAD_STATES for name in answered):
             effect = "failing"
-        locations = {result.location for name in servers for result in self._results_of(name)}
+        locations = {result.location for name in shown for result in self._results_of(name)}
         lines_with_location = dict(locations_by_line(locations, self._config))
         is_checked = line == DEFAULT or not lines_with_location.keys().isdisjoint(lines)
-        return GridRow(line, effect, choice.answers[:MAX_SERVERS], is_checked, cells)
+        answer = tuple(record for choice in by_type.values() for record in choice.answers)[:MAX_SERVERS]
+        servers = first_names(self._config.servers.titles(answered, among=members) or answer)
+        return GridRow(line, effect, answer, is_checked, cells, str(servers or ""), servers)
 
-    def _cell(self, name: str, lines: Sequence[str], record_type: str, *, is_answered: bool) -> GridCell:
-        results = self._results_for(name, lines)
-        return GridCell(self._cell_state(name, lines, record_type, results), is_answered, _failed_share(results))
+    def _cell(
+        self, addresses: Sequence[str], lines: Sequence[str], states: Mapping[str, str], answered: Collection[str]
+    ) -> GridCell:
+        state = min((states[name] for name in addresses), key=STATES.index)
+        types = {name: self._config.addresses[name].type for name in addresses}
+        in_state = [name for name in addresses if states[name] == state]
+        version, *others = {types[name] for name in in_state}
+        is_one_version = not others and state != "up" and len(set(types.values())) > 1
+        results = [result for name in in_state for result in self._results_for(name, lines)]
+        since = max((result.since for result in results if result.is_down and result.since), default=None)
+        is_answered = any(name in answered for name in addresses)
+        return GridCell(state, is_answered, _failed_share(results), since, version if is_one_version else "")
 
     def _results_for(self, name: str, lines: Sequence[str]) -> list[LocationResult]:
         """The results of the locations that represent the users on these lines."""
@@ -162,7 +200,7 @@ class GridMaker:
         locations = deciding_locations(by_line, self._stand_ins, lines, reporting)
         return [result for result in results if result.location in locations]
 
-    def _cell_state(self, name: str, lines: Sequence[str], record_type: str, results: Sequence[LocationResult]) -> str:
+    def _state_of(self, name: str, lines: Sequence[str], record_type: str) -> str:
         status = self._state.current.addresses[name].of_type(record_type).on(lines)
         if status.health is Health.EXCEPTIONAL:
             return "unsteady" if status.unsteady else "down"
@@ -171,6 +209,7 @@ class GridMaker:
             return "drained" if override and override.state == "drain" else "forced_down"
         if status.health is Health.OK_NO_MONITOR:
             return "not_monitored"
+        results = self._results_for(name, lines)
         if not results:
             return "unknown"
         failed = {result.location for result in results if result.is_down or result.fails_often}
@@ -209,11 +248,11 @@ def _distinct(rows: Sequence[GridRow]) -> list[GridRow]:
     """Leaves out the rows that repeat that of a wider line, as a province repeats its carrier."""
     if [row.line for row in rows] == [DEFAULT]:
         return [replace(rows[0], line=ANY)]
-    contents = {row.line: (row.effect, row.cells) for row in rows if row.line != DEFAULT}
+    contents = {row.line: (row.effect, row.cells, row.answered) for row in rows if row.line != DEFAULT}
 
     def is_repeat(row: GridRow) -> bool:
         wider = next((line for line in ancestors(row.line) if line in contents), None)
-        return wider is not None and contents[wider] == (row.effect, row.cells)
+        return wider is not None and contents[wider] == contents[row.line]
 
     return [row for row in rows if not is_repeat(row)]
 

@@ -10,6 +10,7 @@ from itertools import islice
 from typing import NamedTuple, TypeVar
 
 from trunkline.documents.config import Config, Key
+from trunkline.documents.servers import Title
 from trunkline.health.by_line import main_lines
 from trunkline.impact.incidents import MAX_EXAMPLES, MAX_IN_SENTENCE
 from trunkline.impact.outages import Outage, names_of
@@ -66,8 +67,9 @@ def server_problems(
         parts.append(_Part(rows.of_incidents(related), related))
     problems = [rows.joined(related) for related in _grouped(parts, lambda part: part.row.incident or id(part))]
     with_incident = {incident.name for incident in incidents if incident.kind == "address"}
-    for name in sorted(flapping.keys() - with_incident):
-        problems.append(rows.of_flapping(name))
+    recovered = sorted(flapping.keys() - with_incident)
+    for names in _grouped(recovered, lambda name: (config.servers.of(name), name in config.silences)):
+        problems.append(rows.of_flapping(names))
     return problems
 
 
@@ -105,6 +107,7 @@ class _Rows:
         self._config = config
         self._flapping = flapping
         self._failed_by_pool = _failed_by_pool(incidents, config)
+        self._first_failures: dict[Hashable, Incident] = {}
 
     def of_outage(self, outage: Outage, incidents: Sequence[Incident]) -> ListedProblem:
         """The row that says which names are down, and because of which incidents."""
@@ -116,22 +119,21 @@ class _Rows:
             name=first_name,
             more=len(names_of(keys)) - 1 or None,
             lines=None if outage.keys else _first_lines(outage.lines),
-            causes=(*_states(incidents), *self._flaps(incidents)) or None,
+            causes=(*self._states(incidents), *self._flaps(_addresses(incidents))) or None,
         )
         subject = incidents[0].name if incidents else examples[0]
         return self._problem(kinds.OUTAGE, subject, summary, incidents, len(keys), examples)
 
-    def of_flapping(self, name: str) -> ListedProblem:
-        """The row for a flapping address that is up at the moment."""
-        flaps = self._flapping[name]
-        summary = Reason("server_flaps", name=name, cause=flaps.reason)
+    def of_flapping(self, names: Sequence[str]) -> ListedProblem:
+        """The row for the flapping addresses of a server that are up at the moment. It has no cause, and so no grid."""
+        name = names[0]
+        summary = several(self._flaps(names))
         kind = kinds.FLAPPING
         if silence := self._config.silences.get(name):
             kind = kinds.SILENCED
             summary = silence.added_to(summary)
-        is_overridden = name in self._config.overrides
-        cause = summary if kind is kinds.FLAPPING else None
-        return kind.problem(name, summary, since=flaps.first, addresses=[name], overridden=is_overridden, cause=cause)
+        is_overridden = all(address in self._config.overrides for address in names)
+        return kind.problem(name, summary, since=self._flapping[name].first, addresses=names, overridden=is_overridden)
 
     def joined(self, parts: Sequence[_Part]) -> ListedProblem:
         """One row for the different effects of an incident. The worst effect gives its kind and its access domains."""
@@ -157,14 +159,16 @@ class _Rows:
         recorded = self._recorded.get((incident.kind, incident.name))
         if recorded and kind.severity != "planned":
             return kind, recorded.id
-        if incident.kind != "address" or incident.name in self._flapping:
+        if incident.kind != "address":
             return incident.kind, incident.name
+        if incident.name in self._flapping:
+            return kind, self._config.servers.of(incident.name)
         if kind is kinds.SILENCED:
             silence = self._config.silences[incident.name]
-            return kind, _state_key(incident), silence.reason, silence.expires
+            return kind, self._state_key(incident), silence.reason, silence.expires
         if kind is kinds.DRAIN:
-            return kind, _state_key(incident)
-        return kind, _state_key(incident), tuple(self._config.pools_of_address.get(incident.name, ()))
+            return kind, self._state_key(incident)
+        return kind, self._state_key(incident), tuple(self._config.pools_of_address.get(incident.name, ()))
 
     def of_incidents(self, incidents: Sequence[Incident]) -> ListedProblem:
         """The row for incidents with one cause and one kind of effect."""
@@ -172,19 +176,20 @@ class _Rows:
         kind = self._kind_of(widest)
         examples = {key for incident in incidents for key in incident.examples}
         count = self._count_of_domains(incidents)
-        state = several(_states(incidents))
+        state = several(self._states(incidents))
         if kind is not kinds.DRAIN and _is_answered(widest):
             code = "brake_keeps_failing" if widest.state == "held" else "users_get_failing"
             summary = Reason(code, count=count, cause=state)
         elif _is_avoided(widest):
             summary = Reason("users_get_working", cause=state)
         elif count:
-            summary = Reason("failed_over", cause=state, count=count, servers=first_names(_replacements(incidents)))
+            replacements = self._config.servers.names(_replacements(incidents))
+            summary = Reason("failed_over", cause=state, count=count, servers=first_names(replacements))
         elif widest.state not in ("degraded", "held") and (failed := self._failed_beside(incidents)):
-            summary = Reason("cannot_replace", cause=state, servers=first_names(failed))
+            summary = Reason("cannot_replace", cause=state, servers=first_names(self._config.servers.names(failed)))
         else:
             summary = Reason("without_effect", cause=state)
-        flaps = self._flaps(incidents)
+        flaps = self._flaps(_addresses(incidents))
         summary = several([*flaps, summary] if kind is kinds.FLAPPING else [summary, *flaps])
         if kind is kinds.SILENCED:
             summary = self._config.silences[widest.name].added_to(summary)
@@ -224,9 +229,24 @@ class _Rows:
             return kinds.FLAPPING
         return kinds.FAILOVER if incident.access_domains else kinds.SPARE
 
-    def _flaps(self, incidents: Sequence[Incident]) -> list[Reason]:
-        names = [name for name in _addresses(incidents) if name in self._flapping][:MAX_IN_SENTENCE]
-        return [Reason("server_flaps", name=name, cause=self._flapping[name].reason) for name in names]
+    def _flaps(self, addresses: Iterable[str]) -> list[Reason]:
+        groups = self._config.servers.grouped(filter(self._flapping.__contains__, addresses))
+        return [
+            Reason("server_flaps", name=first_names(server.titles(names)), cause=self._flapping[names[0]].reason)
+            for server, names in islice(groups.items(), MAX_IN_SENTENCE)
+        ]
+
+    def _state_key(self, incident: Incident) -> Hashable:
+        """The checks of a dead machine fail in different ways, so its first address speaks for the others."""
+        if incident.state == "down":
+            failure = self._config.servers.of(incident.name), incident.lines
+            incident = self._first_failures.setdefault(failure, incident)
+        return incident.kind, incident.state, incident.lines, _short_cause(incident)
+
+    def _states(self, incidents: Sequence[Incident]) -> list[Reason]:
+        """The first few states that these objects are in."""
+        groups = islice(_grouped(incidents, self._state_key), MAX_IN_SENTENCE)
+        return [_state(alike, self._config) for alike in groups]
 
     def _problem(
         self,
@@ -242,7 +262,7 @@ class _Rows:
         is_failure = kind.severity != "planned"
         keys = ((incident.kind, incident.name) for incident in incidents)
         recorded = _newest(keys, self._recorded) if is_failure else None
-        causes = (*_states(incidents), *self._flaps(incidents)) if is_failure and addresses else ()
+        causes = (*self._states(incidents), *self._flaps(addresses)) if is_failure and addresses else ()
         if causes and recorded and recorded.cause:
             causes = recorded.cause, *_result_of_check(incidents[0])
         cause = several(causes) if causes else None
@@ -320,19 +340,10 @@ def _addresses(incidents: Sequence[Incident]) -> list[str]:
     return sorted(incident.name for incident in incidents if incident.kind == "address")
 
 
-def _state_key(incident: Incident) -> Hashable:
-    return incident.kind, incident.state, incident.lines, _short_cause(incident)
-
-
-def _states(incidents: Sequence[Incident]) -> list[Reason]:
-    """The first few states that these objects are in."""
-    return [_state(alike) for alike in islice(_grouped(incidents, _state_key), MAX_IN_SENTENCE)]
-
-
-def _state(incidents: Sequence[Incident]) -> Reason:
+def _state(incidents: Sequence[Incident], config: Config) -> Reason:
     """What is the matter with objects that are in the same state, such as "a, b down (refused)"."""
     first = incidents[0]
-    names = first_names(sorted(incident.name for incident in incidents))
+    names = first_names(config.servers.titles(_addresses(incidents)) or sorted(pool.name for pool in incidents))
     cause = _short_cause(first)
     if first.state == "empty":
         return Reason("pools_empty", pools=names, cause=cause) if first.kind == "pool" else first.reason
@@ -388,7 +399,7 @@ def _replacements(incidents: Sequence[Incident]) -> list[str]:
     return list(dict.fromkeys(servers))
 
 
-def first_names(names: Sequence[str]) -> Reason | None:
+def first_names(names: Sequence[Title]) -> Reason | None:
     """The first few names, and how many more there are; None if there are no names."""
     if not names:
         return None

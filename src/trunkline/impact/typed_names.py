@@ -36,6 +36,7 @@ class Naming:
 
     def __init__(self, config: Config | None = None, queries: Callable[[], Counts] = dict) -> None:
         known = config or Config()
+        self.config = known
         self._queries = cache(lambda: _by_name(queries()))
         self.typed = cache(lambda name: typed_name(name, known))
         """The name that users type."""

@@ -28,7 +28,7 @@ from trunkline.snapshot.state import EngineState
 MAINTENANCE_NOTICE = 7 * 86_400
 """Maintenance is listed from this many seconds before its start."""
 
-NAMED_CAUSES = ("ip", "carrier", "revision")
+NAMED_CAUSES = ("carrier", "revision")
 """The causes of incidents that say more than the servers with the results of their checks."""
 
 
@@ -106,7 +106,7 @@ class ProblemLister:
 def _examine(sources: ProblemSources) -> _ServerProblems:
     published = sources.published
     outages = outages_of(published)
-    recorded = _just_failed(published) | _by_failing_object(sources.open_incidents.values())
+    recorded = _just_failed(published) | _by_failing_object(sources.open_incidents.values(), published.config)
     problems = server_problems(outages, incidents_of(published), sources.flapping, published.compiled.config, recorded)
     names_down, title = headline(outages)
     outage_without = cache(partial(outage_while_drained, published))
@@ -122,10 +122,11 @@ def _just_failed(published: EngineState) -> dict[Key, OpenIncident]:
     return dict.fromkeys((("address", name) for name in names), OpenIncident(""))
 
 
-def _by_failing_object(incidents: Iterable[Incident]) -> dict[Key, OpenIncident]:
+def _by_failing_object(incidents: Iterable[Incident], config: Config) -> dict[Key, OpenIncident]:
     recorded: dict[Key, OpenIncident] = {}
     for incident in incidents:
-        cause = incident.cause.reason if incident.cause.kind in NAMED_CAUSES else None
+        shared = incident.cause(config.servers)
+        cause = shared.reason if shared.kind in NAMED_CAUSES else None
         recorded |= dict.fromkeys(incident.failing, OpenIncident(incident.id, cause))
     return recorded
 
@@ -226,5 +227,6 @@ def _maintenance(config: Config, now: float, servers: _ServerProblems) -> Iterat
     for (starts, why), names in sorted(addresses_by_work.items()):
         names.sort()
         outage = servers.outage_without(frozenset(names))
-        summary = Reason("maintenance_starts", servers=first_names(names), at=starts, why=why, outage=outage)
+        titles = first_names(config.servers.titles(names))
+        summary = Reason("maintenance_starts", servers=titles, at=starts, why=why, outage=outage)
         yield kinds.MAINTENANCE.problem(names[0], summary, addresses=names)

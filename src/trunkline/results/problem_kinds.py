@@ -64,12 +64,12 @@ FAILING_SERVER = Kind("failing_server", "critical")
 UNCHECKED = Kind("unchecked", "critical")
 OVERLOAD = Kind("overload", "critical")
 NODE = Kind("node", "critical")
+FAILOVER = Kind("failover", "warning")
 ALERTS = Kind("alerts", "warning")
 DNSTAP = Kind("dnstap", "warning")
 DELEGATION = Kind("delegation", "warning")
 UNEXPECTED_STATUS = Kind("unexpected_status", "warning")
 FLAPPING = Kind("flapping", "warning")
-FAILOVER = Kind("failover", "warning")
 SPILL_OVER = Kind("spill_over", "warning")
 SPARE = Kind("spare", "warning")
 LOAD_IGNORED = Kind("load_ignored", "warning")
@@ -88,12 +88,12 @@ KINDS = (
     UNCHECKED,
     OVERLOAD,
     NODE,
+    FAILOVER,
     ALERTS,
     DNSTAP,
     DELEGATION,
     UNEXPECTED_STATUS,
     FLAPPING,
-    FAILOVER,
     SPILL_OVER,
     SPARE,
     LOAD_IGNORED,

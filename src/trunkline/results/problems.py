@@ -14,11 +14,14 @@ class GridCell:
 
     `state` is up, failing, unsteady, down, drained, forced_down, not_monitored or unknown. `is_answered` says that
     these users get the server now. `failed_share` is the share of recent checks that failed, from 0 to 1, if known.
+    `since` is when the checks found it down. `version` is IPv4 or IPv6 if only that version has the state.
     """
 
     state: str
     is_answered: bool
     failed_share: float | None = None
+    since: float | None = None
+    version: str = ""
 
 
 @dataclass(frozen=True)
@@ -26,7 +29,8 @@ class GridRow:
     """The users on one line: "any" stands for all users, and "default" for those on no other line of the grid.
 
     `effect` is all_down, failing, failed_over, spilling, reduced or normal. `answer` is what they get. `is_checked` is
-    false if no location on their line reports, so that the cells have the results of other locations.
+    false if no location on their line reports, so that the cells have the results of other locations. `answered`
+    names the servers in their answers.
     """
 
     line: str
@@ -34,14 +38,16 @@ class GridRow:
     answer: tuple[str, ...]
     is_checked: bool
     cells: tuple[GridCell, ...]
+    answered: str = ""
+    answered_reason: Reason | None = None
 
 
 @dataclass(frozen=True)
 class Grid:
-    """Lines against servers, with the answers of one access domain: the busiest of those that are hit hardest.
+    """Lines against servers, with the answers of one name: the busiest of those that are hit hardest.
 
-    `typed_name` is what its users type. Each row has a cell for each of the `servers`. `more_servers` and `more_lines`
-    count what is left out.
+    `typed_name` is what its users type. Each row has a cell for each server. `servers` has an address of each, and
+    `titles` its name. `more_servers` and `more_lines` count the addresses and lines that are left out.
     """
 
     access_domain: str
@@ -50,6 +56,7 @@ class Grid:
     rows: tuple[GridRow, ...]
     more_servers: int = 0
     more_lines: int = 0
+    titles: tuple[str, ...] = ()
 
 
 @dataclass(frozen=True)

@@ -46,7 +46,8 @@ def test_a_failure_is_one_incident_whose_bounds_contain_the_truth(broken, by_lin
     site.broken = set(broken)
     site.run(76)
     (lasting,) = site.record.open.values()
-    assert (lasting.level, lasting.cause.kind, bool(lasting.down_lines)) == (level, cause, level == "down")
+    kind = lasting.cause(site.config.servers).kind
+    assert (lasting.level, kind, bool(lasting.down_lines)) == (level, cause, level == "down")
     site.broken = set()
     site.run(30)
     (incident,) = site.incidents()

@@ -103,6 +103,8 @@ def _render(
         ended = output.time_cell(incident.ended.high) if incident.ended else Text("not yet", "red")
         more = incident.cause_count - len(causes[:3])
         cause_text = ", ".join(causes[:3]) + (f" and {more:,} more" if more else "")
+        if incident.cause_reason and incident.cause_count > 1:
+            cause_text = write(incident.cause_reason)
         rows.add_row(
             incident.id, output.time_cell(incident.began.high), write(incident.summary_reason), cause_text, ended
         )

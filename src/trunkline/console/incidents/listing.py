@@ -32,5 +32,6 @@ def incident_row(t: Translator, incident: LoggedIncident) -> Markup:
     link = html_tag("a", {"href": f"/incidents/{quote(incident.id, safe='')}"}, t.reason(incident.summary_reason))
     named = [cause.name for cause in incident.causes[:MAX_NAMED_CAUSES]]
     more = f" +{incident.cause_count - len(named)}" if incident.cause_count > len(named) else ""
-    facts = html_tag("span", {"class": "quiet block"}, ago(t, incident.began.high), " · ", ", ".join(named), more)
+    cause = t.reason(incident.cause_reason) if incident.cause_reason and len(named) > 1 else ", ".join(named) + more
+    facts = html_tag("span", {"class": "quiet block"}, ago(t, incident.began.high), " · ", cause)
     return item(span(chip(t, incident_state(incident))), html_tag("div", {}, link, facts))

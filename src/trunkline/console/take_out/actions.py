@@ -79,8 +79,12 @@ async def end_silence(ctx: PageContext, name: str) -> ApplyResult:
     return await ctx.write(ctx.client.delete, Silence.kind, name)
 
 
-async def put_back(ctx: PageContext, name: str) -> None:
-    """Removes the override of the address after a preview."""
+async def put_back(ctx: PageContext, name: str, *others: str) -> None:
+    """Removes the overrides of the addresses after a preview."""
+    if others:
+        names = [name, *others]
+        await confirm_write(ctx, await ctx.call(ctx.client.plan_undrain, names), ctx.client.undrain, names)
+        return
     fetched = await ctx.get(Override, name)
     plan = await ctx.call(ctx.client.plan_deletion, Override.kind, name)
     await confirm_write(ctx, plan, ctx.client.delete, Override.kind, name, expected=fetched.revision)

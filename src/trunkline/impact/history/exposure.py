@@ -38,12 +38,17 @@ class Audience(NamedTuple):
 
 
 class Exposure(NamedTuple):
-    """Users have no service from these names. Caches may keep their answers for `ttl` seconds."""
+    """Users have no service from these names. Caches may keep their answers for `ttl` seconds.
+
+    If the audience is partial only because the names have another record type, `lost_keys` has the access domains
+    that fail all users on the line.
+    """
 
     audience: Audience
     names: frozenset[str]
     causes: frozenset[Key]
     ttl: int
+    lost_keys: Sequence[str] = ()
 
 
 class Part(NamedTuple):
@@ -215,7 +220,8 @@ def _exposures(effects: Sequence[_Effect], state: EngineState) -> list[Exposure]
         if wholly := names - partly:
             exposures.append(Exposure(audience, wholly, causes, ttl))
         if partly:
-            exposures.append(Exposure(audience._replace(is_partial=True), frozenset(partly), causes, ttl))
+            lost_keys = () if audience.is_partial else keys
+            exposures.append(Exposure(audience._replace(is_partial=True), frozenset(partly), causes, ttl, lost_keys))
     return exposures
 
 

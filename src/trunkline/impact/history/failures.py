@@ -17,6 +17,7 @@ from trunkline.health.counting import DELIVERY_TIME
 from trunkline.health.observation import Report
 from trunkline.impact.history.exposure import Audience, Part, Statuses
 from trunkline.impact.history.partial import partial_failure
+from trunkline.impact.incidents import ANY
 from trunkline.reasons.reason import Reason
 from trunkline.results.checks import TaskState
 from trunkline.results.incidents import Bounds, ReportGap
@@ -50,6 +51,13 @@ class Interruption:
         low = max(self.began.high, earliest - DELIVERY_TIME)
         high = max(low, cleared + DELIVERY_TIME + self.ttl + CACHE_ROUNDING)  # the clock may have been set back
         return Interruption(self.audience, names or self.names, self.ttl, self.began, cleared, Bounds(low, high))
+
+    def overlap(self, earlier: Interruption, names: frozenset[str]) -> Interruption:
+        """The part of this period that an earlier one shares, for all users on the narrower of their lines."""
+        line = earlier.audience.line if self.audience.line == ANY else self.audience.line
+        began = Bounds(max(self.began.low, earlier.began.low), max(self.began.high, earlier.began.high))
+        period = Interruption(Audience(self.audience.level, line), names, earlier.ttl, began)
+        return period.end(earlier.cleared or began.high, earlier.cleared or began.high)
 
 
 FailureId = tuple[Key, float]

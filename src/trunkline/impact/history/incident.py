@@ -9,6 +9,7 @@ from itertools import chain
 from typing import NamedTuple
 
 from trunkline.documents.config import Key
+from trunkline.documents.servers import Servers
 from trunkline.impact.history.failures import Failure, Interruption
 from trunkline.impact.incidents import ANY, MAX_IN_SENTENCE, widest_lines
 from trunkline.reasons.reason import Reason
@@ -107,10 +108,9 @@ class Incident:
         shares = {failure.cause: failure.failed_percent for failure in self.failures if failure.failed_percent}
         return max(shares.values()) if len(shares) == len(self.objects) else None
 
-    @cached_property
-    def cause(self) -> SharedCause:
+    def cause(self, servers: Servers) -> SharedCause:
         """What the failures share."""
-        shared = self._shared_by_servers()
+        shared = self._shared_by(servers)
         if self.revision is None:
             return shared
         return SharedCause("revision", Reason("after_revision", cause=shared.reason, revision=self.revision))
@@ -119,8 +119,8 @@ class Incident:
     def _outages(self) -> Sequence[Interruption]:
         return [period for period in self.interruptions if period.audience.level == "down" and not period.ended]
 
-    def _shared_by_servers(self) -> SharedCause:
-        names = self.servers or sorted(name for _, name in self.objects)
+    def _shared_by(self, servers: Servers) -> SharedCause:
+        names = servers.titles(self.servers) or sorted(name for _, name in self.objects)
         listed = tuple(names[:MAX_IN_SENTENCE])
         more = len(names) - len(listed) or None
         if all(not failure.is_checked for failure in self.failures):
@@ -128,11 +128,11 @@ class Incident:
         if all(failure.lines for failure in self.failures):
             lines = widest_lines(line for failure in self.failures for line in failure.lines)
             return SharedCause("carrier", Reason("cause_carrier", lines=lines, servers=listed, more=more))
+        endpoint, *others = {failure.endpoint for failure in self.failures}
+        if len(self.servers) > 1 and not (others or servers.of(self.servers[0]).is_named):
+            return SharedCause("ip", Reason("cause_ip", endpoint=endpoint, count=len(self.servers)))
         if len(names) == 1:
             return SharedCause("server", Reason("cause_server", name=names[0]))
-        endpoint, *others = {failure.endpoint for failure in self.failures}
-        if endpoint and not others:
-            return SharedCause("ip", Reason("cause_ip", endpoint=endpoint, count=len(names)))
         return SharedCause("site", Reason("cause_site", servers=listed, more=more))
 
 

@@ -50,6 +50,7 @@ def described(incident: Incident, gaps: Iterable[ReportGap], now: float, naming:
         summary = Reason("in_failures", summary=summary, count=repeats)
     until = incident.ended.high if incident.ended else now
     overlapping = [gap for gap in gaps if gap.since < until and incident.began.low < (gap.until or now)]
+    cause = incident.cause(naming.config.servers)
     return LoggedIncident(
         id=incident.id,
         level=min((period.audience.level for period in interruptions), key=LEVELS.index),
@@ -72,9 +73,9 @@ def described(incident: Incident, gaps: Iterable[ReportGap], now: float, naming:
         lines=incident.lines,
         down_lines=incident.down_lines,
         present_level=None if incident.ended else incident.level,
-        cause_kind=incident.cause.kind,
-        cause=str(incident.cause.reason),
-        cause_reason=incident.cause.reason,
+        cause_kind=cause.kind,
+        cause=str(cause.reason),
+        cause_reason=cause.reason,
         revision=incident.revision,
         failed_percent=incident.failed_percent,
         clock_step=max((failure.clock_step for failure in failures), key=abs),

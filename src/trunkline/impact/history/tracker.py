@@ -105,6 +105,8 @@ class IncidentTracker:
         """Equal sets of names are stored once."""
         self._up_since: dict[str, dict[str, float]] = {}
         """For addresses that still fail in part: when they were last found up again for a line."""
+        self._failovers_of_type: dict[str, dict[tuple[str, str], Interruption]] = {}
+        """For names with several record types: the last failover of each type and line."""
         self._changes: deque[_Change] = deque(maxlen=MAX_REVISIONS)
         self._stop = Bounds(0.0, 0.0)
         """The last time in which the node did not run."""
@@ -166,6 +168,7 @@ class IncidentTracker:
         self.incidents.publish()
         self.returns.clear()
         self._up_since.clear()
+        self._failovers_of_type.clear()
         self._changes.clear()
         self._stop = Bounds(0.0, 0.0)
 
@@ -225,7 +228,7 @@ class IncidentTracker:
     def _add_failovers(self, caught: Iterable[Exposure], step: _Step) -> None:
         """Records the users who have got another answer. Those who still have no service are recorded as that."""
         unserved = _names_by(step.unserved, lambda audience: audience.line)
-        for audience, names, (cause,), ttl in caught:
+        for audience, names, (cause,), ttl, lost_keys in caught:
             failure = self.incidents.last_failure(cause)
             moved = names.difference(unserved.get(ANY, ())).difference(unserved.get(audience.line, ()))
             if failure and moved:
@@ -234,8 +237,26 @@ class IncidentTracker:
                 users = audience._replace(is_partial=True) if failure.failed_percent else audience
                 interruption = Interruption(users, self._shared(moved), ttl, began)
                 has_begun_unseen = began.high <= self._stop.high  # other nodes may have moved the users at once
-                self._add(failure, interruption.end(began.high if has_begun_unseen else step.at, step.at))
+                period = interruption.end(began.high if has_begun_unseen else step.at, step.at)
+                overlaps = () if failure.failed_percent else self._overlaps(period, lost_keys)
+                self._add(failure, period, *overlaps)
                 step.reviewed[failure.id] = None
+
+    def _overlaps(self, period: Interruption, lost_keys: Sequence[str]) -> list[Interruption]:
+        """The times in which users had neither A nor AAAA. Their failures are found one after the other, and each alone
+        hurts only some users."""
+        line = period.audience.line
+        names: defaultdict[Interruption, set[str]] = defaultdict(set)
+        for name, _, type_ in (key.rpartition("/") for key in lost_keys):
+            if name not in period.names:
+                continue
+            failovers = self._failovers_of_type.setdefault(name, {})
+            for (other_type, other_line), other in failovers.items():
+                is_same_line = other_line == line or ANY in (other_line, line)
+                if other_type != type_ and is_same_line and period.began.low <= (other.cleared or 0.0):
+                    names[other].add(name)
+            failovers[type_, line] = period
+        return [period.overlap(other, self._shared(frozenset(shared))) for other, shared in names.items()]
 
     def _note_lines_up_again(self, step: _Step) -> None:
         """While a CDN recovers, an old report on another of its IP addresses can take a line down once more. The users
@@ -300,7 +321,7 @@ class IncidentTracker:
         """Records the users who have just lost their service."""
         suffered = cache(lambda: self._suffered(step))
         unexplained = step.at if step.known else self._stop.high or step.at  # after a restart, it has continued
-        for audience, names, causes, ttl in step.unserved:
+        for audience, names, causes, ttl, _ in step.unserved:
             new_names = names.difference(recorded.get(audience, ()))
             if new_names and causes:
                 failure = self._failure_behind(new_names, causes, suffered(), step)
@@ -415,9 +436,9 @@ class IncidentTracker:
                 return revision
         return 0
 
-    def _add(self, failure: Failure, interruption: Interruption) -> None:
-        interruption = _not_before(interruption, failure.began.low)
-        self.incidents.store(replace(failure, interruptions=(*failure.interruptions, interruption)))
+    def _add(self, failure: Failure, *interruptions: Interruption) -> None:
+        added = (_not_before(interruption, failure.began.low) for interruption in interruptions)
+        self.incidents.store(replace(failure, interruptions=(*failure.interruptions, *added)))
 
     def _shared(self, names: frozenset[str]) -> frozenset[str]:
         return self._names.setdefault(names, names)

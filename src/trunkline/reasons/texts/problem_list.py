@@ -43,6 +43,8 @@ TEXTS = {
     "servers_forced_down": Text("{servers} forced down[ ({cause})]", "{servers} 已强制下线[（{cause}）]"),
     "pools_empty": Text("pool {pools} unusable[ ({cause})]", "地址池 {pools} 无法使用[（{cause}）]"),
     "first_names": Text("{names:, }[ and {more:,} more]", "{names:、}[ 及另外 {more:,} 个]"),
+    "version_of_server": Text("{version} of {name}", "{name} 的 {version}"),
+    "part_of_server": Text("{names} on {name}", "{name} 上的 {names}"),
     "server_flaps": Text("{name} is flapping, {cause}", "{name} 状态抖动，{cause}"),
     "flaps": Text("{count:change|changes} in {minutes} min", "{minutes} 分钟内变化 {count} 次"),
     "incident": Text("{name}[ ({endpoint})]: {cause}; {effect}", "{name}[（{endpoint}）]：{cause}；{effect}"),

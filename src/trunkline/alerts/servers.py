@@ -1,0 +1,98 @@
+"""Makes one paragraph of the alerts about the addresses of one server. Programs still get an alert for each address."""
+
+from __future__ import annotations
+
+from collections.abc import Hashable, Iterator, Sequence
+from typing import NamedTuple
+
+from trunkline.documents.servers import Server, Title
+from trunkline.health.events import MAX_LISTED_NAMES, AlertReasons
+from trunkline.impact.server_problems import first_names
+from trunkline.reasons.reason import Reason
+
+MAX_SENTENCES = 5
+"""With the title, the time and the link, a paragraph then has eight lines. Only its last details are left out."""
+
+MAX_EFFECTS = 2
+
+_EFFECTS = ("effect", "effect_unavailable", "effect_none", "effect_unused")
+_LOADS = ("load_moved", "load_stays")
+_DETAILS = ("endpoint_is", "pools_holding", "in_no_pool", "access_domains_using", "unused")
+
+
+class ServerPart(NamedTuple):
+    """What the alert of one `address` adds to the paragraph of its server."""
+
+    server: Server
+    address: str
+    endpoint: str
+    domains: Sequence[str]
+    """The keys of the first access domains that use the address."""
+    effect: Reason | None
+    """What clients get instead, with the names of servers."""
+    warnings: Sequence[Reason]
+    """The queries of the whole server that have moved, and the overloads."""
+
+
+def fault_of(title: Reason) -> Hashable:
+    """What a title says has happened, without its subject and its users."""
+    parameters = dict(title.parameters)
+    return fault_of(parameters["title"]) if "title" in parameters else (title.code, parameters.get("lines"))
+
+
+def subject_of(parts: Sequence[ServerPart]) -> Title:
+    """Such as "mobile-1", "IPv6 of mobile-1", or "shop.example.com on mobile-1"."""
+    server = parts[0].server
+    first, *others = server.titles([part.address for part in parts])
+    names = first_names(sorted({key.rpartition("/")[0] for part in parts for key in part.domains}))
+    return Reason("part_of_server", name=server.name, names=names or first) if others else first
+
+
+def paragraph(reasons: AlertReasons, parts: Sequence[ServerPart], headline: Reason | None) -> AlertReasons:
+    """The `reasons` of the most important alert, extended to all parts."""
+    title = _retitled(reasons.title, subject_of(parts), headline)
+    if len(parts) == 1:
+        return AlertReasons(title, reasons.body)
+    warnings = dict.fromkeys(warning for part in parts for warning in part.warnings)
+    replaced = (*_EFFECTS, *_LOADS, *_DETAILS)
+    others = [sentence for sentence in _sentences(reasons.body) if sentence.code not in replaced]
+    sentences = list(dict.fromkeys([*_effects(parts), *warnings, *others]))
+    domains = sorted({key for part in parts for key in part.domains})
+    details = [Reason("endpoint_is", endpoint=tuple(sorted({part.endpoint for part in parts})))]
+    if 0 < len(domains) < MAX_LISTED_NAMES:  # a longer list may be incomplete
+        details.append(Reason("access_domains_using", names=tuple(domains)))
+    sentences += details[: max(0, MAX_SENTENCES - len(sentences))]
+    return AlertReasons(title, Reason("message", sentences=tuple(sentences)))
+
+
+def _retitled(title: Reason, subject: Title, headline: Reason | None) -> Reason:
+    parameters = dict(title.parameters)
+    if "title" not in parameters:
+        return Reason(title.code, **parameters | {"name" if "name" in parameters else "address": subject})
+    if headline and "headline" in parameters:
+        parameters["headline"] = headline
+    return Reason(title.code, **parameters | {"title": _retitled(parameters["title"], subject, headline)})
+
+
+def _sentences(body: Reason) -> Iterator[Reason]:
+    if body.code != "message":
+        yield body
+        return
+    for sentence in dict(body.parameters)["sentences"]:
+        yield from _sentences(sentence)
+
+
+def _effects(parts: Sequence[ServerPart]) -> Iterator[Reason]:
+    """What clients get instead. Addresses are named only if that differs between them."""
+    alike: dict[Hashable, list[ServerPart]] = {}
+    for part in parts:
+        if part.effect and "count" in dict(part.effect.parameters):
+            alike.setdefault((part.effect.code, dict(part.effect.parameters).get("changes")), []).append(part)
+    if not alike and parts[0].effect:
+        yield parts[0].effect
+    for same in list(alike.values())[:MAX_EFFECTS]:
+        effects = list({tuple(part.domains): part.effect for part in same if part.effect}.values())
+        count = sum(dict(effect.parameters)["count"] for effect in effects)
+        total = Reason(effects[0].code, **dict(effects[0].parameters) | {"count": count})
+        titles = same[0].server.titles([part.address for part in same])
+        yield total if len(alike) == 1 else Reason("located", where=first_names(titles), cause=total)

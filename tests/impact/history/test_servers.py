@@ -1,0 +1,140 @@
+"""A machine with two names and both IP versions is one server in the list of problems, in incidents and in messages."""
+
+import pytest
+
+from tests.impact.history.site import CARRIERS, TTL, Site
+from tests.support import given
+from tests.support.real_site import addresses_of, real_site
+from trunkline.alerts.compose import Situation, alerts_for
+from trunkline.alerts.gate import MAX_WAIT, Gate
+from trunkline.alerts.limits import TextLimit
+from trunkline.alerts.text import message_of_all
+from trunkline.documents.contact_group import Event
+from trunkline.documents.monitors.monitor import Location
+from trunkline.documents.settings import Settings
+from trunkline.health.events import StatusChange, StatusRecord
+from trunkline.impact.grid import GridMaker, LocationResult
+from trunkline.impact.incidents import find_effects
+from trunkline.node.problem_list import ProblemLister, ProblemSources
+from trunkline.reasons.flapping import Flaps
+
+MOBILE = addresses_of("mobile")
+
+
+@pytest.fixture
+def site():
+    monitor = given.monitor(port=80, interval=5, timeout=2, evaluation_count=2, places=CARRIERS)
+    locations = [Location(name=carrier, lines=(carrier,)) for carrier in CARRIERS]
+    return Site(given.config(given.zone(), monitor, locations, real_site(ttl=TTL), Settings(by_line=True)))
+
+
+def stop(site, addresses):
+    site.stop_servers(*addresses)
+    site.run(30)
+
+
+def problems(site, flapping=()):
+    sources = ProblemSources(site.state, site.config, None, (), (), dict(flapping), open_incidents=site.record.open)
+    return ProblemLister().list(sources).problems
+
+
+def grid_of(site, problem):
+    def results_of(name):
+        return [LocationResult(line, (name, line) in site.broken, since=site.now) for line in CARRIERS]
+
+    return GridMaker(site.state, {}, results_of).grid(problem, problem.addresses.__contains__)
+
+
+def message_about(site, addresses, event=Event.ADDR_ALERT, language="en"):
+    state = site.state
+    situation = Situation(
+        site.config,
+        state.availability,
+        effects=lambda names: find_effects(state.compiled, state.availability, names),
+        news=site.news,
+    )
+    changes = []
+    for name in addresses:
+        status = state.availability.addresses[name]
+        record = StatusRecord(status.health, status.available, True, status.reason, at=site.now, lines=status.lines)
+        changes.append(StatusChange(event, ("address", name), record))
+    gate = Gate()
+    alerts = alerts_for(changes, situation, gate, site.now) or alerts_for((), situation, gate, site.now + MAX_WAIT)
+    return message_of_all(alerts, TextLimit(250, 32768), language)
+
+
+def test_a_dead_machine_is_one_row_one_column_and_one_cause(site):
+    stop(site, MOBILE)
+    (problem,) = problems(site)
+    assert problem.summary == f"{problem.cause}: 4 access domains moved to telecom-1"
+    assert problem.cause == "mobile-1 down (refused, fails at 3 of 3 locations)"
+    grid = grid_of(site, problem)
+    assert (grid.titles, grid.more_servers) == (("mobile-1", "telecom-1", "unicom-1"), 0)
+    mobile = grid.rows[0]
+    assert [(cell.state, cell.version) for cell in mobile.cells] == [("down", ""), ("up", ""), ("up", "")]
+    assert (mobile.effect, mobile.answered, mobile.cells[0].since) == ("failed_over", "telecom-1", site.now)
+    (incident,) = site.incidents()
+    assert incident.cause == "failure of mobile-1"
+
+
+@pytest.mark.parametrize("language", ["en", "zh"])
+def test_a_dead_machine_is_one_paragraph_but_programs_get_each_address(site, language):
+    stop(site, MOBILE)
+    message = message_about(site, MOBILE, language=language)
+    lines = [message.title, *message.body.split("\n")]
+    assert len(lines) <= 8
+    assert all(lines)
+    assert "mobile-1" in message.title
+    assert "telecom-1" in lines[1]
+    assert [alert["key"] for alert in message.alerts] == MOBILE
+    site.broken = set()
+    site.run(30)
+    end = message_about(site, MOBILE, Event.ADDR_RESUME, language)
+    assert "mobile-1" in end.title
+    assert "\n\n" not in end.body
+
+
+def test_two_dead_machines_are_two_paragraphs(site):
+    addresses = [*MOBILE, *addresses_of("unicom")]
+    stop(site, addresses)
+    message = message_about(site, addresses)
+    assert "(failure of mobile-1, unicom-1 at the same time)" in message.title
+    assert [part.split("\n")[0] for part in message.body.split("\n\n")] == ["mobile-1 is down", "unicom-1 is down"]
+
+
+def test_one_version_is_named_if_it_fails_alone(site):
+    addresses = addresses_of("mobile", "AAAA")
+    stop(site, addresses)
+    (problem,) = problems(site)
+    assert problem.cause == "IPv6 of mobile-1 down (refused, fails at 3 of 3 locations)"
+    mobile = grid_of(site, problem).rows[0]
+    assert (mobile.cells[0].state, mobile.cells[0].version) == ("down", "IPv6")
+    assert sorted(mobile.answered.split(", ")) == ["IPv4 of mobile-1", "IPv6 of telecom-1"]
+    assert message_about(site, addresses).title.endswith(
+        "some users on China Mobile are moved (IPv6 of mobile-1 is down)"
+    )
+
+
+def test_a_machine_is_not_called_down_while_it_serves_another_name(site):
+    addresses = ["shop A mobile", "shop AAAA mobile"]
+    stop(site, addresses)
+    assert problems(site)[0].cause == "shop A mobile, shop AAAA mobile down (refused, fails at 3 of 3 locations)"
+    assert "(shop.example.com on mobile-1 is down)" in message_about(site, addresses).title
+
+
+@pytest.mark.parametrize(("delay", "users"), [(3, "users"), (60, "some users")])
+def test_all_users_of_a_carrier_are_hurt_while_the_failures_of_both_versions_overlap(site, delay, users):
+    site.broken = {(name, "unicom") for name in addresses_of("unicom", "A")}
+    site.run(delay)
+    site.broken = {(name, "unicom") for name in addresses_of("unicom")}
+    site.run(30)
+    assert f": {users} on China Unicom" in message_about(site, addresses_of("unicom")).title
+    assert f": {users} on unicom" in site.incidents()[-1].summary
+
+
+def test_a_recovered_server_is_one_line_below_the_present_failure(site):
+    stop(site, MOBILE)
+    flapping = dict.fromkeys(addresses_of("telecom"), Flaps(4, site.now - 100, site.now - 90))
+    present, past = problems(site, flapping)
+    assert present.kind == "failover"
+    assert (past.summary, past.cause) == ("telecom-1 is flapping, 4 changes in 1 min", "")
