@@ -6,11 +6,22 @@ from typing import Any
 
 import pytest
 
-from tests.support.given import active_member, addresses, availability, choice, config, domain, last_good, monitor, pool
+from tests.support.given import (
+    active_member,
+    address,
+    addresses,
+    availability,
+    choice,
+    config,
+    domain,
+    last_good,
+    monitor,
+    pool,
+)
 from trunkline.documents.config import Config, Key
 from trunkline.documents.document import Document
 from trunkline.documents.node_documents import ActiveMember
-from trunkline.steering.memory import documents_to_store
+from trunkline.steering.memory import documents_to_store, lists_apart
 
 GTM = "gtm.example.com/A"
 STAY: dict[str, Any] = {"policy": "sequence", "sequence_mode": "non_preemptive"}
@@ -150,3 +161,37 @@ def test_available_addresses_of_an_unavailable_pool_are_not_stored_as_last_good(
     members = addresses("a1", "a2", monitors=["web"])
     configuration = config(monitor("web"), members, strict, domain(pools=["P"], all_down="last_good"))
     assert to_write(configuration, "a1") == ([], [])
+
+
+def both_versions(*names: str) -> Config:
+    """The names share a pool for IPv4. Each has its own for IPv6, with the same servers."""
+    documents: list[Any] = [monitor("web"), pool("P", ["a1", "a2"], **STAY)]
+    for number in (1, 2):
+        documents.append(address(f"a{number}", f"192.0.2.{number}", server=f"s{number}", monitors=["web"]))
+    for name in names:
+        for number in (1, 2):
+            documents.append(address(f"{name}{number}", f"2001:db8::{number}", server=f"s{number}", monitors=["web"]))
+        documents.append(pool(name, [f"{name}1", f"{name}2"], type="IPv6", **STAY))
+        documents += [domain(f"{name}.example.com", ["P"]), domain(f"{name}.example.com", [name], type="AAAA")]
+    return config(documents)
+
+
+def members(config: Config) -> set[str]:
+    return {active.member for active in config.active_members.values()}
+
+
+def test_pools_with_the_same_servers_move_together_and_then_rest() -> None:
+    moved = written(written(both_versions("x", "y")), "x1")
+    assert members(moved) == {"a2", "x2", "y2"}
+    assert to_write(moved) == ([], [])
+    returned = written(moved, "y2")
+    assert members(returned) == {"a1", "x1", "y1"}
+    assert to_write(returned, "y2") == ([], [])
+
+
+def test_without_a_server_that_works_in_both_versions_the_lists_are_apart_until_one_does() -> None:
+    apart = written(written(both_versions("x")), "x1", "a2")
+    assert members(apart) == {"a1", "x2"}
+    assert [(first.name, second.name) for first, second in lists_apart(apart)] == [("P", "x")]
+    assert members(written(apart)) == {"a2", "x2"}
+    assert lists_apart(written(apart)) == []

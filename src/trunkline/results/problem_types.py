@@ -199,6 +199,9 @@ SERIALS_DIFFER = ProblemType("serials_differ", kinds.NODE)
 MEMBERS_SPLIT = ProblemType("active_members_differed", kinds.NODE, alert_delay=0.0)
 """Nodes that were apart have answered with different members of a non-preemptive list."""
 
+MEMBERS_APART = ProblemType("active_members_apart", kinds.NOTICE, shared=True)
+"""The non-preemptive lists for A and AAAA of a name have different active members."""
+
 UNREPLICATED = ProblemType("unreplicated_writes", kinds.NODE)
 """This node had writes that the other nodes never got."""
 

@@ -1,21 +1,25 @@
 """Determines the state that all nodes share as objects: active members, and the last available addresses.
 
 An active member is the pool or address that a list with the policy `sequence` currently answers with. It is stored if
-it should stay active when an earlier member recovers.
+it should stay active when an earlier member recovers. The lists for A and AAAA of a name move together if their members
+are the same servers.
 """
 
 from __future__ import annotations
 
-from collections.abc import Collection, Iterable, Iterator, Mapping
+from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 
 from trunkline.documents.access_domain import AccessDomain
 from trunkline.documents.config import Config, Key
 from trunkline.documents.document import Document
 from trunkline.documents.node_documents import ActiveMember, LastGood, list_name
 from trunkline.documents.pool import Pool
-from trunkline.health.availability import Availability, is_non_preemptive
+from trunkline.documents.servers import Server
+from trunkline.health.availability import Availability, can_serve, is_non_preemptive
 from trunkline.policies.policy import Member
-from trunkline.steering.candidates import Owner, address_members, pool_members
+from trunkline.steering.candidates import Owner, active_member, address_members, pool_members
+
+_OTHER_TYPE = {"A": "AAAA", "AAAA": "A"}
 
 
 def documents_to_store(
@@ -34,10 +38,13 @@ def documents_to_store(
     domains = [domain for domain in existing if domain.enabled and domain.key not in held]
     held_pools = {pool for key in held for pool in config.access_domains[key].settings.pool_names}
     wanted_documents: dict[Key, Document] = {}
-    for owner, members in _lists(domains, config, availability):
-        if isinstance(owner, Pool) and owner.name in held_pools:
-            continue
-        if active := _next_active(owner, members, config):
+
+    def is_free(owner: Owner) -> bool:
+        return owner.key not in (held_pools if isinstance(owner, Pool) else held)
+
+    for owner in filter(is_free, _lists(domains, config)):
+        lists = sorted(filter(is_free, _moving_with(owner, config)), key=lambda owner: owner.key)
+        for active in _next_for_all(lists, config, availability) or _next_active(owner, config, availability):
             wanted_documents[active.kind, active.key] = active
     for domain in domains:
         if domain.all_down != "last_good":
@@ -61,18 +68,99 @@ def active_addresses(config: Config) -> set[str]:
     return names
 
 
-def _lists(
-    domains: Collection[AccessDomain], config: Config, availability: Availability
-) -> Iterator[tuple[Owner, list[Member]]]:
-    """The lists of these access domains and their pools that need a stored active member, each with its members."""
+def lists_apart(config: Config) -> list[tuple[Owner, Owner]]:
+    """The lists for A and AAAA of a name whose active members differ. Without names of servers, positions count."""
+    keys = (name.partition(" ") for name in sorted(config.active_members))
+    owners = (config.documents.get((kind, key)) for kind, _, key in keys)
+    pairs = ((owner, twin) for owner in owners if isinstance(owner, Owner) for twin in _twins(owner, config))
+    return [(owner, twin) for owner, twin in pairs if owner.key < twin.key and _are_apart(owner, twin, config)]
+
+
+def _are_apart(owner: Owner, twin: Owner, config: Config) -> bool:
+    ours = _servers_by_member(owner, config)
+    theirs = _servers_by_member(twin, config)
+    active = active_member(owner, config) or ""
+    other = active_member(twin, config) or ""
+    if active not in ours or other not in theirs:
+        return False
+    if all(server.is_named for server in ours[active] | theirs[other]):
+        return ours[active].isdisjoint(theirs[other])
+    return list(ours).index(active) != list(theirs).index(other)
+
+
+def _lists(domains: Collection[AccessDomain], config: Config) -> Iterator[Owner]:
+    """The lists of these access domains and their pools that need a stored active member."""
     distinct_settings = dict.fromkeys(domain.settings for domain in domains)
     used_pools = dict.fromkeys(ref.pool for settings in distinct_settings for ref in settings.pools)
-    for domain in domains:
-        if is_non_preemptive(domain):
-            yield domain, pool_members(domain, config, availability.anywhere.pools)
-    for pool in (config.pools[name] for name in used_pools):
-        if pool.enabled and is_non_preemptive(pool):
-            yield pool, _addresses_of(pool, config, availability)
+    return filter(_keeps_active, (*domains, *(config.pools[name] for name in used_pools)))
+
+
+def _keeps_active(owner: Owner) -> bool:
+    return owner.enabled and is_non_preemptive(owner)
+
+
+def _twins(owner: Owner, config: Config) -> Iterator[Owner]:
+    """The non-preemptive lists with which the same names answer for the other IP version. The twin of a pool is at the
+    same position in its access domain."""
+    keys = config.domains_of_pool.get(owner.name, ()) if isinstance(owner, Pool) else [owner.key]
+    twins: dict[str, Owner] = {}
+    for domain in map(config.access_domains.__getitem__, keys):
+        other = config.access_domains.get(f"{domain.name}/{_OTHER_TYPE.get(domain.type)}")
+        if other and other.enabled and domain.enabled:
+            pairs = zip(domain.pools, other.pools, strict=False)
+            pools = {theirs.pool: config.pools[theirs.pool] for ours, theirs in pairs if ours.pool == owner.name}
+            twins |= pools if isinstance(owner, Pool) else {other.key: other}
+    return filter(_keeps_active, twins.values())
+
+
+def _moving_with(owner: Owner, config: Config) -> Sequence[Owner]:
+    """The list, and all that are tied to it. A pool can have another twin in each name that uses it."""
+    lists = [owner]
+    for known in lists:
+        for twin in _twins(known, config):
+            if twin not in lists and _have_same_servers(owner, twin, config):
+                lists.append(twin)
+    return lists
+
+
+def _have_same_servers(owner: Owner, twin: Owner, config: Config) -> bool:
+    ours = set(_servers_by_member(owner, config).values())
+    is_named = any(server.is_named for servers in ours for server in servers)
+    return is_named and ours == set(_servers_by_member(twin, config).values())
+
+
+def _servers_by_member(owner: Owner, config: Config) -> dict[str, frozenset[Server]]:
+    """The enabled members in their order, each with its servers."""
+    if isinstance(owner, Pool):
+        names = (name for _, name in sorted((ref.serial, ref.address) for ref in owner.addresses))
+        return {name: frozenset({config.servers.of(name)}) for name in names if config.addresses[name].enabled}
+    pools = (config.pools[name] for _, name in sorted((ref.serial, ref.pool) for ref in owner.pools))
+    usable = (pool for pool in pools if can_serve(pool, config))
+    return {pool.name: frozenset().union(*_servers_by_member(pool, config).values()) for pool in usable}
+
+
+def _next_for_all(lists: Sequence[Owner], config: Config, availability: Availability) -> list[ActiveMember]:
+    """The members with servers that are available in all of several lists; empty if there are none. If the active
+    members differ, the later one stays, because a failover has led to it."""
+    if len(lists) < 2:
+        return []
+    available = []
+    active = set()
+    for owner in lists:
+        servers = _servers_by_member(owner, config)
+        available.append({servers[name]: name for name in _available_members(owner, config, availability)})
+        active.add(servers.get(active_member(owner, config) or ""))
+    shared = [servers for servers in available[0] if all(servers in members for members in available)]
+    if not shared:
+        return []
+    chosen = next((servers for servers in reversed(shared) if servers in active), shared[0])
+    return [_as_active(owner, members[chosen]) for owner, members in zip(lists, available, strict=True)]
+
+
+def _available_members(owner: Owner, config: Config, availability: Availability) -> list[str]:
+    if isinstance(owner, Pool):
+        return [member.name for member in _addresses_of(owner, config, availability) if member.available]
+    return [member.name for member in pool_members(owner, config, availability.anywhere.pools) if member.available]
 
 
 def _addresses_of(pool: Pool, config: Config, availability: Availability) -> list[Member]:
@@ -80,14 +168,15 @@ def _addresses_of(pool: Pool, config: Config, availability: Availability) -> lis
     return address_members(pool, config, availability.in_pool(pool).anywhere.addresses)
 
 
-def _next_active(owner: Owner, members: Iterable[Member], config: Config) -> ActiveMember | None:
-    """The current active member if it is still available, otherwise the first available one. None if there is none."""
-    available = [member.name for member in members if member.available]
-    if not available:
-        return None
-    name = list_name(owner.kind, owner.key)
-    current = config.active_members.get(name)
-    return current if current and current.member in available else ActiveMember(name=name, member=available[0])
+def _next_active(owner: Owner, config: Config, availability: Availability) -> list[ActiveMember]:
+    """The current active member if it is still available, otherwise the first available one. Empty if there is none."""
+    available = _available_members(owner, config, availability)
+    current = active_member(owner, config) or ""
+    return [_as_active(owner, current if current in available else available[0])] if available else []
+
+
+def _as_active(owner: Owner, member: str) -> ActiveMember:
+    return ActiveMember(name=list_name(owner.kind, owner.key), member=member)
 
 
 def _available_addresses(domain: AccessDomain, config: Config, availability: Availability) -> tuple[str, ...]:

@@ -97,16 +97,10 @@ def test_a_carrier_without_ipv6_is_a_warning(run):
     assert "only IPv4 has a pool for telecom" in create(run, "www", f"{MOBILE} --telecom 127.2.2.2").output
 
 
-@pytest.mark.parametrize(
-    ("parameters", "remedy"),
-    [
-        ({"primary": ["192.0.2.1", "192.0.2.2", "2001:db8::1"]}, "give both addresses of each server"),
-        ({"primary": ["192.0.2.1", "2001:db8::1"], "sequence_mode": "non_preemptive"}, "give only one IP version"),
-    ],
-)
-def test_what_could_go_wrong_is_refused(parameters, remedy):
-    with pytest.raises(DocumentError, match=remedy):
-        read_scenario("active_standby", {"name": "www.example.com", "standby": ["192.0.2.9"], **parameters})
+def test_ambiguous_pairs_are_refused():
+    addresses = {"primary": ["192.0.2.1", "192.0.2.2", "2001:db8::1"], "standby": ["192.0.2.9"]}
+    with pytest.raises(DocumentError, match="give both addresses of each server"):
+        read_scenario("active_standby", {"name": "www.example.com", **addresses})
 
 
 def test_given_names_are_for_ipv4_and_a_host_is_flattened_for_both():

@@ -15,9 +15,10 @@ from trunkline.node.problems import Finding
 from trunkline.node.publisher import Publisher
 from trunkline.node.store_session import StoreSession
 from trunkline.reasons.reason import Reason
-from trunkline.results.problem_types import MEMBERS_SPLIT
+from trunkline.results.problem_types import MEMBERS_APART, MEMBERS_SPLIT
 from trunkline.runtime.threads import in_background
-from trunkline.steering.memory import documents_to_store
+from trunkline.steering.candidates import active_member
+from trunkline.steering.memory import documents_to_store, lists_apart
 
 REASON = Reason("change_active_members")
 
@@ -41,6 +42,7 @@ class ActiveMembers(Loop):
         """The access domains that earlier steps examined, but whose changes have not been written yet."""
         self._tidied: Config | None = None
         """The last configuration that was searched for obsolete active members and last available addresses."""
+        self._findings: list[Finding] = []
 
     def note_recompiled(self, keys: Collection[str]) -> None:
         """Called with the access domains that a publication recompiled."""
@@ -59,6 +61,8 @@ class ActiveMembers(Loop):
         put, deleted = await in_background(
             documents_to_store, config, published.availability, keys, tidy=tidy, held=published.compiled.held
         )
+        if tidy and not put:  # otherwise the next configuration decides
+            self._findings = await in_background(_findings_in, config) if config.active_members else []
         if any(document.kind == ActiveMember.kind and document.key in config.active_members for document in put):
             await self._documents.meet_others()  # or a node that has just come back may never see that they differed
 
@@ -67,7 +71,17 @@ class ActiveMembers(Loop):
             self._tidied = config
 
         change = DerivedChange(config, REASON, put, deleted, is_urgent=True, waits_for_rollout=True)
-        return Outcome(change, on_written=finish)
+        return Outcome(change, on_written=finish, findings=self._findings)
+
+
+def _findings_in(config: Config) -> list[Finding]:
+    apart = lists_apart(config)
+    if not apart:
+        return []
+    owners = tuple(Reason("document", kind=owner.kind, name=owner.key) for owner in apart[0])
+    members = tuple(active_member(owner, config) for owner in apart[0])
+    reason = Reason(MEMBERS_APART.code, owners=owners, members=members, more=len(apart) - 1 or None)
+    return [Finding(MEMBERS_APART, reason)]
 
 
 class SplitMembers(Loop):
