@@ -33,6 +33,14 @@ async def test_pairs_list_only_what_no_simpler_failure_causes(tmp_path: Path) ->
         assert fallback.access_domain == "www.example.com/A"
 
 
+async def test_a_server_with_several_addresses_is_one_weak_point(tmp_path: Path) -> None:
+    addresses = [server(name).model_copy(update={"server": "machine"}) for name in "ab"]
+    async with running(tmp_path, [*addresses, *name_with("www", ["a"]), *name_with("shop", ["b"])]) as harness:
+        (point,) = (await find_weak_points(harness.node, pairs=True)).points
+        assert (point.command, point.count) == ("trunkline simulate --address machine", 2)
+        assert len((await replay(harness.node, point.command)).fallen_back) == 2
+
+
 async def test_a_pair_lists_only_the_overloads_that_neither_failure_causes_alone(tmp_path: Path) -> None:
     servers = [server("a"), server("b", capacity=10), server("c", capacity=10)]
     async with running(tmp_path, [*servers, *name_with("www", "a", "b", "c")], {"www": {"default": 50}}) as harness:

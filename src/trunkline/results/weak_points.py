@@ -22,8 +22,8 @@ MAX_ROWS_OF_SORT = 10_000
 
 @dataclass(frozen=True)
 class Failure:
-    """The failure of the address or pool `name`. With the kind `path`, only the network path between the clients on
-    `line` and the address `name` fails."""
+    """The failure of the server, address or pool `name`. With the kind `path`, only the network path between the
+    clients on `line` and the address `name` fails."""
 
     kind: FailureKind
     name: str

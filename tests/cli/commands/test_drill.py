@@ -34,7 +34,7 @@ def during_a_drill(gtm: Client, act: Callable[[], object]) -> threading.Thread:
 def test_a_server_leaves_the_answers_and_returns(run: Run, gtm: Client, monkeypatch: pytest.MonkeyPatch) -> None:
     """The drill's time is up at once, but its override does not expire before the command has seen the answers."""
     follow = drill._follow
-    monkeypatch.setattr(drill, "_follow", lambda client, server, before, end: follow(client, server, before, end - 300))
+    monkeypatch.setattr(drill, "_follow", lambda client, before, end: follow(client, before, end - 300))
     ended = run("drill", "server-mobile", "--for", "5m", "--json")
     assert ended.exit_code == 0, ended.output
     report = json.loads(ended.stdout)

@@ -36,7 +36,7 @@ def situation(
         DomainStatus(name, "A", name != "off", "round_robin", 60, "ok", True, "up", UP, names, answers)
         for name, names in used
     ]
-    return situation_of("a", addresses, pools, domains)
+    return situation_of(["a"], addresses, pools, domains)
 
 
 REFUSED = {
@@ -74,7 +74,7 @@ def test_a_drill_starts_only_if_enough_servers_remain(case: str) -> None:
     ids=["only the server itself", "another one", "all", "one that was down before", "one of other names"],
 )
 def test_a_drill_ends_if_another_server_fails(before: str, now: str, failed: list[str]) -> None:
-    assert failed_since("a", situation(before), situation(now)) == failed
+    assert failed_since(situation(before), situation(now)) == failed
 
 
 def test_only_different_answers_are_changed() -> None:

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import time
-from collections.abc import Iterable, Iterator, Mapping, Sequence
+from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import dataclass
 from typing import Annotated
@@ -12,11 +12,10 @@ import typer
 from rich.console import RenderableType
 from rich.text import Text
 
-from trunkline.cli.addresses import Address, put_overrides
+from trunkline.cli.addresses import Address, chosen_addresses, put_overrides
 from trunkline.cli.change_output import print_warnings
 from trunkline.cli.errors import TEST_FAILED, print_error
 from trunkline.cli.hints import hint
-from trunkline.cli.kinds import full_key
 from trunkline.cli.options import DURATION_EXAMPLES, read_duration
 from trunkline.cli.output import MAX_ROWS, Output, count, first_names, format_time, grid, table
 from trunkline.cli.session import Session
@@ -26,7 +25,7 @@ from trunkline.errors import Conflict, NotFound, Unreachable
 from trunkline.reasons.drills import DRILL, drill_reason
 from trunkline.reasons.reason import Reason, reason_of
 from trunkline.reasons.shell import shell_arguments
-from trunkline.results.status import AddressStatus, DomainStatus, OverrideStatus, PoolStatus
+from trunkline.results.status import AddressStatus, DomainStatus, PoolStatus
 
 RECOVERY_TIMEOUT = 30.0
 """Seconds to wait for the server after the drill. If it is still not available then, that is reported."""
@@ -90,10 +89,10 @@ class Situation:
     answers: Answers
     ttl: int
     """The largest TTL of the affected access domains."""
-    endpoint: str
-    """The server's IP address or domain name."""
-    override: OverrideStatus | None = None
-    """The server's override, if it has one."""
+    endpoints: Mapping[str, str]
+    """The IP address or domain name of each address of the server."""
+    overridden: tuple[str, ...] = ()
+    """The server's addresses that have an override."""
 
 
 def drill(
@@ -114,9 +113,10 @@ def drill(
     For example: trunkline drill server-mobile --for 2m
     """
     seconds = read_duration(duration)
-    server = full_key(session.client, "address", address)
-    session.client.get("address", server)  # raises NotFound
-    before = _read_situation(session.client, server)
+    names = chosen_addresses(session.client, [address], pools=None)
+    server = names[0] if len(names) == 1 else address
+    session.client.get("address", names[0])  # raises NotFound
+    before = _read_situation(session.client, names)
     if objection := refusal(server, before, min_remaining):
         raise Conflict(Reason("drill_not_started", cause=objection))
     if before.ttl > seconds:
@@ -139,7 +139,7 @@ def _run(client: Client, server: str, before: Situation, reason: str, duration: 
     revision = None
     moved: tuple[Moved, ...] = ()
     try:
-        result = put_overrides(client, [server], "down", reason, duration)
+        result = put_overrides(client, before.endpoints, "down", reason, duration)
         revision = result.revision
         print_warnings(result)
         published_after = time.monotonic() - monotonic_start
@@ -147,16 +147,18 @@ def _run(client: Client, server: str, before: Situation, reason: str, duration: 
         caches_expire = format_time(time.time() + before.ttl)
         print_error(f"new answers after {published_after:.2f} s, in all caches at {caches_expire}")
         deadline = monotonic_start + read_duration(duration)
-        outcome, cause, moved = _follow(client, server, before, deadline)
+        outcome, cause, moved = _follow(client, before, deadline)
     except KeyboardInterrupt:
         outcome = "interrupted"
         cause = "Ctrl-C"
         published_after = time.monotonic() - monotonic_start
     finally:
         seconds_out = time.monotonic() - monotonic_start
-        with suppress(NotFound, Conflict):  # the override has expired, or another user has replaced it
-            print_warnings(client.delete("override", server, why=str(Reason("change_drill_ended")), expected=revision))
-    recovered_after, not_restored = _recovery(client, server, before)
+        why = str(Reason("change_drill_ended"))
+        for name in before.endpoints:
+            with suppress(NotFound, Conflict):  # the override has expired, or another user has replaced it
+                print_warnings(client.delete("override", name, why=why, expected=revision))
+    recovered_after, not_restored = _recovery(client, before)
     return Report(
         address=server,
         started=started,
@@ -171,19 +173,20 @@ def _run(client: Client, server: str, before: Situation, reason: str, duration: 
     )
 
 
-def _follow(client: Client, server: str, before: Situation, end: float) -> tuple[str, str, tuple[Moved, ...]]:
+def _follow(client: Client, before: Situation, end: float) -> tuple[str, str, tuple[Moved, ...]]:
     """Shows changed answers until the end, or until the drill must be aborted.
 
     Returns the outcome, its cause, and the changed answers.
     """
     moved: tuple[Moved, ...] = ()
     try:
-        for situation in _situations(client, server, end):
-            if failed_addresses := failed_since(server, before, situation):
+        for situation in _situations(client, before.endpoints, end):
+            if failed_addresses := failed_since(before, situation):
                 return "aborted", f"{', '.join(failed_addresses)} failed meanwhile", moved
-            if situation.override is None and end - time.monotonic() > CLOCK_TOLERANCE:
+            has_ended = len(situation.overridden) < len(before.endpoints)
+            if has_ended and end - time.monotonic() > CLOCK_TOLERANCE:
                 return "aborted", "the override was cleared", moved
-            if situation.override is None:
+            if has_ended:
                 break  # the override has expired on time
             now_moved = changed_answers(before.answers, situation.answers)
             if now_moved != moved:
@@ -195,16 +198,16 @@ def _follow(client: Client, server: str, before: Situation, end: float) -> tuple
     return "completed", "", moved
 
 
-def _recovery(client: Client, server: str, before: Situation) -> tuple[float | None, tuple[Moved, ...]]:
+def _recovery(client: Client, before: Situation) -> tuple[float | None, tuple[Moved, ...]]:
     """Waits until the server is available again. Returns how long that took, and the answers that are not as before."""
     start = time.monotonic()
-    for situation in _situations(client, server, start + RECOVERY_TIMEOUT):
-        if server in situation.available:
+    for situation in _situations(client, before.endpoints, start + RECOVERY_TIMEOUT):
+        if situation.available.issuperset(before.available.intersection(before.endpoints)):
             return time.monotonic() - start, changed_answers(before.answers, situation.answers)
     return None, ()
 
 
-def _situations(client: Client, server: str, end: float) -> Iterator[Situation]:
+def _situations(client: Client, server: Collection[str], end: float) -> Iterator[Situation]:
     """Yields the current situation, and a new one after each change, until `end` on the monotonic clock."""
     etag = ""
     while not etag or time.monotonic() < end:
@@ -215,19 +218,23 @@ def _situations(client: Client, server: str, end: float) -> Iterator[Situation]:
             yield _read_situation(client, server)
 
 
-def _read_situation(client: Client, server: str) -> Situation:
+def _read_situation(client: Client, server: Collection[str]) -> Situation:
     """Fetches the situation. Addresses are read first, so the answers are at least as new as the addresses' states."""
     addresses = client.statuses(AddressStatus)
     pools = client.statuses(PoolStatus)
-    pools_with_server = [pool.name for pool in pools if server in pool.addresses]
+    pools_with_server = [pool.name for pool in pools if any(name in server for name in pool.addresses)]
     domains = [row for pool in pools_with_server for row in client.statuses(DomainStatus, pool=pool)]
     return situation_of(server, addresses, pools, domains)
 
 
 def situation_of(
-    server: str, addresses: Iterable[AddressStatus], pools: Iterable[PoolStatus], domains: Iterable[DomainStatus]
+    server: Collection[str],
+    addresses: Iterable[AddressStatus],
+    pools: Iterable[PoolStatus],
+    domains: Iterable[DomainStatus],
 ) -> Situation:
-    """The situation from the statuses of all addresses and pools. `domains` must include all that use the server."""
+    """The situation from the statuses of all addresses and pools. `server` has the addresses of the drill, and
+    `domains` must include all that use them."""
     addresses_by_pool = {pool.name: frozenset(pool.addresses) for pool in pools if pool.enabled}
     status_by_address = {address.name: address for address in addresses}
     enabled_domains = {f"{domain.name}/{domain.type}": domain for domain in domains if domain.enabled}
@@ -235,14 +242,14 @@ def situation_of(
         key: frozenset(name for pool in domain.pools for name in addresses_by_pool.get(pool, ()))
         for key, domain in enabled_domains.items()
     }
-    affected_domains = {key: domain for key, domain in enabled_domains.items() if server in addresses_by_domain[key]}
+    affected_domains = {key: enabled_domains[key] for key, names in addresses_by_domain.items() if names & {*server}}
     return Situation(
         available=frozenset(name for name, address in status_by_address.items() if address.available),
         addresses={key: addresses_by_domain[key] for key in affected_domains},
         answers={(key, row.line): row.answer for key, domain in affected_domains.items() for row in domain.answers},
         ttl=max((domain.ttl for domain in affected_domains.values()), default=0),
-        endpoint=status_by_address[server].endpoint,
-        override=status_by_address[server].override,
+        endpoints={name: status_by_address[name].endpoint for name in server},
+        overridden=tuple(name for name in server if status_by_address[name].override),
     )
 
 
@@ -251,13 +258,13 @@ def refusal(server: str, situation: Situation, minimum: int) -> Reason | None:
 
     `minimum` is the number of other available addresses that each access domain must keep.
     """
-    if situation.override:
-        return Reason("drill_has_override", name=server, arguments=shell_arguments(server))
-    if server not in situation.available:
+    if situation.overridden:
+        return Reason("drill_has_override", name=server, arguments=shell_arguments(*situation.overridden))
+    if situation.available.isdisjoint(situation.endpoints):
         return Reason("drill_unavailable", name=server)
-    if not any(situation.endpoint in answer for answer in situation.answers.values()):
+    if all(map(set(situation.endpoints.values()).isdisjoint, situation.answers.values())):
         return Reason("drill_without_effect", name=server)
-    remaining_addresses = situation.available - {server}
+    remaining_addresses = situation.available.difference(situation.endpoints)
     endangered_domains = [
         key for key, addresses in situation.addresses.items() if len(addresses & remaining_addresses) < minimum
     ]
@@ -269,12 +276,12 @@ def refusal(server: str, situation: Situation, minimum: int) -> Reason | None:
     return None
 
 
-def failed_since(server: str, before: Situation, now: Situation) -> list[str]:
+def failed_since(before: Situation, now: Situation) -> list[str]:
     """The other addresses of the affected access domains that have failed since `before`.
 
     The drill is aborted if there is any such address.
     """
-    other_addresses = {name for addresses in before.addresses.values() for name in addresses if name != server}
+    other_addresses = {name for addresses in before.addresses.values() for name in addresses} - {*before.endpoints}
     return sorted((other_addresses & before.available) - now.available)
 
 

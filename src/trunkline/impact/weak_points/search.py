@@ -92,6 +92,8 @@ class Search:
         self._pool_users: defaultdict[frozenset[str], list[Group]] = defaultdict(list)
         """For each set of addresses, the groups that use a pool with these addresses."""
         self._pool_members: dict[str, frozenset[str]] = {}
+        self._server_members: dict[str, Sequence[str]] = {}
+        """The addresses of each server that has several."""
         self._losses: defaultdict[Group, list[_Loss]] = defaultdict(list)
         self._overloaded_by: dict[Failure, set[str]] = {}
         """The addresses that each single failure overloads. They are not reported again for a pair."""
@@ -104,9 +106,11 @@ class Search:
         """Tries the failures of these kinds for these access domains. Raises DocumentError for too many pairs."""
         yield from self._sort_into_groups(keys)
         singles = list(self._single_failures(kinds))
-        pair_count = comb(len(singles), 2) if pairs else 0
+        parts = {Failure("server", name) for names in self._server_members.values() for name in names}
+        in_pairs = [failure for failure in singles if failure not in parts]
+        pair_count = comb(len(in_pairs), 2) if pairs else 0
         if pair_count > MAX_PAIRS:
-            reason = Reason("too_many_pairs", failures=len(singles), count=pair_count, limit=MAX_PAIRS)
+            reason = Reason("too_many_pairs", failures=len(in_pairs), count=pair_count, limit=MAX_PAIRS)
             raise DocumentError([Problem("query", "pairs", reason)])
         self.planned = len(singles) + pair_count
         for group in self.groups.by_content.values():
@@ -118,7 +122,7 @@ class Search:
                 self._tried_servers.add(failure.name)
             self.tried += 1
         if pairs:
-            for pair in sorted(combinations(singles, 2), key=_simplest_first):
+            for pair in sorted(combinations(in_pairs, 2), key=_simplest_first):
                 yield from self._try(pair)
                 self.tried += 1
 
@@ -142,10 +146,14 @@ class Search:
             yield
 
     def _single_failures(self, kinds: Collection[FailureKind]) -> Iterator[Failure]:
-        """The failures of these kinds: first those of servers, then of paths, then of pools."""
+        """The failures of these kinds: first those of whole servers, then of their addresses, of paths, and of pools.
+        A later failure is reported only if it shows something new."""
         servers = sorted(name for name in self._groups_of if name in self._addresses)
         if "server" in kinds:
-            yield from (Failure("server", name) for name in servers)
+            for server, names in self.config.servers.grouped(servers).items():
+                if len(names) > 1 and server.name not in self.config.addresses:
+                    self._server_members[server.name] = names
+            yield from (Failure("server", name) for name in (*self._server_members, *servers))
         if "path" in kinds:
             yield from self._path_failures(servers)
         if "pool" in kinds:
@@ -191,9 +199,13 @@ class Search:
                 cut_lines[failure.name] = (*cut_lines.get(failure.name, ()), failure.line)
         for failure in failures:
             if not failure.line:  # the failure of a whole server replaces those of the paths to it
-                names = self._pool_members[failure.name] if failure.kind == "pool" else [failure.name]
-                cut_lines |= dict.fromkeys(sorted(names), ())
+                cut_lines |= dict.fromkeys(sorted(self._addresses_of(failure)), ())
         return cut_lines
+
+    def _addresses_of(self, failure: Failure) -> Collection[str]:
+        if failure.kind == "pool":
+            return self._pool_members[failure.name]
+        return self._server_members.get(failure.name, [failure.name])
 
     def _changed_statuses(self, failures: Sequence[Failure]) -> dict[str, Status]:
         """The addresses that these failures make unavailable to some clients, with their new statuses."""
@@ -217,7 +229,7 @@ class Search:
         statuses = self._changed_statuses(failures)
         yield
         if not statuses:
-            if is_single and failure.kind != "pool":
+            if is_single and failure.kind != "pool" and failure.name not in self._server_members:
                 self._note_unnoticed(failure)
             return
         addresses = tuple(statuses)
@@ -235,7 +247,7 @@ class Search:
             trials.append((trial, groups))
             if self.overloads.is_possible:
                 gains.add(trial, groups)
-                if is_single and failure.kind == "server":
+                if is_single and failure.kind == "server" and failure.name not in self._server_members:
                     self.overloads.add_server_trial(failure.name, trial, groups)
             yield
         self._note_losses(failures, frozenset(addresses), trials)
@@ -269,9 +281,10 @@ class Search:
         """
         groups: dict[Group, None] = {}
         for failure in failures:
-            is_pool = failure.kind == "pool"
-            users = self._pool_users[self._pool_members[failure.name]] if is_pool else self._groups_of[failure.name]
-            groups |= dict.fromkeys(users)
+            if failure.kind == "pool":
+                groups |= dict.fromkeys(self._pool_users[self._pool_members[failure.name]])
+            else:
+                groups |= {group: None for name in self._addresses_of(failure) for group in self._groups_of[name]}
         return groups
 
     def _note_losses(
@@ -284,8 +297,8 @@ class Search:
         losses: dict[Group, _Loss] = {}
         queries = 0.0
         for trial, groups in losing_trials:
-            loss = _Loss(addresses, trial.lost_lines)
             for group in groups:
+                loss = _Loss(addresses.intersection(group.positions), trial.lost_lines)
                 if group in judged_groups and not self._is_known(group, loss):
                     self._losses[group].append(loss)
                     if not self._lists_evident and self._is_every_server(failures, group):
@@ -311,11 +324,14 @@ class Search:
 
     def _note_overloads(self, failures: tuple[Failure, ...], statuses: Mapping[str, Status], gains: Gains) -> None:
         loads = self.overloads.after(statuses, gains)
+        earlier = failures
         if len(failures) == 1:
-            self._overloaded_by[failures[0]] = {load.name for load in loads}
-        else:
-            known = set[str]().union(*(self._overloaded_by.get(failure, ()) for failure in failures))
-            loads = [load for load in loads if load.name not in known]
+            (failure,) = failures
+            self._overloaded_by[failure] = {load.name for load in loads}
+            server = Failure("server", self.config.servers.of(failure.name).name)
+            earlier = (server,) if failure.kind == "server" and failure != server else ()
+        known = set[str]().union(*(self._overloaded_by.get(failure, ()) for failure in earlier))
+        loads = [load for load in loads if load.name not in known]
         if loads:
             rate = round(sum(load.summed.rate for load in loads), 3)
             self.findings.append(Finding("overload", failures, [*gains.groups], rate, loads=tuple(loads)))
