@@ -31,12 +31,12 @@ ROOT = Path(__file__).parent.parent
 sys.path[:0] = [str(ROOT / "bench")]
 
 from chromium import MISSING, find_chromium  # noqa: E402
-from picture_site import FAULTS, site_with_agents  # noqa: E402
+from picture_site import FAULTS, add_names, enter_namespace, site_with_agents  # noqa: E402
 
 from trunkline.client import Client  # noqa: E402
 from trunkline.console.i18n import Translator  # noqa: E402
 from trunkline.console.pages import all_pages  # noqa: E402
-from trunkline.demo.processes import ExampleSetup, free_ports, running, taken_ports  # noqa: E402
+from trunkline.demo.processes import CARRIERS, ExampleSetup, free_ports, running, taken_ports  # noqa: E402
 from trunkline.documents.reading.read import read_data  # noqa: E402
 
 ALL_PAGES_FOLDER = ROOT / "build" / "screenshots"
@@ -102,6 +102,7 @@ def main() -> None:
         raise SystemExit(MISSING)
     if not shutil.which("pngquant"):
         raise SystemExit("pngquant is missing, which makes the pictures small: apt-get install pngquant")
+    enter_namespace()
     with sync_playwright() as playwright:
         browser = playwright.chromium.launch(executable_path=chromium, args=["--no-sandbox"])
         is_everything = not (chosen.docs or chosen.failures)
@@ -181,9 +182,11 @@ def _add_objects(client: Client, new_names: Mapping[str, Mapping[str, str]]) -> 
     gtm = client.get("access_domain", "gtm.example.com/A").body
     weighted = {"policy": "weight", "pools": [{"pool": "Telecom", "weight": 2}, {"pool": "Unicom"}]}
     images = {"policy": "sequence", "pools": [{"pool": "Mobile"}, {"pool": "Unicom"}]}
-    others = {"shop": {}, "api": weighted, "img": images}
+    others = {"api": weighted, "img": images}
     domains = [gtm | fields | {"name": f"{name}.example.com"} for name, fields in others.items()]
     client.apply([parsed.document for parsed in read_data({"access_domains": domains})])
+    chinese = new_names.get("address", {})
+    add_names(client, {carrier: chinese.get(f"server-{carrier}", f"{carrier}-1") for carrier in CARRIERS})
     client.patch("address", "server-mobile", {"capacity": 1000})
     for kind, names in new_names.items():
         for old, new in names.items():
