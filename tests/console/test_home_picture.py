@@ -53,7 +53,7 @@ def test_a_dead_server_is_a_column_and_can_be_drained(open_page: Open, console: 
     )
     row = card.get_by_role("row").filter(has_text=UNICOM[t.language])
     expect(row.get_by_role("rowheader")).to_contain_text(t("Failed over"))
-    expect(row.get_by_role("rowheader")).to_contain_text(t("Answer: {servers}", servers="server-mobile"))
+    expect(row.get_by_role("rowheader")).to_contain_text(t("Answer:") + " server-mobile")
     expect(card).to_be_in_viewport(ratio=1)
     expect(names).to_be_hidden()
     assert page.evaluate(IS_AS_WIDE_AS_THE_WINDOW)
@@ -72,7 +72,7 @@ def test_a_dead_server_is_a_column_and_can_be_drained(open_page: Open, console: 
     button(card, t("Use it now …")).click()
     page.get_by_label(t("Reason (visible to all users)")).fill("repaired")
     button(page.get_by_role("dialog"), t("Force up")).click()
-    expect(row.get_by_role("rowheader")).to_contain_text(t("Answer: {servers}", servers="server-telecom"))
+    expect(row.get_by_role("rowheader")).to_contain_text(t("Answer:") + " server-telecom")
 
 
 @in_both_languages
@@ -97,7 +97,7 @@ def test_a_dead_machine_with_two_names_and_both_versions_is_one_column(
     expect(card.get_by_role("columnheader")).to_have_text([t("Users"), "unicom-1", "telecom-1", "mobile-1"])
     expect(card.locator("h3 + a")).to_have_text(re.compile(r"^\w+\.example\.com \D+ 1 "))
     row = card.get_by_role("row").filter(has_text=UNICOM[t.language])
-    expect(row.get_by_role("rowheader")).to_contain_text(t("Answer: {servers}", servers="telecom-1"))
+    expect(row.get_by_role("rowheader")).to_contain_text(t("Answer:") + " telecom-1")
     assert page.evaluate(IS_AS_WIDE_AS_THE_WINDOW)
     assert "unicom-1 down" in console.tutorial.node.run("status").stdout.splitlines()[0]
 

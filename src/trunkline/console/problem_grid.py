@@ -45,7 +45,7 @@ def grid_markup(t: Translator, grid: Grid) -> Markup:
 def _row(t: Translator, row: GridRow) -> Markup:
     title = span(line_users(t, row.line) + ("" if row.is_checked else " *"), "name")
     servers = t.reason(row.answered_reason) if row.answered_reason else ", ".join(row.answer)
-    answer = span(t("Answer: {servers}", servers=servers or "–"), "quiet row-answer")
+    answer = span(join_markup(t("Answer:"), " ", span(servers or "–")), "quiet row-answer")
     heading = html_tag("th", {"scope": "row"}, title, chip(t, BY_EFFECT.get(row.effect, UNKNOWN)), answer)
     return html_tag("tr", {}, heading, *(_cell(t, cell) for cell in row.cells))
 

@@ -23,7 +23,7 @@ WORDS = {
     "Users": "用户",
     "Failing": "检查失败",
     "Unsteady": "不稳定",
-    "Answer: {servers}": "解析到 {servers}",
+    "Answer:": "解析到",
     "{version} only": "仅 {version}",
     "{count} access domains in all": "共 {count} 个接入域名",
     "*: checked only from other networks": "*：仅从其他网络检查",
