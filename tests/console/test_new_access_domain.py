@@ -212,6 +212,24 @@ def test_a_server_with_both_ip_versions_is_created_enabled_and_drained_as_one(
     expect(page.get_by_role("checkbox", name="Also drain the other addresses of this server")).to_be_checked()
 
 
+def test_a_second_name_takes_the_servers_of_the_first(open_page: Open, console: TutorialConsole) -> None:
+    t = Translator()
+    with console.tutorial.node.client() as client:
+        client.set_up("multi_isp", {"name": "first.example.com", "mobile": ["127.0.1.1", "::1"]})
+        page = open_page("/domains/new")
+        choose_scenario(page, t, "Routing by carrier")
+        field(page, "Domain name").fill("second.example.com")
+        field(page, "Or the servers of this name").fill("third.example.com")
+        button(page, "Create").click()
+        expect(page.locator(".q-field--error")).to_contain_text("no access domain with servers")
+        field(page, "Or the servers of this name").fill("first.example.com")
+        expect(page.locator("td.answer")).to_have_text(["127.0.1.1", "127.0.1.1", "::1", "::1"])
+        expect(page.locator(".existing-servers").get_by_role("checkbox")).to_have_count(0)
+        create(page, t)
+        address = client.get("address", "second AAAA Mobile 1").body
+    assert (address["server"], address["monitors"][0]["monitor"]) == ("mobile-1", "second check")
+
+
 def test_names_in_two_zones_may_begin_alike_and_replacing_records_has_a_preview(
     open_page: Open, console: TutorialConsole
 ) -> None:
@@ -355,9 +373,10 @@ def test_a_name_is_created_while_an_older_node_is_in_the_cluster(page: Page, t: 
             field(page, t("Domain name")).fill(NAME)
             expect(field(page, t("Name servers"))).to_have_value("ns1, ns2")
             field(page, t("Name server addresses")).fill("127.0.0.1, 127.0.0.2")
-            field(page, t("Primary addresses")).fill("127.0.1.1")
+            field(page, t("Primary addresses")).fill("127.0.1.1, ::1")
             field(page, t("Standby addresses")).fill("127.0.1.2")
             expect(page.locator(".promise")).to_contain_text("33")
+            expect(page.locator(".new-objects")).to_contain_text("server")
             create(page, t)
         with node.client() as client:
             monitor = client.get("monitor", "www check").body

@@ -33,6 +33,7 @@ from trunkline.results.documents import ApplyResult, Preset
 from trunkline.scenarios.extras import EXTRAS, fields_too_new, notes_on_left_out
 from trunkline.scenarios.presets import SCENARIOS, read_scenario
 from trunkline.scenarios.scenario import Scenario, schema_of
+from trunkline.scenarios.servers_of import with_servers
 
 router = V1Router("scenarios")
 
@@ -70,7 +71,7 @@ def _add_scenario(code: str, model: type[Scenario]) -> None:
         parameters, it sets up an example."""
         node = request.node
         parameters = await read_json(request.http)
-        scenario = await asyncio.to_thread(read_scenario, code, parameters)
+        scenario = with_servers(await asyncio.to_thread(read_scenario, code, parameters), node.stored)
         given = [name for name, value in (parameters or {}).items() if value]
         scenario, zone_notes = with_name_servers(scenario, given, node.stored, members_of(request.http).present())
         with advising_on_within(scenario):

@@ -11,7 +11,7 @@ from collections.abc import Container, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from typing import Annotated, Any, ClassVar, Literal, Self, cast
 
-from pydantic import Field, model_validator
+from pydantic import Field, PrivateAttr, model_validator
 
 from trunkline.documents.access_domain import AccessDomain, RecordType
 from trunkline.documents.dns_name import DomainName, with_parents
@@ -72,7 +72,7 @@ class Scenario(Part):
     def _use_example_values(cls, values: Any) -> Any:
         if not isinstance(values, Mapping):
             return values
-        essential_fields = ("name", *cls.servers)
+        essential_fields = ("name", "servers_of", *cls.servers)
         if not any(field in values for field in essential_fields):
             example: dict[str, Any] = {"zone": EXAMPLE_ZONE}
             if not values.get("nameservers"):
@@ -80,6 +80,11 @@ class Scenario(Part):
             return {**example, **values}
         if not values.get("name"):
             raise ValueError("name is missing: it is required if you give addresses")
+        without_examples = dict.fromkeys(cls.servers, ())
+        if values.get("servers_of"):
+            if unused := [field for field in (*cls.servers, "weights", "pool_names") if values.get(field)]:
+                raise ValueError(Reason("servers_given_twice", name=unused[0]))
+            return {**values, **without_examples}
         missing_fields = [field for field in cls.servers if not values.get(field)]
         if missing_fields and cls.needs_all:
             raise ValueError(
@@ -87,7 +92,6 @@ class Scenario(Part):
             )
         if missing_fields and len(missing_fields) == len(cls.servers):
             raise ValueError(f"there are no addresses: with a name, give {_enumeration(cls.servers, 'or')}")
-        without_examples = dict.fromkeys(cls.servers, ())
         return {**without_examples, **values}
 
     @model_validator(mode="after")
@@ -199,6 +203,8 @@ class Server:
     endpoint: str
     weight: int = 1
     machine: str | None = None
+    lines: tuple[str, ...] = ()
+    is_flattened: bool = False
 
 
 @dataclass(frozen=True, slots=True)
@@ -219,6 +225,13 @@ class ServerScenario(Scenario):
     address_fields: ClassVar[Mapping[str, Any]] = {}
     """Additional fields of each address."""
 
+    _taken_pools: Mapping[RecordType, Sequence[PoolPlan]] = PrivateAttr({})
+
+    servers_of: DomainName | None = Field(
+        None,
+        description="instead of addresses: an existing name of the same scenario, whose servers, pools and weights are "
+        "copied for all its record types. The new name has its own checks",
+    )
     within: Within | None = Field(
         None,
         description="how soon users have a working server after a failure: 10s, 30s or 90s; for another time, the "
@@ -261,9 +274,17 @@ class ServerScenario(Scenario):
             raise ValueError(f"there are {numbers}: give one for each of {', '.join(titles)}")
         return self
 
+    def with_pools(self, plans: Mapping[RecordType, Sequence[PoolPlan]]) -> Self:
+        """A copy that has these record types and pools, in place of those from its parameters."""
+        scenario = self.model_copy(deep=True)
+        scenario._taken_pools = plans
+        return scenario
+
     @property
     def types(self) -> tuple[RecordType, ...]:
         """A and AAAA if there are addresses of both IP versions."""
+        if self._taken_pools:
+            return tuple(self._taken_pools)
         versions = {endpoint_type(server.endpoint) for plan in self.pools() for server in plan.servers}
         return ("A", "AAAA") if self.type != "CNAME" and versions >= {"IPv4", "IPv6"} else (self.type,)
 
@@ -303,12 +324,15 @@ class ServerScenario(Scenario):
 
         A CNAME is not possible at the apex of a zone, in a pool that also has IP addresses, or for only one of two
         record types. In these cases, all host names among the servers are flattened. Otherwise, and for the record type
-        CNAME, the result is empty.
+        CNAME, only those that are flattened for the name `servers_of`.
         """
-        pools = [{server.endpoint for server in plan.servers} for plan in self.pools()]
+        plans = [plan for record_type in self.types for _, plan in self._named_pools(record_type)]
+        pools = [{server.endpoint for server in plan.servers} for plan in plans]
         hosts = {endpoint for pool in pools for endpoint in pool if endpoint_type(endpoint) == "domain"}
         has_mixed_pool = any(pool & hosts and pool - hosts for pool in pools)
-        return hosts if self.type != "CNAME" and (is_apex or has_mixed_pool or len(self.types) > 1) else set()
+        if "CNAME" not in self.types and (is_apex or has_mixed_pool or len(self.types) > 1):
+            return hosts
+        return {server.endpoint for plan in plans for server in plan.servers if server.is_flattened}
 
     def _address(self, server: Server, record_type: RecordType, monitor: str, *, flatten: bool) -> Document:
         name = self._prefixed(server.title, record_type)
@@ -320,7 +344,7 @@ class ServerScenario(Scenario):
 
     def _named_pools(self, record_type: RecordType) -> Iterator[tuple[str, PoolPlan]]:
         """The name and plan of each pool of this record type."""
-        plans = self._non_empty_pools()
+        plans = self._taken_pools.get(record_type) or self._non_empty_pools()
         given_names = [self._for_type(name, record_type) for name in self.pool_names]
         names = given_names or [self._prefixed(plan.title, record_type) for plan in plans]
         other_versions = [VERSION_OF[other] for other in self.types if other != record_type]
@@ -386,7 +410,8 @@ class ServerScenario(Scenario):
             policy=plan.policy,
             judgement=self.judgement,
             addresses=[
-                {"address": addresses[server.endpoint].name, "weight": server.weight} for server in by_endpoint.values()
+                {"address": addresses[server.endpoint].name, "weight": server.weight, "lines": server.lines}
+                for server in by_endpoint.values()
             ],
         )
 

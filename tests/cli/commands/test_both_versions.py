@@ -65,6 +65,39 @@ def test_a_machine_keeps_its_name_and_another_gets_a_free_one(run, gtm):
     assert of_shop == {"shop AAAA Mobile 1": "mobile-2", "shop AAAA Mobile 2": "mobile-1"}
 
 
+def test_a_second_name_gets_what_typing_the_servers_again_would_give(run):
+    create(run, "www", CARRIERS)
+    typed = create(run, "shop", f"{CARRIERS} --protocol https --dry-run").stdout
+    assert "name: shop AAAA Telecom 1" in typed
+    assert create(run, "shop", "--servers-of www.example.com --protocol https --dry-run").stdout == typed
+
+
+def test_a_second_name_takes_later_changes_of_the_first(run, gtm):
+    create(run, "www.gtm", "--mobile 127.1.1.1,127.1.1.2,127.1.1.3 --telecom 127.2.2.2")
+    members = [{"address": f"www Mobile {number}", "weight": number} for number in (3, 2, 1)]
+    gtm.patch("pool", "www Mobile", {"policy": "weight", "addresses": members})
+    gtm.patch("address", "www Mobile 2", {"enabled": False})
+    create(run, "shop", "--servers-of www.example.com")
+    pool = gtm.get("pool", "shop Mobile").body
+    assert pool["policy"] == "weight"
+    assert [(row["address"], row["weight"]) for row in pool["addresses"]] == [("shop Mobile 3", 3), ("shop Mobile 1", 1)]
+
+
+@pytest.mark.parametrize(
+    ("scenario", "options", "error"),
+    [
+        ("multi-isp", "--servers-of mail.example.com", "mail.example.com is no access domain with servers"),
+        ("multi-isp", "--servers-of www.example.com --unicom 127.3.3.3", "leave out unicom"),
+        ("active-standby", "--servers-of www.example.com", "choose the scenario of that name"),
+    ],
+)
+def test_servers_that_cannot_be_taken_are_refused(run, scenario, options, error):
+    create(run, "www", CARRIERS)
+    done = run("scenario", scenario, "shop.example.com", *options.split())
+    assert done.exit_code
+    assert error in " ".join(done.output.split())
+
+
 def test_the_name_of_a_server_means_all_its_addresses(run, gtm):
     create(run, "www", CARRIERS)
     create(run, "shop", "--mobile 127.1.1.1 --telecom 127.2.2.2")

@@ -189,6 +189,8 @@ WORDS = {
     "China Unicom addresses": "中国联通的地址",
     "Primary addresses": "主中心的地址",
     "Standby addresses": "备中心的地址",
+    "Or the servers of this name": "或沿用此域名的服务器",
+    "such as www.example.com; the checks stay separate": "例如 www.example.com；健康检查各自独立",
     "Addresses": "地址",
     "Monitor": "监控",
     "Address": "地址",

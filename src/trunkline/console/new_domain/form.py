@@ -183,7 +183,7 @@ class NewDomainForm:
                 draw_row(Cell(reference.pool, tag="th"), lines, Cell(endpoints, "answer"))
         self._draw_promise(domain, Config.of(planned.documents.values()))
         if self._scenario != EMPTY:
-            for note in self._existing.notes:
+            for note in (*self._scenario_inputs.notes, *self._existing.notes):
                 Text("p", t.reason(note), "quiet")
         if others := [document_title(t, *id) for id in draft.changes if id.kind in ("zone", "monitor")]:
             Text("p", t("Also new: {objects}", objects=t(", ").join(others)))

@@ -15,6 +15,8 @@ from trunkline.console.parts.fields import Fields, Schema, field_error
 from trunkline.console.parts.widgets import Text
 from trunkline.documents.words import items_of, plain_punctuation
 from trunkline.errors import DocumentError
+from trunkline.reasons.reason import Reason
+from trunkline.scenarios.extras import notes_on_left_out
 from trunkline.scenarios.scenario import Scenario, schema_of
 
 TEXTS = {
@@ -62,6 +64,7 @@ MAIN_FIELDS = (
     Field("centres", "Addresses"),
     Field("weights", "Weights of the data centres", "such as 3, 1; empty: equal"),
     SEQUENCE_MODE,
+    Field("servers_of", "Or the servers of this name", "such as www.example.com; the checks stay separate"),
 )
 
 MORE_FIELDS = (
@@ -79,6 +82,8 @@ class ScenarioInputs:
         self._ctx = ctx
         self._fields = fields
         self._inputs: dict[str, ui.input | ui.select] = {}
+        self.notes: list[Reason] = []
+        """What the node has left out of the last draft."""
         with ui.element("div").classes("form-fields") as self.box:
             self._hint = Text("p", classes="quiet whole-row")
             for field in MAIN_FIELDS:
@@ -123,7 +128,8 @@ class ScenarioInputs:
         values["pool_names"] = items_of(self._inputs["pool_names"].value)  # a name may contain spaces
         parameters = {name: value for name, value in values.items() if value not in (None, [])}
         missing = [name for name in self._scenario.servers if name not in parameters]
-        if missing and (self._scenario.needs_all or len(missing) == len(self._scenario.servers)):
+        lacks_servers = missing and (self._scenario.needs_all or len(missing) == len(self._scenario.servers))
+        if lacks_servers and "servers_of" not in parameters:
             raise field_error(missing[0], self._ctx.t("Enter at least one address."))
         check_parameters = {name: value for name, value in check.items() if name in self._scenario.model_fields}
         parameters = {**domain, **check_parameters, **parameters}
@@ -141,6 +147,7 @@ class ScenarioInputs:
 
     async def _dry_run(self, parameters: Mapping[str, Json]) -> Draft:
         result = await self._ctx.call(self._ctx.client.set_up, self._scenario.code, parameters, dry_run=True)
+        self.notes = [note for note in notes_on_left_out({"server"}) if str(note) in result.notes]
         return Draft({id: Change(None, document) for id, document in stored_documents(result.documents).items()})
 
 

@@ -28,12 +28,16 @@ class Offer:
 
 
 def best_offer(new: Address, monitor: Monitor, existing: Config, may_change: Callable[[Address], bool]) -> Offer | None:
-    """The offer for a new address that `monitor` checks; None if no existing address suits it."""
+    """The offer for a new address that `monitor` checks; None if no existing address suits it.
+
+    A server with a name is drained as a whole anyway, so its addresses are offered only if they have the same check.
+    """
     offers = []
     for address in existing.addresses.values():
         if _is_interchangeable(address, new) and _fails_with_each_monitor(address):
             has_check = any(_covers(reference, existing.monitors, monitor) for reference in address.monitors)
-            offers.append(Offer(new, address, needs_monitor=not has_check))
+            if not new.server or (has_check and address.server == new.server):
+                offers.append(Offer(new, address, needs_monitor=not has_check))
     allowed = [offer for offer in offers if may_change(offer.existing)]
     return min(allowed, key=lambda offer: (offer.needs_monitor, offer.existing.name), default=None)
 

@@ -61,7 +61,7 @@ def with_name_servers(
     lacks_ipv4 = all(address_type(address) == "AAAA" for address in addresses)
     gap = Reason("gap_no_ipv4_name_server", zone=scenario.zone).with_remedy(Reason("close_no_ipv4_name_server"))
     notes = (str(gap),) if lacks_ipv4 else ()
-    return scenario.model_copy(update={"nameservers": servers, "nameserver_addresses": addresses}), notes
+    return scenario.model_copy(update={"nameservers": servers, "nameserver_addresses": addresses}, deep=True), notes
 
 
 def _has_name_servers(zone: Zone, scenario: Scenario) -> bool:

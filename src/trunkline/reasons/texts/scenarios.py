@@ -38,6 +38,17 @@ TEXTS = {
         "it, drain both addresses of a machine",
         "有节点版本过旧，因此地址未设置 `server` | 在升级所有节点并设置之前，请同时摘除一台机器的两个地址",
     ),
+    "servers_given_twice": Text(
+        "the servers and pools are taken from another name | leave out {name}, or that name",
+        "服务器和地址池已取自另一个域名 | 请去掉 {name}，或去掉该域名",
+    ),
+    "name_without_servers": Text(
+        "{name} is no access domain with servers | give the name of one", "{name} 不是带有服务器的接入域名 | 请填写已有的接入域名"
+    ),
+    "servers_of_other_policy": Text(
+        "{name} has the policy {policy}, but this scenario has {wanted} | choose the scenario of that name",
+        "{name} 的策略是 {policy}，而此场景的策略是 {wanted} | 请选择该域名所用的场景",
+    ),
     "ambiguous_pairs": Text(
         "{name} has {ipv4} IPv4 and {ipv6} IPv6 addresses, so it is unclear which belong to one server | give both "
         "addresses of each server, as in 192.0.2.1,2001:db8::1,192.0.2.2,2001:db8::2; add a server with only one later",
