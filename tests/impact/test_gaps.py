@@ -217,6 +217,7 @@ CLOSED_ELSEWHERE: list[tuple[str, tuple[Plant, ...], str]] = [
         (fault(BROKEN, Reason("parent_without_ns", name=ZONE)),),
         f"{ZONE}. NS ns2.{ZONE}.; ns2.{ZONE}. A 192.0.2.2",
     ),
+    ("agent_without_ipv6:mobile", (facts(agents_without_ipv6=["mobile"]),), "give its machine IPv6"),
     (f"faulty_delegation:{ZONE}", (fault(FAULTY, Reason("parent_omits", names=("ns2",))),), f"zone check {ZONE}"),
     (
         "name_not_steered:www.example.com",

@@ -21,6 +21,7 @@ from trunkline.health.health_state import ReportsByTask
 from trunkline.health.unexpected_status import find_unexpected
 from trunkline.impact.gaps.aliases import find_aliases
 from trunkline.impact.gaps.installation import Installation, TableLayer
+from trunkline.impact.gaps.ipv6 import find_agents_without_ipv6
 from trunkline.lines.layer import Source
 from trunkline.lines.table import LineTable
 from trunkline.node.node import Node
@@ -68,6 +69,7 @@ async def read_installation(
         aliases=delegations.aliases.last_traces(aliases) if is_searched else None,
         max_checks=node.checks.scheduler.at_once,
         agents_without_strikes=await asyncio.to_thread(_agents_without_strikes, health.reports.copy(), config, now),
+        agents_without_ipv6=await asyncio.to_thread(find_agents_without_ipv6, health.reports.copy(), config, now),
     )
     if not is_searched:
         return installation

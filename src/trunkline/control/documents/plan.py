@@ -15,7 +15,12 @@ from trunkline.control.documents.new_hosts import warn_of_unknown_hosts, with_ne
 from trunkline.control.documents.prepare import PreparedChange, prepare, with_serials
 from trunkline.control.documents.record_changes import zone_changes
 from trunkline.control.documents.rename import rename
-from trunkline.control.documents.warnings import find_warnings, warn_of_other_ways, warn_of_unresolved_hosts
+from trunkline.control.documents.warnings import (
+    find_warnings,
+    warn_of_agents_without_ipv6,
+    warn_of_other_ways,
+    warn_of_unresolved_hosts,
+)
 from trunkline.control.present import read_present
 from trunkline.control.roles import Principal
 from trunkline.documents.config import Key, affected_domains
@@ -24,6 +29,7 @@ from trunkline.documents.role import Role
 from trunkline.documents.staged import staged_changes
 from trunkline.errors import Forbidden, HarmRefused, Problem
 from trunkline.health.assignment import may_change_verdicts
+from trunkline.health.health_state import ReportsByTask
 from trunkline.impact.analyses import dead_ends_of
 from trunkline.impact.dead_ends import causes
 from trunkline.impact.forecast import Forecast, Transition, forecast
@@ -61,7 +67,7 @@ async def plan(node: Node, change: Change, principal: Principal) -> Plan:
             entry.dry_run = True
             raise
     present = await with_new_hosts(present, node.hosts, prepared)
-    result = await asyncio.to_thread(_plan, present, prepared)
+    result = await asyncio.to_thread(_plan, present, prepared, node.health.reports.copy())
     if principal.role is Role.VIEWER:  # a viewer must not make the node connect to a server
         return result
     unreachable = await warn_of_changed_endpoints(node.prober, node.place, prepared)
@@ -76,7 +82,7 @@ async def plan_rename(node: Node, key: Key, new_name: str, principal: Principal)
     return replace(result, traffic=Loads(), warnings=warnings)
 
 
-def _plan(present: Present, prepared: PreparedChange) -> Plan:
+def _plan(present: Present, prepared: PreparedChange, reports: ReportsByTask) -> Plan:
     changes = document_changes(prepared.before, prepared.after)
     expected = forecast(present, prepared.after)
     first = expected.first_effect
@@ -89,6 +95,7 @@ def _plan(present: Present, prepared: PreparedChange) -> Plan:
         *_warn_of_fallbacks(first.before.state.compiled, first.after.state.compiled),
         *find_warnings(with_serials(prepared).after, present.state.table, changes),
         *warn_of_unresolved_hosts(prepared.after, present.resolutions, changes),
+        *warn_of_agents_without_ipv6(prepared.after, reports, changes, time.time()),
         *warn_of_unknown_hosts(present, prepared),
         *warn_of_other_ways(prepared.after, present.state.availability.resolutions, changes),
         *_warn_of_dead_ends(last.before.state, last.after.state),

@@ -10,12 +10,14 @@ from trunkline.documents.access_domain import AccessDomain
 from trunkline.documents.config import Config, Key
 from trunkline.documents.host import Host
 from trunkline.documents.line import CustomLine
-from trunkline.documents.pool import Address, Override
+from trunkline.documents.pool import Address, Override, Pool
 from trunkline.documents.warn import warn
 from trunkline.documents.zones.zone import Zone
 from trunkline.errors import Problem
+from trunkline.health.health_state import ReportsByTask
 from trunkline.health.host_status import why_unresolved
 from trunkline.health.resolution import Resolutions
+from trunkline.impact.gaps.ipv6 import find_agents_without_ipv6
 from trunkline.lines.catalogue import DEFAULT, canonical
 from trunkline.lines.custom_lines import unknown_asns
 from trunkline.lines.table import LineTable
@@ -48,6 +50,19 @@ def _warn_of_lines_without_ipv6(config: Config, changed_keys: Iterable[Key]) -> 
         is_unused = domains[f"{name}/A"].enabled and not ipv6.enabled
         if ipv6.pools and not is_unused and (lines := sorted(_own_lines(domains[f"{name}/A"]) - _own_lines(ipv6))):
             yield Problem(f"{ipv6.kind} {ipv6.key}", "pools", Reason("lines_without_ipv6", lines=tuple(lines)))
+
+
+def warn_of_agents_without_ipv6(
+    config: Config, reports: ReportsByTask, changes: Iterable[DocumentChange], now: float
+) -> Iterator[Problem]:
+    """Warns if a change concerns IPv6, which some agents cannot check. Only their reports so far can show that."""
+    typed_kinds = Address.kind, Pool.kind, AccessDomain.kind
+    documents = (config.documents.get((change.kind, change.key)) for change in changes if change.kind in typed_kinds)
+    if any(getattr(document, "type", None) in ("IPv6", "AAAA") for document in documents):
+        for agent in find_agents_without_ipv6(reports, config, now):
+            yield Problem(
+                "", "", Reason("gap_agent_without_ipv6", name=agent).with_remedy(Reason("close_agent_without_ipv6"))
+            )
 
 
 def _own_lines(domain: AccessDomain) -> set[str]:

@@ -81,6 +81,7 @@ class Installation:
     """The `--max-checks` of the node that examines."""
     agents_without_strikes: Sequence[str] = ()
     """The agents of an earlier release that run a monitor without its `avoid_unsteady`."""
+    agents_without_ipv6: Sequence[str] = ()
 
     @cached_property
     def locations(self) -> frozenset[str]:

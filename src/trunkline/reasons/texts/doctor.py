@@ -203,6 +203,15 @@ TEXTS = {
         "state the carrier of its machine; if only its reports pass a proxy or tunnel, accept this gap",
         "请改为其机器所在的运营商；如果只是上报经过代理服务器或隧道，请接受此隐患",
     ),
+    "gap_agent_without_ipv6": Text("the agent {name} reaches no IPv6 address", "探针 {name} 无法访问任何 IPv6 地址"),
+    "because_of_agent_without_ipv6": Text(
+        "if its carrier loses the IPv6 path to a server, the users who prefer IPv6 may get no failover",
+        "其运营商到某台服务器的 IPv6 路径中断时，优先使用 IPv6 的用户可能得不到切换",
+    ),
+    "close_agent_without_ipv6": Text(
+        "give its machine IPv6, and let it through the servers' firewalls",
+        "请为其机器配置 IPv6，并在服务器的防火墙上放行",
+    ),
     "gap_few_locations": Text(
         "servers are checked from only {count:location|locations}", "只有 {count} 个探测点检查服务器"
     ),

@@ -43,7 +43,8 @@ TEXTS = {
         "服务器和地址池已取自另一个域名 | 请去掉 {name}，或去掉该域名",
     ),
     "name_without_servers": Text(
-        "{name} is no access domain with servers | give the name of one", "{name} 不是带有服务器的接入域名 | 请填写已有的接入域名"
+        "{name} is no access domain with servers | give the name of one",
+        "{name} 不是带有服务器的接入域名 | 请填写已有的接入域名",
     ),
     "servers_of_other_policy": Text(
         "{name} has the policy {policy}, but this scenario has {wanted} | choose the scenario of that name",
