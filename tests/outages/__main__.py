@@ -14,7 +14,7 @@ from multiprocessing.connection import wait
 from compare.servers.debian import NotInstalled, install
 from namespaces import IP
 
-from tests.outages.batch import LOGS, STOP_SIGNALS, Run, interrupt, run_batch
+from tests.outages.batch import LOGS, STOP_SIGNALS, Run, can_go_live, interrupt, run_batch
 from tests.outages.installation import THIS_PROGRAM, Programs
 from tests.outages.judge import Outcome
 from tests.outages.peers import PEERS
@@ -35,7 +35,7 @@ def read_options():
     parser.add_argument("--within", nargs="+", choices=PROMISES, default=["10s", "30s"])
     parser.add_argument("--seeds", nargs="+", type=int, default=[1])
     parser.add_argument("--rows", nargs="+", choices=ROWS)
-    parser.add_argument("--networks", type=int, default=6, help="how many run side by side")
+    parser.add_argument("--networks", type=int, default=6, help="how many plain ones run side by side")
     parser.add_argument("--program", default=THIS_PROGRAM, help=f"another trunkline, or one of: {', '.join(PEERS)}")
     parser.add_argument("--parts", nargs="+", choices=PARTS, default=PARTS, help="those that run the other trunkline")
     parser.add_argument("--same-timing", action="store_true", help="give it the values of --within, if it lacks that")
@@ -47,6 +47,8 @@ def read_options():
         parser.error(f"{options.program} is no program: give the path of a trunkline, or one of: {', '.join(PEERS)}")
     if options.program in PEERS and any(ROWS[row].layout.needs_trunkline for row in options.rows or ()):
         parser.error("the rows with a CDN or a second monitor are only for trunkline")
+    if options.program in PEERS and any(ROWS[row].needs_going_live for row in options.rows or ()):
+        parser.error("the rows with IPv6 or a second name are only for trunkline")
     if options.save and options.program not in (THIS_PROGRAM, *PEERS):
         parser.error("the page Performance has no figures of another trunkline: leave out SAVE or PROGRAM")
     return options
@@ -69,7 +71,14 @@ def _usual_seconds(run):
     return (run.within + 5) * (len(steps) + 1)
 
 
-def batches(runs, networks):
+def _weight(run, subject):
+    """How many plain networks need as much CPU time as that of this run. Going live has four times the checks."""
+    if ROWS[run.row].layout.is_plain or not can_go_live(subject):
+        return 1
+    return 3 if run.within < 30 else 2
+
+
+def batches(runs, subject, networks):
     """Runs that can share an installation, divided so that all batches take about equally long; the longest first."""
 
     def duration(some_runs):
@@ -81,8 +90,9 @@ def batches(runs, networks):
     for group in groups.values():
         group.sort(key=_usual_seconds, reverse=True)
     divided = []
+    work = sum(_usual_seconds(run) * _weight(run, subject) for run in runs)
     for group in groups.values():
-        count = min(ceil(networks * duration(group) / duration(runs)), len(group))
+        count = min(ceil(networks * duration(group) / work), len(group))
         divided += [group[index::count] for index in range(count)]
     return sorted(divided, key=duration, reverse=True)
 
@@ -91,19 +101,23 @@ def outcomes_of(runs, subject, networks):
     """Yields each run with its outcome. What an installation has left undone gets a new one."""
     context = multiprocessing.get_context("fork")
     setup_turn = context.Semaphore(SETUPS_AT_ONCE)
-    waiting = batches(runs, networks)
+    waiting = batches(runs, subject, networks)
     running = {}
+
+    def has_room_for(batch):
+        return not running or sum(weight for *_, weight in running.values()) + _weight(batch[0], subject) <= networks
+
     try:
         while waiting or running:
-            while waiting and len(running) < networks:
+            while waiting and has_room_for(waiting[0]):
                 batch = waiting.pop(0)
                 receiver, sender = context.Pipe(duplex=False)
                 process = context.Process(target=run_batch, args=(batch, subject, setup_turn, sender))
                 process.start()
                 sender.close()
-                running[receiver] = (process, batch)
+                running[receiver] = (process, batch, _weight(batch[0], subject))
             for receiver in wait(running):
-                process, batch = running[receiver]
+                process, batch, _ = running[receiver]
                 try:
                     outcome = receiver.recv()
                 except EOFError:
@@ -116,7 +130,7 @@ def outcomes_of(runs, subject, networks):
                 else:
                     yield batch.pop(0), outcome
     finally:
-        for process, _ in running.values():
+        for process, *_ in running.values():
             process.terminate()
 
 
@@ -142,6 +156,8 @@ def main():
         programs = (options.program if part in options.parts else THIS_PROGRAM for part in PARTS)
         subject = Programs(*programs, options.same_timing)
         rows = options.rows or ROWS
+    if not can_go_live(subject):
+        rows = [row for row in rows if not ROWS[row].needs_going_live]
     judges_incidents = options.program == THIS_PROGRAM and not options.only_service
     choices = product(options.within, rows, options.seeds)
     runs = [Run(row, PROMISES[within], seed, judges_incidents) for within, row, seed in choices]

@@ -7,18 +7,16 @@ import subprocess
 import time
 from collections import defaultdict
 from contextlib import ExitStack, suppress
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from pathlib import Path
 from tempfile import TemporaryDirectory
-
-from network import NAME
 
 from tests.outages.incidents import alert_problems, are_all_resolved, incident_problems
 from tests.outages.installation import Installation
 from tests.outages.judge import Outcome, judge
 from tests.outages.messages import blame_problems, count_problems, messages_since
 from tests.outages.peers import PEERS
-from tests.outages.rows import ROWS
+from tests.outages.rows import ROWS, Step
 from tests.outages.users import start_users
 from tests.outages.world import NotReadyError, World, wait_until
 
@@ -27,7 +25,7 @@ LOGS = Path("build/outages")
 
 STOP_SIGNALS = (signal.SIGINT, signal.SIGTERM, signal.SIGHUP)
 
-WORLD_FEATURES = ("has_cdn", "has_redirect", "has_rate_limit")
+WORLD_FEATURES = ("is_plain", "has_cdn", "has_redirect", "has_rate_limit")
 
 WATCHED_BEYOND = 5
 """Seconds for which users are watched after the promised time."""
@@ -59,6 +57,8 @@ def run_batch(runs, subject, setup_turn, results):
     Setting up needs much CPU time, so only the holder of `setup_turn` does it.
     """
     layout = ROWS[runs[0].row].layout
+    if not can_go_live(subject):
+        layout = replace(layout, is_plain=True)
     with suppress(KeyboardInterrupt), TemporaryDirectory(prefix="outages-") as folder, ExitStack() as stack:
         installation = None
         for run in runs:
@@ -79,6 +79,11 @@ def run_batch(runs, subject, setup_turn, results):
             _report(run, outcome, Path(folder), results)
             if _may_flap(run):
                 return  # its next failure would continue the incident
+
+
+def can_go_live(subject):
+    """Whether it can have the installation of Going live. Otherwise all its rows are plain."""
+    return subject not in PEERS and subject.has_named_servers
 
 
 def _may_flap(run):
@@ -117,7 +122,10 @@ def _measure(run, world, installation, outcome):
             else:
                 visits = _watch(users, start, run.within + WATCHED_BEYOND + step.longer_by)
             _log_failures(world.folder, run, visits, start)
-            outcome.add(judge(step, moves, visits, start, run.within))
+            hit = [visit for user, visit in zip(users, visits, strict=True) if step.hit(user.habit)]
+            spared = [visit for user, visit in zip(users, visits, strict=True) if not step.hit(user.habit)]
+            outcome.add(judge(step, moves, hit, start, run.within))
+            outcome.add(judge(Step(step.act), {}, spared, start, run.within))
             if not (failures and moves is None):  # after a hopeless step, users still suffer from that
                 failures.append(defaultdict(list))
             _note_failed_requests(visits, failures[-1])
@@ -145,7 +153,7 @@ def _measure(run, world, installation, outcome):
     if row.only_failed:
         outcome.problems += blame_problems(messages, row.only_failed)
     if all(step.is_promised for step in row.steps):
-        outcome.problems += _incident_problems(incidents, failures, messages)
+        outcome.problems += _incident_problems(incidents, failures, messages, world.names)
     elif not messages:
         outcome.problems.append("there is no alert")
 
@@ -158,13 +166,13 @@ def _note_failed_requests(visits, by_carrier):
                 by_carrier[carrier].append(request.start + clock_offset)
 
 
-def _incident_problems(incidents_by_node, failures, messages):
+def _incident_problems(incidents_by_node, failures, messages, names):
     """What is wrong with the incidents at the nodes that ran all the time, and with their alerts."""
     problems = []
     for node, incidents in incidents_by_node.items():
         problems += [f"{node}: {problem}" for problem in incident_problems(failures, incidents[::-1])]
     if failures:
-        problems += alert_problems(messages, NAME)
+        problems += alert_problems(messages, names)
     return problems
 
 

@@ -13,6 +13,7 @@ import dns.rdatatype
 import dns.rrset
 from network import SERVERS
 
+from tests.outages.ipv6 import ipv4_of
 from trunkline.lines.embedded import read_embedded
 
 CDN_HOST = "shop.cdn.example.net"
@@ -28,6 +29,7 @@ _line_table = cache(read_embedded)
 
 def server_at(address):
     """The name of the server that has this IP address: that of a carrier, or "origin"."""
+    address = ipv4_of(address)
     if address == ORIGIN:
         return "origin"
     for carrier, network in EDGE_NETWORKS.items():

@@ -34,13 +34,13 @@ def _problems_of_one(failed_requests, incident):
             yield f"{carrier} measured {last - first:.1f} s, but the incident says {timeline['seconds']}"
 
 
-def alert_problems(messages, name):
+def alert_problems(messages, names):
     """`messages` are those that a webhook has got from the failure until after the repair."""
     of_incidents = [message for message in messages if any(alert["incident"] for alert in message["alerts"])]
     if not of_incidents:
         return ["no alert belongs to the incident"]
     problems = []
-    if not re.search(rf"{re.escape(name)}.* users", of_incidents[0]["title"]):
+    if not any(re.search(rf"{re.escape(name)}.* users", of_incidents[0]["title"]) for name in names):
         problems.append("the first alert does not say who is affected")
     if not LENGTH.search(of_incidents[-1]["title"] + of_incidents[-1]["message"]):
         problems.append("the last alert does not say for how long")

@@ -7,6 +7,7 @@ import sys
 import time
 from contextlib import suppress
 from dataclasses import dataclass
+from functools import cache
 from ipaddress import ip_network
 from itertools import islice
 from pathlib import Path
@@ -18,12 +19,15 @@ from namespaces import BACKBONE
 from network import NAME, SERVERS
 
 from tests.outages.cdn import CDN_HOST, ORIGIN
+from tests.outages.ipv6 import ipv6_of
 from tests.outages.world import (
     AGENTS,
     NODES,
     PATIENCE,
+    SHOP,
     SILENT_NETWORK,
     STEERED_NAME,
+    STEERED_NAMES,
     WEBHOOK_PORT,
     ZONE,
     NotReadyError,
@@ -42,8 +46,10 @@ INVITATION = re.compile(r"trunkline join (\S+)")
 
 @dataclass(frozen=True)
 class Layout:
-    """What an installation consists of."""
+    """What an installation consists of. It has two names with HTTPS, IPv4 and IPv6. If it `is_plain`, it has one name
+    with HTTP and IPv4, which other name servers and older releases can have too."""
 
+    is_plain: bool = False
     node_count: int = 2
     has_agents: bool = True
     has_hanging_servers: bool = False
@@ -67,6 +73,10 @@ class Programs:
     agents: str
     has_same_timing: bool = False
 
+    @property
+    def has_named_servers(self):
+        return all(_scenario_has("--servers-of", program) for program in (self.primary, self.replica))
+
 
 def url_of(node):
     return f"https://{node}.{ZONE}:8443"
@@ -79,6 +89,7 @@ class Installation:
         self._world = world
         self._layout = layout
         self._programs = programs
+        self._address_count = len(SERVERS) * len(world.names) * len(world.record_types)
         self._carriers = list(AGENTS) if layout.has_agents else []
         can_join = all(map(_can_join, (programs.primary, programs.replica, programs.agents)))
         if can_join:
@@ -93,7 +104,7 @@ class Installation:
         if layout.has_cdn:
             self._apply(_cdn_before_origin(world.nodes, within))
         else:
-            self._create_name(within)
+            self._create_names(within)
         if layout.has_standby_monitor:
             self._give_own_monitor("unicom")
         if layout.has_hanging_servers:
@@ -125,10 +136,10 @@ class Installation:
         failure would count as a relapse, and be treated differently from a first one."""
         if monitors := self._monitors_with_failures():
             for address in monitors:
-                self.command("ns1", "set", "address", address, "monitors=[]")
+                self._set_monitors(address, [])
             time.sleep(ASSIGNMENT_SECONDS)
             for address, monitor in monitors.items():
-                self.command("ns1", "set", "address", address, f"monitors=[{monitor}]")
+                self._set_monitors(address, [monitor])
             wait_until(lambda: self.is_settled() and not self._monitors_with_failures(), "checks without failures")
 
     def detect_flapping(self, *, is_on):
@@ -137,7 +148,7 @@ class Installation:
 
     def _monitors_with_failures(self):
         """The monitor of each address of which a location remembers a failed check."""
-        addresses = self._get("ns1", f"/v1/status/addresses?limit={len(SERVERS)}")
+        addresses = self._get("ns1", f"/v1/status/addresses?limit={self._address_count}")
         tasks = [(address["name"], task) for address in addresses for task in address["tasks"]]
         return {name: task["monitor"] for name, task in tasks if any(row.get("failed") for row in task["places"])}
 
@@ -147,19 +158,29 @@ class Installation:
 
     def _knows_all_up(self, node):
         location_count = len(self._carriers) + len(self._world.nodes)
-        addresses = self._get(node, f"/v1/status/addresses?limit={len(SERVERS)}")
+        addresses = self._get(node, f"/v1/status/addresses?limit={self._address_count}")
         tasks = [task for address in addresses for task in address["tasks"]]
         up_counts = {sum(report["state"] == "ok" and report["counts"] for report in task["places"]) for task in tasks}
-        return len(tasks) >= len(SERVERS) and up_counts == {location_count}
+        return len(tasks) >= self._address_count and up_counts == {location_count}
 
     def _get(self, node, path):
         """The JSON of a successful response, or else an empty dictionary."""
         with suppress(OSError, httpx.HTTPError):
-            token = (self._world.folder / node / "token").read_text().strip()
-            options = {"headers": {"Authorization": f"Bearer {token}"}, "verify": False}
-            response = self._world.hosts[node].run(lambda: httpx.get(f"http://127.0.0.1:8300{path}", **options))
-            return response.raise_for_status().json()
+            return self._request(node, "GET", path).raise_for_status().json()
         return {}
+
+    def _set_monitors(self, address, monitors):
+        """A command for each address would take much longer."""
+        response = self._request(
+            "ns1", "PATCH", f"/v1/addresses/{address}", json={"monitors": monitors}, timeout=PATIENCE
+        )
+        if not response.is_success:
+            raise NotReadyError(f"the monitors of {address} cannot be set: {response.text}")
+
+    def _request(self, node, method, path, **options):
+        token = (self._world.folder / node / "token").read_text().strip()
+        options |= {"headers": {"Authorization": f"Bearer {token}"}, "verify": False}
+        return self._world.hosts[node].run(lambda: httpx.request(method, f"http://127.0.0.1:8300{path}", **options))
 
     def _program_of(self, machine):
         if machine in NODES:
@@ -229,13 +250,19 @@ class Installation:
             "contact_groups": [{"name": "on call", "channels": [webhook]}],
         }
 
-    def _create_name(self, within):
+    def _create_names(self, within):
         nodes = self._world.nodes
         zone = ["--zone", ZONE, "--nameservers", ",".join(f"{node}.{ZONE}" for node in nodes)]
         zone += ["--nameserver-addresses", ",".join(NODES[node] for node in nodes)]
         servers = [f"--{carrier}={address}" for carrier, address in SERVERS.items()]
-        options = [*zone, *servers, *self._monitor_options(within), "--enable"]
-        self.command("ns1", "scenario", "multi-isp", STEERED_NAME, *options)
+        if self._world.is_plain:
+            options = [*zone, *servers, *self._monitor_options(within), "--enable"]
+            self.command("ns1", "scenario", "multi-isp", STEERED_NAME, *options)
+            return
+        servers += [f"--{carrier}={ipv6_of(address)}" for carrier, address in SERVERS.items()]
+        for name, options in ((NAME, [*zone, *servers]), (SHOP, ["--servers-of", NAME])):
+            checks = ["--host", name, "--protocol", "https", "--within", f"{within}s"]
+            self.command("ns1", "scenario", "multi-isp", STEERED_NAMES[name], *options, *checks, "--enable")
 
     def _give_own_monitor(self, carrier):
         """The carrier's server gets a copy of the monitor that the others share."""
@@ -246,7 +273,7 @@ class Installation:
         self.command("ns1", "set", "address", name, "monitors=[standby]")
 
     def _monitor_options(self, within):
-        if all(_has_within(self._program_of(node)) for node in self._world.nodes):
+        if all(_scenario_has("--within", self._program_of(node)) for node in self._world.nodes):
             return ["--host", NAME, "--within", f"{within}s"]
         if not self._programs.has_same_timing:
             return []
@@ -259,9 +286,10 @@ def _can_join(program):
     return _is_current(program) or subprocess.run([program, "join", "--help"], capture_output=True).returncode == 0
 
 
-def _has_within(program):
+@cache
+def _scenario_has(option, program):
     question = [program, "scenario", "multi-isp", "--help"]
-    return _is_current(program) or b"--within" in subprocess.run(question, capture_output=True).stdout
+    return _is_current(program) or option.encode() in subprocess.run(question, capture_output=True).stdout
 
 
 def _is_current(program):

@@ -67,7 +67,7 @@ def judge(step, moves_before, visits, start, promise):
     outcome = Outcome()
     for carrier, requests in visits:
         outcome.add(_judge_user(step, moves_before, carrier, requests, start, promise))
-    if (step.moves or step.served_after) and not step.is_planned and not outcome.seconds:
+    if (step.moves or step.served_after or step.ends_on_ipv6 is False) and not step.is_planned and not outcome.seconds:
         outcome.problems.append("no user noticed the failure")
     if outcome.failed_late and fmean(outcome.failed_late) >= MAX_LATE_SHARE:
         outcome.problems.append(f"too many requests fail after {SETTLING_TIME} s")
@@ -89,6 +89,8 @@ def _judge_user(step, moves_before, carrier, requests, start, promise):
         outcome.is_unfinished = not last.is_served
         if max(failures) > (step.served_after or (promise if step.is_promised else inf)):
             outcome.problems.append(f"{carrier} is without service for too long")
+    if step.ends_on_ipv6 is not None and (last.is_served, last.is_ipv6) != (True, step.ends_on_ipv6):
+        outcome.problems.append(f"{carrier} does not end on {'IPv6' if step.ends_on_ipv6 else 'IPv4'}")
     if step.counts_moves:
         outcome.moved = [request.servers != (carrier,) for request in requests]
         if failures:

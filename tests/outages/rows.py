@@ -10,15 +10,21 @@ import socket
 import time
 from collections import Counter
 from collections.abc import Callable, Mapping
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from math import inf
 
-from network import SERVERS
+from network import NAME, SERVERS
 
 from tests.outages.cdn import LIFETIME
 from tests.outages.installation import Layout
-from tests.outages.users import PERIOD, REQUEST, USERS_PER_CARRIER
-from tests.outages.world import PATIENCE, wait_until
+from tests.outages.ipv6 import give_address, take_address
+from tests.outages.users import PERIOD, REQUESTS, USERS_PER_CARRIER
+from tests.outages.world import PATIENCE, SHOP, ZONE, wait_until
+
+PLAIN = Layout(is_plain=True)
+"""For the rows of other name servers, and for those whose loads and rates are chosen for one name."""
+
+CDN = replace(PLAIN, has_cdn=True)
 
 UPLINK_FLAPS = 6
 
@@ -49,6 +55,9 @@ class Step:
     server `is_half_dead`, the share of their failed requests is judged. The time of `--within` applies only if the
     step `is_promised`; `served_after` is another such time. Those who have moved must be `back_after` so many seconds.
     In a step that `counts_moves`, all servers work, and the share of the requests that go to another carrier is noted.
+
+    Users whose habit the step does not `hit` must notice nothing. `ends_on_ipv6`, unless it is None, says which IP
+    version the others must have at its end.
     """
 
     act: Callable
@@ -62,6 +71,8 @@ class Step:
     served_after: float = 0
     back_after: float = 0
     counts_moves: bool = False
+    hit: Callable = lambda habit: True
+    ends_on_ipv6: bool | None = None
 
 
 @dataclass(frozen=True)
@@ -70,7 +81,7 @@ class Row:
     a promise of fewer than `shortest_promise` or more than `longest_promise` seconds.
 
     `causes` is the number of failures that may have messages, if that is not one for each step. If one carrier's server
-    has `only_failed`, no alert may be about another.
+    has `only_failed`, no alert may be about another. A row that `needs_going_live` cannot run in a plain world.
     """
 
     description: str
@@ -82,6 +93,7 @@ class Row:
     longest_promise: float = inf
     causes: int = 0
     only_failed: str = ""
+    needs_going_live: bool = False
 
     def suits(self, promise):
         return self.shortest_promise <= promise <= self.longest_promise
@@ -127,6 +139,33 @@ def answer_502(world, _):
     (world.folder / "server-mobile" / "broken").touch()
 
 
+def break_shop(world, _):
+    (world.folder / "server-mobile" / f"broken-{SHOP}").touch()
+
+
+def lose_ipv6(*machines):
+    return lambda world, _: world.disconnect_ipv6(*machines)
+
+
+def prefers_ipv6(habit):
+    return habit.prefers_ipv6
+
+
+def of_going_live(description, *steps, **fields):
+    return Row(description, steps, needs_going_live=True, **fields)
+
+
+def take_ipv6_from_agent(world, installation):
+    """`doctor` and `plan` must tell of it."""
+    take_address(world.hosts["agent-mobile"])
+    for command in (["doctor"], ["set", "domain", f"shop.{ZONE}/AAAA", "remark=new", "--dry-run"]):
+
+        def tells(command=command):
+            return "the agent mobile reaches no IPv6" in installation.command("ns2", *command, accepted=range(256))
+
+        wait_until(tells, f"the warning of {command[0]}")
+
+
 def lose_back_end(*carriers):
     """Other visitors come at random moments. Without them, two name servers would take turns once the users have
     left, and all checks of one of them would pass."""
@@ -137,7 +176,7 @@ def lose_back_end(*carriers):
         end = time.monotonic() + HALF_DEAD_SECONDS
         while time.monotonic() < end:
             with socket.create_connection((SERVERS[random.choice(carriers)], 80), PATIENCE) as connection:
-                connection.sendall(REQUEST)
+                connection.sendall(REQUESTS[NAME])
                 connection.recv(1500)
             time.sleep(random.uniform(0, 1 / len(carriers)))
 
@@ -162,7 +201,7 @@ def crash_in_a_loop(world, _):
 
 def half_dead(description, act, *, has_redirect=False, is_promised=False):
     step = Step(act, MOBILE_MOVES, is_half_dead=True, is_promised=is_promised, seconds=HALF_DEAD_SECONDS)
-    return Row(description, (step,), Layout(has_redirect=has_redirect), shortest_promise=30)
+    return Row(description, (step,), replace(PLAIN, has_redirect=has_redirect), shortest_promise=30)
 
 
 def interrupt(server, seconds):
@@ -201,9 +240,9 @@ def restart_server(world, _):
     interrupt(world.programs["server-mobile"], 15)
 
 
-def at_30_seconds(description, *steps, **fields):
+def at_30_seconds(description, *steps, layout=PLAIN, **fields):
     """A row whose times suit only `--within 30s`."""
-    return Row(description, steps, shortest_promise=30, longest_promise=30, **fields)
+    return Row(description, steps, layout, shortest_promise=30, longest_promise=30, **fields)
 
 
 def half_dead_servers(act, seconds, **fields):
@@ -245,22 +284,26 @@ def restart(machine):
     return Step(act)
 
 
+def unicom_server(world):
+    return SERVERS["unicom"] if world.is_plain else "unicom-1"
+
+
 def drain(node, accepted=(0,)):
     def act(world, installation):
         options = ["--reason", "new disks", "--wait"]
         if "--browser-cache" in installation.command(node, "drain", "--help"):
             options += ["--browser-cache", "0s"]  # these users keep an answer only for its TTL
-        installation.command(node, "drain", SERVERS["unicom"], *options, accepted=accepted)
-        world.programs["server-unicom"].stop()
+        installation.command(node, "drain", unicom_server(world), *options, accepted=accepted)
+        world.power_off("server-unicom")
 
     return Step(act, {"unicom": "mobile"}, is_planned=True)
 
 
-def undrain(_, installation):
+def undrain(world, installation):
     """The replica may still have to write the drain, and refuses writes until it has found the primary again."""
 
     def is_undrained():
-        installation.command("ns2", "undrain", SERVERS["unicom"], accepted=range(256))
+        installation.command("ns2", "undrain", unicom_server(world), accepted=range(256))
         return installation.is_settled()
 
     wait_until(is_undrained, "the end of the drain")
@@ -271,9 +314,29 @@ TELECOM_MOVES = {"telecom": "mobile"}
 ALL_SERVERS = [f"server-{carrier}" for carrier in SERVERS]
 
 ROWS = {
-    "refuses": Row("a server refuses connections", (Step(stop("server-mobile"), MOBILE_MOVES),)),
+    "refuses": Row("a server refuses connections", (Step(stop("server-mobile"), MOBILE_MOVES),), PLAIN),
     "hangs": Row("a server hangs", (Step(hang("server-mobile"), MOBILE_MOVES),)),
-    "off": Row("a server is powered off", (Step(power_off("server-mobile"), MOBILE_MOVES),)),
+    "off": Row("a server is powered off", (Step(power_off("server-mobile"), MOBILE_MOVES),), PLAIN),
+    "off-both": of_going_live("the same, with two names and IPv6", Step(power_off("server-mobile"), MOBILE_MOVES)),
+    "ipv6": of_going_live(
+        "a server loses only its IPv6",
+        Step(lose_ipv6("server-mobile"), MOBILE_MOVES, hit=prefers_ipv6, ends_on_ipv6=True),
+    ),
+    "ipv6-all": of_going_live(
+        "all servers lose their IPv6, and get it back",
+        Step(lose_ipv6(*ALL_SERVERS), None, hit=prefers_ipv6, ends_on_ipv6=False),
+        Step(repair, None, hit=prefers_ipv6, ends_on_ipv6=True, longer_by=10),
+    ),
+    "ipv6-agent": of_going_live(
+        "an agent has no IPv6",
+        Step(take_ipv6_from_agent, hit=prefers_ipv6, ends_on_ipv6=True),
+        undo=lambda world, _: give_address(world.hosts["agent-mobile"]),
+    ),
+    "ipv6-uplink": of_going_live("an agent's IPv6 leads nowhere", Step(lose_ipv6("agent-mobile"))),
+    "502-shop": of_going_live(
+        "a server answers 502 for one of two names",
+        Step(break_shop, MOBILE_MOVES, hit=lambda habit: habit.name == SHOP),
+    ),
     "502": Row("a server answers 502 for the users' name", (Step(answer_502, MOBILE_MOVES),)),
     "site-primary": Row("site lost: server and primary", (Step(power_off("server-mobile", "ns1"), MOBILE_MOVES),)),
     "site-replica": Row("site lost: server and replica", (Step(power_off("server-telecom", "ns2"), TELECOM_MOVES),)),
@@ -285,7 +348,7 @@ ROWS = {
         (Step(power_off("server-telecom", "ns2"), TELECOM_MOVES),),
         Layout(has_agents=False),
     ),
-    "path": Row("a carrier loses a server", (Step(cut_from("unicom", "server-unicom"), {"unicom": "mobile"}),)),
+    "path": Row("a carrier loses a server", (Step(cut_from("unicom", "server-unicom"), {"unicom": "mobile"}),), PLAIN),
     "path-node": Row(
         "the same, while a node beside it still reaches it",
         (Step(cut_from("telecom", "server-telecom"), TELECOM_MOVES),),
@@ -311,19 +374,19 @@ ROWS = {
         (Step(power_off("server-mobile"), MOBILE_MOVES),),
         Layout(has_hanging_servers=True),
     ),
-    "cdn": Row("a CDN with changing IP addresses hangs", leave_cdn(hang(*ALL_SERVERS), *SERVERS), Layout(has_cdn=True)),
-    "cdn-carrier": Row("it hangs for one carrier", leave_cdn(hang("server-mobile"), "mobile"), Layout(has_cdn=True)),
+    "cdn": Row("a CDN with changing IP addresses hangs", leave_cdn(hang(*ALL_SERVERS), *SERVERS), CDN),
+    "cdn-carrier": Row("it hangs for one carrier", leave_cdn(hang("server-mobile"), "mobile"), CDN),
     "cdn-path": Row(
         "a carrier loses its path to the CDN",
         leave_cdn(lambda world, _: world.cut_from_cdn("mobile"), "mobile"),
-        Layout(has_cdn=True),
+        CDN,
     ),
     "cdn-no-agents": Row(
         "the CDN hangs for one carrier, without agents",
         leave_cdn(hang("server-mobile"), "mobile"),
-        Layout(has_agents=False, has_cdn=True),
+        replace(CDN, has_agents=False),
     ),
-    "drain": Row("drain --wait, then the server stops", (drain("ns1"),), undo=undrain),
+    "drain": Row("drain --wait, then the server is powered off", (drain("ns1"),), undo=undrain),
     "drain-no-primary": Row(
         "the same while the primary of three nodes is off",
         (drain("ns2", accepted=(0, NODE_NOT_REACHED)),),
@@ -364,13 +427,13 @@ ROWS = {
     "rate-limit": at_30_seconds(
         "a server restarts behind a rate limit",
         Step(restart_server, MOBILE_MOVES, seconds=180, back_after=75),
-        layout=Layout(has_rate_limit=True),
+        layout=replace(PLAIN, has_rate_limit=True),
         only_failed="mobile",
     ),
     "standby": at_30_seconds(
         "two are half dead; the third has another monitor",
         half_dead_servers(lose_back_end("mobile", "telecom"), HALF_DEAD_SECONDS, served_after=90),
-        layout=Layout(has_standby_monitor=True),
+        layout=replace(PLAIN, has_standby_monitor=True),
         causes=2,
     ),
 }

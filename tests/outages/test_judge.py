@@ -15,6 +15,7 @@ HALF_DEAD = {**MOVES, "is_half_dead": True, "is_promised": False}
 def outcome_of(letters, *, delay=0.0, **fields):
     """A user on Mobile, with a promise of 3 s. Each letter is the answer in one second; a capital one has failed."""
     usual = {"moves": {}, "is_planned": False, "is_hopeless": False, "is_half_dead": False, "is_promised": True}
+    usual["ends_on_ipv6"] = None
     step = SimpleNamespace(**usual | {"served_after": 0, "back_after": 0, "counts_moves": False} | fields)
     requests = [
         SimpleNamespace(
@@ -22,6 +23,7 @@ def outcome_of(letters, *, delay=0.0, **fields):
         )
         for second, letter in enumerate(letters)
     ]
+    requests[-1].is_ipv6 = False
     return judge(step, {}, [("mobile", requests)], start=0, promise=3)
 
 
@@ -46,6 +48,9 @@ def outcome_of(letters, *, delay=0.0, **fields):
         ("mmmmmm", {"moves": None, "served_after": 4}, ["no user noticed the failure"]),
         ("MMttmm", {**MOVES, "back_after": 3}, []),
         ("MMmmtm", {**MOVES, "back_after": 3}, ["mobile is not back after 3 s"]),
+        ("MMmmmm", {"moves": None, "ends_on_ipv6": False}, []),
+        ("mmmmmm", {"moves": None, "ends_on_ipv6": False}, ["no user noticed the failure"]),
+        ("MMtttt", {**MOVES, "ends_on_ipv6": True}, ["mobile does not end on IPv6"]),
         pytest.param("Mm" * 60 + "t" * 60, HALF_DEAD, [], id="left in time"),
         pytest.param(
             "Mm" * 20 + "t" * 90 + "M" + "t" * 49, HALF_DEAD, ["too many requests fail after 120 s"], id="back"

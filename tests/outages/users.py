@@ -1,4 +1,7 @@
-"""Users who resolve the name and fetch a page twice a second. They know nothing of the nodes."""
+"""Users who resolve the name and fetch a page twice a second. They know nothing of the nodes.
+
+A user who prefers IPv6 uses IPv4 only if the name has no IPv6 address. Most browsers would also try it after a failure.
+"""
 
 import asyncio
 import re
@@ -7,13 +10,14 @@ import ssl
 import time
 from contextlib import closing, suppress
 from dataclasses import dataclass
+from ipaddress import ip_address
 from threading import Event, Thread
 
 import dns.message
 from network import NAME, USERS
 
 from tests.outages.cdn import server_at
-from tests.outages.world import wait_until
+from tests.outages.world import SHOP, wait_until
 
 USERS_PER_CARRIER = 6
 """Each has a resolver of their own, because all users of one resolver get a new answer at the same moment."""
@@ -29,15 +33,28 @@ FETCH_TIMEOUT_WITH_LOSS = 8
 
 FIRST_PORT = 5301
 
-QUERY = dns.message.make_query(NAME, "A").to_wire()
-A_RECORD = re.compile(rb"\x00\x01\x00\x01.{4}\x00\x04(.{4})", re.DOTALL)
+RECORDS = {
+    "A": re.compile(rb"\x00\x01\x00\x01.{4}\x00\x04(.{4})", re.DOTALL),
+    "AAAA": re.compile(rb"\x00\x1c\x00\x01.{4}\x00\x10(.{16})", re.DOTALL),
+}
 """Type, class, TTL, length and address. Searching is much faster than parsing."""
 
-REQUEST = f"GET / HTTP/1.0\r\nHost: {NAME}\r\n\r\n".encode()
+REQUESTS = {name: f"GET / HTTP/1.0\r\nHost: {name}\r\n\r\n".encode() for name in (NAME, SHOP)}
 
 TLS = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
 TLS.check_hostname = False
 TLS.verify_mode = ssl.CERT_NONE
+
+
+@dataclass(frozen=True)
+class Habit:
+    name: str = NAME
+    prefers_ipv6: bool = False
+    uses_https: bool = False
+
+
+HABITS = [Habit(name, prefers_ipv6, uses_https=True) for prefers_ipv6 in (True, False, True) for name in (NAME, SHOP)]
+"""Those of the users of each carrier, unless the world is plain."""
 
 
 @dataclass
@@ -48,12 +65,16 @@ class Request:
     delay: float = 0.0
     lookup_seconds: float = 0.0
     servers: tuple[str, ...] = ()
+    is_ipv6: bool = False
     is_served: bool | None = None
 
 
 class User:
-    def __init__(self, carrier, port, first_request, fetch_timeout=FETCH_TIMEOUT):
+    def __init__(self, carrier, habit, port, first_request, fetch_timeout=FETCH_TIMEOUT):
         self.carrier = carrier
+        self.habit = habit
+        record_types = ("AAAA", "A") if habit.prefers_ipv6 else ("A",)
+        self._queries = {kind: dns.message.make_query(habit.name, kind).to_wire() for kind in record_types}
         self.requests = []
         self._port = port
         self._fetch_timeout = fetch_timeout
@@ -69,8 +90,9 @@ class User:
         return [request for request in self.requests if start <= request.start < end and request.is_served is not None]
 
     def is_at_home(self, since):
-        """Whether the last request was served by the server of the user's own carrier."""
-        return any(request.is_served and request.servers == (self.carrier,) for request in self.between(since)[-1:])
+        """Whether the last request was served by the server of the user's own carrier, in the preferred version."""
+        at_home = True, (self.carrier,), self.habit.prefers_ipv6
+        return any((last.is_served, last.servers, last.is_ipv6) == at_home for last in self.between(since)[-1:])
 
     async def browse(self, stopped):
         """A request does not wait for the one before it."""
@@ -93,29 +115,33 @@ class User:
                 break
         request.lookup_seconds = time.monotonic() - request.start
         request.servers = tuple(dict.fromkeys(map(server_at, addresses)))
+        request.is_ipv6 = any(":" in address for address in addresses)
         for address in addresses:
             with suppress(OSError):
                 async with asyncio.timeout(self._fetch_timeout):
-                    request.is_served = await _fetch(address)
+                    request.is_served = await _fetch(address, self.habit)
                 return
         request.is_served = False
 
     async def _resolve(self):
-        response = await _exchange(socket.SOCK_DGRAM, ("127.0.0.1", self._port), QUERY)
-        return [socket.inet_ntoa(data) for data in A_RECORD.findall(response)]
+        for record_type, query in self._queries.items():
+            response = await _exchange(socket.SOCK_DGRAM, ("127.0.0.1", self._port), query)
+            if found := RECORDS[record_type].findall(response):
+                return [str(ip_address(data)) for data in found]
+        return []
 
 
-async def _fetch(address):
-    response = await _exchange(socket.SOCK_STREAM, (address, 80), REQUEST)
-    if response.startswith(b"HTTP/1.1 301"):
-        response = await _fetch_over_https(address)
+async def _fetch(address, habit):
+    response = b"" if habit.uses_https else await _exchange(socket.SOCK_STREAM, (address, 80), REQUESTS[habit.name])
+    if habit.uses_https or response.startswith(b"HTTP/1.1 301"):
+        response = await _fetch_over_https(address, habit.name)
     return response.startswith(b"HTTP/1.1 200")
 
 
-async def _fetch_over_https(address):
-    reader, writer = await asyncio.open_connection(address, 443, ssl=TLS, server_hostname=NAME)
+async def _fetch_over_https(address, name):
+    reader, writer = await asyncio.open_connection(address, 443, ssl=TLS, server_hostname=name)
     with closing(writer):
-        writer.write(REQUEST)
+        writer.write(REQUESTS[name])
         return await reader.readline()
 
 
@@ -158,7 +184,10 @@ def start_users(world, stack, ttl, chance):
     everyone = []
     for carrier in USERS:
         first = time.monotonic() + PERIOD + chance.uniform(0, spacing)
-        users = [User(carrier, port, first + index * spacing, fetch_timeout) for index, port in enumerate(ports)]
+        users = [
+            User(carrier, Habit() if world.is_plain else HABITS[index], port, first + index * spacing, fetch_timeout)
+            for index, port in enumerate(ports)
+        ]
         browsing = _browse_all(users, stopped)
         world.hosts[f"users-{carrier}"].run(
             lambda work=browsing: Thread(target=asyncio.run, args=(work,), daemon=True).start()

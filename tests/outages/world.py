@@ -13,6 +13,7 @@ import subprocess
 import time
 from contextlib import suppress
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
+from itertools import product
 from threading import Thread
 
 import dns.exception
@@ -23,16 +24,22 @@ from namespaces import BACKBONE, Host, ip, leave_network, unshare
 from network import NAME, SERVERS, USERS
 
 from tests.outages.cdn import EDGE_NETWORKS, ORIGIN, server_at, start_resolver
+from tests.outages.ipv6 import connect_all, ip6, ipv6_of
 
 ZONE = "gtm.example.com"
 STEERED_NAME = f"www.{ZONE}"
 """The users' name stays in the parent zone, with a CNAME record that leads here."""
+
+SHOP = "shop.example.com"
+STEERED_NAMES = {NAME: STEERED_NAME, SHOP: f"shop.{ZONE}"}
 
 NODE_CARRIERS = {"ns1": "mobile", "ns2": "telecom", "ns3": "unicom"}
 NODES = {node: USERS[carrier].rpartition(".")[0] + ".53" for node, carrier in NODE_CARRIERS.items()}
 AGENTS = {carrier: address.rpartition(".")[0] + ".10" for carrier, address in USERS.items()}
 SILENT_NETWORK = "198.18.0.0/15"
 """The backbone drops all packets to it."""
+
+NFT_VERSIONS = {"ip": str, "ip6": ipv6_of}
 
 WEBHOOK_PORT = 8000
 NEW_MOUNTS = 0x20000
@@ -57,9 +64,10 @@ http {{
   split_clients $request_id $is_unlucky {{ 5% 1; * ""; }}
   map $is_check$is_unlucky $chance {{ 11 unlucky-checks; default none; }}
   server {{
-    {listen_plain} listen 443 ssl; server_name {name};
+    {listen_plain} listen 443 ssl; listen [::]:443 ssl; server_name {names};
     ssl_certificate {certificate}; ssl_certificate_key {certificate};
     if (-f {folder}/broken) {{ return 502; }}
+    if (-f {folder}/broken-$host) {{ return 502; }}
     if (-f {folder}/$chance) {{ return 502; }}
     if (-f {folder}/half-broken) {{ rewrite ^ /balanced last; }}
     if (-f {folder}/lose-$remote_addr) {{ rewrite ^ /lost last; }}
@@ -120,12 +128,19 @@ def _nft(script):
 
 
 def _between_carriers():
-    """For each carrier, what selects its packets to the others in a rule of nft."""
+    """For each carrier and IP version, what selects its packets to the others in a rule of nft."""
     addresses = {carrier: [USERS[carrier], AGENTS[carrier], SERVERS[carrier]] for carrier in USERS}
     for node, carrier in NODE_CARRIERS.items():
         addresses[carrier].append(NODES[node])
-    inside = (", ".join(of_carrier) for of_carrier in addresses.values())
-    return [f"ip saddr {{ {own} }} ip daddr != {{ {own} }}" for own in inside]
+    for version, convert in NFT_VERSIONS.items():
+        for of_carrier in addresses.values():
+            inside = ", ".join(map(convert, of_carrier))
+            yield f"{version} saddr {{ {inside} }} {version} daddr != {{ {inside} }}"
+
+
+def _change_rules(verb, selectors):
+    ip(*(f"rule {verb} {selector} blackhole" for selector in selectors if ":" not in selector))
+    ip6(*(f"rule {verb} {selector} blackhole" for selector in selectors if ":" in selector))
 
 
 class Program:
@@ -172,11 +187,15 @@ class Webhook(BaseHTTPRequestHandler):
 class World:
     """It moves this process to a new network. `programs` has what runs on each machine, by the machine's name.
 
-    All servers have the site over HTTP and HTTPS. With `has_redirect`, Mobile's server redirects the one to the other.
+    It has two names and both IP versions, or only one name and IPv4 if it `is_plain`. All servers have the site over
+    HTTP and HTTPS. With `has_redirect`, Mobile's server redirects the one to the other.
     With `has_rate_limit`, the servers of Mobile and Telecom answer 503 to a client that exceeds RATE_LIMIT.
     """
 
-    def __init__(self, folder, stack, node_count, *, has_cdn, has_redirect, has_rate_limit):
+    def __init__(self, folder, stack, node_count, *, is_plain, has_cdn, has_redirect, has_rate_limit):
+        self.is_plain = is_plain
+        self.names = [NAME] if is_plain else list(STEERED_NAMES)
+        self.record_types = ["A"] if is_plain else ["A", "AAAA"]
         self.folder = folder
         self.has_redirect = has_redirect
         self.has_rate_limit = has_rate_limit
@@ -193,7 +212,9 @@ class World:
         for kind, machines in (("users", USERS), ("agent", AGENTS), ("server", SERVERS)):
             addresses |= {f"{kind}-{carrier}": address for carrier, address in machines.items()}
         self.hosts = {name: Host(name, address) for name, address in addresses.items()}
-        trustme.CA().issue_cert(NAME).private_key_and_cert_chain_pem.write_to_path(folder / "site.pem")
+        if not is_plain:
+            connect_all(self.hosts)
+        trustme.CA().issue_cert(*self.names).private_key_and_cert_chain_pem.write_to_path(folder / "site.pem")
         for carrier in SERVERS:
             self._start_web_server(f"server-{carrier}")
         if has_cdn:
@@ -222,6 +243,7 @@ class World:
     def cut(self, machines, others):
         """The backbone drops all packets between each of these machines and each of the others."""
         pairs = [(self.hosts[near].address, self.hosts[far].address) for near in machines for far in others]
+        pairs += [] if self.is_plain else [tuple(map(ipv6_of, pair)) for pair in pairs]
         self._drop(f"from {source} to {target}" for pair in pairs for source, target in (pair, pair[::-1]))
 
     def cut_from_cdn(self, carrier):
@@ -231,6 +253,12 @@ class World:
     def disconnect(self, *machines):
         """The backbone drops all packets from and to these machines."""
         self._drop(f"{direction} {self.hosts[name].address}" for name in machines for direction in ("from", "to"))
+        if not self.is_plain:
+            self.disconnect_ipv6(*machines)
+
+    def disconnect_ipv6(self, *machines):
+        addresses = [ipv6_of(self.hosts[name].address) for name in machines]
+        self._drop(f"{direction} {address}" for address in addresses for direction in ("from", "to"))
 
     def power_off(self, *machines):
         """Nobody is told: connections are neither closed nor refused."""
@@ -241,11 +269,14 @@ class World:
     def lose_packets(self, per_cent, machine=None):
         """The backbone drops this share of the packets from and to a machine, or else between the carriers."""
         if machine:
-            selectors = [f"ip {side} {self.hosts[machine].address}" for side in ("saddr", "daddr")]
+            addresses = {version: convert(self.hosts[machine].address) for version, convert in NFT_VERSIONS.items()}
+            selectors = [
+                f"{version} {side} {addresses[version]}" for version in addresses for side in ("saddr", "daddr")
+            ]
         else:
             selectors = _between_carriers()
         rules = "".join(f"{selector} numgen random mod 100 < {per_cent} drop\n" for selector in selectors)
-        _nft(f"table ip loss {{\nchain forwarded {{\ntype filter hook forward priority 0\n{rules}}}\n}}\n")
+        _nft(f"table inet loss {{\nchain forwarded {{\ntype filter hook forward priority 0\n{rules}}}\n}}\n")
         self.has_loss = True
 
     def lose_one_check(self, carrier):
@@ -267,36 +298,38 @@ class World:
     def repair(self):
         """Ends all failures."""
         for carrier in SERVERS:
-            for mark in ("broken", "half-broken", "unlucky-checks"):
+            for mark in ("broken", f"broken-{SHOP}", "half-broken", "unlucky-checks"):
                 (self.folder / f"server-{carrier}" / mark).unlink(missing_ok=True)
-        ip(*(f"rule delete {selector} blackhole" for selector in self._cuts))
+        _change_rules("delete", self._cuts)
         self._cuts.clear()
         if self.has_loss:
-            _nft("delete table ip loss\n")
+            _nft("delete table inet loss\n")
             self.has_loss = False
         for program in self.programs.values():
             program.start()
 
     def steers_all_users_home(self):
-        """Whether each node answers each carrier with only that carrier's server."""
-        return all(self._servers_for(carrier, node) == {carrier} for carrier in USERS for node in self.nodes)
+        """Whether each node answers each carrier with only that carrier's server, for all names and types."""
+        cases = product(USERS, self.nodes, self.names, self.record_types)
+        return all(self._servers_for(carrier, *question) == {carrier} for carrier, *question in cases)
 
     def ttl(self):
         """The TTL of the first node's answers."""
-        return self._ask("mobile", self.nodes[0], PATIENCE).answer[0].ttl
+        return self._ask("mobile", self.nodes[0], NAME, "A", PATIENCE).answer[0].ttl
 
-    def _servers_for(self, carrier, node):
+    def _servers_for(self, carrier, node, name, record_type):
         with suppress(OSError, dns.exception.Timeout):
-            return {server_at(record.address) for records in self._ask(carrier, node, 1).answer for record in records}
+            answer = self._ask(carrier, node, name, record_type, 1).answer
+            return {server_at(record.address) for records in answer for record in records}
         return set()
 
-    def _ask(self, carrier, node, timeout):
-        query = dns.message.make_query(STEERED_NAME, "A")
+    def _ask(self, carrier, node, name, record_type, timeout):
+        query = dns.message.make_query(STEERED_NAMES[name], record_type)
         return self.hosts[f"users-{carrier}"].run(lambda: dns.query.udp(query, NODES[node], timeout))
 
     def _drop(self, selectors):
         added = [selector for selector in dict.fromkeys(selectors) if selector not in self._cuts]
-        ip(*(f"rule add {selector} blackhole" for selector in added))
+        _change_rules("add", added)
         self._cuts += added
 
     def _program(self, host, command, log_name):
@@ -321,7 +354,8 @@ class World:
         is_limited = self.has_rate_limit and machine in ("server-mobile", "server-telecom")
         site |= {"limit": RATE_LIMIT, "page": LIMITED_PAGE} if is_limited else {"limit": "", "page": PAGE}
         certificate = self.folder / "site.pem"
-        configuration = NGINX.format(folder=folder, name=NAME, certificate=certificate, users=EXEMPT, **site)
+        names = " ".join(self.names)
+        configuration = NGINX.format(folder=folder, names=names, certificate=certificate, users=EXEMPT, **site)
         (folder / "nginx.conf").write_text(configuration)
         self.start(machine, "nginx", "-e", "stderr", "-c", folder / "nginx.conf")
 
@@ -338,7 +372,7 @@ class World:
     def _start_parent(self):
         """The root zone delegates the zone to the nodes."""
         start_of_authority = ". 86400 SOA root. hostmaster. 1 3600 600 86400 60\n"
-        way_in = f"{NAME}. 600 CNAME {STEERED_NAME}.\n"
+        way_in = "".join(f"{name}. 600 CNAME {STEERED_NAMES[name]}.\n" for name in self.names)
         (self.folder / "root.hints").write_text(ROOT_HINTS)
         (self.folder / "root.zone").write_text(start_of_authority + ROOT_HINTS + self.name_server_records() + way_in)
         configuration = self.folder / "parent.conf"
