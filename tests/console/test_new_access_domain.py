@@ -16,6 +16,7 @@ from tests.console.conftest import TIMEOUT, Open
 from tests.console.console_server import READY, Console, TutorialConsole, running_console
 from tests.console.steps import IS_AS_WIDE_AS_THE_WINDOW, PHONE, enter, serious
 from tests.console.translated_steps import agree, button, in_both_languages
+from tests.support.older_node import announce_node_without
 from tests.support.ports import free_port
 from tests.support.processes import CLIENTS, MOBILE, TELECOM, UNICOM, running_node, running_servers
 from tests.support.virtual_hosts import virtual_hosts
@@ -230,6 +231,21 @@ def test_a_second_name_takes_the_servers_of_the_first(open_page: Open, console: 
     assert (address["server"], address["monitors"][0]["monitor"]) == ("mobile-1", "second check")
 
 
+def test_the_form_says_that_an_older_node_keeps_servers_without_names(browser: Browser, tmp_path: Path) -> None:
+    with running_node(tmp_path / "state") as node, node.client() as client, browser.new_context() as context:
+        eventually(node.is_ready)
+        client.set_up("custom", {})
+        announce_node_without(client, "address/server")
+        context.set_default_timeout(TIMEOUT)
+        page = context.new_page()
+        with running_console(f"http://127.0.0.1:{node.http}", tmp_path / "state") as url:
+            Console(url).open_page_as(page, "/domains/new", (node.state / "token").read_text().strip())
+            choose_scenario(page, Translator(), "Routing by carrier")
+            field(page, "Domain name").fill("www.example.com")
+            field(page, "China Mobile addresses").fill("127.0.1.1, ::1")
+            expect(page.locator(".new-objects")).to_contain_text("because a node is too old for it")
+
+
 def test_names_in_two_zones_may_begin_alike_and_replacing_records_has_a_preview(
     open_page: Open, console: TutorialConsole
 ) -> None:
@@ -373,10 +389,9 @@ def test_a_name_is_created_while_an_older_node_is_in_the_cluster(page: Page, t: 
             field(page, t("Domain name")).fill(NAME)
             expect(field(page, t("Name servers"))).to_have_value("ns1, ns2")
             field(page, t("Name server addresses")).fill("127.0.0.1, 127.0.0.2")
-            field(page, t("Primary addresses")).fill("127.0.1.1, ::1")
+            field(page, t("Primary addresses")).fill("127.0.1.1")
             field(page, t("Standby addresses")).fill("127.0.1.2")
             expect(page.locator(".promise")).to_contain_text("33")
-            expect(page.locator(".new-objects")).to_contain_text("server")
             create(page, t)
         with node.client() as client:
             monitor = client.get("monitor", "www check").body

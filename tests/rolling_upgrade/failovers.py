@@ -10,7 +10,7 @@ import sys
 import threading
 from collections import Counter
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
-from contextlib import ExitStack, contextmanager
+from contextlib import ExitStack, contextmanager, suppress
 from http.server import BaseHTTPRequestHandler
 from pathlib import Path
 from socketserver import ThreadingTCPServer
@@ -83,6 +83,7 @@ def upgrade_with_failures(nodes: Sequence[Node], old: Path, folder: Path) -> Non
             _require_patience(nodes, server, LOCATIONS)
             if not has_new_fields:
                 _require_new_fields_to_wait(nodes, node, server)
+            _require_server_only_if_known(nodes, node)
             print(f"failovers: all nodes agree after the upgrade of {node.name}")
         if has_new_fields:
             _require_avoidance(nodes, server, unaware=())
@@ -178,6 +179,21 @@ def _require_new_fields_to_wait(nodes: Sequence[Node], upgraded: Node, server: S
         notes = client.set_up("active_standby", parameters).notes
     assert any(all(field in note for field in NEW_FIELDS) for note in notes), notes
     _wait_for_answers(nodes, [f"at-{upgraded.name}"], HOST)
+
+
+def _require_server_only_if_known(nodes: Sequence[Node], upgraded: Node) -> None:
+    """A scenario with both IP versions leaves the field `server` out while a node lacks it, and says so."""
+    is_known = False
+    with nodes[-1].client() as client, suppress(DocumentError):
+        is_known = bool(client.plan([given.address("named", HOST, server="machine")]))
+    name = f"both-{upgraded.name}"
+    parameters = {"name": f"{name}.{ZONE}", "addresses": [HOST, "::1"], "protocol": "ping", "enable": True}
+    with upgraded.client() as client:
+        notes = client.set_up("health_check_only", parameters).notes
+        assert ("server" in client.get("address", f"{name} Server 1").body) == is_known
+    assert any("the addresses have no `server`" in note for note in notes) != is_known, notes
+    _wait_for_answers(nodes, [name], HOST)
+    print(f"failovers: a scenario at {upgraded.name} {'names its server' if is_known else 'leaves `server` out'}")
 
 
 def _refusal_of_new_fields(node: Node, server: Server) -> str:
