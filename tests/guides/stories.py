@@ -16,7 +16,7 @@ import trustme
 from tests.guides.hosts import installed_hosts
 from tests.guides.line_files import write_line_files
 from tests.guides.lost_nodes import lose_all_nodes_and_restore, recipe
-from tests.guides.pages import ROOT
+from tests.guides.pages import PAGES, ROOT
 from tests.guides.reader import STATE, Reader
 from tests.support.processes import CLIENTS, example
 
@@ -254,7 +254,7 @@ def dynamic_updates(reader: Reader) -> None:
 @story
 def going_live(reader: Reader) -> None:
     """All members run on this machine. One other node is the provider, the resolver and the parent of the domain."""
-    reader.run(f"python {ROOT}/tests/guides/web_server.py")
+    start_web_servers(reader)
     reader.run("trunkline serve --location ns1 --dns 192.0.2.1:53 --https 192.0.2.1:8443")
     reader.write("site.yaml", reader.page.files()[0])
     ports = (
@@ -264,13 +264,51 @@ def going_live(reader: Reader) -> None:
         for name, join in re.findall(r"Run this on (\w+) .*\nsudo (.*)", reader.paste(command).output):
             joined = reader.run(f"{join} --state {name} {options}")
             reader.run(re.findall(r"trunkline (?:serve|agent) --state \S+", joined.output)[0])
-    records = re.findall(r"^  (\S+\. [A-Z]+ \S+\n)", reader.paste("trunkline scenario").output, re.MULTILINE)
+    printed = reader.paste("trunkline scenario").output + reader.paste("trunkline scenario").output
+    records = re.findall(r"^  (\S+\. [A-Z]+ \S+\n)", printed, re.MULTILINE)
     reader.write("example.com.zone", ZONE_FILE.replace("192.0.2.53", "198.51.100.53") + "".join(records))
     reader.run(f"trunkline serve {ELSEWHERE} --http 127.0.0.1:8310 --dns 198.51.100.53:53")
     reader.run(f"trunkline apply {ELSEWHERE} example.com.zone")
     reader.run("trunkline backup /var/backups/trunkline --keep 14")  # as the timer does
     reader.paste("trunkline drill").interrupt()
     reader.wait_for("trunkline show locations | grep -c reporting", "5")
+    reader.wait_for("trunkline show addresses | grep -c ' up .*HTTP 200'", "12")
+    for name in ("www", "shop"):
+        query = f"dig @198.51.100.1 {name}.gtm.example.com AAAA +subnet={CLIENTS['unicom']}/24 +short"
+        reader.wait_for(query, "2001:db8::3")
+
+
+def start_web_servers(reader: Reader) -> None:
+    """At all IPv4 addresses of the guides, and at 2001:db8::1 to 2001:db8::5."""
+    reader.run("for number in 1 2 3 4 5; do ip address replace 2001:db8::$number dev lo nodad; done")
+    reader.run(f"python {ROOT}/tests/guides/web_server.py")
+
+
+@story
+def server_recipes(reader: Reader) -> None:
+    """After each recipe, the users of China Mobile get these servers, for both names and both IP versions."""
+
+    def require_shares(shares: dict[int, float]) -> None:
+        for name in ("www", "shop"):
+            for record_type, network in (("A", "203.0.113."), ("AAAA", "2001:db8::")):
+                question = f"{name}.gtm.example.com --type {record_type} --from {CLIENTS['mobile']}"
+                records = json.loads(reader.run(f"trunkline explain {question} --json").output)["records"]
+                found = {record["data"]: record["probability"] for record in records}
+                assert found == pytest.approx({f"{network}{number}": share for number, share in shares.items()})
+
+    start_web_servers(reader)
+    start_node(reader)
+    for command in PAGES["going-live"].commands:
+        if command.text.startswith("trunkline scenario"):
+            reader.run(command.text)
+    reader.paste("trunkline drain")
+    require_shares({2: 1})
+    reader.paste("trunkline add-server")
+    require_shares({1: 1, 4: 1})
+    reader.paste("trunkline share")
+    require_shares({1: 0.9, 4: 0.1})
+    reader.paste_rest()
+    require_shares({1: 0.9, 5: 0.1})
 
 
 @story

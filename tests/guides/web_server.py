@@ -1,8 +1,9 @@
 """A web server on ports 80 and 443 that fails while the file `broken` exists, and prints the alerts that it gets.
 
-It listens on the address that is its argument, or else on all.
+It listens on the address that is its argument, or else on all of IPv4 and IPv6.
 """
 
+import socket
 import ssl
 import sys
 import threading
@@ -24,13 +25,21 @@ class Requests(BaseHTTPRequestHandler):
         self.end_headers()
 
 
+class Server(ThreadingTCPServer):
+    """HTTPServer would look up the name of its host."""
+
+    address_family = socket.AF_INET if sys.argv[1:] else socket.AF_INET6
+    allow_reuse_address = True
+    request_queue_size = 128
+
+
 if __name__ == "__main__":
     address = "".join(sys.argv[1:])
     tls = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
     trustme.CA().issue_cert("*.example.com", "*.gtm.example.com").configure_cert(tls)
-    secure = ThreadingTCPServer((address, 443), Requests)  # HTTPServer would look up the name of its host
+    secure = Server((address, 443), Requests)
     secure.socket = tls.wrap_socket(secure.socket, server_side=True, do_handshake_on_connect=False)
     threading.Thread(target=secure.serve_forever, daemon=True).start()
-    with ThreadingTCPServer((address, 80), Requests) as server:
+    with Server((address, 80), Requests) as server:
         print("listening")
         server.serve_forever()

@@ -39,6 +39,7 @@ Site = dict[str, Container]
 def go_live(page: Page, site: Site, provider: Container) -> None:
     ns1 = site["ns1"]
     (ns1.root / "root/site.yaml").write_text(re.sub(r"wecombot://[\w-]+", f"json://{ALERT_RECEIVER}/", page.files()[0]))
+    parent_zone = PARENT_ZONE
     for command in page.commands:
         text = command.text.replace("--for 2m", "--for 10s")
         if text.startswith(REPEATED):
@@ -47,7 +48,8 @@ def go_live(page: Page, site: Site, provider: Container) -> None:
             output = ns1.run(text)
             join_invited(output, site)
             if records := re.findall(r"^  (\S+\. [A-Z]+ \S+\n)", output, re.MULTILINE):
-                (provider.root / "root/example.com.zone").write_text(PARENT_ZONE + "".join(records))
+                parent_zone += "".join(records)
+                (provider.root / "root/example.com.zone").write_text(parent_zone)
                 provider.run("trunkline apply example.com.zone")
 
 

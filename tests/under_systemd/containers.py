@@ -34,10 +34,12 @@ def connect(name: str, *addresses: str) -> None:
 
 
 def set_addresses(name: str, *addresses: str) -> None:
-    shell(f"ip -n {name} address flush dev eth0")
+    """Each also gives an IPv6 address, as in Going live: 2001:db8::1 for 203.0.113.1."""
+    shell(f"ip -n {name} address flush dev eth0 scope global")
     for address in addresses:
         shell(f"ip -n {name} address add {address}/32 dev eth0")
-    shell(f"ip -n {name} route replace default dev eth0")
+        shell(f"ip -n {name} address add 2001:db8::{address.removeprefix('203.0.113.')}/128 dev eth0 nodad")
+    shell(f"ip -n {name} route replace default dev eth0; ip -6 -n {name} route replace default dev eth0")
 
 
 class Container:

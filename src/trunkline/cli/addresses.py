@@ -22,7 +22,7 @@ from trunkline.reasons.reason import text
 from trunkline.reasons.shell import shell_arguments, shell_word
 
 if TYPE_CHECKING:
-    from trunkline.documents.document import Document
+    from trunkline.client.documents import Documents
     from trunkline.documents.pool import Override
     from trunkline.results.documents import ApplyResult, Plan
     from trunkline.results.status import AddressStatus
@@ -103,7 +103,7 @@ def _override_document(address: str, state: str, reason: str, duration: str | No
 
 
 def apply_feature(
-    client: Client, documents: Sequence[Document], reason: str, feature: str, expected: int | None = None
+    client: Client, documents: Documents, reason: str, feature: str, expected: int | None = None
 ) -> ApplyResult:
     """Writes documents that a command has made. If the node does not know their section or a field, the error says
     that the node is too old for `feature`."""

@@ -1,4 +1,4 @@
-"""Lets a further name take the servers of an existing one. It gets pools and addresses of its own, for its own checks."""
+"""Lets a further name take the servers of an existing one. It gets separate pools and addresses, for its checks."""
 
 from __future__ import annotations
 

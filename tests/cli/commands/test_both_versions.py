@@ -5,6 +5,7 @@ import json
 import pytest
 
 from tests.support.node_process import running_node
+from tests.support.older_node import announce_node_without
 from tests.support.waiting import eventually
 from trunkline.errors import DocumentError
 from trunkline.scenarios.presets import read_scenario
@@ -80,7 +81,10 @@ def test_a_second_name_takes_later_changes_of_the_first(run, gtm):
     create(run, "shop", "--servers-of www.example.com")
     pool = gtm.get("pool", "shop Mobile").body
     assert pool["policy"] == "weight"
-    assert [(row["address"], row["weight"]) for row in pool["addresses"]] == [("shop Mobile 3", 3), ("shop Mobile 1", 1)]
+    assert [(row["address"], row["weight"]) for row in pool["addresses"]] == [
+        ("shop Mobile 3", 3),
+        ("shop Mobile 1", 1),
+    ]
 
 
 @pytest.mark.parametrize(
@@ -124,6 +128,56 @@ def test_without_the_field_a_drain_names_the_other_version(run, gtm):
     assert "no longer in any answer" not in done.stdout
     done = run("drain", "127.1.1.1", "2001:db8::1", "--reason", "disks", "--yes")
     assert "2 addresses are no longer in any answer" in done.stdout
+
+
+def test_beside_an_older_node_the_field_is_left_out_and_that_is_said(tmp_path):
+    with running_node(tmp_path) as process, process.client() as client:
+        announce_node_without(client, "address/server")
+        parameters = {"name": "www.example.com", "zone": "example.com", "mobile": ["127.1.1.1", "::1"]}
+        notes = client.set_up("multi_isp", parameters).notes
+        assert servers(client) == {"www Mobile 1": None, "www AAAA Mobile 1": None}
+    assert any(note.startswith("the addresses have no `server`") for note in notes)
+
+
+def members(gtm, pool):
+    return {row["address"]: row["weight"] for row in gtm.get("pool", pool).body["addresses"]}
+
+
+def test_a_server_beside_all_carriers_gets_its_share_of_each_and_one_undo_removes_it(run, gtm):
+    create(run, "www", f"{CARRIERS} --unicom 127.3.3.3,2001:db8::3,127.3.3.4,2001:db8::4")
+    before = servers(gtm)
+    arguments = "add-server", "new", "127.9.9.9", "2001:db8::9", "--beside=mobile-1", "--beside=unicom-2", "--share=10"
+    assert run(*arguments, "--dry-run").exit_code == 0
+    assert servers(gtm) == before
+    done = run(*arguments)
+    assert "www AAAA Unicom: 10 % of its answers" in done.output, done.output
+    assert servers(gtm) == before | {"www Mobile 2": "new", "www AAAA Mobile 2": "new"}
+    assert members(gtm, "www Unicom") == {"www Unicom 1": 45, "www Unicom 2": 45, "www Mobile 2": 10}
+    assert members(gtm, "www Telecom") == {"www Telecom 1": 1}
+    assert list(members(gtm, "www AAAA Global"))[4:] == ["www AAAA Mobile 2"]
+    assert run("undo", str(gtm.list("address").revision), "--yes").exit_code == 0
+    assert servers(gtm) == before
+
+
+@pytest.mark.parametrize(
+    ("command", "error"),
+    [
+        ("add-server mobile-1 127.9.9.9 --beside mobile-1", "mobile-1 exists already"),
+        ("add-server new 127.9.9.9 --beside mobile-9", "mobile-9"),
+        ("add-server new 127.9.9.9 127.9.9.8 --beside mobile-1", "no pool suits 127.9.9.8"),
+        ("add-server new 2001:db8::9 --beside 127.1.1.1", "no pool suits 2001:db8::9"),
+        ("add-server new 127.9.9.999 --beside mobile-1", "127.9.9.999"),
+        ("share mobile-1 10", "with a second server"),
+        ("share mobile-9 10", "mobile-9"),
+    ],
+)
+def test_a_mistake_in_a_recipe_changes_nothing(run, gtm, command, error):
+    create(run, "www", CARRIERS)
+    revision = gtm.list("address").revision
+    done = run(*command.split())
+    assert done.exit_code
+    assert error in " ".join(done.output.split())
+    assert gtm.list("address").revision == revision
 
 
 def test_a_carrier_without_ipv6_is_a_warning(run):
