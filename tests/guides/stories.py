@@ -305,7 +305,7 @@ def server_recipes(reader: Reader) -> None:
     require_shares({2: 1})
     reader.paste("trunkline add-server")
     require_shares({1: 1, 4: 1})
-    reader.paste("trunkline share")
+    reader.paste("trunkline explain")
     require_shares({1: 0.9, 4: 0.1})
     reader.paste_rest()
     require_shares({1: 0.9, 5: 0.1})

@@ -14,7 +14,7 @@ from multiprocessing.connection import wait
 from compare.servers.debian import NotInstalled, install
 from namespaces import IP
 
-from tests.outages.batch import LOGS, STOP_SIGNALS, Run, can_go_live, interrupt, run_batch
+from tests.outages.batch import LOGS, STOP_SIGNALS, Run, interrupt, layout_of, run_batch
 from tests.outages.installation import THIS_PROGRAM, Programs
 from tests.outages.judge import Outcome
 from tests.outages.peers import PEERS
@@ -72,10 +72,8 @@ def _usual_seconds(run):
 
 
 def _weight(run, subject):
-    """How many plain networks need as much CPU time as that of this run. Going live has four times the checks."""
-    if ROWS[run.row].layout.is_plain or not can_go_live(subject):
-        return 1
-    return 3 if run.within < 30 else 2
+    """How many plain networks need as much CPU time as the network of this run."""
+    return 1 if layout_of(run, subject).is_plain else 2
 
 
 def batches(runs, subject, networks):
@@ -156,12 +154,11 @@ def main():
         programs = (options.program if part in options.parts else THIS_PROGRAM for part in PARTS)
         subject = Programs(*programs, options.same_timing)
         rows = options.rows or ROWS
-    if not can_go_live(subject):
-        rows = [row for row in rows if not ROWS[row].needs_going_live]
     judges_incidents = options.program == THIS_PROGRAM and not options.only_service
     choices = product(options.within, rows, options.seeds)
     runs = [Run(row, PROMISES[within], seed, judges_incidents) for within, row, seed in choices]
     runs = [run for run in dict.fromkeys(runs) if ROWS[run.row].suits(run.within)]
+    runs = [run for run in runs if not (ROWS[run.row].needs_going_live and layout_of(run, subject).is_plain)]
     results = results_of(runs, subject, options.networks)
     for _ in range(MAX_REPEATS if options.save else 0):
         unjudged_runs = [run for run, outcome in results.items() if outcome.is_too_slow]

@@ -56,9 +56,7 @@ def run_batch(runs, subject, setup_turn, results):
 
     Setting up needs much CPU time, so only the holder of `setup_turn` does it.
     """
-    layout = ROWS[runs[0].row].layout
-    if not can_go_live(subject):
-        layout = replace(layout, is_plain=True)
+    layout = layout_of(runs[0], subject)
     with suppress(KeyboardInterrupt), TemporaryDirectory(prefix="outages-") as folder, ExitStack() as stack:
         installation = None
         for run in runs:
@@ -81,9 +79,12 @@ def run_batch(runs, subject, setup_turn, results):
                 return  # its next failure would continue the incident
 
 
-def can_go_live(subject):
-    """Whether it can have the installation of Going live. Otherwise all its rows are plain."""
-    return subject not in PEERS and subject.has_named_servers
+def layout_of(run, subject):
+    """It is plain if the subject cannot have the installation of Going live, and for a promise of 10 s, whose 60 TLS
+    handshakes a second would keep two slow cores busy."""
+    layout = ROWS[run.row].layout
+    can_go_live = subject not in PEERS and run.within >= 30 and subject.has_named_servers
+    return layout if can_go_live else replace(layout, is_plain=True)
 
 
 def _may_flap(run):

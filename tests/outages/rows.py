@@ -156,8 +156,17 @@ def of_going_live(description, *steps, **fields):
 
 
 def take_ipv6_from_agent(world, installation):
-    """`doctor` and `plan` must tell of it."""
     take_address(world.hosts["agent-mobile"])
+    require_warnings_of_agent(installation)
+
+
+def drop_ipv6_of_agent(world, installation):
+    """To the nodes, this looks as if the whole carrier had lost its IPv6, so they record an incident."""
+    world.disconnect_ipv6("agent-mobile")
+    require_warnings_of_agent(installation)
+
+
+def require_warnings_of_agent(installation):
     for command in (["doctor"], ["set", "domain", f"shop.{ZONE}/AAAA", "remark=new", "--dry-run"]):
 
         def tells(command=command):
@@ -332,7 +341,10 @@ ROWS = {
         Step(take_ipv6_from_agent, hit=prefers_ipv6, ends_on_ipv6=True),
         undo=lambda world, _: give_address(world.hosts["agent-mobile"]),
     ),
-    "ipv6-uplink": of_going_live("an agent's IPv6 leads nowhere", Step(lose_ipv6("agent-mobile"))),
+    "ipv6-uplink": of_going_live(
+        "an agent's IPv6 leads nowhere",
+        Step(drop_ipv6_of_agent, None, counts_moves=True, hit=prefers_ipv6, ends_on_ipv6=True),
+    ),
     "502-shop": of_going_live(
         "a server answers 502 for one of two names",
         Step(break_shop, MOBILE_MOVES, hit=lambda habit: habit.name == SHOP),

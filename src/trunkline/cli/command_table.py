@@ -57,9 +57,7 @@ COMMANDS: Groups = {
         "set": Entry(
             "Change single fields of an object or the settings", "trunkline.cli.commands.set_fields:set_fields"
         ),
-        "add-server": Entry(
-            "Add a server to the pools of another; share sets its share", "trunkline.cli.commands.servers:add_server"
-        ),
+        "add-server": Entry("Add a server to the pools of another", "trunkline.cli.commands.add_server:add_server"),
         "enable": Entry("Enable an access domain, a pool or an address", "trunkline.cli.commands.edit:enable"),
         "disable": Entry("Disable an access domain, a pool or an address", "trunkline.cli.commands.edit:disable"),
         "rename": Entry("Rename an object, and all references to it", "trunkline.cli.commands.edit:rename"),
@@ -88,7 +86,6 @@ COMMANDS: Groups = {
     "Run on this machine": {},
     UNLISTED: {
         "unsilence": Entry("End a silence", "trunkline.cli.commands.silence:unsilence"),
-        "share": Entry("Send a server a share of the users", "trunkline.cli.commands.servers:share"),
         "logout": Entry("End the sign-in of this terminal", "trunkline.cli.commands.login:logout"),
         "cookies": Entry(
             "Show the state of DNS cookies, or replace their secret", "trunkline.cli.commands.operations:cookies"

@@ -21,7 +21,7 @@ from trunkline.health.health_state import ReportsByTask
 from trunkline.health.unexpected_status import find_unexpected
 from trunkline.impact.gaps.aliases import find_aliases
 from trunkline.impact.gaps.installation import Installation, TableLayer
-from trunkline.impact.gaps.ipv6 import find_agents_without_ipv6
+from trunkline.impact.gaps.locations import find_agents_without_ipv6
 from trunkline.lines.layer import Source
 from trunkline.lines.table import LineTable
 from trunkline.node.node import Node

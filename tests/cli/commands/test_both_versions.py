@@ -140,21 +140,21 @@ def test_beside_an_older_node_the_field_is_left_out_and_that_is_said(tmp_path):
 
 
 def members(gtm, pool):
-    return {row["address"]: row["weight"] for row in gtm.get("pool", pool).body["addresses"]}
+    return [row["address"] for row in gtm.get("pool", pool).body["addresses"]]
 
 
-def test_a_server_beside_all_carriers_gets_its_share_of_each_and_one_undo_removes_it(run, gtm):
+def test_a_server_beside_two_others_joins_each_of_their_pools_once_and_one_undo_removes_it(run, gtm):
     create(run, "www", f"{CARRIERS} --unicom 127.3.3.3,2001:db8::3,127.3.3.4,2001:db8::4")
     before = servers(gtm)
-    arguments = "add-server", "new", "127.9.9.9", "2001:db8::9", "--beside=mobile-1", "--beside=unicom-2", "--share=10"
+    arguments = "add-server", "new", "127.9.9.9", "2001:db8::9", "--beside=mobile-1", "--beside=unicom-2"
     assert run(*arguments, "--dry-run").exit_code == 0
     assert servers(gtm) == before
     done = run(*arguments)
-    assert "www AAAA Unicom: 10 % of its answers" in done.output, done.output
+    assert done.exit_code == 0, done.output
     assert servers(gtm) == before | {"www Mobile 2": "new", "www AAAA Mobile 2": "new"}
-    assert members(gtm, "www Unicom") == {"www Unicom 1": 45, "www Unicom 2": 45, "www Mobile 2": 10}
-    assert members(gtm, "www Telecom") == {"www Telecom 1": 1}
-    assert list(members(gtm, "www AAAA Global"))[4:] == ["www AAAA Mobile 2"]
+    assert members(gtm, "www Unicom") == ["www Unicom 1", "www Unicom 2", "www Mobile 2"]
+    assert members(gtm, "www Telecom") == ["www Telecom 1"]
+    assert members(gtm, "www AAAA Global")[4:] == ["www AAAA Mobile 2"]
     assert run("undo", str(gtm.list("address").revision), "--yes").exit_code == 0
     assert servers(gtm) == before
 
@@ -167,8 +167,6 @@ def test_a_server_beside_all_carriers_gets_its_share_of_each_and_one_undo_remove
         ("add-server new 127.9.9.9 127.9.9.8 --beside mobile-1", "no pool suits 127.9.9.8"),
         ("add-server new 2001:db8::9 --beside 127.1.1.1", "no pool suits 2001:db8::9"),
         ("add-server new 127.9.9.999 --beside mobile-1", "127.9.9.999"),
-        ("share mobile-1 10", "with a second server"),
-        ("share mobile-9 10", "mobile-9"),
     ],
 )
 def test_a_mistake_in_a_recipe_changes_nothing(run, gtm, command, error):

@@ -122,6 +122,8 @@ def _steps(result: Explanation) -> Iterator[tuple[str, str | Text]]:
     yield "line", result.line or Text(f"does not affect {unaffected}", "dim")
     yield "policy", f"{result.policy}, of access domain {result.access_domain}"
     yield "choice", f"{result.because} ({result.rule_name})"
+    if shares := [record for record in result.records or () if 0 < record.probability < 1]:
+        yield "shares", ", ".join(f"{100 * record.probability:.3g} % {record.data}" for record in shares)
     if result.drain_or_disable:
         yield "taken out", result.drain_or_disable
 

@@ -69,6 +69,8 @@ def _option(name: str, schema: Mapping[str, Any]) -> inspect.Parameter:
     settings: dict[str, Any] = {"help": _sentence(schema["description"]), "show_default": _default(schema) or False}
     if name == "name":
         return _parameter(name, Annotated[str | None, typer.Argument(metavar="NAME", **settings)])
+    if name == "servers_of":
+        settings["metavar"] = "NAME"
     if schema["type"] == "array":
         settings["metavar"] = "ONE,TWO,…"
         if _is_list_of_lists(schema):

@@ -17,7 +17,7 @@ from trunkline.control.documents.record_changes import zone_changes
 from trunkline.control.documents.rename import rename
 from trunkline.control.documents.warnings import (
     find_warnings,
-    warn_of_agents_without_ipv6,
+    warn_of_ipv6,
     warn_of_other_ways,
     warn_of_unresolved_hosts,
 )
@@ -95,7 +95,7 @@ def _plan(present: Present, prepared: PreparedChange, reports: ReportsByTask) ->
         *_warn_of_fallbacks(first.before.state.compiled, first.after.state.compiled),
         *find_warnings(with_serials(prepared).after, present.state.table, changes),
         *warn_of_unresolved_hosts(prepared.after, present.resolutions, changes),
-        *warn_of_agents_without_ipv6(prepared.after, reports, changes, time.time()),
+        *warn_of_ipv6(prepared.after, reports, changes, time.time()),
         *warn_of_unknown_hosts(present, prepared),
         *warn_of_other_ways(prepared.after, present.state.availability.resolutions, changes),
         *_warn_of_dead_ends(last.before.state, last.after.state),

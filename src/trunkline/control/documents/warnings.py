@@ -17,7 +17,7 @@ from trunkline.errors import Problem
 from trunkline.health.health_state import ReportsByTask
 from trunkline.health.host_status import why_unresolved
 from trunkline.health.resolution import Resolutions
-from trunkline.impact.gaps.ipv6 import find_agents_without_ipv6
+from trunkline.impact.gaps.locations import find_agents_without_ipv6
 from trunkline.lines.catalogue import DEFAULT, canonical
 from trunkline.lines.custom_lines import unknown_asns
 from trunkline.lines.table import LineTable
@@ -52,7 +52,7 @@ def _warn_of_lines_without_ipv6(config: Config, changed_keys: Iterable[Key]) -> 
             yield Problem(f"{ipv6.kind} {ipv6.key}", "pools", Reason("lines_without_ipv6", lines=tuple(lines)))
 
 
-def warn_of_agents_without_ipv6(
+def warn_of_ipv6(
     config: Config, reports: ReportsByTask, changes: Iterable[DocumentChange], now: float
 ) -> Iterator[Problem]:
     """Warns if a change concerns IPv6, which some agents cannot check. Only their reports so far can show that."""

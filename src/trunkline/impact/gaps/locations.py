@@ -3,18 +3,21 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Iterable
+from collections.abc import Iterable, Sequence
 from itertools import count
 
+from trunkline.documents.config import Config
 from trunkline.documents.line_names import code_of_line
 from trunkline.documents.monitors.monitor import Location, Monitor
 from trunkline.documents.settings import Settings
 from trunkline.health.assignment import runs_at
 from trunkline.health.by_line import category_of, deciding_locations, lines_of_location, locations_by_line, stand_ins
+from trunkline.health.health_state import ReportsByTask
 from trunkline.impact.gaps.installation import DAY, Finding, Findings, Installation, Unknown, free_name, set_command
 from trunkline.lines.catalogue import DEFAULT, Category, ancestors, find_line
 from trunkline.reasons.reason import Reason
 from trunkline.reasons.shell import shell_arguments
+from trunkline.results.checks import TaskState
 
 ENOUGH_LOCATIONS = 3
 """The fewest locations among which one with a fault of its own is outvoted."""
@@ -36,6 +39,29 @@ def agent_with_one_node(installation: Installation) -> Findings:
     silent_nodes = tuple(node.name for node in nodes if not node.reachable or node.agents is None)
     if installation.agents and silent_nodes:
         yield Unknown(Reason("unchecked_agents", nodes=silent_nodes))
+
+
+def find_agents_without_ipv6(reports: ReportsByTask, config: Config, now: float) -> Sequence[str]:
+    """The agents on a line that reach no IPv6 address: they have no route, or fail where another location succeeds."""
+    reaching: set[str] = set()
+    failing: set[str] = set()
+    for task, by_location in reports.items():
+        address = config.addresses.get(task.address)
+        if address and ":" in address.endpoint:
+            current = [report for report in tuple(by_location.values()) if report.expires > now]
+            states = {report.place: report.state for report in current if not report.unable}
+            reaching.update(location for location, state in states.items() if state is TaskState.OK)
+            failing.update(report.place for report in current if report.unable and "no_route" in report.reason.codes)
+            if TaskState.OK in states.values():
+                failing.update(location for location, state in states.items() if state is TaskState.ALERT)
+    agents = (failing - reaching) & (config.location_documents.keys() - config.nodes.keys())
+    return sorted(agent for agent in agents if lines_of_location(agent, config))
+
+
+def agent_without_ipv6(installation: Installation) -> Findings:
+    """Agents whose checks say nothing about the IPv6 of their line."""
+    for agent in installation.agents_without_ipv6:
+        yield Finding(agent, Reason("gap_agent_without_ipv6", name=agent), Reason("close_agent_without_ipv6"))
 
 
 def few_locations(installation: Installation) -> Findings:

@@ -10,7 +10,7 @@ from collections.abc import Callable, Container, Iterable, Mapping
 
 from trunkline.documents.accepted_gap import AcceptedGap
 from trunkline.documents.config import Config
-from trunkline.impact.gaps import aliases, failover, ipv6, locations, name_servers, pace, upkeep
+from trunkline.impact.gaps import aliases, failover, locations, name_servers, pace, upkeep
 from trunkline.impact.gaps.installation import Finding, Findings, Installation, Unknown
 from trunkline.reasons.reason import Reason
 from trunkline.results.doctor import Acceptance, Checkup, Gap, Unchecked
@@ -32,7 +32,7 @@ RULES: Mapping[str, Callable[[Installation], Findings]] = {
     "too_many_checks": pace.too_many_checks,
     "carrier_without_location": locations.carrier_without_location,
     "location_on_other_carrier": locations.location_on_other_carrier,
-    "agent_without_ipv6": ipv6.agent_without_ipv6,
+    "agent_without_ipv6": locations.agent_without_ipv6,
     "few_locations": locations.few_locations,
     "location_without_agent": locations.location_without_agent,
     "location_without_line": locations.location_without_line,
