@@ -232,10 +232,11 @@ def test_a_second_name_takes_the_servers_of_the_first(open_page: Open, console: 
 
 
 def test_the_form_says_that_an_older_node_keeps_servers_without_names(browser: Browser, tmp_path: Path) -> None:
-    with running_node(tmp_path / "state") as node, node.client() as client, browser.new_context() as context:
+    with running_node(tmp_path / "state") as node, browser.new_context() as context:
         eventually(node.is_ready)
-        client.set_up("custom", {})
-        announce_node_without(client, "address/server")
+        with node.client() as client:
+            client.set_up("custom", {})
+            announce_node_without(client, "address/server")
         context.set_default_timeout(TIMEOUT)
         page = context.new_page()
         with running_console(f"http://127.0.0.1:{node.http}", tmp_path / "state") as url:

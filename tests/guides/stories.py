@@ -293,8 +293,8 @@ def server_recipes(reader: Reader) -> None:
             for record_type, network in (("A", "203.0.113."), ("AAAA", "2001:db8::")):
                 question = f"{name}.gtm.example.com --type {record_type} --from {CLIENTS['mobile']}"
                 records = json.loads(reader.run(f"trunkline explain {question} --json").output)["records"]
-                found = {record["data"]: record["probability"] for record in records}
-                assert found == pytest.approx({f"{network}{number}": share for number, share in shares.items()})
+                actual = {record["data"]: record["probability"] for record in records}
+                assert actual == pytest.approx({f"{network}{number}": share for number, share in shares.items()})
 
     start_web_servers(reader)
     start_node(reader)

@@ -54,7 +54,7 @@ class Habit:
 
 
 HABITS = [Habit(name, prefers_ipv6, uses_https=True) for prefers_ipv6 in (True, False, True) for name in (NAME, SHOP)]
-"""Those of the users of each carrier, unless the world is plain."""
+"""The habits of the six users of each carrier, unless the world is plain."""
 
 
 @dataclass
@@ -126,8 +126,8 @@ class User:
     async def _resolve(self):
         for record_type, query in self._queries.items():
             response = await _exchange(socket.SOCK_DGRAM, ("127.0.0.1", self._port), query)
-            if found := RECORDS[record_type].findall(response):
-                return [str(ip_address(data)) for data in found]
+            if records := RECORDS[record_type].findall(response):
+                return [str(ip_address(data)) for data in records]
         return []
 
 

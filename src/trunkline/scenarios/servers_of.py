@@ -19,7 +19,8 @@ def with_servers(scenario: Scenario, config: Config) -> Scenario:
     if not (isinstance(scenario, ServerScenario) and (given := scenario.servers_of)):
         return scenario
     domains = _domains(given, config) or _domains(name_in_zone(given, small_zone(given)), config)
-    plans = {domain.type: pools for domain in domains if (pools := list(_plans(domain, config)))}
+    plans = {domain.type: list(_plans(domain, config)) for domain in domains}
+    plans = {record_type: pools for record_type, pools in plans.items() if pools}
     other_policies = {domain.policy for domain in domains} - {scenario.policy}
     if plans and not other_policies:
         return scenario.with_pools(plans)
@@ -30,7 +31,7 @@ def with_servers(scenario: Scenario, config: Config) -> Scenario:
 
 
 def _domains(name: str, config: Config) -> list[AccessDomain]:
-    return [domain for record_type in ANSWERS_WITH if (domain := config.access_domains.get(f"{name}/{record_type}"))]
+    return list(filter(None, (config.access_domains.get(f"{name}/{record_type}") for record_type in ANSWERS_WITH)))
 
 
 def _plans(domain: AccessDomain, config: Config) -> Iterator[PoolPlan]:
@@ -41,10 +42,11 @@ def _plans(domain: AccessDomain, config: Config) -> Iterator[PoolPlan]:
 
     for reference in sorted(domain.pools, key=attrgetter("serial")):
         pool = config.pools[reference.pool]
+        members = sorted(pool.addresses, key=attrgetter("serial"))
         servers = [
             Server(title(address.name), address.endpoint, member.weight, address.server, member.lines, address.flatten)
-            for member in sorted(pool.addresses, key=attrgetter("serial"))
-            if (address := config.addresses[member.address]).enabled
+            for member, address in ((member, config.addresses[member.address]) for member in members)
+            if address.enabled
         ]
         if pool.enabled and servers:
             yield PoolPlan(title(pool.name), servers, pool.policy, reference.model_dump(include={"weight", "lines"}))
