@@ -162,7 +162,7 @@ def test_a_server_beside_two_others_joins_each_of_their_pools_once_and_one_undo_
 @pytest.mark.parametrize(
     ("command", "error"),
     [
-        ("add-server mobile-1 127.9.9.9 --beside mobile-1", "mobile-1 exists already"),
+        ("add-server mobile-1 127.9.9.9 --beside mobile-1", "mobile-1 already exists"),
         ("add-server new 127.9.9.9 --beside mobile-9", "mobile-9"),
         ("add-server new 127.9.9.9 127.9.9.8 --beside mobile-1", "no pool suits 127.9.9.8"),
         ("add-server new 2001:db8::9 --beside 127.1.1.1", "no pool suits 2001:db8::9"),

@@ -31,7 +31,7 @@ def add_server(
     stored = client.list("address")
     addresses = {address["name"]: address for address in stored.body}
     if name in addresses or any(address.get("server") == name for address in stored.body):
-        raise typer.BadParameter(f"{name} exists already: choose another name")
+        raise typer.BadParameter(f"{name} already exists: choose another name")
     models = chosen_addresses(client, beside, ())
     for model in models:
         require_address(client, model)
