@@ -33,7 +33,7 @@ def trusting_context(certificates: str | None = None, *, file: str | None = None
 
 
 def _load_authorities_of_machine(context: ssl.SSLContext) -> None:
-    """Those that the environment names, or else those of Python and of the system, or else the public ones."""
+    """Loads the authorities that the environment names, or else those of Python and the system, or the public ones."""
     context.load_default_certs()
     paths = ssl.get_default_verify_paths()
     if paths.openssl_cafile_env in os.environ or paths.openssl_capath_env in os.environ:
