@@ -64,7 +64,7 @@ def listed(documents: Config, down: Iterable[str], flapping: Mapping[str, Flaps]
     """The headline, if there is one, and the kind and summary of each row."""
     statuses = availability(documents, down)
     outages, rows = examined(Compiler(carriers()).compile(documents, statuses), statuses, flapping or {})
-    _, title = headline(outages)
+    _, title = headline(outages, documents)
     return [*([str(title)] if title else []), *(f"{row.kind}: {row.summary}" for row in rows)]
 
 

@@ -195,3 +195,11 @@ def test_without_a_server_that_works_in_both_versions_the_lists_are_apart_until_
     assert [(first.name, second.name) for first, second in lists_apart(apart)] == [("P", "x")]
     assert members(written(apart)) == {"a2", "x2"}
     assert lists_apart(written(apart)) == []
+
+
+def test_a_list_stays_with_its_member_although_another_is_on_the_same_server() -> None:
+    second = address("b1", "192.0.2.9", server="s1", monitors=["web"])
+    documents = {**both_versions("x").documents, ("pool", "P"): pool("P", ["a1", "b1", "a2"], **STAY)}
+    started = written(config(*documents.values(), second))
+    assert members(started) == {"a1", "x1"}
+    assert members(written(written(started, "a1"))) == {"b1", "x1"}

@@ -16,7 +16,7 @@ from trunkline.documents.access_domain import SteeringSettings
 from trunkline.documents.config import Config, Key
 from trunkline.documents.contact_group import BAD, Event, Severity
 from trunkline.documents.line_names import lines_in
-from trunkline.documents.servers import Server, Servers
+from trunkline.documents.servers import Servers
 from trunkline.health.availability import Availability, missed_pools
 from trunkline.health.by_line import main_lines
 from trunkline.health.events import (
@@ -296,7 +296,6 @@ class _Impacts:
         self._news_for = cache(self._find_news_for)
         self._titles = cache(self._find_title)
         self._is_in_doubt = cache(situation.is_in_doubt)
-        self._moved_from = cache(self._find_moved_from)
 
     def of(self, change: StatusChange, users: Users) -> Impact:
         """What a change means for the clients of the access domains in `users`."""
@@ -329,13 +328,12 @@ class _Impacts:
         if server is None or not (server.is_named or len(server.types) > 1):
             return ()
         effect = _with_servers(impact.effect, config.servers) if impact.effect else None
-        warnings = (*self._moved_from(server), *_overloads(users, self._situation)) if impact.loads else ()
-        return (ServerPart(server, name, config.addresses[name].endpoint, users.first, effect, warnings),)
-
-    def _find_moved_from(self, server: Server) -> tuple[Reason, ...]:
-        failed = [name for name in server.types if (("address", name), Event.ADDR_ALERT) in self.events]
-        reason = self._loads.reason(failed, replacements=())
-        return (reason,) if reason else ()
+        rates = (self._loads.usual.get(name, 0.0), self._loads.now.get(name, 0.0)) if impact.loads else (0.0, 0.0)
+        warnings = _overloads(users, self._situation) if impact.loads else ()
+        if doubtful := self.doubtful_replacements(change):
+            warnings += (Reason("replacement_in_doubt", names=tuple(config.servers.names(doubtful))),)
+        endpoint = config.addresses[name].endpoint
+        return (ServerPart(server, name, endpoint, users.first, effect, warnings, impact.without_server, *rates),)
 
     def news(self, change: StatusChange) -> UserNews | None:
         """Which users a failure affects, or what a recovery has ended for them."""

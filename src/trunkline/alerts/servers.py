@@ -7,6 +7,7 @@ from typing import NamedTuple
 
 from trunkline.documents.servers import Server, Title
 from trunkline.health.events import MAX_LISTED_NAMES, AlertReasons
+from trunkline.impact.moved_load import MovedLoad
 from trunkline.impact.server_problems import first_names
 from trunkline.reasons.reason import Reason
 
@@ -31,7 +32,12 @@ class ServerPart(NamedTuple):
     effect: Reason | None
     """What clients get instead, with the names of servers."""
     warnings: Sequence[Reason]
-    """The queries of the whole server that have moved, and the overloads."""
+    """About the servers that clients get instead."""
+    without_server: int
+    """See `Impact`."""
+    usual_rate: float
+    present_rate: float
+    """Queries per second of the address, without its failure and with it."""
 
 
 def fault_of(title: Reason) -> Hashable:
@@ -41,22 +47,28 @@ def fault_of(title: Reason) -> Hashable:
 
 
 def subject_of(parts: Sequence[ServerPart]) -> Title:
-    """Such as "mobile-1", "IPv6 of mobile-1", or "shop.example.com on mobile-1"."""
+    """Such as "mobile-1", "IPv6 of mobile-1", or "part of mobile-1"."""
     server = parts[0].server
-    first, *others = server.titles([part.address for part in parts])
-    names = first_names(sorted({key.rpartition("/")[0] for part in parts for key in part.domains}))
-    return Reason("part_of_server", name=server.name, names=names or first) if others else first
+    titles = server.titles([part.address for part in parts])
+    return Reason("part_of_server", name=server.name) if len(titles) > 1 else titles[0]
 
 
 def paragraph(reasons: AlertReasons, parts: Sequence[ServerPart], headline: Reason | None) -> AlertReasons:
     """The `reasons` of the most important alert, extended to all parts."""
-    title = _retitled(reasons.title, subject_of(parts), headline)
+    without_server = sum({tuple(part.domains): part.without_server for part in parts}.values())
+    title = _retitled(reasons.title, subject_of(parts), headline, without_server)
     if len(parts) == 1:
         return AlertReasons(title, reasons.body)
     warnings = dict.fromkeys(warning for part in parts for warning in part.warnings)
-    replaced = (*_EFFECTS, *_LOADS, *_DETAILS)
-    others = [sentence for sentence in _sentences(reasons.body) if sentence.code not in replaced]
-    sentences = list(dict.fromkeys([*_effects(parts), *warnings, *others]))
+    usual_rates = {part.address: part.usual_rate for part in parts}
+    load = MovedLoad(usual_rates, {part.address: part.present_rate for part in parts}).reason(usual_rates, ())
+    for_all = {
+        "drain_passes_brake": Reason("drain_passes_brake", address=parts[0].server.name),
+        "with_server_again": Reason("with_server_again", count=without_server),
+    }
+    replaced = (*_EFFECTS, *_LOADS, *_DETAILS, "replacement_in_doubt")
+    others = [for_all.get(other.code, other) for other in _sentences(reasons.body) if other.code not in replaced]
+    sentences = list(dict.fromkeys([*_effects(parts), *filter(None, [load]), *warnings, *others]))
     domains = sorted({key for part in parts for key in part.domains})
     details = [Reason("endpoint_is", endpoint=tuple(sorted({part.endpoint for part in parts})))]
     if 0 < len(domains) < MAX_LISTED_NAMES:  # a longer list may be incomplete
@@ -65,13 +77,16 @@ def paragraph(reasons: AlertReasons, parts: Sequence[ServerPart], headline: Reas
     return AlertReasons(title, Reason("message", sentences=tuple(sentences)))
 
 
-def _retitled(title: Reason, subject: Title, headline: Reason | None) -> Reason:
+def _retitled(title: Reason, subject: Title, headline: Reason | None, without_server: int) -> Reason:
     parameters = dict(title.parameters)
     if "title" not in parameters:
         return Reason(title.code, **parameters | {"name" if "name" in parameters else "address": subject})
     if headline and "headline" in parameters:
         parameters["headline"] = headline
-    return Reason(title.code, **parameters | {"title": _retitled(parameters["title"], subject, headline)})
+    if title.code == "without_server":
+        parameters["count"] = without_server
+    parameters["title"] = _retitled(parameters["title"], subject, headline, without_server)
+    return Reason(title.code, **parameters)
 
 
 def _sentences(body: Reason) -> Iterator[Reason]:

@@ -182,9 +182,14 @@ class GridMaker:
     def _cell(
         self, addresses: Sequence[str], lines: Sequence[str], states: Mapping[str, str], answered: Collection[str]
     ) -> GridCell:
-        state = min((states[name] for name in addresses), key=STATES.index)
-        types = {name: self._config.addresses[name].type for name in addresses}
-        in_state = [name for name in addresses if states[name] == state]
+        """If users get the server in an IP version, its other addresses of that version do not concern them."""
+        documents = self._config.addresses
+        addresses = [name for name in addresses if documents[name].enabled] or addresses
+        types = {name: documents[name].type for name in addresses}
+        answered_types = {types[name] for name in addresses if name in answered}
+        relevant = [name for name in addresses if name in answered or types[name] not in answered_types]
+        state = min((states[name] for name in relevant), key=STATES.index)
+        in_state = [name for name in relevant if states[name] == state]
         version, *others = {types[name] for name in in_state}
         is_one_version = not others and state != "up" and len(set(types.values())) > 1
         results = [result for name in in_state for result in self._results_for(name, lines)]

@@ -61,6 +61,15 @@ def names_of(keys: Iterable[str]) -> set[str]:
     return {key[: key.rindex("/")] for key in keys}
 
 
+def only_version(keys: Collection[str], config: Config) -> str | None:
+    """IPv4 or IPv6, if these access domains are all of that version, and their names also answer for the other."""
+    for version, record_type, other_type in (("IPv4", "A", "AAAA"), ("IPv6", "AAAA", "A")):
+        others = (config.access_domains.get(f"{key.rpartition('/')[0]}/{other_type}") for key in keys)
+        if all(key.endswith(f"/{record_type}") for key in keys) and all(other and other.enabled for other in others):
+            return version
+    return None
+
+
 def _without_server(groups: Iterable[list[str]], compiled: Compiled, availability: Availability) -> Iterator[Outage]:
     """The access domains whose clients get a fallback, or get servers that are down for their line."""
     config = compiled.config

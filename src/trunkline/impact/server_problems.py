@@ -13,7 +13,7 @@ from trunkline.documents.config import Config, Key
 from trunkline.documents.servers import Title
 from trunkline.health.by_line import main_lines
 from trunkline.impact.incidents import MAX_EXAMPLES, MAX_IN_SENTENCE
-from trunkline.impact.outages import Outage, names_of
+from trunkline.impact.outages import Outage, names_of, only_version
 from trunkline.reasons.causes import DEAD_ENDS, causes_in, spares_users
 from trunkline.reasons.flapping import Flaps
 from trunkline.reasons.reason import Reason, several
@@ -73,7 +73,7 @@ def server_problems(
     return problems
 
 
-def headline(outages: Sequence[Outage]) -> tuple[int, Reason | None]:
+def headline(outages: Sequence[Outage], config: Config) -> tuple[int, Reason | None]:
     """The number of names that are down for all or some clients, and the sentence that says so."""
     down = names_of(key for outage in outages for key in outage.keys)
     partly_down = names_of(key for outage in outages for key in outage.partial_keys) - down
@@ -81,10 +81,11 @@ def headline(outages: Sequence[Outage]) -> tuple[int, Reason | None]:
     if not names:
         return 0, None
     lines = None if down else _first_lines(line for outage in outages for line in outage.lines)
+    version = only_version([key for outage in outages for key in (*outage.keys, *outage.partial_keys)], config)
     if len(names) == 1:
-        return 1, Reason("name_is_down", name=min(names), lines=lines)
+        return 1, Reason("name_is_down", name=min(names), version=version, lines=lines)
     partly = len(partly_down) if down else 0
-    return len(names), Reason("names_are_down", count=len(names), lines=lines, partly=partly or None)
+    return len(names), Reason("names_are_down", count=len(names), version=version, lines=lines, partly=partly or None)
 
 
 def critical_addresses(outages: Sequence[Outage], incidents: Sequence[Incident]) -> set[str]:
@@ -118,6 +119,7 @@ class _Rows:
             "no_working_server",
             name=first_name,
             more=len(names_of(keys)) - 1 or None,
+            version=only_version(keys, self._config),
             lines=None if outage.keys else _first_lines(outage.lines),
             causes=(*self._states(incidents), *self._flaps(_addresses(incidents))) or None,
         )

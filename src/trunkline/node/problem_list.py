@@ -108,7 +108,7 @@ def _examine(sources: ProblemSources) -> _ServerProblems:
     outages = outages_of(published)
     recorded = _just_failed(published) | _by_failing_object(sources.open_incidents.values(), published.config)
     problems = server_problems(outages, incidents_of(published), sources.flapping, published.compiled.config, recorded)
-    names_down, title = headline(outages)
+    names_down, title = headline(outages, published.compiled.config)
     outage_without = cache(partial(outage_while_drained, published))
     return _ServerProblems(problems, names_down, title, outage_without)
 

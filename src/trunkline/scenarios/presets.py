@@ -4,14 +4,15 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from itertools import chain
-from typing import Any, ClassVar
+from typing import Any, ClassVar, Self
 
-from pydantic import Field
+from pydantic import Field, model_validator
 
 from trunkline.documents.access_domain import RecordType
 from trunkline.documents.document import Weight
 from trunkline.documents.reading.read import read_document
 from trunkline.documents.reference import SEQUENCE_MODE, SequenceMode
+from trunkline.reasons.reason import Reason
 from trunkline.scenarios.scenario import (
     Custom,
     Endpoints,
@@ -53,6 +54,13 @@ class ActiveStandby(ServerScenario):
     primary: Endpoints = Field(("127.1.1.1",), description="addresses of the primary data centre")
     standby: Endpoints = Field(("127.2.2.2",), description="addresses of the standby data centre")
     sequence_mode: SequenceMode = Field("preemptive", description=SEQUENCE_MODE)
+
+    @model_validator(mode="after")
+    def _keeps_users_together(self) -> Self:
+        are_pairs = all(2 * sum(":" in ip for ip in site) == len(site) for site in (self.primary, self.standby))
+        if self.sequence_mode == "non_preemptive" and len(self.types) > 1 and not are_pairs:
+            raise ValueError(Reason("non_preemptive_versions"))
+        return self
 
     def access_domain_fields(self, record_type: RecordType) -> Mapping[str, Any]:
         """The policy sequence, with its mode."""

@@ -8,6 +8,7 @@ from operator import attrgetter
 from trunkline.documents.access_domain import ANSWERS_WITH, AccessDomain
 from trunkline.documents.config import Config
 from trunkline.errors import DocumentError, Problem
+from trunkline.health.availability import is_non_preemptive
 from trunkline.reasons.reason import Reason
 from trunkline.scenarios.scenario import PoolPlan, Scenario, Server, ServerScenario
 from trunkline.scenarios.way_in import name_in_zone, small_zone
@@ -15,23 +16,39 @@ from trunkline.scenarios.way_in import name_in_zone, small_zone
 
 def with_servers(scenario: Scenario, config: Config) -> Scenario:
     """The scenario with the pools of the name `servers_of`, which may be the one that users type. Raises DocumentError
-    if that name has no servers, or chooses among its pools in another way than the scenario."""
+    if that name has no servers, or if the copy would give users other servers than it does."""
     if not (isinstance(scenario, ServerScenario) and (given := scenario.servers_of)):
         return scenario
     domains = _domains(given, config) or _domains(name_in_zone(given, small_zone(given)), config)
     plans = {domain.type: list(_plans(domain, config)) for domain in domains}
     plans = {record_type: pools for record_type, pools in plans.items() if pools}
     other_policies = {domain.policy for domain in domains} - {scenario.policy}
-    if plans and not other_policies:
-        return scenario.with_pools(plans)
-    reason = Reason("name_without_servers", name=given)
-    if plans:
+    if not plans:
+        reason = Reason("name_without_servers", name=given)
+    elif other_policies:
         reason = Reason("servers_of_other_policy", name=given, policy=min(other_policies), wanted=scenario.policy)
+    elif any(map(is_non_preemptive, domains)):
+        reason = Reason("servers_of_non_preemptive", name=given)
+    elif names := sorted({name for domain in domains for name in _taken_out(domain, config)}):
+        reason = Reason("servers_of_out_of_service", names=tuple(names))
+    else:
+        return scenario.with_pools(plans)
     raise DocumentError([Problem(f"scenario {scenario.command()}", "servers_of", reason)])
 
 
 def _domains(name: str, config: Config) -> list[AccessDomain]:
-    return list(filter(None, (config.access_domains.get(f"{name}/{record_type}") for record_type in ANSWERS_WITH)))
+    """The enabled record types of the name, or all while none is."""
+    domains = list(filter(None, (config.access_domains.get(f"{name}/{record_type}") for record_type in ANSWERS_WITH)))
+    return [domain for domain in domains if domain.enabled] or domains
+
+
+def _taken_out(domain: AccessDomain, config: Config) -> Iterator[str]:
+    for member in (member for reference in domain.pools for member in config.pools[reference.pool].addresses):
+        address = config.addresses[member.address]
+        override = config.overrides.get(address.name)
+        is_unavailable = address.mode == "manual" and address.manual_status != "available"
+        if address.enabled and (override.state != "up" if override else is_unavailable):
+            yield address.name
 
 
 def _plans(domain: AccessDomain, config: Config) -> Iterator[PoolPlan]:

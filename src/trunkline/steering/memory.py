@@ -43,6 +43,8 @@ def documents_to_store(
         return owner.key not in (held_pools if isinstance(owner, Pool) else held)
 
     for owner in filter(is_free, _lists(domains, config)):
+        if (ActiveMember.kind, list_name(owner.kind, owner.key)) in wanted_documents:  # it has moved with another
+            continue
         lists = sorted(filter(is_free, _moving_with(owner, config)), key=lambda owner: owner.key)
         for active in _next_for_all(lists, config, availability) or _next_active(owner, config, availability):
             wanted_documents[active.kind, active.key] = active
@@ -116,10 +118,12 @@ def _twins(owner: Owner, config: Config) -> Iterator[Owner]:
 def _moving_with(owner: Owner, config: Config) -> Sequence[Owner]:
     """The list, and all that are tied to it. A pool can have another twin in each name that uses it."""
     lists = [owner]
+    seen = {owner.key}
     for known in lists:
         for twin in _twins(known, config):
-            if twin not in lists and _have_same_servers(owner, twin, config):
+            if twin.key not in seen and _have_same_servers(owner, twin, config):
                 lists.append(twin)
+            seen.add(twin.key)
     return lists
 
 
@@ -148,8 +152,13 @@ def _next_for_all(lists: Sequence[Owner], config: Config, availability: Availabi
     active = set()
     for owner in lists:
         servers = _servers_by_member(owner, config)
-        available.append({servers[name]: name for name in _available_members(owner, config, availability)})
-        active.add(servers.get(active_member(owner, config) or ""))
+        current = active_member(owner, config) or ""
+        members: dict[frozenset[Server], str] = {}
+        for name in _available_members(owner, config, availability):
+            if name == current or servers[name] not in members:
+                members[servers[name]] = name
+        available.append(members)
+        active.add(servers.get(current))
     shared = [servers for servers in available[0] if all(servers in members for members in available)]
     if not shared:
         return []

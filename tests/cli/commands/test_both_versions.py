@@ -146,13 +146,15 @@ def members(gtm, pool):
 def test_a_server_beside_two_others_joins_each_of_their_pools_once_and_one_undo_removes_it(run, gtm):
     create(run, "www", f"{CARRIERS} --unicom 127.3.3.3,2001:db8::3,127.3.3.4,2001:db8::4")
     before = servers(gtm)
-    arguments = "add-server", "new", "127.9.9.9", "2001:db8::9", "--beside=mobile-1", "--beside=unicom-2"
+    arguments = "add-server", "new", "127.9.9.9,2001:db8::9", "--weight=10", "--beside=mobile-1", "--beside=unicom-2"
     assert run(*arguments, "--dry-run").exit_code == 0
+    assert "give both IP versions" in run("add-server", "new", "127.9.9.9", "--beside=mobile-1", "--dry-run").output
     assert servers(gtm) == before
     done = run(*arguments)
     assert done.exit_code == 0, done.output
     assert servers(gtm) == before | {"www Mobile 2": "new", "www AAAA Mobile 2": "new"}
     assert members(gtm, "www Unicom") == ["www Unicom 1", "www Unicom 2", "www Mobile 2"]
+    assert gtm.get("pool", "www Unicom").body["addresses"][-1]["weight"] == 10
     assert members(gtm, "www Telecom") == ["www Telecom 1"]
     assert members(gtm, "www AAAA Global")[4:] == ["www AAAA Mobile 2"]
     assert run("undo", str(gtm.list("address").revision), "--yes").exit_code == 0
@@ -166,7 +168,8 @@ def test_a_server_beside_two_others_joins_each_of_their_pools_once_and_one_undo_
         ("add-server new 127.9.9.9 --beside mobile-9", "mobile-9"),
         ("add-server new 127.9.9.9 127.9.9.8 --beside mobile-1", "no pool suits 127.9.9.8"),
         ("add-server new 2001:db8::9 --beside 127.1.1.1", "no pool suits 2001:db8::9"),
-        ("add-server new 127.9.9.999 --beside mobile-1", "127.9.9.999"),
+        ("add-server new 127.9.9.999 --beside mobile-1", "127.9.9.999 is not an IPv4"),
+        ("add-server 127.9.9.9 2001:db8::9 --beside mobile-1", "127.9.9.9 is no name"),
     ],
 )
 def test_a_mistake_in_a_recipe_changes_nothing(run, gtm, command, error):
@@ -186,6 +189,21 @@ def test_ambiguous_pairs_are_refused():
     addresses = {"primary": ["192.0.2.1", "192.0.2.2", "2001:db8::1"], "standby": ["192.0.2.9"]}
     with pytest.raises(DocumentError, match="give both addresses of each server"):
         read_scenario("active_standby", {"name": "www.example.com", **addresses})
+
+
+def test_non_preemptive_needs_both_addresses_of_every_server():
+    addresses = {"primary": ["192.0.2.1"], "standby": ["192.0.2.9", "2001:db8::9"]}
+    with pytest.raises(DocumentError, match="could stay at different sites"):
+        read_scenario("active_standby", {"name": "www.example.com", "sequence_mode": "non_preemptive", **addresses})
+
+
+def test_a_second_name_gets_nothing_that_is_out_of_service(run, gtm):
+    create(run, "www", CARRIERS)
+    gtm.patch("access_domain", "www.example.com/AAAA", {"enabled": False})
+    assert "AAAA" not in create(run, "shop", "--servers-of www.example.com --dry-run").stdout
+    assert run("drain", "mobile-1", "--reason", "disks", "--yes").exit_code == 0
+    refused = run("scenario", "multi-isp", "shop.example.com", "--servers-of", "www.example.com")
+    assert "has taken www Mobile 1 out" in " ".join(refused.output.split())
 
 
 def test_given_names_are_for_ipv4_and_a_host_is_flattened_for_both():

@@ -45,13 +45,13 @@ def grid_of(site, problem):
     return GridMaker(site.state, {}, results_of).grid(problem, problem.addresses.__contains__)
 
 
-def message_about(site, addresses, event=Event.ADDR_ALERT, language="en"):
+def message_about(site, addresses, event=Event.ADDR_ALERT, language="en", has_news=True):
     state = site.state
     situation = Situation(
         site.config,
         state.availability,
         effects=lambda names: find_effects(state.compiled, state.availability, names),
-        news=site.news,
+        news=site.news if has_news else None,
     )
     changes = []
     for name in addresses:
@@ -94,6 +94,19 @@ def test_a_dead_machine_is_one_paragraph_but_programs_get_each_address(site, lan
     assert "\n\n" not in end.body
 
 
+def test_a_paragraph_counts_all_names_that_have_no_server(site):
+    stop(site, [*MOBILE, *addresses_of("telecom"), *addresses_of("unicom")])
+    body = message_about(site, [*MOBILE, *addresses_of("telecom")], has_news=False).body
+    assert "mobile-1 is down: no working server for 4 access domains" in body
+
+
+def test_a_name_is_down_only_over_the_version_that_is_lost(site):
+    stop(site, [name for carrier in CARRIERS for name in addresses_of(carrier, "AAAA")])
+    listed = ProblemLister().list(ProblemSources(site.state, site.config, None, (), (), {}))
+    assert listed.headline == "2 names are down over IPv6"
+    assert listed.problems[0].summary.startswith("no working server for shop.example.com and 1 more over IPv6: ")
+
+
 def test_two_dead_machines_are_two_paragraphs(site):
     addresses = [*MOBILE, *addresses_of("unicom")]
     stop(site, addresses)
@@ -119,7 +132,7 @@ def test_a_machine_is_not_called_down_while_it_serves_another_name(site):
     addresses = ["shop A mobile", "shop AAAA mobile"]
     stop(site, addresses)
     assert problems(site)[0].cause == "shop A mobile, shop AAAA mobile down (refused, fails at 3 of 3 locations)"
-    assert "(shop.example.com on mobile-1 is down)" in message_about(site, addresses).title
+    assert "(part of mobile-1 is down)" in message_about(site, addresses).title
 
 
 @pytest.mark.parametrize(("delay", "users"), [(3, "users"), (60, "some users")])

@@ -133,6 +133,9 @@ class Incident:
             return SharedCause("ip", Reason("cause_ip", endpoint=endpoint, count=len(self.servers)))
         if len(names) == 1:
             return SharedCause("server", Reason("cause_server", name=names[0]))
+        if len(machines := servers.names(self.servers)) == 1:  # it may have got its other addresses later
+            addresses = Reason("first_names", names=listed, more=more)
+            return SharedCause("server", Reason("cause_on_server", name=machines[0], names=addresses))
         return SharedCause("site", Reason("cause_site", servers=listed, more=more))
 
 

@@ -36,6 +36,7 @@ TEXTS = {
         "[{name}][{names}]：{users}的服务中断 {length}",
     ),
     "cause_server": Text("failure of {name}", "{name} 故障"),
+    "cause_on_server": Text("failure of {names} on {name}", "{name} 上的 {names} 故障"),
     "cause_ip": Text(
         "failure of {endpoint}, which {count:,} addresses share", "{count:,} 个地址共用的 {endpoint} 故障"
     ),

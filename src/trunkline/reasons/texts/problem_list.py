@@ -3,14 +3,16 @@
 from trunkline.reasons.texts import Text
 
 TEXTS = {
-    "name_is_down": Text("{name} is down[ for {lines:, }]", "{name} [对{lines:、}]不可用"),
+    "name_is_down": Text(
+        "{name} is down[ over {version}][ for {lines:, }]", "{name} [通过 {version} 访问时][对{lines:、}]不可用"
+    ),
     "names_are_down": Text(
-        "{count:,} names are down[ for {lines:, }][, {partly:,} of them only for some lines]",
-        "{count:,} 个域名[对{lines:、}]不可用[，其中 {partly:,} 个仅影响部分线路]",
+        "{count:,} names are down[ over {version}][ for {lines:, }][, {partly:,} of them only for some lines]",
+        "{count:,} 个域名[通过 {version} 访问时][对{lines:、}]不可用[，其中 {partly:,} 个仅影响部分线路]",
     ),
     "no_working_server": Text(
-        "no working server for {name}[ and {more:,} more][ on {lines:, }][: {causes:; }]",
-        "{name} [及另外 {more:,} 个域名][对{lines:、}]没有可用的服务器[：{causes:；}]",
+        "no working server for {name}[ and {more:,} more][ over {version}][ on {lines:, }][: {causes:; }]",
+        "{name} [及另外 {more:,} 个域名][通过 {version} 访问时][对{lines:、}]没有可用的服务器[：{causes:；}]",
     ),
     "users_get_failing": Text(
         "users of {count:access domain|access domains} get a failing server: {cause}",
@@ -44,7 +46,7 @@ TEXTS = {
     "pools_empty": Text("pool {pools} unusable[ ({cause})]", "地址池 {pools} 无法使用[（{cause}）]"),
     "first_names": Text("{names:, }[ and {more:,} more]", "{names:、}[ 及另外 {more:,} 个]"),
     "version_of_server": Text("{version} of {name}", "{name} 的 {version}"),
-    "part_of_server": Text("{names} on {name}", "{name} 上的 {names}"),
+    "part_of_server": Text("part of {name}", "{name} 的部分地址"),
     "server_flaps": Text("{name} is flapping, {cause}", "{name} 状态抖动，{cause}"),
     "flaps": Text("{count:change|changes} in {minutes} min", "{minutes} 分钟内变化 {count} 次"),
     "incident": Text("{name}[ ({endpoint})]: {cause}; {effect}", "{name}[（{endpoint}）]：{cause}；{effect}"),

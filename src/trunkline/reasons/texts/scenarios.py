@@ -56,6 +56,21 @@ TEXTS = {
         "{name} 有 {ipv4} 个 IPv4 地址和 {ipv6} 个 IPv6 地址，无法确定哪些属于同一台服务器 | 请依次填写每台服务器的"
         "两个地址，如 192.0.2.1,2001:db8::1,192.0.2.2,2001:db8::2；只有一个地址的服务器请稍后添加",
     ),
+    "non_preemptive_versions": Text(
+        "with non_preemptive, IPv4 and IPv6 could stay at different sites for good | give both addresses of every "
+        "server, or only one IP version",
+        "使用 non_preemptive 时，IPv4 和 IPv6 可能长期停留在不同的站点 | 请填写每台服务器的两个地址，"
+        "或只填写一种 IP 版本",
+    ),
+    "servers_of_non_preemptive": Text(
+        "{name} is non_preemptive, and a new name would not follow its active member | type the addresses",
+        "{name} 使用 non_preemptive，新域名不会跟随其当前成员 | 请直接填写地址",
+    ),
+    "servers_of_out_of_service": Text(
+        "an operator has taken {names:, } out, and the new name would answer with that server | put it back first, or "
+        "type the addresses",
+        "{names:、} 已被操作员下线，而新域名会解析到该服务器 | 请先将其恢复，或直接填写地址",
+    ),
     "checks_ask_for": Text(
         "checks ask for {host} | if users type another name, make it the host of the monitor {monitor}",
         "检查请求的域名是 {host} | 如果用户访问的是其他域名，请将其设为监控 {monitor} 的 host",
