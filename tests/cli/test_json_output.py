@@ -32,6 +32,7 @@ TYPED = [
     "probe gtm.example.com --line mobile --line telecom",
     "explain www.example.com --from 221.130.33.52",
     "set pool Mobile remark=new",
+    "add-server mobile-2 127.1.1.2 --beside server-mobile",
     "enable gtm.example.com",
     "disable address server-mobile",
     "override server-mobile down --reason spring-cleaning",

@@ -57,7 +57,8 @@ async def test_a_cut_path_is_answered_explained_alerted_and_survives_a_restart(t
         assert harness.query(ONE, MOBILE) == LEFT
 
 
-async def test_a_failure_that_the_locations_notice_one_after_the_other_is_one_alert(tmp_path):
+async def test_a_failure_that_the_locations_notice_one_after_the_other_is_one_alert(tmp_path, monkeypatch):
+    monkeypatch.setattr("trunkline.alerts.gate.MAX_WAIT", 2.0)  # three publications must fit in it
     harness = await started(tmp_path, given.monitor("web", port=80, interval=60, places=[*PLACES]))
     async with harness.running():
         await all_up(harness)

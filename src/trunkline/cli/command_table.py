@@ -57,7 +57,6 @@ COMMANDS: Groups = {
         "set": Entry(
             "Change single fields of an object or the settings", "trunkline.cli.commands.set_fields:set_fields"
         ),
-        "add-server": Entry("Add a server to the pools of another", "trunkline.cli.commands.add_server:add_server"),
         "enable": Entry("Enable an access domain, a pool or an address", "trunkline.cli.commands.edit:enable"),
         "disable": Entry("Disable an access domain, a pool or an address", "trunkline.cli.commands.edit:disable"),
         "rename": Entry("Rename an object, and all references to it", "trunkline.cli.commands.edit:rename"),
@@ -85,6 +84,7 @@ COMMANDS: Groups = {
     },
     "Run on this machine": {},
     UNLISTED: {
+        "add-server": Entry("Add a server to the pools of another", "trunkline.cli.commands.add_server:add_server"),
         "unsilence": Entry("End a silence", "trunkline.cli.commands.silence:unsilence"),
         "logout": Entry("End the sign-in of this terminal", "trunkline.cli.commands.login:logout"),
         "cookies": Entry(

@@ -40,7 +40,8 @@ def set_fields(
 ) -> None:
     """Change single fields of an object. All other fields stay as they are.
 
-    Values are written as in YAML. A dot leads to a nested field. A list is replaced as a whole.
+    Values are written as in YAML. A dot leads to a nested field. A list is replaced as a whole. To add a server
+    to all its pools, use `trunkline add-server`.
 
     For example: trunkline set settings global by_line=true --dry-run
     """
