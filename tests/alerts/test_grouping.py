@@ -22,7 +22,8 @@ PROBLEMS = {
 
 
 def addressed(word, at):
-    """`a1` is server a in incident 1, and `lost:ns2` a node problem. `+` marks an end, `@` another contact group."""
+    """`a1` is server a in incident 1, and `lost:ns2` a node problem. `+` marks an end, `@` another contact group.
+    x and y are addresses of one server."""
     word, _, team = word.partition("@")
     name = word.removeprefix("+")
     problem = PROBLEMS.get(name.partition(":")[0])
@@ -33,6 +34,8 @@ def addressed(word, at):
     else:
         event = Event.ADDR_ALERT if name == word else Event.ADDR_RESUME
         fields = {"key": name[0], "incident": IncidentTitle(name[1])}
+        if name[0] in "xy":
+            fields["parts"] = (SimpleNamespace(server=SimpleNamespace(name="xy")),)
     return Addressed(replace(alert(event=event, title=word), at=at, **fields), [group("json://a", name=team or "ops")])
 
 
@@ -60,6 +63,7 @@ def messages(story, flapping_seconds=300):
 
 STORIES = {
     "servers return one after the other": ({0: "a1 b1", 50: "+a1", 90: "+b1"}, {0: "a1 b1", 120: "+a1 +b1"}),
+    "two addresses of a server": ({0: "x1", 1: "y2", 10: "+x1", 20: "+y2"}, {0: "x1", 1: "y2", 50: "+x1 +y2"}),
     "one of them stays down": ({0: "a1 b1", 50: "+a1"}, {0: "a1 b1", 110: "+a1"}),
     "a failure is over before its message": ({0: "a1 +a1", 5: "b1"}, {5: "a1 +a1 b1"}),
     "so is a later one": ({0: "a1", 8: "a1 +a1"}, {0: "a1", 38: "a1 +a1"}),
@@ -127,3 +131,7 @@ def test_a_message_has_the_alerts_of_one_cause(story, expected):
 
 def test_the_end_of_a_server_does_not_wait_if_flapping_is_turned_off():
     assert messages({0: "a1", 10: "+a1"}, flapping_seconds=0) == {0: "a1", 10: "+a1"}
+
+
+def test_short_failures_of_a_server_share_a_message_also_without_the_detection_of_flapping():
+    assert messages({0: "x1 +x1", 2: "y2 +y2"}, flapping_seconds=0) == {8: "x1 +x1 y2 +y2"}

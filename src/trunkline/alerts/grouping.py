@@ -93,6 +93,8 @@ class _Cause:
 
     number: int = field(default_factory=lambda: next(_cause_numbers))
     has_servers: bool = False
+    server_names: set[str] = field(default_factory=set)
+    """The names of its servers that have several addresses."""
     last_failure: float = -math.inf
     """When the newest failure began, in seconds since the epoch."""
     last_change: float = -math.inf
@@ -204,7 +206,8 @@ class Grouping:
 
     def _due_time(self, cause: _Cause, now: float, flapping_seconds: float) -> float:
         due = min([*cause.news.values(), *cause.overdue_at.values()], default=math.inf)
-        if cause.recoveries:
+        awaits_first_message = cause.has_servers and cause.news and not cause.messages
+        if cause.recoveries and not awaits_first_message:
             last_change = cause.last_server_change if _has_server_recovered(cause) else cause.last_change
             end = last_change + _end_wait(cause, flapping_seconds)
             is_doubtful = end <= now and any(map(self._has_failed_again, cause.recoveries.values()))
@@ -226,12 +229,14 @@ class Grouping:
         elif alert.problem:
             cause = known
         else:
-            cause = self._by_incident.get(alert.incident_id) or known or self._symptoms_before(alert)
+            cause = self._by_incident.get(alert.incident_id) or known or self._of_same_server(alert)
+            cause = cause or self._symptoms_before(alert)
         if cause is None:
             cause = _Cause()
             self._causes.append(cause)
         if not alert.problem:
             cause.has_servers = True
+            cause.server_names.update(part.server.name for part in alert.parts)
             self._by_incident[alert.incident_id] = cause
         return cause
 
@@ -239,6 +244,11 @@ class Grouping:
         """The cause of a consequence. If the alerts of its servers still wait, another consequence may have come."""
         reported = _nearest((cause for cause in self._causes if cause.has_servers), alert, CONSEQUENCE_SPREAD)
         return reported or _nearest((cause for cause in self._causes if cause.news), alert)
+
+    def _of_same_server(self, alert: Alert) -> _Cause | None:
+        """The addresses of a server can be in several incidents, as when its drain ends before its checks pass."""
+        names = {part.server.name for part in alert.parts}
+        return _nearest((cause for cause in self._causes if not names.isdisjoint(cause.server_names)), alert)
 
     def _symptoms_before(self, alert: Alert) -> _Cause | None:
         return _nearest((cause for cause in self._causes if not cause.has_servers), alert)
