@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from collections.abc import Container
-from ipaddress import ip_address
 from itertools import count, filterfalse
 from typing import Annotated
 
@@ -16,6 +15,7 @@ from trunkline.cli.options import DryRun, Reason
 from trunkline.cli.output import first_names
 from trunkline.cli.session import Session
 from trunkline.client import Json
+from trunkline.documents.ip_text import is_address
 from trunkline.documents.words import items_of
 
 
@@ -33,9 +33,9 @@ def add_server(
     For example: trunkline add-server mobile-2 203.0.113.4 2001:db8::4 --beside mobile-1
     """
     endpoints = [endpoint for text in endpoints for endpoint in items_of(text)]
-    if _is_ip(name.partition(",")[0]):
+    if is_address(name.partition(",")[0]):
         raise typer.BadParameter(f"{name} is no name: begin with one for the new server, such as mobile-2")
-    if typo := next(filterfalse(_is_ip, endpoints), None):
+    if typo := next(filterfalse(is_address, endpoints), None):
         raise typer.BadParameter(f"{typo} is not an IPv4 or IPv6 address")
     client = session.client
     stored = client.list("address")
@@ -63,14 +63,6 @@ def add_server(
         print_plan(session, client.plan(sections))
     else:
         print_change(session, apply_feature(client, sections, reason, "names of servers", stored.revision), False)
-
-
-def _is_ip(text: str) -> bool:
-    try:
-        ip_address(text)
-    except ValueError:
-        return False
-    return True
 
 
 def _copy(model: Json, taken: Container[str]) -> Json:
