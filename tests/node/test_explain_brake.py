@@ -82,6 +82,11 @@ async def test_simulation_counts_recent_changes_against_the_limit(tmp_path: Path
 
 async def test_a_past_explanation_says_that_a_held_server_may_have_been_used(tmp_path: Path) -> None:
     async with healthy(NodeHarness(tmp_path)) as harness:
+        # The last entry counts, so the node must have written that of its first check.
+        await wait_until(
+            lambda: harness.store.last_per_subject(STATUS),
+            lambda entries: any(entry.key == "left" and entry.body["because"] == "connected" for entry in entries),
+        )
         at = time.time() + 60
         held = Status(Health.EXCEPTIONAL, False, Reason("recovering", good=1, count=3))
         await harness.store.record([LogEntry(STATUS, at, "address", "left", status_json(held))])
