@@ -4,6 +4,7 @@ import asyncio
 import random
 import time
 from contextlib import AsyncExitStack
+from dataclasses import replace
 from itertools import groupby
 from types import SimpleNamespace
 
@@ -14,7 +15,6 @@ from tests.support import given
 from tests.support.in_process_node import DOWN, UP
 from trunkline.checks import scheduler
 from trunkline.checks.agent_protocol import decode_assignments, encode_assignments
-from trunkline.checks.numbering import Numbering
 from trunkline.documents.failover_time import monitor_detection_time
 from trunkline.documents.host import Host
 from trunkline.documents.monitors.monitor import Location
@@ -22,6 +22,7 @@ from trunkline.documents.settings import Settings
 from trunkline.health.address_status import address_status
 from trunkline.health.assignment import assignments_of, expected_of
 from trunkline.health.health_state import HealthState
+from trunkline.health.report_order import sequence_numbers
 from trunkline.health.resolution import HostResult, Resolution, Resolutions
 from trunkline.health.succession import MEMORY
 from trunkline.results.checks import TaskState
@@ -90,7 +91,7 @@ class Installation(AsyncExitStack):
         return self
 
     def _scheduler(self, location):
-        numbering = Numbering()
+        numbers = sequence_numbers()
 
         async def check(monitor, endpoint, port, ip):
             if not self.fails(location, ip):
@@ -99,7 +100,7 @@ class Installation(AsyncExitStack):
             return DOWN
 
         async def report(result):
-            numbered = numbering.numbered(result)
+            numbered = replace(result, sequence=next(numbers))
             for health in (self.node, self.replica):
                 health.add_reports([numbered], now())
 

@@ -35,7 +35,6 @@ from trunkline.checks.agent_protocol import (
 from trunkline.checks.host_query import HostResolver, Question, Resolve, ResolverAddress
 from trunkline.checks.local_cause import raise_descriptor_limit
 from trunkline.checks.lookup_scheduler import LookupScheduler, resolve_nothing
-from trunkline.checks.numbering import Numbering
 from trunkline.checks.prober import NetworkProber, Prober
 from trunkline.checks.scheduler import MAX_CONCURRENT_CHECKS, CheckScheduler
 from trunkline.client import Client, Json, plain_http_warning
@@ -44,6 +43,7 @@ from trunkline.errors import NotFound, NotReady, StoreUnreadable, TrunklineError
 from trunkline.health.assignment import Assignment
 from trunkline.health.lookup import Lookup
 from trunkline.health.observation import Report, Task
+from trunkline.health.report_order import sequence_numbers
 from trunkline.reasons.reason import text
 from trunkline.results.checks import TaskState
 from trunkline.runtime.destinations import Destinations, shown_url
@@ -158,7 +158,7 @@ class Agent:
         self._given_urls = {node.url for node in nodes}.difference(joined.urls if joined else ())
         self._unused_urls: set[str] = set()
         self._sending: dict[NodeLink, asyncio.Task[None]] = {}
-        self._numbering = Numbering()
+        self._sequence_numbers = sequence_numbers()
         self._location = location
         self._nodes = deque(nodes)
         self._scheduler = CheckScheduler(prober, location, self._put, at_once=checks_at_once)
@@ -182,7 +182,7 @@ class Agent:
         return [node.url for node in self._nodes]
 
     async def _put(self, report: Report) -> None:
-        report = self._numbering.numbered(report)
+        report = replace(report, sequence=next(self._sequence_numbers))
         for node in self._nodes:
             node.outbox.put(report)
 

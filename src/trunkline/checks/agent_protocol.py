@@ -55,6 +55,9 @@ def _drop_if_too_long(reason: dict[str, Any] | None) -> dict[str, Any] | None:
     return reason
 
 
+ReasonData = Annotated[dict[str, Any] | None, AfterValidator(_drop_if_too_long)]
+
+
 class Message(Part):
     """The base class of all messages. Unknown fields are ignored, because the sender may be a newer release."""
 
@@ -89,9 +92,7 @@ class Strikes(Message):
     grade: Grade
     first_failed: Seconds | None = Field(None, description="seconds since the first of them")
     calm: Seconds | None = Field(None, description="seconds since the last run of failures ended")
-    cause: Annotated[dict[str, Any] | None, AfterValidator(_drop_if_too_long)] = Field(
-        None, description="why the last of them failed"
-    )
+    cause: ReasonData = Field(None, description="why the last of them failed")
 
     @classmethod
     def of(cls, steadiness: Steadiness, now: float) -> Strikes:
@@ -119,9 +120,7 @@ class CheckReport(AssignedCheck):
     has_references: bool = Field(False, description="the location has reference addresses")
     checked: Seconds | None = Field(None, description="seconds since the check")
     latency: Seconds | None = Field(None, description="seconds, if answered")
-    reason: Annotated[dict[str, Any] | None, AfterValidator(_drop_if_too_long)] = Field(
-        None, description="what was seen, as data"
-    )
+    reason: ReasonData = Field(None, description="what was seen, as data")
     load: str | None = Field(
         None, max_length=MAX_LOAD_LENGTH, description="the value of the monitor's load_header; empty if it is missing"
     )
@@ -221,9 +220,7 @@ class LookupReport(AssignedHost):
     canonical_name: str = Field("", max_length=1024, description="the end of the CNAME chain")
     ignores_subnet: bool = Field(False, description="the response does not depend on the client subnet")
     denied: IpAddresses = Field((), description="the IP addresses that a node has dropped")
-    failure: Annotated[dict[str, Any] | None, AfterValidator(_drop_if_too_long)] = Field(
-        None, description="why the latest attempt had no result"
-    )
+    failure: ReasonData = Field(None, description="why the latest attempt had no result")
     resolved: Seconds | None = Field(None, description="seconds since the last result")
     attempted: Seconds = Field(description="seconds since the latest attempt")
     sequence: SequenceNumber = 0
@@ -345,42 +342,31 @@ def _assigned_check(task: Task, assignment: Assignment) -> AssignedCheck:
     return AssignedCheck.model_construct(**fields, endpoint=assignment.endpoint)
 
 
+def _for_earlier_releases(monitor: Monitor) -> Monitor:
+    """Older agents refuse these fields. Assignments has them in lists, apart from the team, which no check needs."""
+    names = {"load_header", "retry_interval", "same_host_only", "avoid_unsteady", "team"}
+    defaults = {name: field.default for name, field in type(monitor).model_fields.items() if name in names}
+    return monitor.model_copy(update=defaults)
+
+
 def encode_assignments(
     location: str, assignments: Mapping[Task, Assignment], hosts: Iterable[Host] = ()
 ) -> Assignments:
     """The message with the assignments of a location. Equal assignments always give the same message."""
     by_name = {assignment.monitor.name: assignment.monitor for assignment in assignments.values()}
-    monitors = []
-    load_headers = {}
-    retry_intervals = {}
-    same_host_only = []
-    for name, monitor in sorted(by_name.items()):
-        if monitor.utilisation_header:
-            load_headers[name] = monitor.utilisation_header
-            monitor = monitor.model_copy(update={"load_header": None})
-        if monitor.retry_interval is not None:
-            retry_intervals[name] = monitor.retry_interval
-            monitor = monitor.model_copy(update={"retry_interval": None})
-        if isinstance(monitor, WebMonitor) and monitor.same_host_only:
-            same_host_only.append(name)
-            monitor = monitor.model_copy(update={"same_host_only": False})
-        if monitor.avoid_unsteady:
-            monitor = monitor.model_copy(update={"avoid_unsteady": False})
-        if monitor.team:  # a check does not depend on the team, and older agents refuse that field
-            monitor = monitor.model_copy(update={"team": None})
-        monitors.append(monitor)
+    monitors = [monitor for _, monitor in sorted(by_name.items())]
     checks = [_assigned_check(task, assignments[task]) for task in sorted(assignments, key=str)]
     assigned_hosts = tuple(AssignedHost.model_construct(name=name, type=type_) for name, type_ in sorted(hosts))
     return Assignments.model_construct(
         place=location,
-        monitors=tuple(monitors),
+        monitors=tuple(map(_for_earlier_releases, monitors)),
         tasks=tuple(check for check in checks if not check.ip),
         hosts=assigned_hosts,
         ip_tasks=tuple(check for check in checks if isinstance(check, AssignedIpCheck)),
-        load_headers=load_headers,
-        retry_intervals=retry_intervals,
-        same_host_only=tuple(same_host_only),
-        avoid_unsteady=tuple(name for name, monitor in sorted(by_name.items()) if monitor.avoid_unsteady),
+        load_headers={monitor.name: monitor.utilisation_header for monitor in monitors if monitor.utilisation_header},
+        retry_intervals={monitor.name: monitor.retry_interval for monitor in monitors if monitor.retry_interval},
+        same_host_only=tuple(web.name for web in monitors if isinstance(web, WebMonitor) and web.same_host_only),
+        avoid_unsteady=tuple(monitor.name for monitor in monitors if monitor.avoid_unsteady),
     )
 
 

@@ -14,10 +14,10 @@ from typing import NamedTuple
 
 from trunkline.checks.host_query import HostResponse, LookupFailed, Question, Resolve
 from trunkline.checks.lookup_queue import LookupQueue
-from trunkline.checks.numbering import Numbering
 from trunkline.checks.subnet_round import EXPIRY_MARGIN, Round, SubnetEffect, ask_by_subnet, attempt
 from trunkline.documents.host import Host
 from trunkline.health.lookup import Lookup
+from trunkline.health.report_order import sequence_numbers
 from trunkline.health.resolution import MAX_PERIOD
 from trunkline.reasons.reason import Reason
 
@@ -107,7 +107,7 @@ class LookupScheduler:
         self._resolve = resolve
         self._location = location
         self._report = report
-        self._numbering = Numbering()
+        self._sequence_numbers = sequence_numbers()
         self._plain_jobs: dict[Host, _Job] = {}
         self._round_jobs: dict[Host, _Job] = {}
         self._plain_queue = LookupQueue[_Job](self._run_plain, _size_of, MAX_NEW_LOOKUPS)
@@ -207,7 +207,7 @@ class LookupScheduler:
         """Also notes the TTL of the response in the job."""
         host, line, subnet = question
         now = time.time()
-        sequence = self._numbering.next_number()
+        sequence = next(self._sequence_numbers)
         if isinstance(response, Reason):
             return Lookup(host, self._location, line, failure=response, attempted=now, sequence=sequence)
         ttls = job.ttls[question] = job.ttls.get(question, _Ttls()).after(response)

@@ -8,6 +8,9 @@ earlier releases, which have no numbers.
 
 from __future__ import annotations
 
+import secrets
+from collections.abc import Iterator
+from itertools import count
 from math import isclose
 
 from trunkline.health.lookup import Lookup
@@ -27,6 +30,11 @@ MAX_TRANSIT = 5.0
 
 ROUNDING_TOLERANCE = 1e-4
 """Seconds by which a duration may change when it is converted to ages and back."""
+
+
+def sequence_numbers() -> Iterator[int]:
+    """The rising numbers for the reports or lookups of one process."""
+    return count(1 + secrets.randbelow(MAX_FIRST_SEQUENCE))
 
 
 def sequence_gap(new: Report | Lookup, known: Report | Lookup) -> int | None:

@@ -5,11 +5,11 @@ from __future__ import annotations
 import asyncio
 import time
 from collections.abc import Callable, Collection, Iterable, Iterator, Mapping
+from dataclasses import replace
 from functools import partial
 from math import inf
 from typing import NamedTuple
 
-from trunkline.checks.numbering import Numbering
 from trunkline.checks.prober import Prober
 from trunkline.checks.scheduler import MAX_CONCURRENT_CHECKS, CheckScheduler, Tallies
 from trunkline.documents.config import Config, count_changes
@@ -18,6 +18,7 @@ from trunkline.health.assignment import Assignment, addresses_with_changed_check
 from trunkline.health.health_state import ExpectedTask, HealthState
 from trunkline.health.lookup import HostNews
 from trunkline.health.observation import Report, Task
+from trunkline.health.report_order import sequence_numbers
 from trunkline.health.resolution import NOTHING_RESOLVED, Resolutions
 from trunkline.results.checks import TaskState
 from trunkline.runtime.clock_steps import ClockSteps
@@ -84,7 +85,7 @@ class HealthChecks:
         self.scheduler = CheckScheduler(prober, location, self._take_own, at_once=max_concurrent_checks)
         self.listeners: list[Callable[[Collection[News], str], None]] = []
         """The functions that receive the reports and lookup results that this node passes on; see `pass_on`."""
-        self._numbering = Numbering()
+        self._sequence_numbers = sequence_numbers()
         self._on_report = on_report
         self.location = location
         self._clock_steps = ClockSteps()
@@ -213,7 +214,7 @@ class HealthChecks:
         return tallies, self.health.reports_of_others(self.location, endpoints)
 
     async def _take_own(self, report: Report) -> None:
-        self.take([self._numbering.numbered(report)])
+        self.take([replace(report, sequence=next(self._sequence_numbers))])
 
     def _plan_review(self) -> None:
         """Sets a timer for the moment at which a lost location stops counting: no report announces that."""
