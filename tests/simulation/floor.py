@@ -112,11 +112,10 @@ class Floor:
         latest = promised + self._installation.within  # however often other members come and go
         gained_at = known.contact_gained_at(position, node, by_any_path=True)
         lost_at = known.contact_lost_at(position, node, by_any_path=True)
-        delays = [
-            (promised, HELD),
-            (min(gained_at + known.returning, latest), JUST_BACK),
-            (min(lost_at + self._wait_after_loss(first, node, server), latest), JUST_LOST),
-        ]
+        delays = [(promised, HELD)]
+        if not known.has_lasting_witnesses(first, position, node, users, server):
+            delays.append((min(gained_at + known.returning, latest), JUST_BACK))
+            delays.append((min(lost_at + self._wait_after_loss(first, node, server), latest), JUST_LOST))
         noticed = max(due for due, _ in delays)
         duties = []
         for doubt, seconds in ((Doubt.BY_CHANCE, 0), (Doubt.BY_REFUSALS, 0), (Doubt.DOWN, self._installation.within)):

@@ -54,7 +54,8 @@ class Knowledge:
         recovery += installation.fail_back_delay
         self.settling = RECONNECTION + expiry + self.detection + recovery
         """Seconds after any change until nothing is left of the state before it."""
-        self.returning = max(RECONNECTION, self.between_checks) + self.detection
+        self.reconnection = max(RECONNECTION, self.between_checks)
+        self.returning = self.reconnection + self.detection
         """Seconds after a member has come back until it has taken part in a detection."""
         self._locations = {location.name: location for location in installation.locations}
         self.views = cache(self._views)
@@ -225,6 +226,18 @@ class Knowledge:
                 failing = {name for name in voters if views[name] is View.DOWN}
                 return self._is_enough(failing, len(voters)) and (is_steady or not self._is_tie(failing, len(voters)))
         return False
+
+    def has_lasting_witnesses(self, first, last, node, users, server):
+        """Whether the locations that the node has heard all along, and that find the server down from the first of these
+        states to the last, outvote those that have come or gone, whatever these say."""
+        positions = range(first, last + 1)
+        since = self.worlds[first].begins - self.reconnection
+        connecting = [at for at in range(last + 1) if self.worlds[at].ends > since]
+        heard = set(self._locations).intersection(*(self.views(at, node, server) for at in connecting))
+        witnesses = {name for name in heard if all(self.views(at, node, server)[name] is View.DOWN for at in positions)}
+        lately_heard = set().union(*(self.views(at, node, server) for at in (*self.recent(first), *positions)))
+        voters = next(rank & lately_heard for rank in self.ranks(users) if rank & lately_heard)
+        return self._is_enough(voters & witnesses, len(voters)) and not self._is_tie(voters & witnesses, len(voters))
 
     def is_seen_to_fail(self, position, users, server):
         return any(self.must_be_out(position, node.name, users, server) for node in self.installation.nodes)
