@@ -3,6 +3,7 @@
 import pytest
 
 from tests.support import given
+from tests.support.real_site import real_site
 from trunkline.documents.node_documents import ClusterNode
 from trunkline.node.reference_nodes import ReferenceNodes
 
@@ -22,6 +23,7 @@ UNCHECKED = [
         pytest.param(["a", "b", "c"], {}, (), id="a standby is not checked"),
         pytest.param(["a", "b", "d"], {}, (), id="a standby is checked only from elsewhere"),
         pytest.param(["a", "b"], {"all_down": "records", "all_down_records": ["192.0.2.9"]}, (), id="a fallback"),
+        pytest.param(["a", "b"], {"all_down": "empty"}, (), id="the other IP version is not checked"),
     ],
 )
 def test_other_nodes_are_references_only_if_there_is_nothing_to_fail_over_to(members, fields, urls):
@@ -32,3 +34,8 @@ def test_other_nodes_are_references_only_if_there_is_nothing_to_fail_over_to(mem
 
 def test_a_single_silent_server_says_nothing_about_the_uplink():
     assert ReferenceNodes("ns1").urls(given.config(NODES, given.monitor(), CHECKED[0])) == ()
+
+
+def test_a_site_with_both_versions_has_nothing_to_fail_over_to():
+    config = given.config(NODES, given.monitor(), given.zone(), real_site(all_down="empty"))
+    assert ReferenceNodes("ns1").urls(config) == ("https://ns2.example",)

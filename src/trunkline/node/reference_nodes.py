@@ -2,13 +2,15 @@
 
 from __future__ import annotations
 
+from collections import Counter
+
 from trunkline.documents.config import Config
 from trunkline.documents.pool import Address
 from trunkline.health.assignment import runs_at
 from trunkline.health.blind_spots import MIN_UNREACHED
 
-_WITHOUT_STANDBY = ("all_addresses", "last_good", "as_if_up")
-"""The values of `all_down` that answer with the servers that are down."""
+_WITHOUT_STANDBY = ("all_addresses", "last_good", "as_if_up", "empty")
+"""The values of `all_down` that answer with the servers that are down, or with those of the other IP version."""
 
 
 class ReferenceNodes:
@@ -43,7 +45,11 @@ def _checks_all_servers(config: Config, location: str) -> bool:
     checked = {address.endpoint for address in config.addresses.values() if is_heard(address)}
     if len(checked) < MIN_UNREACHED:
         return False
-    for settings in {domain.settings for domain in config.access_domains.values() if domain.enabled}:
+    domains = [domain for domain in config.access_domains.values() if domain.enabled]
+    type_counts = Counter(domain.name for domain in domains)
+    if any(domain.all_down == "empty" and type_counts[domain.name] == 1 for domain in domains):
+        return False  # the other IP version has plain records, whose servers are not checked
+    for settings in {domain.settings for domain in domains}:
         pools = [config.pools[reference.pool] for reference in settings.pools]
         addresses = [config.addresses[member.address] for pool in pools for member in pool.addresses]
         is_checked = [is_heard(address) for address in addresses]
