@@ -4,10 +4,10 @@ import pytest
 
 from tests.support import given
 from trunkline.alerts.gate import Gate
-from trunkline.documents.contact_group import Event
+from trunkline.documents.contact_group import Event, Severity
 from trunkline.health.events import StatusChange, StatusRecord
 from trunkline.health.status import Health
-from trunkline.reasons.reason import text
+from trunkline.reasons.reason import Reason, text
 
 
 def fails(gate, config, down, at):
@@ -30,4 +30,24 @@ def test_only_a_name_without_a_server_ends_the_wait_for_the_second_message(serve
     fails(gate, config, "a", at=0)
     assert len(gate.ready([], config, given.availability(config, "a"), 8)) == 2
     fails(gate, config, "ab", at=12)
+    assert gate.next_due == pytest.approx(due, abs=1)
+
+
+@pytest.mark.parametrize(("last_reason", "due"), [(Reason("unsteady", cause=text("502")), 72), (text("refused"), 38)])
+def test_a_half_dead_server_has_one_second_message_unless_it_dies(last_reason, due):
+    addresses = given.addresses("a", "b", monitors=["web"])
+    config = given.config(given.zone(), given.monitor(interval=5, timeout=2), addresses)
+    availability = given.availability(config, "a")
+    gate = Gate()
+
+    def take(reason, at):
+        status = StatusRecord(Health.EXCEPTIONAL, False, True, reason, at=at)
+        before = StatusRecord(Health.OK, True, True, text("up for another line"))
+        return gate.ready([StatusChange(Event.ADDR_ALERT, ("address", "a"), status, before)], config, availability, at)
+
+    take(Reason("unsteady", cause=text("502")), at=0)
+    (first,) = gate.ready([], config, availability, 8)
+    gate.decide(first, Severity.WARNING, 300)
+    assert take(Reason("unsteady", cause=text("502")), at=12) == []
+    assert take(last_reason, at=30) == []
     assert gate.next_due == pytest.approx(due, abs=1)

@@ -214,6 +214,10 @@ class Gate:
                 change = replace(change, event=event, before=before)
             else:  # the subject is back in that status
                 return []
+        if _is_failure(change) and self._is_known_as_half_dead(change):
+            wait = delayed.wait if delayed else _Wait(now, now + MAX_LATER_WAIT, is_first=False)
+            self._delayed[change.subject] = _Delayed(wait, change)
+            return []
         if _is_failure(change):
             return [] if self._hold_failure(change, config, now, incident_of) else [change]
         if change.status.lines and not short_failure:
@@ -223,6 +227,16 @@ class Gate:
             healthy_status = replace(change.status, health=Health.OK)
             self._delay(replace(change, event=Event.ADDR_ALERT, before=healthy_status), now, config)
         return [] if change.event in BAD else [*short_failure, change]
+
+    def _is_known_as_half_dead(self, change: StatusChange) -> bool:
+        """Whether a reported address is only unsteady for further lines. Each location finds that at its own time."""
+        kind, _ = change.subject
+        sent = self._sent.get(change.subject)
+        if kind != "address" or not (sent and sent.severity) or sent.is_flapping:
+            return False
+        if lines := change.status.lines:
+            return all(status.unsteady for _, status in lines if not status.available)
+        return change.status.reason.code == "unsteady"
 
     def _count(self, subject: SubjectKey, event: Event, at: float, config: Config) -> None:
         """Adds a change to the subject's series of changes, or begins a new series after a quiet time.
