@@ -419,6 +419,7 @@ def test_no_remedy_publishes_the_private_address_of_a_node() -> None:
     nodes = facts(nodes=(NS1, replace(NS2, dns=(DnsListener("10.0.0.2", 53),))))
     (gap,) = examined(planted(nodes, name_servers("192.0.2.1"))).gaps
     assert "{name: ns2, type: A, data: [ADDRESS]}" in gap.commands[0]
+    assert gap.changes == ()
 
 
 def accepted(id: str) -> Plant:

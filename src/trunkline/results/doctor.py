@@ -2,9 +2,29 @@
 
 from __future__ import annotations
 
+from collections.abc import Mapping
 from dataclasses import dataclass
+from typing import Any
 
 from trunkline.reasons.reason import Reason
+
+
+@dataclass(frozen=True)
+class FieldChange:
+    """A remedy: the object of this kind and name gets these values, as by `trunkline set`."""
+
+    kind: str
+    name: str
+    values: Mapping[str, Any]
+
+
+@dataclass(frozen=True)
+class NeededMember:
+    """A remedy: a machine is invited as a `node` or an `agent`. `lines` are for an agent's new location."""
+
+    role: str
+    name: str
+    lines: tuple[str, ...] = ()
 
 
 @dataclass(frozen=True)
@@ -14,6 +34,8 @@ class Gap:
     `id`        the code, then a colon and the name of the object if the gap belongs to one
     `code`      the rule that has found it; see docs/reference/doctor.md
     `commands`  the commands of the remedy, quoted for a shell; a word in capitals stands for a value to fill in
+    `changes`   the same remedy as changes of fields, if it consists only of those, and all values are known
+    `members`   the same remedy as invitations
     """
 
     id: str
@@ -25,6 +47,8 @@ class Gap:
     remedy: str
     remedy_reason: Reason
     commands: tuple[str, ...] = ()
+    changes: tuple[FieldChange, ...] = ()
+    members: tuple[NeededMember, ...] = ()
 
 
 @dataclass(frozen=True)

@@ -24,6 +24,7 @@ from trunkline.impact.gaps.installation import (
 )
 from trunkline.impact.gaps.locations import ENOUGH_LOCATIONS
 from trunkline.reasons.reason import Reason
+from trunkline.results.doctor import FieldChange
 from trunkline.scenarios.extras import AVOID_UNSTEADY, OWN_REDIRECTS
 from trunkline.scenarios.within import TIMINGS, USUAL_CHOICE
 
@@ -45,13 +46,13 @@ def address_without_monitor(installation: Installation) -> Findings:
             continue
         host = _host_of(address, config)
         monitor = _monitor_of_neighbours(address, config) or f"{host[:MAX_HOST_IN_NAME]} check"
-        commands = []
+        steps: list[str | FieldChange] = []
         if monitor not in config.monitors:
             fields = {**USUAL_TIMING.monitor_fields(), **OWN_REDIRECTS, **AVOID_UNSTEADY}
-            commands.append(apply_command("monitors", name=monitor, protocol="http", host=host, **fields))
-        commands.append(set_command(Address.kind, address.name, monitors=[monitor]))
+            steps.append(apply_command("monitors", name=monitor, protocol="http", host=host, **fields))
+        steps.append(FieldChange(Address.kind, address.name, {"monitors": [monitor]}))
         summary = Reason("gap_address_without_monitor", name=address.name)
-        yield Finding(address.name, summary, Reason("close_address_without_monitor"), commands)
+        yield Finding(address.name, summary, Reason("close_address_without_monitor"), steps)
 
 
 def unsteady_servers_kept(installation: Installation) -> Findings:
@@ -59,8 +60,8 @@ def unsteady_servers_kept(installation: Installation) -> Findings:
     for name in sorted({reference.monitor for address in installation.addresses for reference in address.monitors}):
         if not installation.config.monitors[name].avoid_unsteady:
             summary = Reason("gap_unsteady_servers_kept", monitor=name)
-            command = set_command(Monitor.kind, name, avoid_unsteady=True)
-            yield Finding(name, summary, Reason("close_unsteady_servers_kept"), [command])
+            change = FieldChange(Monitor.kind, name, {"avoid_unsteady": True})
+            yield Finding(name, summary, Reason("close_unsteady_servers_kept"), [change])
     for agent in installation.agents_without_strikes:
         summary = Reason("gap_agent_without_strikes", name=agent)
         yield Finding(f"agent:{agent}", summary, Reason("close_agent_without_strikes"))
@@ -116,8 +117,8 @@ def _passes_unasked(installation: Installation, codes: range, remedy_code: str) 
         fields: dict[str, Any] = {} if monitor.host else {"host": _host_of(config.addresses[address], config)}
         if unexpected.can_follow:
             fields |= OWN_REDIRECTS
-        command = set_command(Monitor.kind, name, **fields or {"path": "PATH"})
-        yield Finding(name, summary, Reason(remedy_code, status=unexpected.status), [command])
+        step = FieldChange(Monitor.kind, name, fields) if fields else set_command(Monitor.kind, name, path="PATH")
+        yield Finding(name, summary, Reason(remedy_code, status=unexpected.status), [step])
 
 
 def slow_failover(installation: Installation) -> Findings:
@@ -128,25 +129,25 @@ def slow_failover(installation: Installation) -> Findings:
         if hint is None:
             continue
         seconds = dict(hint.parameters)["seconds"]
-        monitor_commands = _quicker_monitors(domains[0], config)
+        monitor_changes = _quicker_monitors(domains[0], config)
         for domain in domains:
             summary = Reason("gap_slow_failover", name=domain.key, seconds=seconds)
             remedy = Reason("close_slow_failover", seconds=USUAL_CHOICE)
-            yield Finding(domain.key, summary, remedy, [*monitor_commands, *_shorter_ttl(domain, config)])
+            yield Finding(domain.key, summary, remedy, [*monitor_changes, *_shorter_ttl(domain, config)])
 
 
-def _quicker_monitors(domain: AccessDomain, config: Config) -> Sequence[str]:
+def _quicker_monitors(domain: AccessDomain, config: Config) -> Sequence[FieldChange]:
     names = sorted(set(_monitor_names(domain, config)))
     allowed_seconds = USUAL_CHOICE - USUAL_TIMING.ttl
     slow_names = [name for name in names if monitor_detection_time(config.monitors[name]) > allowed_seconds]
-    return [set_command(Monitor.kind, name, **USUAL_TIMING.monitor_fields()) for name in slow_names]
+    return [FieldChange(Monitor.kind, name, USUAL_TIMING.monitor_fields()) for name in slow_names]
 
 
-def _shorter_ttl(domain: AccessDomain, config: Config) -> Sequence[str]:
+def _shorter_ttl(domain: AccessDomain, config: Config) -> Sequence[FieldChange]:
     ttl = USUAL_TIMING.ttl
     zone = config.zone_of(domain.name)
-    commands = [set_command(Zone.kind, zone.name, min_ttl=ttl)] if zone and zone.min_ttl > ttl else []
-    return [*commands, set_command(AccessDomain.kind, domain.key, ttl=ttl)] if domain.ttl > ttl else []
+    changes = [FieldChange(Zone.kind, zone.name, {"min_ttl": ttl})] if zone and zone.min_ttl > ttl else []
+    return [*changes, FieldChange(AccessDomain.kind, domain.key, {"ttl": ttl})] if domain.ttl > ttl else []
 
 
 def weak_point(installation: Installation) -> Findings:
@@ -164,8 +165,8 @@ def weak_point(installation: Installation) -> Findings:
     for name, effect in effects_by_server.items():
         summary = Reason("gap_weak_point", name=name, effect=effect)
         if effect.code == "unnoticed_manual":
-            command = set_command(Address.kind, name, mode="auto")
-            yield Finding(name, summary, Reason("close_manual_mode"), [command])
+            change = FieldChange(Address.kind, name, {"mode": "auto"})
+            yield Finding(name, summary, Reason("close_manual_mode"), [change])
         else:
             yield Finding(name, summary, Reason("close_weak_point"), [commands[name]])
     if not weak_points.complete:

@@ -21,6 +21,7 @@ from trunkline.lines.catalogue import DEFAULT, canonical
 from trunkline.policies import find_policy
 from trunkline.reasons.reason import Reason
 from trunkline.reasons.shell import shell_arguments
+from trunkline.results.doctor import FieldChange, NeededMember
 from trunkline.results.nodes import Member
 from trunkline.results.weak_points import WeakPoints
 
@@ -132,7 +133,8 @@ class Finding(NamedTuple):
     subject: str
     summary: Reason
     remedy: Reason
-    commands: Sequence[str] = ()
+    steps: Sequence[str | FieldChange | NeededMember] = ()
+    """A text is a command that needs a shell, or a value that only the user knows."""
 
 
 class Unknown(NamedTuple):
@@ -143,6 +145,16 @@ class Unknown(NamedTuple):
 
 
 Findings = Iterator[Finding | Unknown]
+
+
+def command_of(step: str | FieldChange | NeededMember) -> str:
+    """The command that takes a step of a remedy."""
+    if isinstance(step, FieldChange):
+        return set_command(step.kind, step.name, **step.values)
+    if isinstance(step, NeededMember):
+        options = "".join(f" --line {line}" for line in step.lines)
+        return f"trunkline invite {step.role} {shell_arguments(step.name)}{options}"
+    return step
 
 
 def set_command(kind: str, name: str, **values: object) -> str:

@@ -16,8 +16,8 @@ from trunkline.health.health_state import ReportsByTask
 from trunkline.impact.gaps.installation import DAY, Finding, Findings, Installation, Unknown, free_name, set_command
 from trunkline.lines.catalogue import DEFAULT, Category, ancestors, find_line
 from trunkline.reasons.reason import Reason
-from trunkline.reasons.shell import shell_arguments
 from trunkline.results.checks import TaskState
+from trunkline.results.doctor import FieldChange, NeededMember
 
 ENOUGH_LOCATIONS = 3
 """The fewest locations among which one with a fault of its own is outvoted."""
@@ -35,7 +35,7 @@ def agent_with_one_node(installation: Installation) -> Findings:
     for agent in installation.agents_with_one_node:
         missed = tuple(node.url or node.name for node in nodes if agent not in (node.agents or ()))
         remedy = Reason("close_agent_with_one_node", nodes=missed)
-        yield Finding(agent, Reason("gap_agent_with_one_node", name=agent), remedy, [_invitation(agent)])
+        yield Finding(agent, Reason("gap_agent_with_one_node", name=agent), remedy, [NeededMember("agent", agent)])
     silent_nodes = tuple(node.name for node in nodes if not node.reachable or node.agents is None)
     if installation.agents and silent_nodes:
         yield Unknown(Reason("unchecked_agents", nodes=silent_nodes))
@@ -69,12 +69,12 @@ def few_locations(installation: Installation) -> Findings:
     locations = installation.locations
     if len(locations) < ENOUGH_LOCATIONS and any(address.monitors for address in installation.addresses):
         taken = set(locations)
-        commands = []
+        agents = []
         while len(taken) < ENOUGH_LOCATIONS:
             name = free_name("agent", taken)
             taken.add(name)
-            commands.append(_invitation(name))
-        yield Finding("", Reason("gap_few_locations", count=len(locations)), Reason("close_few_locations"), commands)
+            agents.append(NeededMember("agent", name))
+        yield Finding("", Reason("gap_few_locations", count=len(locations)), Reason("close_few_locations"), agents)
 
 
 def location_without_agent(installation: Installation) -> Findings:
@@ -84,7 +84,7 @@ def location_without_agent(installation: Installation) -> Findings:
     for agent in installation.agents:
         if agent not in installation.reporting and any(runs_at(monitor, agent) for monitor in monitors):
             summary = Reason("gap_location_without_agent", name=agent)
-            yield Finding(agent, summary, Reason("close_location_without_agent"), [_invitation(agent)])
+            yield Finding(agent, summary, Reason("close_location_without_agent"), [NeededMember("agent", agent)])
 
 
 def carrier_without_location(installation: Installation) -> Findings:
@@ -95,9 +95,9 @@ def carrier_without_location(installation: Installation) -> Findings:
         covered.add(_missing_carrier(name, installation))  # `location_without_line` reports that
     for carrier in sorted(_carriers_in_use(installation) - covered):
         name = free_name(carrier, installation.locations) if carrier in installation.locations else carrier
-        command = f"trunkline invite agent {name} --line {carrier}"
+        agent = NeededMember("agent", name, (carrier,))
         summary = Reason("gap_carrier_without_location", line=carrier)
-        yield Finding(carrier, summary, Reason("close_carrier_without_location"), [command])
+        yield Finding(carrier, summary, Reason("close_carrier_without_location"), [agent])
 
 
 def location_decides_alone(installation: Installation) -> Findings:
@@ -120,8 +120,8 @@ def location_decides_alone(installation: Installation) -> Findings:
             counts = count(monitor.evaluation_count)
             enough = next(n for n in counts if _needless_failovers(monitor.interval, n) <= MAX_NEEDLESS_FAILOVERS)
             summary = Reason("gap_location_decides_alone", monitor=name, lines=alone)
-            command = set_command(Monitor.kind, name, evaluation_count=enough)
-            yield Finding(name, summary, Reason("close_location_decides_alone"), [command])
+            change = FieldChange(Monitor.kind, name, {"evaluation_count": enough})
+            yield Finding(name, summary, Reason("close_location_decides_alone"), [change])
 
 
 def _needless_failovers(interval: float, evaluation_count: int) -> float:
@@ -139,9 +139,8 @@ def carrier_without_node(installation: Installation) -> Findings:
         for carrier in sorted(_carriers_in_use(installation).difference(*carriers_of_nodes)):
             name = free_name("ns", taken)
             taken.add(name)
-            command = f"trunkline invite node {name}"
             summary = Reason("gap_carrier_without_node", line=carrier)
-            yield Finding(carrier, summary, Reason("close_carrier_without_node"), [command])
+            yield Finding(carrier, summary, Reason("close_carrier_without_node"), [NeededMember("node", name)])
 
 
 def by_line_off(installation: Installation) -> Findings:
@@ -150,8 +149,8 @@ def by_line_off(installation: Installation) -> Findings:
     lines = {line for agent in installation.agents for line in lines_of_location(agent, config)}
     carriers = tuple(sorted(set(filter(None, map(_carrier_of, lines)))))
     if carriers and not config.settings.by_line:
-        command = set_command(Settings.kind, "global", by_line=True)
-        yield Finding("", Reason("gap_by_line_off", lines=carriers), Reason("close_by_line_off"), [command])
+        change = FieldChange(Settings.kind, "global", {"by_line": True})
+        yield Finding("", Reason("gap_by_line_off", lines=carriers), Reason("close_by_line_off"), [change])
 
 
 def location_without_line(installation: Installation) -> Findings:
@@ -164,10 +163,11 @@ def location_without_line(installation: Installation) -> Findings:
         if is_on_no_line and name not in installation.reporting:  # its address is not known yet
             continue
         if carrier or (is_on_no_line and do_lines_matter):
-            command = set_command(Location.kind, name, lines=[carrier or "LINE"])
+            change = FieldChange(Location.kind, name, {"lines": [carrier]})
+            step = change if carrier else set_command(Location.kind, name, lines=["LINE"])
             code = "gap_location_without_line" if is_on_no_line else "gap_location_on_other_line"
             summary = Reason(code, name=name, line=carrier or None)
-            yield Finding(name, summary, Reason("close_location_without_line"), [command])
+            yield Finding(name, summary, Reason("close_location_without_line"), [step])
 
 
 def location_on_other_carrier(installation: Installation) -> Findings:
@@ -177,8 +177,8 @@ def location_on_other_carrier(installation: Installation) -> Findings:
         detected = config.found_lines.get(name)
         if carrier := other_carrier(location.lines, detected.lines if detected else ()):
             summary = Reason("gap_location_on_other_carrier", name=name, lines=location.lines, line=carrier)
-            command = set_command(Location.kind, name, lines=[carrier])
-            yield Finding(name, summary, Reason("close_location_on_other_carrier"), [command])
+            change = FieldChange(Location.kind, name, {"lines": [carrier]})
+            yield Finding(name, summary, Reason("close_location_on_other_carrier"), [change])
 
 
 def other_carrier(stated_lines: Iterable[str], lines_of_address: Iterable[str]) -> str:
@@ -212,7 +212,3 @@ def _carrier_of(line: str) -> str:
     if not find_line(line) or category_of(line) is not Category.ISP:
         return ""
     return [code for code in (line, *ancestors(line)) if code != DEFAULT][-1]
-
-
-def _invitation(agent: str) -> str:
-    return f"trunkline invite agent {shell_arguments(agent)}"

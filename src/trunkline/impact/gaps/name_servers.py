@@ -15,9 +15,10 @@ from trunkline.documents.ip_text import is_internal
 from trunkline.documents.zones.move_rules import listed_nameservers
 from trunkline.documents.zones.zone import RecordSet, Zone
 from trunkline.health.delegation import BROKEN, Observation
-from trunkline.impact.gaps.installation import Finding, Findings, Installation, Unknown, free_name, set_command
+from trunkline.impact.gaps.installation import Finding, Findings, Installation, Unknown, command_of, free_name
 from trunkline.reasons.reason import Reason, several
 from trunkline.reasons.shell import shell_arguments
+from trunkline.results.doctor import FieldChange, NeededMember
 from trunkline.results.nodes import Member
 
 MAX_RECORDS_IN_COMMAND = 12
@@ -25,6 +26,7 @@ MAX_RECORDS_IN_COMMAND = 12
 
 WILDCARDS = ("0.0.0.0", "::")
 DNS_PORT = 53
+UNKNOWN_ADDRESS = "ADDRESS"
 
 
 class _Machine(NamedTuple):
@@ -39,8 +41,8 @@ def one_name_server(installation: Installation) -> Findings:
     zones = installation.config.zones.values()
     has_other_servers = bool(zones) and all(zone.secondaries or zone.primaries for zone in zones)
     if len(installation.nodes) < 2 and not has_other_servers:
-        command = f"trunkline invite node {free_name('ns', installation.locations)}"
-        yield Finding("", Reason("gap_one_name_server"), Reason("close_one_name_server"), [command])
+        node = NeededMember("node", free_name("ns", installation.locations))
+        yield Finding("", Reason("gap_one_name_server"), Reason("close_one_name_server"), [node])
 
 
 def no_ipv4_name_server(installation: Installation) -> Findings:
@@ -171,8 +173,10 @@ def _difference(
     if assumed or zone.primaries or len(zone.records) > MAX_RECORDS_IN_COMMAND:
         return Finding(zone.name, summary, Reason("close_ns_records_differ"), ["trunkline show nodes"])
     records = _corrected_records(zone, nodes, strangers, machines)
-    command = set_command(Zone.kind, zone.name, records=records)
-    return Finding(zone.name, summary, Reason("close_ns_records_differ"), [command])
+    change = FieldChange(Zone.kind, zone.name, {"records": records})
+    lacks_address = any(_address_to_publish(node, machines) == UNKNOWN_ADDRESS for node in nodes)
+    step = command_of(change) if lacks_address else change
+    return Finding(zone.name, summary, Reason("close_ns_records_differ"), [step])
 
 
 def _corrected_records(
@@ -215,7 +219,7 @@ def _address_to_publish(node: Member, machines: Sequence[_Machine]) -> str:
     """An IP address of the node, or a placeholder. An internal one suits only a zone whose name servers have such."""
     is_internal_zone = any(is_internal(address) for machine in machines for address in machine.addresses)
     addresses = (host for host in _hosts_of(node) if endpoint_type(host) != "domain")
-    return next((address for address in addresses if is_internal_zone or not is_internal(address)), "ADDRESS")
+    return next((address for address in addresses if is_internal_zone or not is_internal(address)), UNKNOWN_ADDRESS)
 
 
 def _owner_of(record_set: RecordSet, zone: Zone) -> str:

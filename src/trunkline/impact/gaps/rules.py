@@ -11,9 +11,9 @@ from collections.abc import Callable, Container, Iterable, Mapping
 from trunkline.documents.accepted_gap import AcceptedGap
 from trunkline.documents.config import Config
 from trunkline.impact.gaps import aliases, failover, locations, name_servers, pace, upkeep
-from trunkline.impact.gaps.installation import Finding, Findings, Installation, Unknown
+from trunkline.impact.gaps.installation import Finding, Findings, Installation, Unknown, command_of
 from trunkline.reasons.reason import Reason
-from trunkline.results.doctor import Acceptance, Checkup, Gap, Unchecked
+from trunkline.results.doctor import Acceptance, Checkup, FieldChange, Gap, NeededMember, Unchecked
 
 RULES: Mapping[str, Callable[[Installation], Findings]] = {
     "no_delegation": name_servers.no_delegation,
@@ -116,6 +116,7 @@ def acceptances(config: Config) -> tuple[Acceptance, ...]:
 
 def _gap(code: str, finding: Finding) -> Gap:
     consequence = Reason(f"because_of_{code}")
+    changes = tuple(step for step in finding.steps if isinstance(step, FieldChange))
     return Gap(
         id=gap_id(code, finding.subject),
         code=code,
@@ -125,5 +126,7 @@ def _gap(code: str, finding: Finding) -> Gap:
         consequence_reason=consequence,
         remedy=str(finding.remedy),
         remedy_reason=finding.remedy,
-        commands=tuple(finding.commands),
+        commands=tuple(map(command_of, finding.steps)),
+        changes=changes if len(changes) == len(finding.steps) else (),
+        members=tuple(step for step in finding.steps if isinstance(step, NeededMember)),
     )
