@@ -17,11 +17,13 @@ from trunkline.console.new_domain.check_inputs import CheckInputs
 from trunkline.console.new_domain.existing_servers import ExistingServers
 from trunkline.console.new_domain.name_inputs import NameInputs
 from trunkline.console.new_domain.own_pools import OwnPools
+from trunkline.console.new_domain.pictures import picture_of
 from trunkline.console.new_domain.scenario_inputs import TEXTS, ScenarioInputs
 from trunkline.console.page import PageContext
 from trunkline.console.parts.data_table import Cell, draw_row, draw_table
 from trunkline.console.parts.fields import Fields
 from trunkline.console.parts.formatting import document_title
+from trunkline.console.parts.markup import MarkupElement
 from trunkline.console.parts.refresh import RefreshTask
 from trunkline.console.parts.widgets import Text, named, panel
 from trunkline.console.previews.confirm import confirm_action, draw_warning
@@ -78,6 +80,7 @@ class NewDomainForm:
     def _draw_scenario(self, code: str) -> ui.element:
         title, summary = TEXTS[code]
         with ui.element("button").classes("preset").props("type=button aria-pressed=false") as button:
+            MarkupElement("span", picture_of(code))
             Text("strong", self._t(title))
             Text("span", self._t(summary), "quiet")
         return button.on("click", partial(self._choose, code), args=[])
