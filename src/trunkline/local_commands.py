@@ -187,6 +187,7 @@ def agent(
             is_token_local=not token,
             authority=TrustedAuthority(state),
             joined=joined,
+            contact_file=state / "agent-contact",
         )
 
 

@@ -112,10 +112,13 @@ NOT_RUN = (
             "podman run --detach --name ns1 --publish 192.0.2.53:53:5300/udp --publish 192.0.2.53:53:5300/tcp"
             " --volume ns1:/var/lib/trunkline trunkline",
             "podman exec -i ns1 trunkline apply - < gtm.yaml",
+            "podman run --rm --network host --volume agent:/var/lib/trunkline trunkline join tl1.…",
+            "podman run --detach --name agent --restart always --network host --volume agent:/var/lib/trunkline"
+            " trunkline agent",
         ),
         needs="a built image and a container network",
         checked_by="make test-packages",
-        instead="podman loads the image and runs the tutorial in it, without published ports",
+        instead="podman loads the image and runs the tutorial and an agent in it, without the host's network",
     ),
     NotRun(
         (

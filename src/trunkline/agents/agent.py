@@ -17,6 +17,7 @@ from contextlib import ExitStack, suppress
 from dataclasses import dataclass, field, replace
 from functools import partial
 from itertools import islice
+from pathlib import Path
 from typing import Any
 
 import uvloop
@@ -85,6 +86,7 @@ def run_agent(
     is_token_local: bool = False,
     authority: TrustedAuthority | None = None,
     joined: JoinedAgent | None = None,
+    contact_file: Path | None = None,
 ) -> None:
     """Runs an agent until SIGTERM or SIGINT. Raises the node's error if the node does not know the location or
     rejects the token.
@@ -101,7 +103,7 @@ def run_agent(
     _, destinations = prober_options
     rules = UrlRules(destinations, is_token_local, warns_of_plain_http)
     prober = NetworkProber(*prober_options)
-    uvloop.run(_run(location, urls, token, prober, checks_at_once, resolve, rules, authority, joined))
+    uvloop.run(_run(location, urls, token, prober, checks_at_once, resolve, rules, authority, joined, contact_file))
 
 
 async def _run(
@@ -114,6 +116,7 @@ async def _run(
     rules: UrlRules,
     authority: TrustedAuthority | None,
     joined: JoinedAgent | None,
+    contact_file: Path | None,
 ) -> None:
     with ExitStack() as stack:
 
@@ -125,6 +128,7 @@ async def _run(
 
         nodes = [connect(url) for url in urls]
         agent = Agent(location, nodes, prober, checks_at_once, resolve, connect, rules, authority, joined)
+        agent.contact_file = contact_file
         prober.reach.node_urls = agent.node_urls
         running = asyncio.create_task(agent.run())
         for number in (signal.SIGTERM, signal.SIGINT):
@@ -164,6 +168,8 @@ class Agent:
         self._scheduler = CheckScheduler(prober, location, self._put, at_once=checks_at_once)
         self._lookups = LookupScheduler(resolve, location, self._put_lookup)
         self._etag = ""  # identifies the assignments in use
+        self.contact_file: Path | None = None
+        """Is touched whenever a node gives or confirms the assignments. The health check of a container reads it."""
 
     async def run(self) -> None:
         """Runs until cancelled, and waits while no node can be reached.
@@ -172,6 +178,7 @@ class Agent:
         """
         node, response = await self._first_assignments()
         self._nodes.rotate(-self._nodes.index(node))
+        self._note_contact()
         async with self._scheduler.running(), asyncio.TaskGroup() as group:
             self._adopt(response, node, group)
             group.create_task(self._lookups.run())
@@ -246,10 +253,16 @@ class Agent:
                 await self._try_next()
             else:
                 node.note_reachable()
+                self._note_contact()
                 if response:
                     self._adopt(response, node, group)
                 if response and self._lookups.hosts:
                     await asyncio.sleep(MIN_ASSIGNMENT_GAP)
+
+    def _note_contact(self) -> None:
+        if self.contact_file:
+            with suppress(OSError):  # an agent with a token of its own needs no state folder
+                self.contact_file.touch()
 
     async def _try_next(self) -> None:
         self._nodes.rotate(-1)
