@@ -13,9 +13,10 @@ from tests.support.waiting import wait_until
 from trunkline.control.diagnostics.explain import explain, explain_at
 from trunkline.control.diagnostics.simulate import Failing, simulate
 from trunkline.documents.settings import Settings
+from trunkline.health.observation import Observation
 from trunkline.health.status import Health, Status
 from trunkline.node.disk.saved_state import status_json
-from trunkline.reasons.reason import Reason
+from trunkline.reasons.reason import Reason, text
 from trunkline.store.contract import STATUS, LogEntry
 
 pytestmark = pytest.mark.anyio
@@ -92,3 +93,9 @@ async def test_a_past_explanation_says_that_a_held_server_may_have_been_used(tmp
         await harness.store.record([LogEntry(STATUS, at, "address", "left", status_json(held))])
         then = await explain_at(harness.node, *QUERY, at)
         assert "users may still have kept it" in then.pools[0].addresses[0].because
+
+
+async def test_an_explanation_has_the_last_check_and_not_the_one_that_changed_the_status(tmp_path: Path) -> None:
+    async with healthy(NodeHarness(tmp_path)) as harness:
+        harness.prober.set_result("192.0.2.1", Observation(True, text("connected again")))
+        await wait_until(lambda: explain(harness.node, *QUERY).pools[0].addresses[0].because == "connected again")
