@@ -4,7 +4,9 @@ from __future__ import annotations
 
 import re
 import socket
+from types import SimpleNamespace
 
+import pytest
 from playwright.sync_api import expect
 
 from tests.console.conftest import Open
@@ -15,6 +17,7 @@ from tests.support import given
 from tests.support.processes import SERVERS
 from tests.support.real_site import FOR_DOCUMENTATION, real_site
 from trunkline.console.i18n import Translator
+from trunkline.console.problem_grid import grid_title
 from trunkline.documents.monitors.monitor import Location
 
 UNICOM = {"en": "China Unicom", "zh": "中国联通"}
@@ -46,7 +49,8 @@ def test_a_dead_server_is_a_column_and_can_be_drained(open_page: Open, console: 
 
     console.tutorial.servers["unicom"].kill()
     card = page.locator(".problem-list > li")
-    expect(card.get_by_role("heading")).to_contain_text("server-unicom")
+    expect(card.get_by_role("heading")).to_contain_text(UNICOM[t.language])
+    expect(card.locator(".cause")).to_contain_text("server-unicom")
     expect(card.get_by_role("columnheader")).to_contain_text(["server-unicom", "server-mobile"])
     expect(card.locator("tbody td:nth-child(2)")).to_contain_text(
         [re.compile(t("Down") + t("for {count} s", count=r"\d+"))] * 4
@@ -66,7 +70,7 @@ def test_a_dead_server_is_a_column_and_can_be_drained(open_page: Open, console: 
     expect(names.locator(".month .certain").first).to_be_visible()
 
     report_as_unsteady(console, "server-telecom")
-    card = card.filter(has=page.get_by_role("heading", name="server-telecom"))
+    card = card.filter(has=page.locator(".cause", has_text="server-telecom"))
     row = card.get_by_role("row").filter(has_text=TELECOM[t.language])
     expect(row.get_by_role("cell").first).to_contain_text(re.compile(rf"{t('Unsteady')}\d+ ?%"))
     button(card, t("Use it now …")).click()
@@ -93,7 +97,7 @@ def test_a_dead_machine_with_two_names_and_both_versions_is_one_column(
         page = open_page("/", locale=t.language, viewport=PHONE)
         console.tutorial.servers["unicom"].kill()
     card = page.locator(".problem-list > li")
-    expect(card.get_by_role("heading")).to_have_text(re.compile("^unicom-1 "))
+    expect(card.locator(".cause")).to_contain_text(t("Cause: {text}", text="unicom-1 "))
     expect(card.get_by_role("columnheader")).to_have_text([t("Users"), "unicom-1", "telecom-1", "mobile-1"])
     expect(card.locator("h3 + a")).to_have_text(re.compile(r"^\w+\.example\.com \D+ 1 "))
     row = card.get_by_role("row").filter(has_text=UNICOM[t.language])
@@ -108,3 +112,20 @@ def test_a_dead_machine_with_two_names_and_both_versions_is_one_column(
     button(card, t("Put back …")).click()
     button(page.get_by_role("dialog"), t("Apply")).click()
     expect(card.get_by_role("columnheader")).to_have_count(4)
+
+
+@pytest.mark.parametrize(
+    ("effects", "version", "title"),
+    [
+        ({"mobile": "failed_over", "default": "normal"}, "", "Other servers have taken over for users on mobile"),
+        ({"mobile": "failed_over", "default": "all_down"}, "", "No server is left for users on other lines"),
+        ({"mobile": "all_down", "default": "all_down"}, "IPv6", "No server is left for all users over IPv6"),
+        ({"mobile": "failing"}, "", "A failing server is given to users on mobile"),
+        ({"any": "reduced"}, "", "Fewer servers are left for all users"),
+        ({"any": "normal"}, "", ""),
+    ],
+)
+def test_the_title_of_a_card_says_who_is_hurt_most(effects: dict[str, str], version: str, title: str) -> None:
+    cells = (SimpleNamespace(state="down", version=version),)
+    rows = [SimpleNamespace(line=line, effect=effect, cells=cells) for line, effect in effects.items()]
+    assert grid_title(Translator("en"), SimpleNamespace(rows=rows, more_lines=0)) == title

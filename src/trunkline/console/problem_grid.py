@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
+
 from trunkline.console.i18n import Translator
 from trunkline.console.parts.formatting import line_users, object_path, percent_failed
 from trunkline.console.parts.markup import Markup, html_tag, icon, join_markup, span
@@ -18,6 +20,7 @@ from trunkline.console.parts.state import (
     State,
     chip,
 )
+from trunkline.reasons.reason import Reason
 from trunkline.results.problems import Grid, GridCell, GridRow
 
 CELL_STATES = {
@@ -29,6 +32,33 @@ CELL_STATES = {
     "forced_down": FORCED_DOWN,
     "not_monitored": NOT_MONITORED,
 }
+
+TITLES = {
+    "all_down": "No server is left for {users}",
+    "failing": "A failing server is given to {users}",
+    "failed_over": "Other servers have taken over for {users}",
+    "reduced": "Fewer servers are left for {users}",
+}
+"""The effects that make a title, the worst first."""
+
+
+def grid_title(t: Translator, grid: Grid) -> str:
+    """Who is hurt most, and how; empty if no answer has become worse."""
+    for effect, title in TITLES.items():
+        if rows := [row for row in grid.rows if row.effect == effect]:
+            lines = [row.line for row in rows]
+            is_everyone = len(lines) == len(grid.rows) and not grid.more_lines and {"any", "default"} & set(lines)
+            users = t.reason(Reason("all_users") if is_everyone else _users_on(lines))
+            versions = {cell.version for row in rows for cell in row.cells if cell.state != "up"}
+            version = versions.pop() if len(versions) == 1 else ""
+            return t(title, users=t("{users} over {version}", users=users, version=version) if version else users)
+    return ""
+
+
+def _users_on(lines: Sequence[str]) -> Reason:
+    named = tuple(line for line in lines if line != "default")
+    others = Reason("others") if "default" in lines else None
+    return Reason("users_on", lines=named, others=others) if named else Reason("other_users")
 
 
 def grid_markup(t: Translator, grid: Grid) -> Markup:

@@ -28,7 +28,7 @@ from trunkline.console.parts.state import (
     chip,
 )
 from trunkline.console.parts.widgets import Text, on_page
-from trunkline.console.problem_grid import grid_markup
+from trunkline.console.problem_grid import grid_markup, grid_title
 from trunkline.console.take_out.actions import SHORT_OVERRIDE, end_silence, force_up, put_back, silence_address
 from trunkline.console.take_out.drain import drain_address
 from trunkline.console.teams import if_addresses_are_owned
@@ -186,7 +186,7 @@ def _draw_card(ctx: PageContext) -> Callable[[ListedProblem], None]:
 
 
 def _heading(t: Translator, problem: ListedProblem) -> Markup:
-    """Above a grid: the cause, and the names that it affects. Otherwise the whole summary."""
+    """Above a grid: who is hurt, the names, and the cause. Otherwise the whole summary."""
     age = html_tag("span", {"class": "quiet age"}, duration(t, problem.since)) if problem.since else Markup()
     if not (problem.grid and problem.cause_reason):
         return join_markup(t.reason(problem.summary_reason), " ", age)
@@ -199,7 +199,10 @@ def _heading(t: Translator, problem: ListedProblem) -> Markup:
     if problem.also_affected:
         notes.append(t("{count} more with a milder effect", count=f"{problem.also_affected:,}"))
     others = (join_markup(span(note, "quiet age"), " ") for note in notes)
-    return join_markup(html_tag("h3", {}, t.reason(problem.cause_reason)), link, " ", *others, age)
+    title = grid_title(t, problem.grid)
+    cause = t.reason(problem.cause_reason)
+    explanation = html_tag("p", {"class": "cause"}, t("Cause: {text}", text=cause)) if title else ""
+    return join_markup(html_tag("h3", {}, title or cause), link, " ", *others, age, explanation)
 
 
 def _may_drain_all(problem: ListedProblem) -> bool:

@@ -1,9 +1,15 @@
 """The ranked list of problems, in Chinese."""
 
 WORDS = {
+    "No server is left for {users}": "{users}没有可用的服务器",
+    "A failing server is given to {users}": "{users}仍解析到故障服务器",
+    "Other servers have taken over for {users}": "{users}已切换到其他服务器",
+    "Fewer servers are left for {users}": "{users}可用的服务器减少",
+    "{users} over {version}": "使用 {version} 的{users}",
+    "Cause: {text}": "原因：{text}",
     "Not resolving": "无法解析",
-    "Answers affected": "应答受影响",
-    "Failing server": "服务器故障",
+    "Answers affected": "解析结果受影响",
+    "Failing server": "故障但仍在使用",
     "Overloaded": "过载",
     "Doubtful check": "检查存疑",
     "Load unknown": "负载未知",
@@ -18,7 +24,7 @@ WORDS = {
     "{count} events since {when}": "自 {when} 起共 {count} 条事件",
     "All {count} problems": "全部 {count} 个问题",
     "Show on Home": "在首页查看",
-    "Failing or degraded": "服务器故障或部分异常",
+    "Failing or degraded": "故障但仍在使用，或部分异常",
     "Also drain the other addresses of this server: {names}": "同时摘除该服务器的其他地址：{names}",
     "Users": "用户",
     "Failing": "检查失败",
