@@ -55,3 +55,15 @@ def agree(page: Page) -> None:
 
 def serious(page: Page, within: str = "html") -> list[str]:
     return findings(page, within)
+
+
+ENGLISH_SENTENCE = re.compile(r"`|(?<![\w./:=-])[a-zA-Z]+,? [a-z]+,? [a-z]+(?![\w./=-])")
+COMMAND = re.compile(r"“[^”]*”|\btrunkline [ -~]*")
+
+
+def untranslated(page: Page) -> list[str]:
+    """The lines of a Chinese page, folded ones too, with a backtick or three English words outside a command."""
+    text = page.locator("main").evaluate(
+        "main => { main.querySelectorAll('details').forEach(part => part.open = true); return main.innerText; }"
+    )
+    return [line for line in text.splitlines() if ENGLISH_SENTENCE.search(COMMAND.sub("", line))]

@@ -10,7 +10,7 @@ from playwright.sync_api import Browser, Page, expect
 
 from tests.console.accessibility import findings, findings_in_both_themes
 from tests.console.console_server import TutorialConsole
-from tests.console.steps import IS_AS_WIDE_AS_THE_WINDOW, PHONE, SIZES, TABLES_THAT_SCROLL
+from tests.console.steps import IS_AS_WIDE_AS_THE_WINDOW, PHONE, SIZES, TABLES_THAT_SCROLL, untranslated
 from tests.support.given import domain
 from tests.support.processes import MOBILE
 from tests.support.waiting import eventually
@@ -43,7 +43,7 @@ SHOWN = {
     "/zones": {"en": ["201 access domains moved"], "zh": ["201 个接入域名已切换"]},
     "/nodes": {"en": ["Locations and agents", "Health by line"], "zh": ["探测点与探针", "按线路判定健康状态"]},
     "/events": {"en": ["201 access domains · China Unicom"], "zh": ["201 个接入域名 · 中国联通"]},
-    "/weak-points?view=simulate&line=mobile": {"en": ["603 answers would change"], "zh": ["603 条应答将发生变化"]},
+    "/weak-points?view=simulate&line=mobile": {"en": ["603 answers would change"], "zh": ["603 条解析结果将发生变化"]},
     "/pools/Global": {
         "en": ["2 of 3 addresses available: server-unicom down (refused)", "Used by access domains (201)"],
         "zh": ["3 个地址中 2 个可用：server-unicom 不可用（连接被拒绝）", "相关接入域名 (201)"],
@@ -96,6 +96,17 @@ def page(outage: TutorialConsole, browser: Browser, request: pytest.FixtureReque
         page = context.new_page()
         outage.log_in(page, "/", outage.token)
         yield page
+
+
+@pytest.mark.parametrize("page", ["phone"], indirect=True, scope="module")
+def test_no_chinese_page_has_an_english_sentence(page: Page, outage: TutorialConsole) -> None:
+    lines_by_path = {}
+    for path in PATHS:
+        outage.go(page, path)
+        for text in SHOWN.get(path, {}).get("zh", ()):
+            expect(page.locator("main")).to_contain_text(text)
+        lines_by_path[path] = untranslated(page)
+    assert {path: lines for path, lines in lines_by_path.items() if lines} == {}
 
 
 @pytest.mark.parametrize(("page", "path"), VIEWS, indirect=["page"], scope="module")

@@ -13,6 +13,7 @@ import pytest
 
 import trunkline.console
 from trunkline.console import locale_zh
+from trunkline.console.frame import manual_url
 from trunkline.console.i18n import CHINESE, Translator, preferred_language
 from trunkline.documents.access_domain import AccessDomain
 from trunkline.documents.reading.read import read_document
@@ -90,8 +91,8 @@ def test_refusals_are_translated_with_their_remedy() -> None:
         read_document(AccessDomain, six, lambda path: "access_domain www")
     assert Translator("en").refusal(refused.value) == str(refused.value)
     assert Translator("zh").refusal(refused.value).splitlines() == [
-        "access_domain www: ttl: 应不小于 1，而不是 0",
-        "access_domain www: alert_groups: 最多 5 项，现有 6 项",
+        "接入域名 www: ttl: 应不小于 1，而不是 0",
+        "接入域名 www: alert_groups: 最多 5 项，现有 6 项",
     ]
 
 
@@ -120,3 +121,21 @@ def test_every_text_gets_the_values_that_it_contains() -> None:
 def test_states_and_common_errors_in_a_reason_are_translated(reason: Reason, chinese: str) -> None:
     assert Translator("zh").reason(reason) == chinese
     assert Translator("en").reason(reason) == str(reason)
+
+
+@pytest.mark.parametrize(
+    ("reason", "part"),
+    [
+        (Reason("close_token_expires", name="a`b"), "“trunkline token revoke 'a`b'”"),
+        (Reason("located", where="override www 1", cause=Reason("disabled")), "强制状态 www 1："),
+        (Reason("located", where="line 3", cause=Reason("disabled")), "line 3："),
+    ],
+)
+def test_chinese_pages_quote_commands_and_translate_kinds_but_keep_names(reason: Reason, part: str) -> None:
+    assert part in Translator("zh").reason(reason)
+
+
+def test_the_link_to_the_manual_follows_the_package_and_the_language() -> None:
+    urls = ["Repository, https://git.example/trunkline", "Issues, https://git.example/trunkline/issues"]
+    assert manual_url(urls, "zh") == "https://git.example/trunkline/blob/HEAD/docs/zh-CN/contents.md"
+    assert manual_url([], "en") == ""

@@ -9,6 +9,7 @@ from dataclasses import dataclass
 from datetime import UTC, datetime, timedelta
 from functools import partial
 from hashlib import sha256
+from importlib.metadata import metadata
 from itertools import groupby
 from pathlib import Path
 from typing import Literal, NamedTuple
@@ -142,6 +143,8 @@ def draw_frame(ctx: PageContext, page: Page, pages: Sequence[Page]) -> tuple[ui.
     in_menu = [entry for entry in pages if entry.position is not None]
     with drawer:
         named(MarkupElement("nav", *_menu(t, in_menu, page)), t("Pages"))
+        if manual := manual_url(metadata("trunkline").get_all("Project-URL", []), t.language):
+            ui.link(t("Manual"), manual, new_tab=True).classes("menu-link").props("rel=noopener")
         ui.link("IP Geolocation by DB-IP", DB_IP, new_tab=True).classes("credit").props("lang=en rel=noopener")
     with ui.element("div").classes("content").props("id=content tabindex=-1") as content:
         notice_area = MarkupElement("div", classes="notices").props("role=status aria-live=polite")
@@ -155,6 +158,13 @@ def draw_frame(ctx: PageContext, page: Page, pages: Sequence[Page]) -> tuple[ui.
     ctx.on_update(lambda state: live.show(state, notice_area))
     watch_login(ctx)
     return content, worst_problem
+
+
+def manual_url(project_urls: Sequence[str], language: str) -> str:
+    """The contents of the manual, from the metadata of the package. Empty if it was built without a repository."""
+    urls = dict(entry.split(", ", 1) for entry in project_urls)
+    folder = "docs/zh-CN" if language == "zh" else "docs"
+    return f"{urls['Repository']}/blob/HEAD/{folder}/contents.md" if "Repository" in urls else ""
 
 
 def _draw_kind(t: Translator, page: Page, pages: Sequence[Page]) -> None:

@@ -15,7 +15,7 @@ from trunkline.console import locale_zh
 from trunkline.documents.line_names import lines_in
 from trunkline.errors import Conflict, DocumentError, Problem
 from trunkline.reasons.catalogue import CHINESE_TEMPLATES, TEMPLATES
-from trunkline.reasons.chinese import chinese_language
+from trunkline.reasons.chinese import chinese_language, place_in_chinese
 from trunkline.reasons.direction import without_direction_marks
 from trunkline.reasons.reason import ENGLISH, Language, Reason, reason_of
 from trunkline.reasons.stored_changes import read_change_reason
@@ -121,7 +121,7 @@ class Translator:
         formatters = {**ENGLISH.shown, **dict.fromkeys(("line", "lines", "carrier"), self.line)}
         formatters["at"] = self.time
         if self.language == "zh":
-            return chinese_language(formatters | dict.fromkeys(("location", "places"), self.location))
+            return chinese_language(formatters | dict.fromkeys(("location", "places"), self.location), "“”")
         return Language(ENGLISH_REASONS, formatters)
 
     def reason(self, reason: Reason) -> str:
@@ -134,7 +134,8 @@ class Translator:
 
     def located_problem(self, problem: Problem) -> str:
         """A problem with its document and field in front."""
-        return ": ".join(filter(None, (problem.place, problem.field, self.problem(problem))))
+        place = place_in_chinese(problem.place) if self.language == "zh" else problem.place
+        return ": ".join(filter(None, (place, problem.field, self.problem(problem))))
 
     def refusal(self, error: Exception) -> str:
         """The message of an error. A DocumentError has a line for each problem."""

@@ -44,7 +44,13 @@ CERTIFICATE_ERRORS = {
 """The most common messages of OpenSSL about certificates."""
 
 
-def chinese_language(formatters: Mapping[str, Callable[[Any], str]]) -> Language:
+def place_in_chinese(place: str) -> str:
+    """Translates the kind in a place such as `pool Mobile`. `line 3` is a place in a file."""
+    kind, _, key = place.partition(" ")
+    return f"{KINDS[kind]} {key}" if kind in KINDS and key and not (kind == "line" and key[0].isdigit()) else place
+
+
+def chinese_language(formatters: Mapping[str, Callable[[Any], str]], quotation_marks: str = "``") -> Language:
     """Chinese, with the caller's `formatters` for what depends on the reader, such as times and the names of lines."""
 
     def error_text(error: str | Reason) -> str:
@@ -60,6 +66,7 @@ def chinese_language(formatters: Mapping[str, Callable[[Any], str]]) -> Language
         "state": lambda state: STATES.get(state, state),
         "why": change_reason,
         "error": error_text,
+        "where": place_in_chinese,
     }
-    language = Language(CHINESE_TEMPLATES, {**formatters, **words})
+    language = Language(CHINESE_TEMPLATES, {**formatters, **words}, quotation_marks)
     return language

@@ -204,6 +204,8 @@ class Language:
     """The template for each code."""
     shown: Mapping[str, Callable[[Any], str]] = field(default_factory=dict)
     """Functions that format the values of certain parameters, by the name of the parameter."""
+    quotation_marks: str = "``"
+    """What stands before and after a command."""
     _forms: dict[tuple[object, ...], Form] = field(default_factory=dict, init=False)
     """A cache. Each key is `in_brackets`, a code, and the names of the parameters."""
 
@@ -224,6 +226,7 @@ class Language:
         form = self._forms.get(form_key)
         if form is None:
             form = form_of(self.templates[reason.code], set(values), in_brackets=in_brackets)
+            form = form._replace(message=self._requoted(form.message), remedy=self._requoted(form.remedy))
             self._forms[form_key] = form
         for name in form.arguments:
             values[f"quoted_{name}"] = shell_arguments(str(values[name]))
@@ -233,6 +236,10 @@ class Language:
                 values[name] = self._format(name, value, form.styles.get(name, ""), name in form.bracketed)
         remedy = values["remedy"] if "remedy" in values else form.remedy.format_map(values)
         return form.message.format_map(values), remedy
+
+    def _requoted(self, text: str) -> str:
+        before, after = self.quotation_marks
+        return re.sub("`([^`]*)`", rf"{before}\1{after}", text)
 
     def _format(self, name: str, value: Any, style: str, in_brackets: bool) -> str:
         if isinstance(value, tuple):

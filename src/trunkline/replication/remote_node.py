@@ -98,7 +98,7 @@ class RemoteNode:
         from trunkline.client.http import HttpConnection  # imported late, because most nodes run alone
 
         self.url = url
-        self.name = f"the node at {shown_url(url)}"
+        self.name = shown_url(url)
         self.diff_base: SqliteStore | None = None
         """This node's copy of the other node's documents. If it is set, `write` sends each large object as a diff
         against the version in this copy."""

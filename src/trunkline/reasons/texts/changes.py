@@ -29,6 +29,8 @@ TEXTS = {
     "change_authority": Text("certificate authority of the nodes", "节点的证书颁发机构"),
     "change_cookie_secret": Text("secret of cookies", "Cookie 密钥"),
     "change_restored": Text("restored from a backup", "从备份恢复"),
+    "change_member_invited": Text("a member was invited", "已邀请成员"),
+    "change_invitation_used": Text("an invitation was used", "邀请已被使用"),
     "change_node_joined": Text("a node joined", "有节点加入"),
     "change_node_moved": Text("a node has a new URL", "有节点更换了 URL"),
     "change_node_upgraded": Text("a node was upgraded", "有节点已升级"),

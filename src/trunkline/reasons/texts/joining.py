@@ -241,7 +241,4 @@ TEXTS = {
         "节点不接受本探针的令牌：本探针已被移除或替换 | "
         "如需恢复，请在节点上运行 `trunkline invite agent {name}` 并重新加入",
     ),
-    # Reasons of changes in the history
-    "change_member_invited": Text("a member was invited", "已邀请成员"),
-    "change_invitation_used": Text("an invitation was used", "邀请已被使用"),
 }

@@ -80,7 +80,7 @@ class EtcdLog:
     """Reads and appends to the write log under one key prefix of etcd."""
 
     def __init__(self, etcd: EtcdClient, prefix: str) -> None:
-        self.name = f"etcd at {', '.join(etcd.urls)}"
+        self.name = f"etcd {', '.join(etcd.urls)}"
         self._etcd = etcd
         self._values = EtcdValues(etcd, prefix)
         self._watch = EtcdWatch(etcd, self._values.key("head"))
