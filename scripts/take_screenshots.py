@@ -34,6 +34,7 @@ from chromium import MISSING, find_chromium  # noqa: E402
 from picture_site import FAULTS, add_names, enter_namespace, site_with_agents  # noqa: E402
 
 from trunkline.client import Client  # noqa: E402
+from trunkline.console.doctor_card import WAY_IN  # noqa: E402
 from trunkline.console.i18n import Translator  # noqa: E402
 from trunkline.console.pages import all_pages  # noqa: E402
 from trunkline.demo.processes import CARRIERS, ExampleSetup, free_ports, running, taken_ports  # noqa: E402
@@ -188,6 +189,8 @@ def _add_objects(client: Client, new_names: Mapping[str, Mapping[str, str]]) -> 
     chinese = new_names.get("address", {})
     add_names(client, {carrier: chinese.get(f"server-{carrier}", f"{carrier}-1") for carrier in CARRIERS})
     client.patch("address", "server-mobile", {"capacity": 1000})
+    for code in WAY_IN:  # Home would show the steps before going live
+        client.accept_gap(code, why="an example")
     for kind, names in new_names.items():
         for old, new in names.items():
             client.rename(kind, old, new)

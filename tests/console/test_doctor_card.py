@@ -30,11 +30,11 @@ def test_home_lists_and_accepts_gaps_and_queries_only_on_request(console, open_p
         card.get_by_role("button", name=t("Check now, with the delegations")).click()
         expect(card).to_contain_text("父域没有委派 example.com")
 
-        row = card.locator(".gaps > li").filter(has_text="trunkline invite node ns2")
-        row.get_by_role("button", name=t("Accept …")).click()
+        row = card.locator(".gaps > li").filter(has_text=t("Invite {name}", name="ns2"))
+        row.get_by_role("button", name=t("Ignore …")).click()
         page.get_by_role("dialog").get_by_role("textbox").fill(REASON)
-        page.get_by_role("dialog").get_by_role("button", name=t("Accept"), exact=True).click()
-        expect(card).to_contain_text(f"接受了 one_name_server：{REASON}")
+        page.get_by_role("dialog").get_by_role("button", name=t("Ignore"), exact=True).click()
+        expect(card).to_contain_text(f"忽略了 one_name_server：{REASON}")
         expect(page.get_by_role("dialog")).to_have_count(0)
         assert findings_in_both_themes(page) == []
         card.get_by_role("button", name=t("Count again")).click()

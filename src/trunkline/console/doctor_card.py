@@ -1,22 +1,25 @@
-"""The card on Home with the gaps of `trunkline doctor`."""
+"""The card on Home with the gaps of `trunkline doctor`. Until a name is live, they are the steps that remain."""
 
 from __future__ import annotations
 
 import time
-from collections.abc import Awaitable, Callable
+from collections.abc import Awaitable, Callable, Sequence
 from functools import partial
 
 from nicegui import ui
 
 from trunkline.client import Client
 from trunkline.console.page import PageContext
+from trunkline.console.parts.data_table import Rows
 from trunkline.console.parts.fields import Fields, fill_in
 from trunkline.console.parts.markup import MarkupElement, html_tag, item
 from trunkline.console.parts.refresh import RefreshTask
 from trunkline.console.parts.widgets import Text, on_page
+from trunkline.console.remedies import draw_remedy, needs_commands
 from trunkline.console.take_out.inputs import draw_reason
 from trunkline.errors import TrunklineError
 from trunkline.results.doctor import Acceptance, AcceptanceChanged, Checkup, Gap
+from trunkline.results.series import SeriesKind
 
 LOOK_INTERVAL = 10.0
 """Seconds between two looks whether the configuration has changed."""
@@ -27,36 +30,55 @@ MAX_AGE = 300
 MAX_GAPS = 30
 """The most gaps that the card lists."""
 
+WAY_IN = ("no_delegation", "name_not_steered")
+"""The gaps that keep users from a name, in the order in which they are closed, after all others."""
+
+LIVE_SECONDS = 3600
+"""A name is also live if it had queries for so long in the last day, because the results of checks last only a day."""
+
 
 class DoctorCard(RefreshTask):
-    """The card is filled after the page has been sent, and is one line until the user opens it. Only its button makes
-    the node query other name servers."""
+    """The card is filled after the page has been sent. It is one line until the user opens it; while no name is live,
+    it is open, and moves into the element `top`. Only its button makes the node query other name servers."""
 
-    def __init__(self, ctx: PageContext) -> None:
+    def __init__(self, ctx: PageContext, top: ui.element) -> None:
         super().__init__(self._read)
         self._ctx = ctx
         self._shown: Checkup | None = None
+        self._top = top
         self._is_open = False
+        self._is_live = True
         with ui.element("section").classes("panel doctor").set_visibility(False) as self._section:
             with ui.element("div").classes("row between"):
                 self._title = Text("h2")
                 self._toggle = ui.button(ctx.t("Show the checklist"), on_click=self._open_or_close).props("flat dense")
-            self._body = ui.element("div")
+            with ui.element("div").set_visibility(False) as self._body:
+                gap_list = ui.element("ul").classes("gaps")
+                self._notes = MarkupElement("ul", classes="effects quiet")
+                button = ui.button(ctx.t("Check now, with the delegations"), icon="refresh").props("outline dense")
+                button.on_click(on_page(partial(self._check_fully, button)))
+        self._rows: Rows[str, Callable[[], None]] = Rows(gap_list, lambda key: self._rows.current[key]())
         ctx.run_every(LOOK_INTERVAL, self._look)
+        ctx.on_update(lambda state: None if self._is_live else self._request_if_changed())
 
     async def _look(self) -> None:
+        self._request_if_changed()
+
+    def _request_if_changed(self) -> None:
         if self._ctx.state.has_domains:
-            self.request_for((self._ctx.state.revision, time.time() // MAX_AGE))
+            awaits_agent = self._shown and any(gap.code == "location_without_agent" for gap in self._shown.gaps)
+            max_age = LOOK_INTERVAL if awaits_agent and not self._is_live else MAX_AGE
+            self.request_for((self._ctx.state.revision, time.time() // max_age))
 
     async def _read(self) -> None:
         ctx = self._ctx
-        self._show(await ctx.call(ctx.feed.reader.result, ctx.state.read_at, _read_quickly))
+        await self._show(await ctx.call(ctx.feed.reader.result, ctx.state.read_at, _read_quickly))
 
     async def _check_fully(self, button: ui.button) -> None:
         ctx = self._ctx
         button.props("loading")
         try:
-            self._show(await ctx.call(ctx.client.doctor))
+            await self._show(await ctx.call(ctx.client.doctor))
         except TrunklineError as error:
             ctx.show_error(error)
         finally:
@@ -68,38 +90,58 @@ class DoctorCard(RefreshTask):
         self._toggle.set_text(t("Hide the checklist") if self._is_open else t("Show the checklist"))
         self._draw_body()
 
-    def _show(self, checkup: Checkup) -> None:
-        t = self._ctx.t
+    async def _show(self, checkup: Checkup) -> None:
+        ctx = self._ctx
+        t = ctx.t
+        may_be_cut_off = any(gap.code in WAY_IN for gap in checkup.gaps) or _is_way_in_unknown(checkup)
+        is_live = not may_be_cut_off or await ctx.call(ctx.feed.reader.result, ctx.state.read_at, _has_users)
         before = self._shown
         if before and checkup.revision < before.revision:
             return
         self._shown = checkup
         self._section.set_visibility(True)
-        if checkup.gaps:
+        self._set_live(is_live)
+        if not is_live:
+            self._title.set_text(t("Steps before going live"))
+        elif checkup.gaps:
             count = f"{len(checkup.gaps)}+" if checkup.shortened else len(checkup.gaps)
             self._title.set_text(t("Gaps before production: {count}", count=count))
         else:
             self._title.set_text(t("No gaps in what was checked") if checkup.unchecked else t("No gaps"))
-        if checkup != before:
-            self._draw_body()
+        self._draw_body()
+
+    def _set_live(self, is_live: bool) -> None:
+        if is_live != self._is_live:
+            self._is_live = is_live
+            self._section.classes(toggle="not-live").move(self._top)
+            self._is_open = False
+            self._open_or_close()
 
     def _draw_body(self) -> None:
+        """Rows that have not changed stay, so that a click on one is not lost while a machine joins."""
         t = self._ctx.t
         checkup = self._shown
-        with self._body.clear():
-            if not (checkup and self._is_open):
-                return
-            with ui.element("ul").classes("gaps"):
-                for gap in checkup.gaps[:MAX_GAPS]:
-                    self._draw_gap(gap)
-                for acceptance in checkup.accepted:
-                    self._draw_acceptance(acceptance)
-            notes = [t("Not checked: {cause}", cause=t.reason(unchecked.reason)) for unchecked in checkup.unchecked]
-            if len(checkup.gaps) > MAX_GAPS:
-                notes.insert(0, t("{command} lists more gaps.", command="trunkline doctor --all"))
-            MarkupElement("ul", *map(item, notes), classes="effects quiet")
-            button = ui.button(t("Check now, with the delegations"), icon="refresh").props("outline dense")
-            button.on_click(on_page(partial(self._check_fully, button)))
+        self._body.set_visibility(self._is_open)
+        if not (checkup and self._is_open):
+            return
+        gaps = checkup.gaps if self._is_live else _steps(checkup.gaps)
+        rows = {repr(gap): partial(self._draw_gap, gap) for gap in gaps[:MAX_GAPS]}
+        if not self._is_live and _is_way_in_unknown(checkup):
+            rows["last"] = partial(self._draw_last_step)
+        rows |= {repr(acceptance): partial(self._draw_acceptance, acceptance) for acceptance in checkup.accepted}
+        self._rows.show(rows)
+        notes = [t("Not checked: {cause}", cause=t.reason(unchecked.reason)) for unchecked in checkup.unchecked]
+        if len(checkup.gaps) > MAX_GAPS:
+            notes.insert(0, t("{command} lists more gaps.", command="trunkline doctor --all"))
+        self._notes.show(*map(item, notes))
+
+    def _draw_last_step(self) -> None:
+        t = self._ctx.t
+        with ui.element("li"):
+            with ui.element("div"):
+                Text("p", t("At your DNS provider, delegate the zone, and then point the names at it"), "name")
+                Text("p", t("The check below says which records are missing."))
+            ui.link(t("Zones"), "/zones")
 
     def _draw_gap(self, gap: Gap) -> None:
         t = self._ctx.t
@@ -107,19 +149,21 @@ class DoctorCard(RefreshTask):
             MarkupElement(
                 "div",
                 html_tag("p", {"class": "name"}, t.reason(gap.summary_reason)),
-                html_tag("p", {}, t("Risk: {text}", text=t.reason(gap.consequence_reason))),
+                html_tag("p", {"class": "quiet"}, t("Risk: {text}", text=t.reason(gap.consequence_reason))),
                 html_tag("p", {}, t("Fix: {text}", text=t.reason(gap.remedy_reason))),
-                *(html_tag("code", {"class": "mono"}, command) for command in gap.commands),
+                *(html_tag("code", {"class": "mono"}, command) for command in gap.commands if needs_commands(gap)),
             )
-            if self._ctx.may_use("PUT /doctor/accepted"):
-                ui.button(t("Accept …"), on_click=on_page(partial(self._accept, gap))).props("outline dense")
+            with ui.element("div").classes("row"):
+                draw_remedy(self._ctx, gap, self.request)
+                if self._ctx.may_use("PUT /doctor/accepted"):
+                    ui.button(t("Ignore …"), on_click=on_page(partial(self._accept, gap))).props("flat dense")
 
     def _draw_acceptance(self, acceptance: Acceptance) -> None:
         t = self._ctx.t
         with ui.element("li"):
             at = t.time(acceptance.at)
             text = t(
-                "{gap} was accepted by {by} at {at}: {why}",
+                "{gap} was ignored by {by} at {at}: {why}",
                 gap=acceptance.id,
                 by=acceptance.by,
                 at=at,
@@ -138,7 +182,7 @@ class DoctorCard(RefreshTask):
             read_reason = draw_reason(t, fields)
             return lambda: ctx.write(ctx.client.accept_gap, gap.id, why=read_reason())
 
-        if await fill_in(ctx, t("Accept this gap"), t("Accept"), draw):
+        if await fill_in(ctx, t("Ignore this gap"), t("Ignore"), draw):
             self.request()
 
     async def _reopen(self, acceptance: Acceptance) -> None:
@@ -152,3 +196,19 @@ class DoctorCard(RefreshTask):
 
 def _read_quickly(client: Client) -> Checkup:
     return client.doctor(full=False)
+
+
+def _is_way_in_unknown(checkup: Checkup) -> bool:
+    return any(unchecked.code in WAY_IN for unchecked in checkup.unchecked)
+
+
+def _has_users(client: Client) -> bool:
+    day = client.series([SeriesKind.ACCESS_DOMAIN_QUERIES], limit=1)
+    return sum(day.step for series in day.series for rate in series.values if rate) >= LIVE_SECONDS
+
+
+def _steps(gaps: Sequence[Gap]) -> list[Gap]:
+    """Agents on the missing carriers are further locations too, so no others are offered beside them."""
+    if any(gap.code == "carrier_without_location" for gap in gaps):
+        gaps = [gap for gap in gaps if gap.code != "few_locations"]
+    return sorted(gaps, key=lambda gap: WAY_IN.index(gap.code) if gap.code in WAY_IN else -1)

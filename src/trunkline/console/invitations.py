@@ -46,14 +46,14 @@ async def invite(ctx: PageContext, role: MemberRole, name: str = "") -> None:
         return make_invitation
 
     if invitation := await fill_in(ctx, _title(t, role), t("Invite"), draw):
-        await _show_command(t, invitation)
+        await show_invitation(t, invitation)
 
 
 def _title(t: Translator, role: MemberRole) -> str:
     return t("Add node") if role is MemberRole.NODE else t("Add agent")
 
 
-async def _show_command(t: Translator, invitation: MadeInvitation) -> None:
+async def show_invitation(t: Translator, invitation: MadeInvitation) -> None:
     """Escape and clicks outside do not close the dialog, because the command is shown only once."""
     with widgets.titled_dialog(t("The invitation of {name}", name=invitation.name)) as dialog:
         dialog.props("persistent")

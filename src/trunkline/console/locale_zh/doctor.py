@@ -11,10 +11,17 @@ WORDS = {
     "Check now, with the delegations": "立即检查（含委派）",
     "Risk: {text}": "风险：{text}",
     "Fix: {text}": "处理：{text}",
-    "Accept …": "接受…",
-    "Accept": "接受",
-    "Accept this gap": "接受此隐患",
-    "Accepted gap": "已接受的隐患",
-    "Count again": "撤销接受",
-    "{gap} was accepted by {by} at {at}: {why}": "{by} 于 {at} 接受了 {gap}：{why}",
+    "Steps before going live": "上线前还需完成",
+    "At your DNS provider, delegate the zone, and then point the names at it": (
+        "在 DNS 服务商处添加 NS 记录（委派），再把业务域名指向接入域名"
+    ),
+    "The check below says which records are missing.": "点击下方的“立即检查”，可查看还缺少哪些记录。",
+    "Invite {name}": "邀请 {name}",
+    "Open the page": "去处理",
+    "Ignore …": "忽略…",
+    "Ignore": "忽略",
+    "Ignore this gap": "忽略此隐患",
+    "Accepted gap": "已忽略的隐患",
+    "Count again": "取消忽略",
+    "{gap} was ignored by {by} at {at}: {why}": "{by} 于 {at} 忽略了 {gap}：{why}",
 }

@@ -56,6 +56,7 @@ class GoingLive:
             self._answers = TableRows[str, ProbeRow](draw_table(titles), self._answer_cells)
             self._dig = self._draw_copyable(t("Run on the node's machine")).props("autogrow")
         with ui.element("p").classes("row related-links"):
+            ui.link(t("Steps before going live"), "/")
             ui.link(t("Open {name}", name=domain.name), object_path(*self._ids[0]))
             ui.link(t("Probe"), page_url("/probe", {"name": self._queried_name, "type": domain.type}))
 

@@ -55,6 +55,7 @@ async def build(ctx: PageContext) -> None:
         _draw_welcome(ctx)
     problems = ProblemPanel(ctx)
     await problems.follow(ctx)
+    steps = ui.element("div").classes("steps")
     await _draw_drafts(ctx)
     figures = _Figures(ctx)
     await figures.follow(ctx)
@@ -63,7 +64,7 @@ async def build(ctx: PageContext) -> None:
     if ctx.state.has_domains and ctx.may_change("access_domain"):
         with ui.element("p"):
             _new_domain_button(ctx.t).props("flat dense")
-    DoctorCard(ctx)
+    DoctorCard(ctx, steps)
     await draw_queries_by_line(ctx)
 
     def read() -> tuple[float | None, RecentActivity]:

@@ -1,0 +1,81 @@
+"""How the console closes a gap of `trunkline doctor`: with an invitation, a prepared change, or a link to a page."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Sequence
+from contextlib import suppress
+from functools import partial
+
+from nicegui import ui
+
+from trunkline.console.invitations import may_invite, show_invitation
+from trunkline.console.page import PageContext
+from trunkline.console.parts.formatting import object_path
+from trunkline.console.parts.widgets import on_page
+from trunkline.console.previews.confirm import confirm_write
+from trunkline.errors import NotFound
+from trunkline.results.doctor import FieldChange, Gap, NeededMember
+
+PAGES = {
+    "/contacts": ("no_alerts",),
+    "/weak-points": ("weak_point",),
+    "/settings?part=tokens": ("token_expires",),
+    "/nodes": (
+        *("one_name_server", "carrier_without_node", "carrier_without_location", "few_locations"),
+        *("location_without_agent", "location_without_line", "agent_with_one_node"),
+    ),
+}
+"""The path of a page, and the codes of the gaps that are closed there."""
+
+SUBJECTS = {
+    "zone": ("no_delegation", "faulty_delegation", "no_ipv4_name_server", "ns_records_differ"),
+    "address": ("address_without_monitor",),
+    "monitor": ("check_passes_3xx", "check_passes_4xx"),
+}
+"""A kind of objects, and the codes of the gaps that are closed on the page of such an object."""
+
+
+def page_of(gap: Gap) -> str:
+    """The path of the page on which the gap is closed; empty if there is none."""
+    _, _, subject = gap.id.partition(":")
+    paths = [path for path, codes in PAGES.items() if gap.code in codes]
+    paths += [object_path(kind, subject) for kind, codes in SUBJECTS.items() if gap.code in codes]
+    return paths[0] if paths else ""
+
+
+def needs_commands(gap: Gap) -> bool:
+    return not (gap.changes or page_of(gap))
+
+
+def draw_remedy(ctx: PageContext, gap: Gap, done: Callable[[], None]) -> None:
+    """Draws the buttons or the link. `done` is called after a button may have closed the gap."""
+    t = ctx.t
+
+    async def invite(member: NeededMember) -> None:
+        invitation = await ctx.call(ctx.client.invite, member.role, member.name, lines=member.lines)
+        await show_invitation(t, invitation)
+        done()
+
+    async def apply(changes: Sequence[FieldChange]) -> None:
+        for change in changes:
+            if not await _review_and_apply(ctx, change):
+                break
+        done()
+
+    if gap.members and may_invite(ctx):
+        for member in gap.members:
+            ui.button(t("Invite {name}", name=member.name), on_click=on_page(partial(invite, member))).props("dense")
+    elif gap.changes and all(ctx.may_change(change.kind) for change in gap.changes):
+        ui.button(t("Preview changes"), on_click=on_page(partial(apply, gap.changes))).props("dense")
+    elif path := page_of(gap):
+        ui.link(t("Open the page"), path)
+
+
+async def _review_and_apply(ctx: PageContext, change: FieldChange) -> bool:
+    """Whether the user has agreed. Raises TrunklineError, also if another user has changed the object meanwhile."""
+    revision = 0
+    with suppress(NotFound):  # settings exist only after their first change
+        revision = (await ctx.call(ctx.client.get, change.kind, change.name)).revision
+    arguments = change.kind, change.name, change.values
+    plan = await ctx.call(ctx.client.plan_patch, *arguments)
+    return await confirm_write(ctx, plan, ctx.client.patch, *arguments, expected=revision)

@@ -1,0 +1,153 @@
+"""From an empty node to two nodes, three agents and alerts, in Chinese, by following the steps on Home."""
+
+import socket
+from contextlib import ExitStack, contextmanager
+from http.server import BaseHTTPRequestHandler
+from socketserver import ThreadingTCPServer
+from threading import Thread
+
+from playwright.sync_api import expect
+
+from tests.console.accessibility import findings_in_both_themes
+from tests.console.console_server import READY, Console, running_console
+from tests.console.steps import untranslated
+from tests.console.test_new_access_domain import COUNT_CLICKS, NAME, choose_scenario, create, field
+from tests.console.translated_steps import agree, button
+from tests.support.forked import ForkedProcess
+from tests.support.joining import inviting_node, run_join
+from tests.support.ports import free_port
+from tests.support.processes import (
+    CLIENTS,
+    SERVERS,
+    UNICOM,
+    environment,
+    running_servers,
+)
+from tests.support.waiting import TIMEOUT, eventually
+from trunkline.console.i18n import Translator
+
+NS2 = "127.0.0.2"
+MAX_CLICKS = 30
+MAX_FIELDS = 14
+COUNT_FIELDS = """addEventListener("input", ({target}) => {
+  sessionStorage.fields = +(sessionStorage.fields ?? 0) + !target.isCounted;
+  target.isCounted = true;
+}, true)"""
+
+t = Translator("zh")
+
+
+@contextmanager
+def running(command, state, *options):
+    with state.with_suffix(".log").open("w") as log:
+        process = ForkedProcess([command, "--state", str(state), *options], environment(), log.fileno(), log.fileno())
+    try:
+        yield
+    finally:
+        process.kill()
+        process.wait(TIMEOUT)
+
+
+@contextmanager
+def ipv6_server(port):
+    class Server(ThreadingTCPServer):
+        address_family = socket.AF_INET6
+
+    class Response(BaseHTTPRequestHandler):
+        def do_GET(self):
+            self.send_response_only(200)
+            self.end_headers()
+
+    with Server(("::1", port), Response) as server:
+        Thread(target=server.serve_forever).start()
+        try:
+            yield
+        finally:
+            server.shutdown()
+
+
+def create_the_name(page, port):
+    button(page, t("New access domain")).click()
+    page.wait_for_url("**/domains/new")
+    page.wait_for_function(READY)
+    choose_scenario(page, t, "Routing by carrier")
+    field(page, t("Domain name")).fill("www.example.com")
+    for carrier, address in SERVERS.items():
+        field(page, t(f"China {carrier.title()} addresses")).fill(f"{address}, ::1")  # loopback has one IPv6 address
+    field(page, t("Name server addresses")).fill("127.0.0.1")
+    field(page, t("Port")).fill(str(port))
+    create(page, t)
+    button(page, t("Enable {name}", name=NAME)).click()
+    expect(field(page, "CNAME")).to_be_visible()
+    follow(page, page.get_by_role("link", name=t("Steps before going live")), "/")
+
+
+def follow(page, link, path):
+    link.click()
+    page.wait_for_url(f"**{path}")
+    page.wait_for_function(READY)
+
+
+def invitation_of(page, name):
+    button(page, t("Invite {name}", name=name)).click()
+    command = field(page, t("Command")).input_value()
+    button(page, t("Copy")).click()
+    button(page, t("Close")).click()
+    expect(page.get_by_role("dialog")).to_have_count(0)
+    return command
+
+
+def test_a_site_goes_live_with_commands_only_on_the_machines_that_join(browser, tmp_path):
+    port = free_port()
+    with ExitStack() as stack:
+        stack.enter_context(running_servers(port))
+        stack.enter_context(ipv6_server(port))
+        ns1 = stack.enter_context(inviting_node(tmp_path / "ns1"))
+        eventually(ns1.is_ready)
+        url = stack.enter_context(running_console(f"http://127.0.0.1:{ns1.http}", ns1.state))
+        context = stack.enter_context(browser.new_context(locale="zh", reduced_motion="reduce"))
+        context.add_init_script(f"{COUNT_CLICKS}; {COUNT_FIELDS}")
+        page = context.new_page()
+        Console(url).log_in(page, "/", (ns1.state / "token").read_text().strip())
+        create_the_name(page, port)
+
+        steps = page.locator(".steps .gaps > li")
+        expect(steps.last).to_contain_text("DNS 服务商")
+        expect(page.get_by_text(t("No problems: everything in use is available."))).to_be_hidden()
+        expect(steps.locator("code")).to_contain_text(["trunkline backup"])
+        assert untranslated(page) == []
+        assert findings_in_both_themes(page) == []
+
+        https = f"{NS2}:{free_port()}"
+        joining = run_join(
+            invitation_of(page, "ns2"), tmp_path / "ns2", "--https", https, "--advertise", f"https://{https}"
+        )
+        assert joining.returncode == 0, joining.stderr
+        ns2 = stack.enter_context(ExitStack())
+        ns2.enter_context(running("serve", tmp_path / "ns2", "--dns", f"{NS2}:0", "--http", f"{NS2}:0"))
+        for carrier in SERVERS:
+            assert run_join(invitation_of(page, carrier), tmp_path / carrier).returncode == 0
+            stack.enter_context(running("agent", tmp_path / carrier))
+        for text in ("NS 记录", "by_line"):
+            button(steps.filter(has_text=text), t("Preview changes")).click()
+            agree(page, t)
+        follow(page, steps.filter(has_text="告警").get_by_role("link"), "/contacts")
+        field(page, t("URL")).fill(f"http://127.0.0.1:{port}/")
+        button(page, t("Save contact")).click()
+        expect(page.get_by_role("switch")).to_be_checked()
+        follow(page, page.get_by_role("link", name="trunkline", exact=True), "/")
+        button(page, t("Check now, with the delegations")).click()
+        expect(page.locator(".doctor")).not_to_contain_text("尚未查询")
+        expect(steps).to_have_count(3)
+        with ns1.client() as client:
+            codes = [gap.code for gap in client.doctor(full=False).gaps]
+        assert codes == ["weak_point", "no_backup"]  # the weak point is the only IPv6 server
+        assert ns1.ask(CLIENTS["unicom"], NAME) == {UNICOM}
+        assert 0 < int(page.evaluate("sessionStorage.clicks")) <= MAX_CLICKS
+        assert 0 < int(page.evaluate("sessionStorage.fields")) <= MAX_FIELDS
+
+        ns2.close()
+        for path, text in (("/nodes", t("Unreachable")), ("/", "ns2"), ("/events", "ns2")):
+            Console(url).go(page, path)
+            expect(page.locator("main")).to_contain_text(text)
+            assert untranslated(page) == []
