@@ -34,7 +34,7 @@ def http(**fields: Any) -> Document:
     [
         (domain(), domain(enabled=False), "启用 开 → 关"),
         (domain(), domain(remark="weight"), "备注 无 → weight"),
-        (pool("P"), pool("P", policy="fastest"), "调度策略 轮询 → 最快"),
+        (pool("P"), pool("P", policy="fastest"), "负载均衡策略 轮询 → 最快"),
         (pool("P"), pool("P", [{"address": "a.weight", "weight": 2}]), "+ 地址 a.weight (权重 2)"),
         (pool("P", ["192.0.2.1"]), pool("P"), "- 地址 192.0.2.1"),
         (pool("P", ["a.b"]), pool("P", [{"address": "a.b", "weight": 2}]), "地址 a.b 权重 1 → 2"),
@@ -67,9 +67,9 @@ def test_previews_name_members_in_english_words(before: Document, after: Documen
 def test_drafts_and_the_history_use_the_same_names() -> None:
     before = pool("P")
     after = pool("P", policy="fastest", remark="new")
-    assert planned_change(ZH, before, after) == "地址池 P：调度策略 轮询 → 最快，备注有改动"
+    assert planned_change(ZH, before, after) == "地址池 P：负载均衡策略 轮询 → 最快，备注有改动"
     change = RecordedChange("pool", "P", before.model_dump(mode="json"), after.model_dump(mode="json"))
-    assert {*differences(change, ZH)} == {("备注", "无", "new"), ("调度策略", "轮询", "最快")}
+    assert {*differences(change, ZH)} == {("备注", "无", "new"), ("负载均衡策略", "轮询", "最快")}
 
 
 def fields_without_a_label() -> Iterator[str]:

@@ -12,7 +12,7 @@ WORDS = {
     "Lines of a location": "探测点所在的线路",
     "Addresses that only some lines lose": "仅对部分线路不可达的地址",
     "Lines that lose them": "无法访问这些地址的线路",
-    "Still answered, because too few locations would notice": "能发现故障的探测点太少，仍会出现在应答中",
+    "Still answered, because too few locations would notice": "能发现故障的探测点太少，仍会出现在解析结果中",
     "Fastest": "最快",
     "Fastest members": "最快的成员",
     "Fastest: by the time measured from the client's line": "最快：按客户端线路的实测耗时",

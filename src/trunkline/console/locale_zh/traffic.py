@@ -10,7 +10,7 @@ WORDS = {
     "Traffic that moves": "流量变化",
     "{rate} queries/s": "每秒 {rate} 次查询",
     "Addresses include their queries from other pools": "地址的查询量包含来自其他地址池的部分",
-    "1 answer would change": "1 条应答将发生变化",
+    "1 answer would change": "1 条解析结果将发生变化",
     "No queries in this time range. The chart is updated every minute.": "此时间范围内没有查询。图表每分钟更新一次。",
     "latest {now}, maximum {largest} at {when}": "最近 {now}，最高 {largest}（{when}）",
     "Time range": "时间范围",

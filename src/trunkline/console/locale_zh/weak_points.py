@@ -2,7 +2,7 @@
 
 WORDS = {
     "Weak points": "薄弱点",
-    "Tries the failure of every server, pool and path from a line. Nothing is changed.": "逐一模拟每台服务器、每个地址池以及各线路到服务器的链路故障，不影响实际应答。",
+    "Tries the failure of every server, pool and path from a line. Nothing is changed.": "逐一模拟每台服务器、每个地址池以及各线路到服务器的链路故障，不影响实际解析结果。",
     "Everything": "全部",
     "Paths": "链路",
     "What fails": "故障对象",

@@ -185,5 +185,5 @@ PAGE = Page(
     build,
     position=40,
     group=Group.ADMINISTRATION,
-    parts={"Locations": "/nodes", "Health by line": "/nodes"},
+    parts={"Locations": "/nodes", "Detection nodes": "/nodes", "Health by line": "/nodes"},
 )

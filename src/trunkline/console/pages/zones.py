@@ -102,4 +102,4 @@ async def _harm_of(ctx: PageContext, zone: Zone) -> Harm | None:
     return plan.harm if is_new else None
 
 
-PAGE = Page("/zones", "Zones", "dns", build, position=13, group=Group.OBJECTS)
+PAGE = Page("/zones", "Zones", "dns", build, position=13, group=Group.OBJECTS, parts={"Hosted domains": "/zones"})

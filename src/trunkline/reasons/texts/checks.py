@@ -145,14 +145,14 @@ TEXTS = {
         "{causes:; }[; and {more} more] | install a certificate for that name, with its intermediate certificates. "
         "If users type another name, make that the monitor's `host`. The server stays in answers",
         "{causes:；}[；另有 {more} 项] | 请安装适用于该域名的证书及其中间证书。"
-        "如果用户输入的是另一个域名，请将其设为监控的 `host`。该服务器仍留在应答中",
+        "如果用户输入的是另一个域名，请将其设为监控的 `host`。该服务器仍留在解析结果中",
     ),
     "certificate_of_servers": Text("{servers}: {cause}", "{servers}：{cause}"),
     "server_certificates": Text(
         "{causes:; }[; and {more} more] | renew the certificate and reload the web server: browsers refuse an expired "
         "certificate, and the server stays in answers",
         "{causes:；}[；另有 {more} 项] | "
-        "请更新证书并重新加载 Web 服务器：浏览器会拒绝过期的证书，而该服务器仍留在应答中",
+        "请更新证书并重新加载 Web 服务器：浏览器会拒绝过期的证书，而该服务器仍留在解析结果中",
     ),
     "dns_ok": Text("{rcode} in {milliseconds} ms", "{rcode}，用时 {milliseconds} ms"),
     "dns_rcode": Text("{rcode}, expected {expected}", "{rcode}，期望 {expected}"),
@@ -313,10 +313,10 @@ TEXTS = {
         "this machine is resolving too many slow names already",
         "本机正在解析的域名中，响应缓慢的过多",
     ),
-    "resolver_silent": Text("this machine's DNS resolver does not answer", "本机的 DNS 解析器没有响应"),
+    "resolver_silent": Text("this machine's DNS resolver does not answer", "本机的 DNS Local DNS 没有响应"),
     "resolver_failed": Text(
         "this machine's resolver could not resolve its name: {error}",
-        "本机的 DNS 解析器未能解析其域名：{error}",
+        "本机的 DNS Local DNS 未能解析其域名：{error}",
     ),
     "reference_silent": Text(
         "the reference address {address} does not respond either",

@@ -85,7 +85,7 @@ TEXTS = {
     "drill_unavailable": Text("{name} is not available now", "{name} 当前不可用"),
     "drill_without_effect": Text(
         "no answer contains {name} now, so that a drill would change nothing",
-        "当前没有应答包含 {name}，演练不会带来任何变化",
+        "当前没有解析结果包含 {name}，演练不会带来任何变化",
     ),
     "history_without_changes": Text("the history has no change that can be undone", "变更历史中没有可撤销的变更"),
     "no_recent_change_by_user": Text(

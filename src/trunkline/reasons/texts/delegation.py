@@ -12,7 +12,7 @@ TEXTS = {
     "resolver_without_root": Text(
         "the resolver does not work: it cannot resolve the root zone | "
         "specify another resolver with --resolver, or a server of the parent zone with --parent",
-        "递归解析器的应答有误：查不到根区 | 请用 --resolver 指定另一个递归解析器，或用 --parent 指定父域的服务器",
+        "Local DNS 的应答有误：查不到根区 | 请用 --resolver 指定另一个 Local DNS，或用 --parent 指定父域的服务器",
     ),
     "parent_silent": Text("no server of the parent zone answers", "父域的服务器都没有响应"),
     "parent_without_ns": Text(
@@ -22,7 +22,7 @@ TEXTS = {
     "parent_with_ds": Text(
         "the parent has a DS record, so validating resolvers answer SERVFAIL: this node does not sign the zone; have "
         "the DS record removed from the parent",
-        "父域有 DS 记录，而本节点没有为该区域签名，因此校验 DNSSEC 的递归解析器返回 SERVFAIL；请在父域删除 DS 记录",
+        "父域有 DS 记录，而本节点没有为该区域签名，因此校验 DNSSEC 的 Local DNS 返回 SERVFAIL；请在父域删除 DS 记录",
     ),
     "parent_omits": Text("the parent does not list {names:, }", "父域没有列出 {names:、}"),
     "parent_adds": Text("the parent lists {names:, }, but the zone does not", "父域列出了 {names:、}，而本区域没有"),

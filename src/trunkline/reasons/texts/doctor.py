@@ -4,7 +4,8 @@ from trunkline.reasons.texts import Text
 
 TEXTS = {
     "because_of_no_delegation": Text(
-        "users get no answer from these nodes, however well they work", "即使节点一切正常，用户也得不到这些节点的应答"
+        "users get no answer from these nodes, however well they work",
+        "即使节点一切正常，用户也得不到这些节点的解析结果",
     ),
     "because_of_faulty_delegation": Text(
         "some queries wait or fail, and fewer name servers are left when one fails",
@@ -20,7 +21,7 @@ TEXTS = {
     ),
     "close_delegation_port": Text(
         "resolvers query only port 53, so start {nodes:, } with --dns auto:53, unless that port is forwarded; {remedy}",
-        "递归解析器只查询 53 端口，如果该端口没有转发，请用 --dns auto:53 启动 {nodes:、}；{remedy}",
+        "Local DNS 只查询 53 端口，如果该端口没有转发，请用 --dns auto:53 启动 {nodes:、}；{remedy}",
     ),
     "gap_name_not_steered": Text(
         "{name} does not lead to {target}: {causes:; }", "{name} 没有指向 {target}：{causes:；}"
@@ -63,7 +64,7 @@ TEXTS = {
         "no name server of {zone} has an IPv4 address", "{zone} 的 NS 服务器都没有 IPv4 地址"
     ),
     "because_of_no_ipv4_name_server": Text(
-        "resolvers without IPv6 cannot resolve its names", "不支持 IPv6 的递归解析器无法解析其中的域名"
+        "resolvers without IPv6 cannot resolve its names", "不支持 IPv6 的 Local DNS 无法解析其中的域名"
     ),
     "close_no_ipv4_name_server": Text(
         "add an A record with the public IPv4 address of each node, to the zone and at its parent",
@@ -80,7 +81,7 @@ TEXTS = {
     ),
     "because_of_ns_records_differ": Text(
         "a node that is not listed takes over no queries, and a listed machine that is gone makes resolvers wait",
-        "未列出的节点无法接替查询；已列出但不存在的机器会让递归解析器空等",
+        "未列出的节点无法接替查询；已列出但不存在的机器会让 Local DNS 空等",
     ),
     "close_ns_records_differ": Text(
         "list each node with its public address in the zone, then make the same change in the parent zone. "
@@ -94,15 +95,15 @@ TEXTS = {
     ),
     "close_no_alerts": Text(
         "name a contact group in the settings; a channel's URL begins with mailto://, dingtalk://, wecombot:// …",
-        "请在设置中指定联系人组；通知渠道的 URL 以 mailto://、dingtalk://、wecombot:// 等开头",
+        "请添加告警联系人；通知渠道的 URL 以 mailto://、dingtalk://、wecombot:// 等开头",
     ),
     "gap_address_without_monitor": Text("the address {name} has no monitor", "地址 {name} 没有监控"),
     "because_of_address_without_monitor": Text(
-        "it stays in answers when its server fails", "服务器故障后，该地址仍留在应答中"
+        "it stays in answers when its server fails", "服务器故障后，该地址仍留在解析结果中"
     ),
     "close_address_without_monitor": Text(
         "give it a monitor that its server passes, or it leaves the answers",
-        "请为其添加监控，并确认服务器能通过检查，否则该地址会退出应答",
+        "请为其添加监控，并确认服务器能通过检查，否则该地址会退出解析结果",
     ),
     "because_of_check_passes_3xx": Text(
         "the check sees only a redirect, and keeps passing when the site behind it fails",
@@ -164,7 +165,7 @@ TEXTS = {
         "请控制在每秒 {limit} 次以内：加大监控的 interval，或用 places 把监控分给不同的探测点",
     ),
     "gap_carrier_without_location": Text(
-        "the line {line} has answers of its own, but no location", "线路 {line} 有单独的应答，但没有探测点"
+        "the line {line} has answers of its own, but no location", "线路 {line} 有单独的解析结果，但没有探测点"
     ),
     "because_of_carrier_without_location": Text(
         "its users keep a server that only they cannot reach", "服务器仅对该线路不可达时，其用户不会被切走"
@@ -184,11 +185,11 @@ TEXTS = {
     ),
     "gap_carrier_without_node": Text(
         "the line {line} has answers of its own, but all nodes are on other carriers",
-        "线路 {line} 有单独的应答，但所有节点都在其他运营商的网络中",
+        "线路 {line} 有单独的解析结果，但所有节点都在其他运营商的网络中",
     ),
     "because_of_carrier_without_node": Text(
         "when packets between carriers are lost, some of its resolvers give their users no address for a minute",
-        "运营商之间丢包时，该线路的部分递归解析器会在一分钟内无法为用户返回地址",
+        "运营商之间丢包时，该线路的部分 Local DNS 会在一分钟内无法为用户返回地址",
     ),
     "close_carrier_without_node": Text("add a node on that carrier", "请在该运营商的网络中添加节点"),
     "gap_location_on_other_carrier": Text(
@@ -201,7 +202,7 @@ TEXTS = {
     ),
     "close_location_on_other_carrier": Text(
         "state the carrier of its machine; if only its reports pass a proxy or tunnel, accept this gap",
-        "请改为其机器所在的运营商；如果只是上报经过代理服务器或隧道，请接受此隐患",
+        "请改为其机器所在的运营商；如果只是上报经过代理服务器或隧道，请忽略此隐患",
     ),
     "gap_agent_without_ipv6": Text("the agent {name} reaches no IPv6 address", "探针 {name} 无法访问任何 IPv6 地址"),
     "because_of_agent_without_ipv6": Text(
@@ -243,7 +244,7 @@ TEXTS = {
         "请明确指定线路：经过 NAT 或隧道时，无法从地址判断线路",
     ),
     "gap_by_line_off": Text(
-        "agents check from {lines:, }, but by_line is off", "已有探针位于 {lines:、}，但未开启 by_line"
+        "agents check from {lines:, }, but by_line is off", "{lines:、}已有探针，但未开启按线路判定（by_line）"
     ),
     "because_of_by_line_off": Text(
         "if one carrier cannot reach a server, the others outvote it, and its users keep that server",
@@ -307,7 +308,7 @@ TEXTS = {
     ),
     "because_of_old_line_table": Text(
         "users in networks that have changed carriers get the answer for the wrong line",
-        "所在网络已更换运营商的用户会得到错误线路的应答",
+        "所在网络已更换运营商的用户会得到错误线路的解析结果",
     ),
     "close_old_line_table": Text("replace it with newer data", "请用较新的数据替换"),
     "because_of_plan_warning": Text(

@@ -87,7 +87,7 @@ TEXTS = {
     "nameserver_is_cname": Text(
         "the name server {name} is a CNAME or below a DNAME, which resolvers do not follow | "
         "give it A or AAAA records instead",
-        "NS 服务器 {name} 是 CNAME 或位于 DNAME 之下，递归解析器不会跟随 | 请改用 A 或 AAAA 记录",
+        "NS 服务器 {name} 是 CNAME 或位于 DNAME 之下，Local DNS 不会跟随 | 请改用 A 或 AAAA 记录",
     ),
     "nameserver_without_address": Text(
         "the name server {name} has no address in this zone",
@@ -99,7 +99,7 @@ TEXTS = {
     ),
     "glue_missing": Text(
         "the name server {name} of {cut} has no address in this zone, so resolvers cannot find it",
-        "{cut} 的 NS 服务器 {name} 在本区域中没有地址，递归解析器无法找到该服务器",
+        "{cut} 的 NS 服务器 {name} 在本区域中没有地址，Local DNS 无法找到该服务器",
     ),
     "zone_name_twice": Text("{name} contains the name of the zone twice", "{name} 中区域的名称出现了两次"),
     "target_missing": Text(
@@ -224,7 +224,7 @@ TEXTS = {
     ),
     "record_skipped": Text(
         "{type} is skipped: {cause}, so {name} gets no answer from this entry",
-        "已跳过 {type}：{cause}，因此 {name} 不会得到该条目的应答",
+        "已跳过 {type}：{cause}，因此 {name} 不会得到该条目的解析结果",
     ),
     "computed_entry": Text(
         "it needs a script or a plugin of the server that exported this file",

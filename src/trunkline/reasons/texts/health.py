@@ -56,10 +56,10 @@ TEXTS = {
     "no_pool": Text("no pool", "没有地址池"),
     "all_pools_available": Text("all pools available", "全部地址池可用"),
     "some_pools_down": Text("pools down: {pools:, }", "不可用的地址池：{pools:、}"),
-    "fallback_active": Text("nothing available, the fallback answers", "全部不可用，正在返回兜底应答"),
+    "fallback_active": Text("nothing available, the fallback answers", "全部不可用，正在返回兜底解析结果"),
     "fallback_active_for": Text(
         "nothing available for {lines:, }[ and {more} more], the fallback answers",
-        "{lines:、}[ 和另外 {more} 条线路]全部不可用，正在返回兜底应答",
+        "{lines:、}[ 和另外 {more} 条线路]全部不可用，正在返回兜底解析结果",
     ),
     "available_last": Text("last known state: available", "最后已知状态为可用"),
     "down_last": Text("last known state: down", "最后已知状态为不可用"),
@@ -84,7 +84,7 @@ TEXTS = {
         ", browsers may need minutes (less with two addresses in an answer)"
         "[; no failover for {unchecked:address|addresses}]",
         "{seconds} 秒内发现故障，此后缓存在 {ttl} 秒内更新[（旧 TTL 过期后为 {new_ttl} 秒）]，"
-        "浏览器可能需要数分钟（应答中有两个地址时更快）[；{unchecked} 个地址没有故障切换]",
+        "浏览器可能需要数分钟（解析结果中有两个地址时更快）[；{unchecked} 个地址没有故障切换]",
     ),
     "no_failover": Text("no failover: no address depends on health checks", "没有故障切换：没有地址由健康检查决定"),
     # The brake: a limit on how many answers may change within a time window
@@ -116,7 +116,7 @@ TEXTS = {
     # What is wrong now, and what clients get because of it
     "set_by_hand": Text("{why}[ ({by})][; checks fail ({cause})]", "{why}[（{by}）][；检查失败（{cause}）]"),
     "effect_unused": Text("no access domain uses it", "未被任何接入域名使用"),
-    "effect_none": Text("no answer changes", "应答没有变化"),
+    "effect_none": Text("no answer changes", "解析结果没有变化"),
     "effect": Text(
         "{count:access domain|access domains} affected[, {unavailable} of them without an available address][: "
         "{changes:; }][; and {more} other changes]",
@@ -129,7 +129,8 @@ TEXTS = {
     "left_without_address": Text(
         "{count:access domain|access domains} will have no available address: {name}[ and {more} more]. Clients get "
         "the fallback, by default addresses that are down or drained",
-        "{count} 个接入域名将没有可用地址：{name}[ 和另外 {more} 个]。将向用户返回兜底应答，默认是异常或已摘除的地址",
+        "{count} 个接入域名将没有可用地址：{name}[ 和另外 {more} 个]。"
+        "将向用户返回兜底解析结果，默认是异常或已摘除的地址",
     ),
     "clients_now_get": Text(
         "clients on {lines:, }[ and {other_lines} more lines] now get {after:, }[ and {more} more][ ({count} of them)]",

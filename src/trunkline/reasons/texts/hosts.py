@@ -76,17 +76,17 @@ TEXTS = {
     "address_unresolved": Text(
         "the address is down, because {cause} | "
         "correct the host name or the resolver (--resolver), or undo this change",
-        "该地址不可用，因为 {cause} | 请更正主机名或递归解析器（--resolver），或撤销此变更",
+        "该地址不可用，因为 {cause} | 请更正主机名或 Local DNS（--resolver），或撤销此变更",
     ),
     "alias_unresolved": Text(
         "the ALIAS record gives clients no address, because {cause} | "
         "correct the host name or the resolver (--resolver), or undo this change",
-        "该 ALIAS 记录无法返回任何地址，因为 {cause} | 请更正主机名或递归解析器（--resolver），或撤销此变更",
+        "该 ALIAS 记录无法返回任何地址，因为 {cause} | 请更正主机名或 Local DNS（--resolver），或撤销此变更",
     ),
     "hosts_not_looked_up": Text(
         "it is not known whether {hosts:, }[ and {more} more] can be resolved: the lookups did not end in time | "
         "try again, or check the resolver (--resolver)",
-        "无法确定 {hosts:、}[ 等另外 {more} 个主机]能否解析：解析未能按时完成 | 请重试，或检查递归解析器（--resolver）",
+        "无法确定 {hosts:、}[ 等另外 {more} 个主机]能否解析：解析未能按时完成 | 请重试，或检查 Local DNS（--resolver）",
     ),
     "new_hosts_unresolved": Text(
         "a new host has no IP address: {causes:; }[; and {more} more]",
@@ -95,9 +95,9 @@ TEXTS = {
     # Lookups
     "no_resolver": Text(
         "no resolver is known: add one to /etc/resolv.conf, or start the process with --resolver",
-        "没有可用的递归解析器：请在 /etc/resolv.conf 中添加，或用 --resolver 启动进程",
+        "没有可用的 Local DNS：请在 /etc/resolv.conf 中添加，或用 --resolver 启动进程",
     ),
-    "at_resolver": Text("resolver {resolver}: {cause}", "递归解析器 {resolver}：{cause}"),
+    "at_resolver": Text("resolver {resolver}: {cause}", "Local DNS {resolver}：{cause}"),
     "resolver_error": Text("it answers {rcode}", "返回 {rcode}"),
     "resolver_without_recursion": Text("it does not resolve names for this client", "不为此客户端提供递归解析"),
     "invalid_dns_response": Text("invalid response: {cause}", "响应无效：{cause}"),
@@ -113,7 +113,7 @@ TEXTS = {
     ),
     "host_missing": Text("{host} does not exist (NXDOMAIN)", "{host} 不存在（NXDOMAIN）"),
     "host_without_address": Text("{host} has no A record", "{host} 没有 A 记录"),
-    "ips_left_out": Text("left out of answers: {cause}", "已从应答中剔除：{cause}"),
+    "ips_left_out": Text("left out of answers: {cause}", "已从解析结果中剔除：{cause}"),
     "for_type": Text("for {type}: {cause}", "{type}：{cause}"),
     # Explanations
     "alias_record": Text("the zone {zone} has an ALIAS record for {host}", "区域 {zone} 有指向 {host} 的 ALIAS 记录"),
@@ -137,7 +137,7 @@ TEXTS = {
     "host_same_for_lines": Text(
         "{lines:, }: no separate result, because {host} has the same addresses for all clients or the resolver "
         "ignores client subnets",
-        "{lines:、} 没有单独的结果：{host} 对所有客户端返回相同的地址，或递归解析器忽略客户端子网",
+        "{lines:、} 没有单独的结果：{host} 对所有客户端返回相同的地址，或 Local DNS 忽略客户端子网",
     ),
     "host_empty_for_lines": Text(
         "{lines:, }: no separate result, because {host} has no address for these users",
@@ -147,7 +147,7 @@ TEXTS = {
     "hosts_internal": Text(
         "flattening: {causes:; }[; and {more} more] | use a resolver with the public view (--resolver); if the users "
         "are internal too, name the network with --allow-destination",
-        "域名展平：{causes:；}[；另有 {more} 个] | 请使用返回公网结果的递归解析器（--resolver）；"
+        "域名展平：{causes:；}[；另有 {more} 个] | 请使用返回公网结果的 Local DNS（--resolver）；"
         "如果用户也在内网，请用 --allow-destination 指明该网络",
     ),
     "host_internal": Text(
@@ -158,19 +158,19 @@ TEXTS = {
         "flattening is not by line: users of {lines:, } get the same IP addresses of {hosts:, }[ and {more} more], "
         "because the resolver drops client subnets, or the host ignores them | name a resolver that passes them on "
         "(--resolver), or run an agent on each of these lines",
-        "域名展平未区分线路：递归解析器丢弃了客户端子网，或主机忽略了客户端子网，{lines:、} 的用户得到 {hosts:、}"
+        "域名展平未区分线路：Local DNS 丢弃了客户端子网，或主机忽略了客户端子网，{lines:、} 的用户得到 {hosts:、}"
         "[ 及另外 {more} 个主机] 的相同 IP 地址 | "
-        "请指定会转发客户端子网的递归解析器（--resolver），或在这些线路上分别运行探针",
+        "请指定会转发客户端子网的 Local DNS（--resolver），或在这些线路上分别运行探针",
     ),
     "lookups_late": Text(
         "flattened hosts are looked up more than {seconds} s late, so users may get outdated IP addresses; the limit "
         "is {rate} lookups a second | flatten fewer hosts, give them longer TTLs, or use a faster resolver",
         "展平主机的解析已延迟超过 {seconds} 秒，用户可能解析到过期的 IP 地址；上限为每秒 {rate} 次解析 | "
-        "请减少展平的主机、加大其 TTL，或使用更快的递归解析器",
+        "请减少展平的主机、加大其 TTL，或使用更快的 Local DNS",
     ),
     "hosts_unresolved": Text(
         "flattening: {causes:; }[; and {more} more] | check the host names, and the resolver (--resolver)",
-        "域名展平：{causes:；}[；另有 {more} 个] | 请检查主机名和递归解析器（--resolver）",
+        "域名展平：{causes:；}[；另有 {more} 个] | 请检查主机名和 Local DNS（--resolver）",
     ),
     "lookup_fails": Text(
         "{host} cannot be resolved at {location}[ for the line {line}] ({cause}), so clients get its last IP "
@@ -182,5 +182,5 @@ TEXTS = {
         "{line}]: {cause})",
         "{host} 从未解析成功，将返回其他地址或 SERVFAIL（{location}[，线路 {line}]：{cause}）",
     ),
-    "alias_without_ips": Text("{name} gets an empty answer, because {cause}", "{name} 的应答为空，因为 {cause}"),
+    "alias_without_ips": Text("{name} gets an empty answer, because {cause}", "{name} 的解析结果为空，因为 {cause}"),
 }

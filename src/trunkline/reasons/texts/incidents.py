@@ -105,6 +105,6 @@ TEXTS = {
     ),
     "report_method": Text(
         "The bounds follow from the health checks and the TTL. Resolvers that keep answers for longer are not covered",
-        "上下限根据健康检查和 TTL 推算，不包括缓存时间超过 TTL 的解析器",
+        "上下限根据健康检查和 TTL 推算，不包括缓存时间超过 TTL 的 Local DNS",
     ),
 }

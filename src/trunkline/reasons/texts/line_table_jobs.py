@@ -23,7 +23,7 @@ TEXTS = {
     ),
     "job_table_damaged": Text(
         "{cause}; answers have not changed, and `trunkline lines rollback` replaces a damaged table",
-        "{cause}；应答没有改变，可用 `trunkline lines rollback` 替换损坏的线路表",
+        "{cause}；解析结果没有改变，可用 `trunkline lines rollback` 替换损坏的线路表",
     ),
     "too_many_line_combinations": Text(
         "the line table: more than {count:,} combinations of lines | import fewer files",

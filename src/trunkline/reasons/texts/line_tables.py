@@ -9,13 +9,13 @@ TEXTS = {
     "other_answers": Text(
         "{access_domain} changes its answer for {v4} of IPv4 addresses and {v6} of IPv6 networks: {after:, } instead "
         "of {before:, }",
-        "{access_domain}：{v4} 的客户端（按 IPv4 地址数）、{v6} 的客户端（按 IPv6 网段数）的应答将改变："
+        "{access_domain}：{v4} 的客户端（按 IPv4 地址数）、{v6} 的客户端（按 IPv6 网段数）的解析结果将改变："
         "由 {before:、} 变为 {after:、}",
     ),
     "other_answers_mostly": Text(
         "{access_domain} changes its answer for {v4} of IPv4 addresses and {v6} of IPv6 networks: mostly {after:, } "
         "instead of {before:, }",
-        "{access_domain}：{v4} 的客户端（按 IPv4 地址数）、{v6} 的客户端（按 IPv6 网段数）的应答将改变，"
+        "{access_domain}：{v4} 的客户端（按 IPv4 地址数）、{v6} 的客户端（按 IPv6 网段数）的解析结果将改变，"
         "多数由 {before:、} 变为 {after:、}",
     ),
 }

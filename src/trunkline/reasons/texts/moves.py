@@ -66,27 +66,27 @@ TEXTS = {
         "the move is not finished: if resolvers have used both providers, they may answer SERVFAIL without the other "
         "provider's keys | "
         "keep move until `trunkline zone dnssec {name}` says to remove it, unless the NS records never changed",
-        "迁移尚未完成：用过两家服务商的递归解析器缺少对方的密钥时，可能返回 SERVFAIL | 除非从未修改过 NS 记录，"
+        "迁移尚未完成：用过两家服务商的 Local DNS 缺少对方的密钥时，可能返回 SERVFAIL | 除非从未修改过 NS 记录，"
         "否则请保留 move，直到 `trunkline zone dnssec {name}` 提示删除",
     ),
     "move_other_algorithm": Text(
         "the other provider signs with algorithm {algorithms:, }, and trunkline with 13: most resolvers accept "
         "either, but those that require both answer SERVFAIL while the parent has both DS records | "
         "have the provider change to algorithm 13 first, or keep that time short",
-        "对方服务商用算法 {algorithms:、} 签名，而 trunkline 用算法 13：多数递归解析器接受其中任意一种，"
-        "但在父域同时有双方的 DS 记录期间，要求两种签名俱全的递归解析器会返回 SERVFAIL | 请先让对方改用算法 13，"
+        "对方服务商用算法 {algorithms:、} 签名，而 trunkline 用算法 13：多数 Local DNS 接受其中任意一种，"
+        "但在父域同时有双方的 DS 记录期间，要求两种签名俱全的 Local DNS 会返回 SERVFAIL | 请先让对方改用算法 13，"
         "或尽量缩短这段时间",
     ),
     "dnskey_response_large": Text(
         "the DNSKEY response has {size:,} bytes, and above {limit:,} resolvers need TCP | "
         "make sure that TCP reaches the name servers of both providers, and leave out keys that are no longer used",
-        "DNSKEY 响应有 {size:,} 字节，超过 {limit:,} 字节时递归解析器需要使用 TCP | "
+        "DNSKEY 响应有 {size:,} 字节，超过 {limit:,} 字节时 Local DNS 需要使用 TCP | "
         "请确认双方的 NS 服务器都能通过 TCP 访问，并去掉不再使用的密钥",
     ),
     "move_old_nameservers": Text(
         "the zone's NS records list the other provider's {names:, }, which would send resolvers back | replace them "
         "with your nodes; if your nodes have these names, write the provider's IP addresses in move.nameservers",
-        "区域的 NS 记录中有对方服务商的 {names:、}，会把递归解析器引回对方 | 请改为您的节点；"
+        "区域的 NS 记录中有对方服务商的 {names:、}，会把 Local DNS 引回对方 | 请改为您的节点；"
         "如果您的节点沿用这些名称，请在 move.nameservers 中填写对方的 IP 地址",
     ),
     "move_broken": Text(
@@ -133,7 +133,7 @@ TEXTS = {
         "the parent delegates the zone to {names:, }, with DS records that resolvers need for those servers; do not "
         "replace them | to move the zone without switching DNSSEC off, set move in its configuration, with these "
         "nameservers",
-        "父域将区域委派给 {names:、}，递归解析器校验这些服务器时需要现有的 DS 记录，请勿替换 | "
+        "父域将区域委派给 {names:、}，Local DNS 校验这些服务器时需要现有的 DS 记录，请勿替换 | "
         "如需在不关闭 DNSSEC 的情况下迁移，请在区域的配置中设置 move，并在 nameservers 中填写这些服务器",
     ),
     "move_add_keys": Text(
@@ -169,7 +169,8 @@ TEXTS = {
     "move_wait_for_old": Text(
         "wait until {at}, and keep the zone at both providers: until then resolvers may query the old name servers, "
         "or have their answers in the cache",
-        "等到 {at}，其间在两家服务商处都保留区域：在此之前，递归解析器可能仍查询原 NS 服务器，或缓存着原服务器的应答",
+        "等到 {at}，其间在两家服务商处都保留区域：在此之前，"
+        "Local DNS 可能仍查询原 NS 服务器，或缓存着原服务器的解析结果",
     ),
     "move_delete_ds": Text(
         "have the registrar delete these DS records, and keep the others",
@@ -197,7 +198,7 @@ TEXTS = {
     "move_provider_is_node": Text(
         "{names:, } answers with trunkline's signatures | write the other provider's name servers in "
         "move.nameservers, as IP addresses if your nodes have the same names",
-        "{names:、} 的应答带有 trunkline 的签名 | 请在 move.nameservers 中填写对方服务商的 NS 服务器；"
+        "{names:、} 的解析结果带有 trunkline 的签名 | 请在 move.nameservers 中填写对方服务商的 NS 服务器；"
         "如果您的节点沿用相同的名称，请填写 IP 地址",
     ),
     "move_node_silent": Text(
@@ -225,24 +226,24 @@ TEXTS = {
     "parent_ds_of_other_servers": Text(
         "no DS record at the parent matches a key of this node, so validating resolvers would answer SERVFAIL if the "
         "zone were delegated to it now",
-        "父域的 DS 记录与本节点的密钥都不符，如果现在就委派给本节点，校验 DNSSEC 的递归解析器会返回 SERVFAIL",
+        "父域的 DS 记录与本节点的密钥都不符，如果现在就委派给本节点，校验 DNSSEC 的 Local DNS 会返回 SERVFAIL",
     ),
     "move_nodes_rejected": Text(
         "the parent delegates to your nodes without a usable DS record of their key, so validating resolvers answer "
         "SERVFAIL | take the next step at once, or restore the former NS records",
-        "父域已委派给您的节点，却没有对应节点密钥的可用 DS 记录，因此校验 DNSSEC 的递归解析器返回 SERVFAIL | "
+        "父域已委派给您的节点，却没有对应节点密钥的可用 DS 记录，因此校验 DNSSEC 的 Local DNS 返回 SERVFAIL | "
         "请立即执行下一步，或恢复原来的 NS 记录",
     ),
     "move_provider_rejected": Text(
         "the parent delegates to the other provider, whose signatures no usable DS record confirms, so validating "
         "resolvers answer SERVFAIL | take the next step at once",
-        "父域委派给对方服务商，却没有能验证对方签名的可用 DS 记录，因此校验 DNSSEC 的递归解析器返回 SERVFAIL | "
+        "父域委派给对方服务商，却没有能验证对方签名的可用 DS 记录，因此校验 DNSSEC 的 Local DNS 返回 SERVFAIL | "
         "请立即执行下一步",
     ),
     "move_too_early": Text(
         "resolvers may use both providers, but the exchange of keys is incomplete, so they may answer SERVFAIL | "
         "take the next step at once",
-        "递归解析器可能同时使用两家服务商，而密钥交换尚未完成，因此可能返回 SERVFAIL | 请立即执行下一步",
+        "Local DNS 可能同时使用两家服务商，而密钥交换尚未完成，因此可能返回 SERVFAIL | 请立即执行下一步",
     ),
     "move_cds_drops_key": Text(
         "the CDS or CDNSKEY records at {names:, } leave out key {tag}, so a parent that reads them deletes its DS "

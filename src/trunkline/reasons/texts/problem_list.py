@@ -35,7 +35,7 @@ TEXTS = {
         "{cause}: users get only working IP addresses",
         "{cause}：用户只会解析到正常的 IP 地址",
     ),
-    "without_effect": Text("{cause}: no answer changes", "{cause}：应答不受影响"),
+    "without_effect": Text("{cause}: no answer changes", "{cause}：解析结果不受影响"),
     "cannot_replace": Text("{cause}: cannot replace {servers}", "{cause}：无法接替 {servers}"),
     "servers_down": Text("{servers} down[ for {lines:, }][ ({cause})]", "{servers} [对{lines:、}]异常[（{cause}）]"),
     "servers_failing": Text("{servers} failing[ ({cause})]", "{servers} 检查失败[（{cause}）]"),

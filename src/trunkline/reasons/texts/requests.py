@@ -50,7 +50,7 @@ TEXTS = {
     ),
     "no_resolvers": Text(
         "it contains no resolvers | begin with the header address,line,name, followed by a row for each",
-        "其中没有递归解析器 | 第一行请写 address,line,name，其后每行一个",
+        "其中没有 Local DNS | 第一行请写 address,line,name，其后每行一个",
     ),
     "client_token_invalid": Text(
         "{given} is not 1 to 64 printable ASCII characters | use a random UUID",

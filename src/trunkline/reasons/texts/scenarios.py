@@ -27,7 +27,7 @@ TEXTS = {
     "failover_price": Text(
         "each location checks each server every {interval} s; resolvers ask again every {ttl} s; "
         "a response slower than {timeout} s counts as a failure",
-        "每个探测点每 {interval} 秒检查一次每台服务器；递归解析器每 {ttl} 秒重新查询；响应慢于 {timeout} 秒即算失败",
+        "每个探测点每 {interval} 秒检查一次每台服务器；Local DNS 每 {ttl} 秒重新查询；响应慢于 {timeout} 秒即算失败",
     ),
     "extras_left_out": Text(
         "the monitor has no {fields:, }, because a node is too old for it | set it after you have upgraded all nodes",

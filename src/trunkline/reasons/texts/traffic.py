@@ -30,14 +30,15 @@ TEXTS = {
         "add a server, bring a failed one back, or correct the capacity[; "
         "with spill_over, other servers would take the excess of {without_spill:, }]",
         "过载：{causes:；}[；另有 {more} 个][；{sender}]"
-        "[；容量溢出未找到能缓解 {too_coarse:、} 的比例：可能有不发送客户端子网的解析器过大，任何服务器都容纳不下] | "
+        "[；容量溢出未找到能缓解 {too_coarse:、} 的比例："
+        "可能有不发送客户端子网的 Local DNS 过大，任何服务器都容纳不下] | "
         "请增加服务器、恢复故障的服务器，或更正容量"
         "[；设置 spill_over 后，其他服务器可分担 {without_spill:、} 超出的部分]",
     ),
     "main_sender": Text(
         "{sender} sends about {percent} % of this node's queries for {name}; unless it is a large resolver, "
         "set a rate limit",
-        "本节点上针对 {name} 的查询约有 {percent}% 来自 {sender}；如果该来源不是大型递归解析器，请设置限速",
+        "本节点上针对 {name} 的查询约有 {percent}% 来自 {sender}；如果该来源不是大型 Local DNS，请设置限速",
     ),
     "dns_proxy": Text("messages to --dns-proxy are dropped: {causes:; }", "发往 --dns-proxy 的消息被丢弃：{causes:；}"),
     "proxy_untrusted": Text(

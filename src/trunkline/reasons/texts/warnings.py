@@ -18,12 +18,13 @@ TEXTS = {
     "one_monitor_suffices": Text(
         "it stays in answers while any one of its {count} checks passes, so each further check hides failures | "
         "set judgement: all_ok",
-        "{count} 项检查中只要有一项正常，该地址就仍在应答中，因此多加的检查反而会掩盖故障 | 请设置 judgement: all_ok",
+        "{count} 项检查中只要有一项正常，该地址就仍在解析结果中，"
+        "因此多加的检查反而会掩盖故障 | 请设置 judgement: all_ok",
     ),
     "silence_passes": Text(
         "no reply counts as up, so a server that hangs or is powered off stays in answers | "
         "set send and expect, or use another protocol",
-        "没有回复也算正常，因此卡死或断电的服务器仍在应答中 | 请设置 send 和 expect，或改用其他协议",
+        "没有回复也算正常，因此卡死或断电的服务器仍在解析结果中 | 请设置 send 和 expect，或改用其他协议",
     ),
     "refused_certificate_passes": Text(
         "in TLS 1.3 a server refuses it after the handshake, when this check has already passed | "
@@ -34,7 +35,7 @@ TEXTS = {
     "only_checked_host_name": Text(
         "{name} is the only host name that is checked, so if its DNS servers stop answering, that looks like a broken "
         "resolver and it stays up | also monitor an address with a host name in another zone",
-        "{name} 是唯一被检查的主机名，其 DNS 服务器无响应时会被当作解析器故障，该地址仍视为正常 | "
+        "{name} 是唯一被检查的主机名，其 DNS 服务器无响应时会被当作 Local DNS 故障，该地址仍视为正常 | "
         "请再监控一个主机名属于其他区域的地址",
     ),
     "alerts_are_global": Text(
@@ -71,7 +72,7 @@ TEXTS = {
     "cname_hides_records": Text(
         "resolvers that cache its CNAME do not query {types:, } of {name} in zone {zone} | "
         "use IP addresses instead of domain names, or a name without other records",
-        "缓存其 CNAME 的递归解析器不会查询区域 {zone} 中 {name} 的 {types:、} 记录 | 请用 IP 地址代替域名，"
+        "缓存其 CNAME 的 Local DNS 不会查询区域 {zone} 中 {name} 的 {types:、} 记录 | 请用 IP 地址代替域名，"
         "或使用没有其他记录的名称",
     ),
     "cname_for_share": Text(
@@ -84,14 +85,14 @@ TEXTS = {
         "the {type} of {owner} points to {host}, which is an alias: RFC 2181 does not allow that, and some mail "
         "servers, resolvers and other clients do not follow it | point the record to a name with A or AAAA records",
         "{owner} 的 {type} 记录指向别名 {host}：RFC 2181 不允许这样做，"
-        "部分邮件服务器、递归解析器和其他客户端不会跟随 | 请将记录指向有 A 或 AAAA 记录的名称",
+        "部分邮件服务器、Local DNS 和其他客户端不会跟随 | 请将记录指向有 A 或 AAAA 记录的名称",
     ),
     "host_can_be_alias": Text(
         "it can answer with a CNAME, but the {type} of {owner}[ and of {more:other name|other names}] points to it: "
         "RFC 2181 does not allow that, and some mail servers, resolvers and other clients do not follow it | "
         "use pools of IP addresses, or point the record to another name",
         "该接入域名可能返回 CNAME，但 {owner}[ 和另外 {more} 个名称]的 {type} 记录指向该域名：RFC 2181 不允许这样做，"
-        "部分邮件服务器、递归解析器和其他客户端不会跟随 | 请使用 IP 地址池，或将记录指向其他名称",
+        "部分邮件服务器、Local DNS 和其他客户端不会跟随 | 请使用 IP 地址池，或将记录指向其他名称",
     ),
     "hint_not_steered": Text(
         "the {hint} in the {type} record of {owner} is not steered: clients that use it still reach that address "
@@ -184,7 +185,7 @@ TEXTS = {
     "tie_of_two": Text(
         "it runs at two locations ({locations:, }), so a server that only one of them cannot reach stays in answers | "
         "add a third location, start them with --reference, or set tie in the settings",
-        "该监控只在两个探测点（{locations:、}）运行，只有一个探测点无法访问的服务器会留在应答中 | "
+        "该监控只在两个探测点（{locations:、}）运行，只有一个探测点无法访问的服务器会留在解析结果中 | "
         "请增加第三个探测点、启动时加上 --reference，或在设置中指定 tie",
     ),
     "node_alerts_left_out": Text(
@@ -198,7 +199,7 @@ TEXTS = {
     "not_delegated": Text(
         "its parent zone {parent} does not delegate it, so resolvers that follow delegations do not find it | "
         "add {{name: {name}., type: NS, data: […]}} to {parent}",
-        "父域 {parent} 没有委派该区域，递归解析器无法找到该区域 | "
+        "父域 {parent} 没有委派该区域，Local DNS 无法找到该区域 | "
         "请在 {parent} 中添加 {{name: {name}., type: NS, data: […]}}",
     ),
     "lines_without_addresses": Text(

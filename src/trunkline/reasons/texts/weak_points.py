@@ -17,11 +17,11 @@ TEXTS = {
     ),
     "unnoticed_manual": Text(
         "{name} would stay in answers, because it is in manual mode | set its mode to auto",
-        "{name} 处于手动模式，仍会出现在应答中 | 请将模式改为自动",
+        "{name} 处于手动模式，仍会出现在解析结果中 | 请将模式改为自动",
     ),
     "unnoticed_forced_up": Text(
         "{name} would stay in answers, because it is forced up | end the override",
-        "{name} 已强制上线，仍会出现在应答中 | 请取消强制状态",
+        "{name} 已强制上线，仍会出现在解析结果中 | 请取消强制状态",
     ),
     "unnoticed_by_line_off": Text(
         "nothing would notice, because health by line is off | run an agent on the line, and set by_line",

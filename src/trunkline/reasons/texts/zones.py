@@ -21,7 +21,7 @@ TEXTS = {
     "signing_ended": Text(
         "the zone is no longer signed: as long as its parent has a DS record, validating resolvers answer SERVFAIL | "
         "keep it signed until that record is deleted and its TTL has expired: `trunkline zone dnssec {name}` shows it",
-        "区域不再签名：只要父域仍有 DS 记录，校验 DNSSEC 的递归解析器就返回 SERVFAIL | 请继续签名，"
+        "区域不再签名：只要父域仍有 DS 记录，校验 DNSSEC 的 Local DNS 就返回 SERVFAIL | 请继续签名，"
         "直到该记录已删除且其 TTL 已过期，`trunkline zone dnssec {name}` 可查看",
     ),
     "ds_without_ns": Text(
@@ -30,24 +30,24 @@ TEXTS = {
     ),
     "ds_in_unsigned_zone": Text(
         "{zone} is not signed, so resolvers ignore its DS records | sign it: dnssec true",
-        "{zone} 没有签名，递归解析器会忽略其中的 DS 记录 | 请为该区域签名：dnssec true",
+        "{zone} 没有签名，Local DNS 会忽略其中的 DS 记录 | 请为该区域签名：dnssec true",
     ),
     "parent_zone_with_ds": Text(
         "{parent} has a DS record for it, but it is not signed, so validating resolvers answer SERVFAIL | "
         "delete the DS record of {name} in {parent}",
-        "{parent} 中有该区域的 DS 记录，而该区域没有签名，因此校验 DNSSEC 的递归解析器返回 SERVFAIL | "
+        "{parent} 中有该区域的 DS 记录，而该区域没有签名，因此校验 DNSSEC 的 Local DNS 返回 SERVFAIL | "
         "请在 {parent} 中删除 {name} 的 DS 记录",
     ),
     "parent_zone_with_other_ds": Text(
         "the DS record in {parent} matches none of its keys, so validating resolvers answer SERVFAIL | "
         "replace it with {{name: {name}., type: DS, data: ['{ds}']}}",
-        "{parent} 中的 DS 记录与该区域的密钥都不符，因此校验 DNSSEC 的递归解析器返回 SERVFAIL | "
+        "{parent} 中的 DS 记录与该区域的密钥都不符，因此校验 DNSSEC 的 Local DNS 返回 SERVFAIL | "
         "请替换为 {{name: {name}., type: DS, data: ['{ds}']}}",
     ),
     "parent_zone_without_ds": Text(
         "it is signed, but {parent} has no DS record for it, so resolvers do not validate it | "
         "add {{name: {name}., type: DS, data: ['{ds}']}} to {parent}",
-        "该区域已签名，但 {parent} 中没有对应的 DS 记录，因此递归解析器不会校验 | "
+        "该区域已签名，但 {parent} 中没有对应的 DS 记录，因此 Local DNS 不会校验 | "
         "请在 {parent} 中添加 {{name: {name}., type: DS, data: ['{ds}']}}",
     ),
     # The next step
@@ -112,14 +112,14 @@ TEXTS = {
         "no DS record at the parent matches a key of the zone, so validating resolvers answer SERVFAIL | have the "
         "registrar replace them: `trunkline zone dnssec {name}` shows the right one; but if another provider still "
         "serves the zone, keep them, and set move in its configuration",
-        "父域的 DS 记录与区域的密钥都不符，因此校验 DNSSEC 的递归解析器返回 SERVFAIL | 请域名注册商替换，"
+        "父域的 DS 记录与区域的密钥都不符，因此校验 DNSSEC 的 Local DNS 返回 SERVFAIL | 请域名注册商替换，"
         "`trunkline zone dnssec {name}` 会给出正确的记录；但如果区域仍由其他服务商解析，请保留这些记录，"
         "并在区域的配置中设置 move",
     ),
     "parent_has_ds": Text("the parent has the DS record of key {tags:, }", "父域有密钥 {tags:、} 的 DS 记录"),
     "parent_lacks_ds": Text(
         "the parent has no DS record, so resolvers do not validate the zone",
-        "父域没有 DS 记录，因此递归解析器不会校验该区域",
+        "父域没有 DS 记录，因此 Local DNS 不会校验该区域",
     ),
     "parent_without_ds": Text("the parent has no DS record", "父域没有 DS 记录"),
     # Secondary zones: documents
@@ -138,7 +138,8 @@ TEXTS = {
     "copy_unsigned": Text(
         "the zone is signed, and copies of it would lack the signatures, so resolvers would reject their answers | "
         "set dnssec to false, or use more nodes in place of secondary servers",
-        "该区域已签名，而其副本不带签名，解析器会拒绝副本的应答 | 请将 dnssec 设为 false，或增加节点来代替辅助服务器",
+        "该区域已签名，而其副本不带签名，Local DNS 会拒绝副本的应答 | "
+        "请将 dnssec 设为 false，或增加节点来代替辅助服务器",
     ),
     "records_of_primaries": Text(
         "the records come from the primary servers ({primaries:, }), so those in the configuration are not used | "
