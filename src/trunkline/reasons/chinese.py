@@ -66,7 +66,7 @@ def chinese_language(formatters: Mapping[str, Callable[[Any], str]], quotation_m
         "state": lambda state: STATES.get(state, state),
         "why": change_reason,
         "error": error_text,
-        "where": place_in_chinese,
+        "where": lambda place: language(place) if isinstance(place, Reason) else place_in_chinese(str(place)),
     }
     language = Language(CHINESE_TEMPLATES, {**formatters, **words}, quotation_marks)
     return language
