@@ -6,7 +6,7 @@ from tests.support import given
 from trunkline.alerts.gate import Gate
 from trunkline.documents.contact_group import Event, Severity
 from trunkline.health.events import StatusChange, StatusRecord
-from trunkline.health.status import Health
+from trunkline.health.status import Health, Status
 from trunkline.reasons.reason import Reason, text
 
 
@@ -34,7 +34,7 @@ def test_only_a_name_without_a_server_ends_the_wait_for_the_second_message(serve
 
 
 @pytest.mark.parametrize(("last_reason", "due"), [(Reason("unsteady", cause=text("502")), 72), (text("refused"), 38)])
-def test_a_half_dead_server_has_one_second_message_unless_it_dies(last_reason, due):
+def test_a_half_dead_server_has_one_second_message_unless_it_is_dead_for_further_lines(last_reason, due):
     addresses = given.addresses("a", "b", monitors=["web"])
     config = given.config(given.zone(), given.monitor(interval=5, timeout=2), addresses)
     availability = given.availability(config, "a")
@@ -42,7 +42,8 @@ def test_a_half_dead_server_has_one_second_message_unless_it_dies(last_reason, d
 
     def take(reason, at):
         status = StatusRecord(Health.EXCEPTIONAL, False, True, reason, at=at)
-        before = StatusRecord(Health.OK, True, True, text("up for another line"))
+        lines = ("mobile", Status(Health.EXCEPTIONAL, False, reason)), ("default", Status(Health.OK, True, text("up")))
+        before = StatusRecord(Health.OK_ALERT, True, True, text("down for one line"), lines=lines)
         return gate.ready([StatusChange(Event.ADDR_ALERT, ("address", "a"), status, before)], config, availability, at)
 
     take(Reason("unsteady", cause=text("502")), at=0)

@@ -9,6 +9,7 @@ from tests.alerts.sent_alerts import alert, group
 from trunkline.alerts.grouping import Addressed, Grouping
 from trunkline.alerts.text import IncidentTitle
 from trunkline.documents.contact_group import Event, Severity
+from trunkline.reasons.reason import text
 
 PROBLEMS = {
     "lost": "node_unreachable",
@@ -23,7 +24,7 @@ PROBLEMS = {
 
 def addressed(word, at):
     """`a1` is server a in incident 1, and `lost:ns2` a node problem. `+` marks an end, `@` another contact group.
-    x and y are addresses of one server."""
+    x and y are addresses of one server. `a1m` also says that the users m are affected."""
     word, _, team = word.partition("@")
     name = word.removeprefix("+")
     problem = PROBLEMS.get(name.partition(":")[0])
@@ -33,7 +34,7 @@ def addressed(word, at):
         fields = {"kind": "node", "key": "all", "problem": f"{problem}/{team}", "severity": severity}
     else:
         event = Event.ADDR_ALERT if name == word else Event.ADDR_RESUME
-        fields = {"key": name[0], "incident": IncidentTitle(name[1])}
+        fields = {"key": name[0], "incident": IncidentTitle(name[1], text(name[2:]) if name[2:] else None)}
         if name[0] in "xy":
             fields["parts"] = (SimpleNamespace(server=SimpleNamespace(name="xy")),)
     return Addressed(replace(alert(event=event, title=word), at=at, **fields), [group("json://a", name=team or "ops")])
@@ -70,6 +71,11 @@ STORIES = {
     "and the server fails again": ({0: "a1", 8: "a1 +a1", 20: "a1"}, {0: "a1", 20: "a1 +a1 a1"}),
     "an end that no longer holds": ({0: "a1", 10: "+a1", 35: "?a", 43: "a1"}, {0: "a1", 43: "+a1 a1"}),
     "a server fails again in another incident": ({0: "a1", 10: "+a1", 20: "a2"}, {0: "a1", 20: "+a1 a2"}),
+    "a late change for the same users waits for the end": (
+        {0: "a1m", 15: "a1n", 30: "a1n", 400: "+a1"},
+        {0: "a1m", 15: "a1n", 430: "a1n +a1"},
+    ),
+    "one for other users does not": ({0: "a1m", 15: "a1n", 30: "a1o"}, {0: "a1m", 15: "a1n", 330: "a1o"}),
     "a server fails for one line after another": (
         {0: "a1", 15: "a1", 30: "a1", 45: "b1", 400: "a1"},
         {0: "a1", 15: "a1", 45: "a1 b1", 400: "a1"},

@@ -232,10 +232,11 @@ class Gate:
         """Whether a reported address is only unsteady for further lines. Each location finds that at its own time."""
         kind, _ = change.subject
         sent = self._sent.get(change.subject)
-        if kind != "address" or not (sent and sent.severity) or sent.is_flapping:
+        was_down_for_a_line = change.before is not None and bool(change.before.down_lines)
+        if kind != "address" or not (was_down_for_a_line and sent and sent.severity) or sent.is_flapping:
             return False
-        if lines := change.status.lines:
-            return all(status.unsteady for _, status in lines if not status.available)
+        if down := [status for _, status in change.status.lines if status.health is Health.EXCEPTIONAL]:
+            return all(status.unsteady for status in down)
         return change.status.reason.code == "unsteady"
 
     def _count(self, subject: SubjectKey, event: Event, at: float, config: Config) -> None:
@@ -288,8 +289,9 @@ class Gate:
             delayed.wait.due = min(delayed.wait.due, delayed.wait.latest)
 
     def _failed_member(self, pool: SubjectKey, config: Config) -> str | None:
-        """An address of the pool whose failure waits."""
-        return next((name for name in _addresses_of(pool, config) if self.holds_failure("address", name)), None)
+        """The address of the pool whose failure waits for the shortest time."""
+        waiting = (name for name in _addresses_of(pool, config) if self.holds_failure("address", name))
+        return min(waiting, key=lambda name: self._delayed["address", name].wait.due, default=None)
 
     def _wait_of(self, incident: str, monitors: list[Monitor], now: float) -> _Wait:
         """The wait for a new failure in this incident.

@@ -303,6 +303,8 @@ def _note_failure(cause: _Cause, addressed: Addressed, now: float, wait: float) 
     if is_news:
         cause.news[alert.id] = max(now + wait, cause.quiet_until) if _is_mild_consequence(alert) else now + wait
         cause.told[alert.id] = alert
+    elif _has_told_of_users(cause, alert):
+        cause.overdue_at.pop(alert.id, None)
     elif not _has_stayed_out(cause, alert):
         cause.overdue_at.setdefault(alert.id, now + LONGEST_KEEP)
     if _is_symptom(alert) or not alert.problem or (_is_consequence(alert) and not cause.has_servers):
@@ -342,6 +344,14 @@ def _repeats_failure(cause: _Cause, alert: Alert, now: float) -> bool:
     if told is None or _harm(alert) > _harm(told) or stays_down:
         return False
     return _has_stayed_out(cause, alert) or now < cause.quiet_until
+
+
+def _has_told_of_users(cause: _Cause, alert: Alert) -> bool:
+    """Whether the last message about this server has already said what the alert says about users."""
+    told = cause.told.get(alert.id)
+    if not (told and told.incident and alert.incident and alert.incident.headline):
+        return False
+    return alert.incident.headline == told.incident.headline
 
 
 def _has_stayed_out(cause: _Cause, alert: Alert) -> bool:
