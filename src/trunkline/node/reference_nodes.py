@@ -47,12 +47,15 @@ def _checks_all_servers(config: Config, location: str) -> bool:
         return False
     domains = [domain for domain in config.access_domains.values() if domain.enabled]
     type_counts = Counter(domain.name for domain in domains)
-    if any(domain.all_down == "empty" and type_counts[domain.name] == 1 for domain in domains):
+    names_with_empty = {domain.name for domain in domains if domain.all_down == "empty"}
+    if any(type_counts[name] == 1 for name in names_with_empty):
         return False  # the other IP version has plain records, whose servers are not checked
+    standbys = {domain.settings for domain in domains if domain.name in names_with_empty}
     for settings in {domain.settings for domain in domains}:
         pools = [config.pools[reference.pool] for reference in settings.pools]
         addresses = [config.addresses[member.address] for pool in pools for member in pool.addresses]
         is_checked = [is_heard(address) for address in addresses]
-        if any(is_checked) and not (all(is_checked) and settings.all_down in _WITHOUT_STANDBY):
+        matters = any(is_checked) or settings in standbys
+        if matters and not (all(is_checked) and settings.all_down in _WITHOUT_STANDBY):
             return False
     return True
