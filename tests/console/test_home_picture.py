@@ -126,6 +126,5 @@ def test_a_dead_machine_with_two_names_and_both_versions_is_one_column(
     ],
 )
 def test_the_title_of_a_card_says_who_is_hurt_most(effects: dict[str, str], version: str, title: str) -> None:
-    cells = (SimpleNamespace(state="down", version=version),)
-    rows = [SimpleNamespace(line=line, effect=effect, cells=cells) for line, effect in effects.items()]
+    rows = [SimpleNamespace(line=line, effect=effect, version=version) for line, effect in effects.items()]
     assert grid_title(Translator("en"), SimpleNamespace(rows=rows, more_lines=0)) == title

@@ -49,7 +49,7 @@ def grid_title(t: Translator, grid: Grid) -> str:
             lines = [row.line for row in rows]
             is_everyone = len(lines) == len(grid.rows) and not grid.more_lines and {"any", "default"} & set(lines)
             users = t.reason(Reason("all_users") if is_everyone else _users_on(lines))
-            versions = {cell.version for row in rows for cell in row.cells if cell.state != "up"}
+            versions = {row.version for row in rows}
             version = versions.pop() if len(versions) == 1 else ""
             return t(title, users=t("{users} over {version}", users=users, version=version) if version else users)
     return ""

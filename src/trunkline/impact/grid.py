@@ -169,15 +169,19 @@ class GridMaker:
         first_type = next(iter(by_type))
         states = {name: self._state_of(name, lines, answered.get(name, first_type)) for name in shown}
         cells = tuple(self._cell(column, lines, states, answered) for column in columns)
-        effect = min(map(_effect, by_type.values()), key=EFFECTS.index)
-        if effect != "all_down" and any(states.get(name) in BAD_STATES for name in answered):
-            effect = "failing"
+        effects = {type_: _effect(choice) for type_, choice in by_type.items()}
+        for name, type_ in answered.items():
+            if effects[type_] != "all_down" and states.get(name) in BAD_STATES:
+                effects[type_] = "failing"
+        effect = min(effects.values(), key=EFFECTS.index)
+        has_milder_type = len(set(effects.values())) > 1
+        version = ("IPv6" if effects.get("AAAA") == effect else "IPv4") if has_milder_type else ""
         locations = {result.location for name in shown for result in self._results_of(name)}
         lines_with_location = dict(locations_by_line(locations, self._config))
         is_checked = line == DEFAULT or not lines_with_location.keys().isdisjoint(lines)
         answer = tuple(record for choice in by_type.values() for record in choice.answers)[:MAX_SERVERS]
         servers = first_names(self._config.servers.titles(answered, among=members) or answer)
-        return GridRow(line, effect, answer, is_checked, cells, str(servers or ""), servers)
+        return GridRow(line, effect, answer, is_checked, cells, str(servers or ""), servers, version)
 
     def _cell(
         self, addresses: Sequence[str], lines: Sequence[str], states: Mapping[str, str], answered: Collection[str]

@@ -30,7 +30,7 @@ class GridRow:
 
     `effect` is all_down, failing, failed_over, spilling, reduced or normal. `answer` is what they get. `is_checked` is
     false if no location on their line reports, so that the cells have the results of other locations. `answered`
-    names the servers in their answers.
+    names the servers in their answers. `version` is IPv4 or IPv6 if the other version has a milder effect.
     """
 
     line: str
@@ -40,6 +40,7 @@ class GridRow:
     cells: tuple[GridCell, ...]
     answered: str = ""
     answered_reason: Reason | None = None
+    version: str = ""
 
 
 @dataclass(frozen=True)
