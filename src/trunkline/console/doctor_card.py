@@ -124,8 +124,8 @@ class DoctorCard(RefreshTask):
         self._body.set_visibility(self._is_open)
         if not (checkup and self._is_open):
             return
-        gaps = checkup.gaps if self._is_live else _steps(checkup.gaps)
-        rows = {repr(gap): partial(self._draw_gap, gap) for gap in gaps[:MAX_GAPS]}
+        gaps = checkup.gaps[:MAX_GAPS] if self._is_live else _steps(checkup.gaps[:MAX_GAPS])
+        rows = {repr(gap): partial(self._draw_gap, gap) for gap in gaps}
         if not self._is_live and _is_way_in_unknown(checkup):
             rows["last"] = partial(self._draw_last_step)
         rows |= {repr(acceptance): partial(self._draw_acceptance, acceptance) for acceptance in checkup.accepted}
@@ -137,26 +137,34 @@ class DoctorCard(RefreshTask):
 
     def _draw_last_step(self) -> None:
         t = self._ctx.t
+        summary = t("At your DNS provider, delegate the zone, and then point the names at it")
         with ui.element("li"):
             with ui.element("div"):
-                Text("p", t("At your DNS provider, delegate the zone, and then point the names at it"), "name")
+                Text("p", summary, "name")
                 Text("p", t("The check below says which records are missing."))
-            ui.link(t("Zones"), "/zones")
+            with ui.element("div").classes("row"):
+                ui.link(t("Zones"), "/zones")
+                self._draw_ignore_button(summary, WAY_IN)
 
     def _draw_gap(self, gap: Gap) -> None:
         t = self._ctx.t
+        commands = gap.commands if needs_commands(self._ctx, gap) else ()
         with ui.element("li"):
             MarkupElement(
                 "div",
                 html_tag("p", {"class": "name"}, t.reason(gap.summary_reason)),
                 html_tag("p", {"class": "quiet"}, t("Risk: {text}", text=t.reason(gap.consequence_reason))),
                 html_tag("p", {}, t("Fix: {text}", text=t.reason(gap.remedy_reason))),
-                *(html_tag("code", {"class": "mono"}, command) for command in gap.commands if needs_commands(gap)),
+                *(html_tag("code", {"class": "mono"}, command) for command in commands),
             )
             with ui.element("div").classes("row"):
-                draw_remedy(self._ctx, gap, self.request)
-                if self._ctx.may_use("PUT /doctor/accepted"):
-                    ui.button(t("Ignore …"), on_click=on_page(partial(self._accept, gap))).props("flat dense")
+                draw_remedy(self._ctx, gap, lambda: self._shown.revision if self._shown else 0, self.request)
+                self._draw_ignore_button(t.reason(gap.summary_reason), [gap.id])
+
+    def _draw_ignore_button(self, summary: str, ids: Sequence[str]) -> None:
+        if self._ctx.may_use("PUT /doctor/accepted"):
+            accept = on_page(partial(self._accept, summary, ids))
+            ui.button(self._ctx.t("Ignore …"), on_click=accept).props("flat dense")
 
     def _draw_acceptance(self, acceptance: Acceptance) -> None:
         t = self._ctx.t
@@ -173,14 +181,17 @@ class DoctorCard(RefreshTask):
             if self._ctx.may_use("DELETE /doctor/accepted"):
                 ui.button(t("Count again"), on_click=on_page(partial(self._reopen, acceptance))).props("outline dense")
 
-    async def _accept(self, gap: Gap) -> None:
+    async def _accept(self, summary: str, ids: Sequence[str]) -> None:
         ctx = self._ctx
         t = ctx.t
 
-        def draw(fields: Fields) -> Callable[[], Awaitable[AcceptanceChanged]]:
-            Text("p", t.reason(gap.summary_reason))
+        async def accept_all(why: str) -> list[AcceptanceChanged]:
+            return [await ctx.write(ctx.client.accept_gap, id, why=why) for id in ids]
+
+        def draw(fields: Fields) -> Callable[[], Awaitable[list[AcceptanceChanged]]]:
+            Text("p", summary)
             read_reason = draw_reason(t, fields)
-            return lambda: ctx.write(ctx.client.accept_gap, gap.id, why=read_reason())
+            return lambda: accept_all(read_reason())
 
         if await fill_in(ctx, t("Ignore this gap"), t("Ignore"), draw):
             self.request()
@@ -199,7 +210,9 @@ def _read_quickly(client: Client) -> Checkup:
 
 
 def _is_way_in_unknown(checkup: Checkup) -> bool:
-    return any(unchecked.code in WAY_IN for unchecked in checkup.unchecked)
+    """In a large configuration, the quick check never searches for aliases."""
+    reasons = (unchecked.reason for unchecked in checkup.unchecked if unchecked.code in WAY_IN)
+    return any(reason.code != "unchecked_aliases" for reason in reasons)
 
 
 def _has_users(client: Client) -> bool:

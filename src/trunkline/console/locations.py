@@ -57,10 +57,9 @@ def draw_locations(ctx: PageContext) -> Callable[[Iterable[LocationStatus]], Non
 
     with ui.element("section").classes("panel"):
         with widgets.title_row(t("Locations and agents")), ui.row():
-            if may_invite(ctx):  # an invitation creates the location
-                invite_button(ctx, MemberRole.AGENT)
-            elif ctx.may_change(Location.kind):
-                ui.button(t("New location"), icon="add", on_click=lambda: edit_location(ctx)).props("outline")
+            invite_button(ctx, MemberRole.AGENT)
+            if ctx.may_change(Location.kind):
+                ui.button(t("New location"), icon="add", on_click=lambda: edit_location(ctx)).props("flat")
         widgets.Text("p", note, "quiet")
         titles = (t("Name"), t("State"), t("IP address"), t("Checks"), t("Last report"), "")
         rows = DataTable(titles, partial(_location_cells, t), t("No locations yet."), draw_actions)

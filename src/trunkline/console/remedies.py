@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Sequence
+from collections.abc import Callable
 from contextlib import suppress
 from functools import partial
 
@@ -13,7 +13,8 @@ from trunkline.console.page import PageContext
 from trunkline.console.parts.formatting import object_path
 from trunkline.console.parts.widgets import on_page
 from trunkline.console.previews.confirm import confirm_write
-from trunkline.errors import NotFound
+from trunkline.errors import Conflict, NotFound
+from trunkline.reasons.reason import Reason
 from trunkline.results.doctor import FieldChange, Gap, NeededMember
 
 PAGES = {
@@ -43,39 +44,50 @@ def page_of(gap: Gap) -> str:
     return paths[0] if paths else ""
 
 
-def needs_commands(gap: Gap) -> bool:
-    return not (gap.changes or page_of(gap))
+def needs_commands(ctx: PageContext, gap: Gap) -> bool:
+    return not (_may_apply(ctx, gap) or page_of(gap))
 
 
-def draw_remedy(ctx: PageContext, gap: Gap, done: Callable[[], None]) -> None:
-    """Draws the buttons or the link. `done` is called after a button may have closed the gap."""
+def _may_apply(ctx: PageContext, gap: Gap) -> bool:
+    """Gaps belong to the whole installation, so teams get no prepared changes."""
+    return bool(gap.changes) and ctx.acts_for(None) and all(ctx.may_change(change.kind) for change in gap.changes)
+
+
+def draw_remedy(ctx: PageContext, gap: Gap, examined: Callable[[], int], done: Callable[[], None]) -> None:
+    """Draws the buttons or the link. `examined` returns the last revision in which the gap was found. `done` is called
+    after a button may have closed the gap."""
     t = ctx.t
 
-    async def invite(member: NeededMember) -> None:
+    async def invite(member: NeededMember, button: ui.button) -> None:
         invitation = await ctx.call(ctx.client.invite, member.role, member.name, lines=member.lines)
+        button.set_text(t("Replace the invitation of {name}", name=member.name))
         await show_invitation(t, invitation)
         done()
 
-    async def apply(changes: Sequence[FieldChange]) -> None:
-        for change in changes:
-            if not await _review_and_apply(ctx, change):
+    async def apply() -> None:
+        revision = examined()
+        for change in gap.changes:
+            if not await _review_and_apply(ctx, change, revision):
                 break
         done()
 
     if gap.members and may_invite(ctx):
         for member in gap.members:
-            ui.button(t("Invite {name}", name=member.name), on_click=on_page(partial(invite, member))).props("dense")
-    elif gap.changes and all(ctx.may_change(change.kind) for change in gap.changes):
-        ui.button(t("Preview changes"), on_click=on_page(partial(apply, gap.changes))).props("dense")
+            button = ui.button(t("Invite {name}", name=member.name)).props("dense")
+            button.on_click(on_page(partial(invite, member, button)))
+    elif _may_apply(ctx, gap):
+        ui.button(t("Preview changes"), on_click=on_page(apply)).props("dense")
     elif path := page_of(gap):
         ui.link(t("Open the page"), path)
 
 
-async def _review_and_apply(ctx: PageContext, change: FieldChange) -> bool:
-    """Whether the user has agreed. Raises TrunklineError, also if another user has changed the object meanwhile."""
+async def _review_and_apply(ctx: PageContext, change: FieldChange, examined: int) -> bool:
+    """Whether the user has agreed. Raises TrunklineError, also if the object has changed since it was `examined`."""
     revision = 0
     with suppress(NotFound):  # settings exist only after their first change
         revision = (await ctx.call(ctx.client.get, change.kind, change.name)).revision
+    if revision > examined:
+        raise Conflict(Reason("draft_outdated", revision=revision))
     arguments = change.kind, change.name, change.values
     plan = await ctx.call(ctx.client.plan_patch, *arguments)
     return await confirm_write(ctx, plan, ctx.client.patch, *arguments, expected=revision)

@@ -17,6 +17,7 @@ WORDS = {
     ),
     "The check below says which records are missing.": "点击下方的“立即检查”，可查看还缺少哪些记录。",
     "Invite {name}": "邀请 {name}",
+    "Replace the invitation of {name}": "作废并重新邀请 {name}",
     "Open the page": "去处理",
     "Ignore …": "忽略…",
     "Ignore": "忽略",
