@@ -11,7 +11,7 @@ podman=(podman --root "$folder/storage" --runroot "$folder/run" --storage-driver
 container=
 
 finish() {
-    "${podman[@]}" rm --all --force --depend >/dev/null
+    "${podman[@]}" rm --all --force --depend >/dev/null || true
     rm -rf "$folder"
 }
 trap finish EXIT
@@ -40,9 +40,10 @@ as_agent=(--network "container:$container" "${limits[@]}" --volume agent:/var/li
 "${podman[@]}" run --rm "${as_agent[@]}" join "$invitation" >/dev/null || fail "an agent cannot join"
 "${podman[@]}" run --detach --name agent "${as_agent[@]}" agent >/dev/null
 timeout 60 bash -c 'until "$@" >/dev/null; do sleep 1; done' - "${podman[@]}" healthcheck run agent ||
-    fail "the agent does not become healthy"
+    fail "the agent does not become healthy: $("${podman[@]}" logs agent 2>&1)"
 "${podman[@]}" kill --signal STOP "$container" >/dev/null
-if "${podman[@]}" exec agent bash -c 'touch --date "2 minutes ago" agent-contact && trunkline-healthcheck'; then
+"${podman[@]}" exec agent touch --no-create --date "2 minutes ago" agent-contact
+if "${podman[@]}" healthcheck run agent >/dev/null; then
     fail "the agent is healthy without contact to a node"
 fi
 "${podman[@]}" kill --signal CONT "$container" >/dev/null
