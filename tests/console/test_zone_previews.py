@@ -32,7 +32,7 @@ def test_the_preview_of_a_zone_counts_changed_records_and_signatures(
     expect(plan.locator("strong")).to_have_text({"en": "1 changed", "zh": "修改 1 个"}[t.language])
     (before,) = console.tutorial.node.ask(CLIENT, "ns1.example.com")
     expect(plan).to_contain_text(f"ns1.example.com A {before} → 127.0.0.2")
-    expect(plan).to_contain_text({"en": "All answers of example.com change", "zh": "全部解析结果都会变化"}[t.language])
+    expect(plan).to_contain_text({"en": "All answers of example.com change", "zh": "全部应答都会变化"}[t.language])
     expect(plan).not_to_contain_text(t("No DNS answers change."))
     agree(page, t)
     expect(toast(page, t)).to_be_visible()

@@ -121,7 +121,7 @@ class Translator:
         formatters = {**ENGLISH.shown, **dict.fromkeys(("line", "lines", "carrier"), self.line)}
         formatters["at"] = self.time
         if self.language == "zh":
-            return chinese_language(formatters | dict.fromkeys(("location", "places"), self.location), "“”")
+            return chinese_language(formatters | dict.fromkeys(("location", "places"), self.location), ("“", "”"))
         return Language(ENGLISH_REASONS, formatters)
 
     def reason(self, reason: Reason) -> str:

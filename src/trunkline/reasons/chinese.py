@@ -50,7 +50,9 @@ def place_in_chinese(place: str) -> str:
     return f"{KINDS[kind]} {key}" if kind in KINDS and key and not (kind == "line" and key[0].isdigit()) else place
 
 
-def chinese_language(formatters: Mapping[str, Callable[[Any], str]], quotation_marks: str = "``") -> Language:
+def chinese_language(
+    formatters: Mapping[str, Callable[[Any], str]], quotation_marks: tuple[str, str] = ("`", "`")
+) -> Language:
     """Chinese, with the caller's `formatters` for what depends on the reader, such as times and the names of lines."""
 
     def error_text(error: str | Reason) -> str:

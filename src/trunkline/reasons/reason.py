@@ -204,7 +204,7 @@ class Language:
     """The template for each code."""
     shown: Mapping[str, Callable[[Any], str]] = field(default_factory=dict)
     """Functions that format the values of certain parameters, by the name of the parameter."""
-    quotation_marks: str = "``"
+    quotation_marks: tuple[str, str] = ("`", "`")
     """What stands before and after a command."""
     _forms: dict[tuple[object, ...], Form] = field(default_factory=dict, init=False)
     """A cache. Each key is `in_brackets`, a code, and the names of the parameters."""

@@ -22,8 +22,8 @@ WORDS = {
     "{count} changed": "修改 {count} 个",
     "record sets of {zone}": "{zone} 的记录集",
     "Clients do not get it: an access domain answers for this name.": "不会向用户返回该记录：此名称由接入域名应答。",
-    "All answers of {zone} change: its record sets ({count}) and access domains get signatures.": "{zone} 的全部解析结果都会变化：其 {count} 个记录集和所有接入域名将带上签名。",
-    "All answers of {zone} change: its record sets ({count}) and access domains lose signatures.": "{zone} 的全部解析结果都会变化：其 {count} 个记录集和所有接入域名将不再带有签名。",
+    "All answers of {zone} change: its record sets ({count}) and access domains get signatures.": "{zone} 的全部应答都会变化：其 {count} 个记录集和所有接入域名将带上签名。",
+    "All answers of {zone} change: its record sets ({count}) and access domains lose signatures.": "{zone} 的全部应答都会变化：其 {count} 个记录集和所有接入域名将不再带有签名。",
     "The records of {zone} will be those of its primary servers.": "{zone} 的记录将以其主服务器为准。",
     "Records also change in {count} more zones.": "另有 {count} 个区域的记录发生变化。",
     # Import

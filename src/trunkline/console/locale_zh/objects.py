@@ -228,7 +228,7 @@ WORDS = {
     "Warn before the certificate expires": "证书到期前提醒",
     "Fail when that warning starts": "提醒开始时即判为失败",
     "Expected response code": "期望的响应码",
-    "Record that the answer must contain": "解析结果须包含的记录",
+    "Record that the answer must contain": "应答须包含的记录",
     "Ask for recursion": "请求递归解析",
     "Packets per check": "每次检查的发包数",
     "Lost packets that fail the check": "判为失败的丢包率",

@@ -313,10 +313,10 @@ TEXTS = {
         "this machine is resolving too many slow names already",
         "本机正在解析的域名中，响应缓慢的过多",
     ),
-    "resolver_silent": Text("this machine's DNS resolver does not answer", "本机的 DNS Local DNS 没有响应"),
+    "resolver_silent": Text("this machine's DNS resolver does not answer", "本机的 DNS 解析器没有响应"),
     "resolver_failed": Text(
         "this machine's resolver could not resolve its name: {error}",
-        "本机的 DNS Local DNS 未能解析其域名：{error}",
+        "本机的 DNS 解析器未能解析其域名：{error}",
     ),
     "reference_silent": Text(
         "the reference address {address} does not respond either",

@@ -5,7 +5,7 @@ from trunkline.reasons.texts import Text
 TEXTS = {
     "because_of_no_delegation": Text(
         "users get no answer from these nodes, however well they work",
-        "即使节点一切正常，用户也得不到这些节点的解析结果",
+        "即使节点一切正常，用户也得不到这些节点的应答",
     ),
     "because_of_faulty_delegation": Text(
         "some queries wait or fail, and fewer name servers are left when one fails",
@@ -103,7 +103,7 @@ TEXTS = {
     ),
     "close_address_without_monitor": Text(
         "give it a monitor that its server passes, or it leaves the answers",
-        "请为其添加监控，并确认服务器能通过检查，否则该地址会退出解析结果",
+        "请为其添加监控，并确认服务器能通过检查，否则该地址会从解析结果中移除",
     ),
     "because_of_check_passes_3xx": Text(
         "the check sees only a redirect, and keeps passing when the site behind it fails",

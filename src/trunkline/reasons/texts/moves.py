@@ -198,7 +198,7 @@ TEXTS = {
     "move_provider_is_node": Text(
         "{names:, } answers with trunkline's signatures | write the other provider's name servers in "
         "move.nameservers, as IP addresses if your nodes have the same names",
-        "{names:、} 的解析结果带有 trunkline 的签名 | 请在 move.nameservers 中填写对方服务商的 NS 服务器；"
+        "{names:、} 的应答带有 trunkline 的签名 | 请在 move.nameservers 中填写对方服务商的 NS 服务器；"
         "如果您的节点沿用相同的名称，请填写 IP 地址",
     ),
     "move_node_silent": Text(

@@ -17,7 +17,7 @@ TEXTS = {
     ),
     "revision_unusable": Text(
         "revision {revision} cannot be used because of an internal error: {error}",
-        "配置版本 {revision} 因内部错误无法用于解析结果：{error}",
+        "配置版本 {revision} 因内部错误无法用于应答：{error}",
     ),
     "handing_over": Text("answering while another process takes over the store", "另一进程正在接管存储，期间继续应答"),
     "store_not_open": Text("the store is not open yet", "存储尚未打开"),
@@ -46,7 +46,7 @@ TEXTS = {
     "state_not_saved": Text(
         "the state cannot be saved in {path}: {error}; answers and health checks continue, but a restart would begin "
         "with an old state",
-        "状态无法保存到 {path}：{error}；解析结果和健康检查照常，但重启后将从旧状态开始",
+        "状态无法保存到 {path}：{error}；应答和健康检查照常，但重启后将从旧状态开始",
     ),
     "documents_not_compiled": Text(
         "{causes:; }[; and {more:,} more]. They keep their previous answers, and all other names are still updated | "
@@ -89,7 +89,7 @@ TEXTS = {
     "resolver_down": Text(
         "the DNS resolver of this machine does not answer: see /etc/resolv.conf; addresses affected: {count}; they "
         "are checked at their last known IP addresses, and answers continue",
-        "本机的 DNS Local DNS 没有响应：请检查 /etc/resolv.conf；受影响的地址：{count} 个；按最近已知的 IP 地址检查，"
+        "本机的 DNS 解析器没有响应：请检查 /etc/resolv.conf；受影响的地址：{count} 个；按最近已知的 IP 地址检查，"
         "应答照常",
     ),
     "locations_silent": Text(

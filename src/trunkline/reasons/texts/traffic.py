@@ -31,7 +31,7 @@ TEXTS = {
         "with spill_over, other servers would take the excess of {without_spill:, }]",
         "过载：{causes:；}[；另有 {more} 个][；{sender}]"
         "[；容量溢出未找到能缓解 {too_coarse:、} 的比例："
-        "可能有不发送客户端子网的 Local DNS 过大，任何服务器都容纳不下] | "
+        "可能是某个不发送客户端子网的 Local DNS 查询量过大，任何服务器都容纳不下] | "
         "请增加服务器、恢复故障的服务器，或更正容量"
         "[；设置 spill_over 后，其他服务器可分担 {without_spill:、} 超出的部分]",
     ),

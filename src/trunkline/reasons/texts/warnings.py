@@ -78,7 +78,7 @@ TEXTS = {
     "cname_for_share": Text(
         "only a share of the queries gets a CNAME, so queries for {type} get no answer unless the resolver has cached "
         "it | give the IP addresses their own name, and use only pools of domain names",
-        "只有部分查询返回 CNAME，因此除非递归解析器已缓存该 CNAME，{type} 查询得不到应答 | "
+        "只有部分查询返回 CNAME，因此除非 Local DNS 已缓存该 CNAME，{type} 查询得不到应答 | "
         "请为 IP 地址另设一个域名并只使用域名地址池",
     ),
     "host_is_alias": Text(
