@@ -14,7 +14,7 @@ from tests.simulation.processes import Timeline
 from tests.support import given
 from tests.support.in_process_node import DOWN, UP
 from trunkline.checks import scheduler
-from trunkline.checks.agent_protocol import decode_assignments, encode_assignments
+from trunkline.checks.agent_protocol import decode_assignments, encode_assignments, sequence_numbers
 from trunkline.documents.failover_time import monitor_detection_time
 from trunkline.documents.host import Host
 from trunkline.documents.monitors.monitor import Location
@@ -22,7 +22,6 @@ from trunkline.documents.settings import Settings
 from trunkline.health.address_status import address_status
 from trunkline.health.assignment import assignments_of, expected_of
 from trunkline.health.health_state import HealthState
-from trunkline.health.report_order import sequence_numbers
 from trunkline.health.resolution import HostResult, Resolution, Resolutions
 from trunkline.health.succession import MEMORY
 from trunkline.results.checks import TaskState

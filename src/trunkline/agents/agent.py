@@ -32,6 +32,7 @@ from trunkline.checks.agent_protocol import (
     decode_assignments,
     decode_hosts,
     previous_tallies,
+    sequence_numbers,
 )
 from trunkline.checks.host_query import HostResolver, Question, Resolve, ResolverAddress
 from trunkline.checks.local_cause import raise_descriptor_limit
@@ -44,7 +45,6 @@ from trunkline.errors import NotFound, NotReady, StoreUnreadable, TrunklineError
 from trunkline.health.assignment import Assignment
 from trunkline.health.lookup import Lookup
 from trunkline.health.observation import Report, Task
-from trunkline.health.report_order import sequence_numbers
 from trunkline.reasons.reason import text
 from trunkline.results.checks import TaskState
 from trunkline.runtime.destinations import Destinations, shown_url

@@ -6,8 +6,10 @@ Times are sent relative to now, in seconds, because the clocks of the machines m
 from __future__ import annotations
 
 import json
-from collections.abc import Iterable, Mapping
+import secrets
+from collections.abc import Iterable, Iterator, Mapping
 from ipaddress import IPv4Address, IPv6Address
+from itertools import count
 from typing import Annotated, Any, Literal, Self
 
 from pydantic import AfterValidator, ConfigDict, Field, ValidationError, field_validator, model_validator
@@ -36,11 +38,19 @@ MAX_SECONDS = 10_000_000_000
 MAX_REASON_LENGTH = 10_000
 """Maximum number of characters of a reason, as text or as JSON."""
 
+MAX_FIRST_SEQUENCE = 2**52
+"""Each process begins its numbers at random, below this limit. JSON has exact integers up to twice the limit."""
+
 Seconds = Annotated[float, Field(ge=0, le=MAX_SECONDS, allow_inf_nan=False)]
 
 SequenceNumber = Annotated[
     int, Field(ge=0, lt=2**53, description="rises with each result, from a random start for each process; 0 if unknown")
 ]
+
+
+def sequence_numbers() -> Iterator[int]:
+    """The rising numbers for the reports or lookups of one process."""
+    return count(1 + secrets.randbelow(MAX_FIRST_SEQUENCE))
 
 
 def _age(at: float, now: float) -> float:

@@ -12,12 +12,12 @@ from collections.abc import Callable, Collection, Iterator
 from dataclasses import dataclass, field
 from typing import NamedTuple
 
+from trunkline.checks.agent_protocol import sequence_numbers
 from trunkline.checks.host_query import HostResponse, LookupFailed, Question, Resolve
 from trunkline.checks.lookup_queue import LookupQueue
 from trunkline.checks.subnet_round import EXPIRY_MARGIN, Round, SubnetEffect, ask_by_subnet, attempt
 from trunkline.documents.host import Host
 from trunkline.health.lookup import Lookup
-from trunkline.health.report_order import sequence_numbers
 from trunkline.health.resolution import MAX_PERIOD
 from trunkline.reasons.reason import Reason
 

@@ -8,16 +8,10 @@ earlier releases, which have no numbers.
 
 from __future__ import annotations
 
-import secrets
-from collections.abc import Iterator
-from itertools import count
 from math import isclose
 
 from trunkline.health.lookup import Lookup
 from trunkline.health.observation import Report
-
-MAX_FIRST_SEQUENCE = 2**52
-"""Each process begins its numbers at random, below this limit. JSON has exact integers up to twice the limit."""
 
 MAX_SEQUENCE_GAP = 2**31
 """Sequence numbers that differ by more than this are from different processes."""
@@ -30,11 +24,6 @@ MAX_TRANSIT = 5.0
 
 ROUNDING_TOLERANCE = 1e-4
 """Seconds by which a duration may change when it is converted to ages and back."""
-
-
-def sequence_numbers() -> Iterator[int]:
-    """The rising numbers for the reports or lookups of one process."""
-    return count(1 + secrets.randbelow(MAX_FIRST_SEQUENCE))
 
 
 def sequence_gap(new: Report | Lookup, known: Report | Lookup) -> int | None:

@@ -10,6 +10,7 @@ from functools import partial
 from math import inf
 from typing import NamedTuple
 
+from trunkline.checks.agent_protocol import sequence_numbers
 from trunkline.checks.prober import Prober
 from trunkline.checks.scheduler import MAX_CONCURRENT_CHECKS, CheckScheduler, Tallies
 from trunkline.documents.config import Config, count_changes
@@ -18,7 +19,6 @@ from trunkline.health.assignment import Assignment, addresses_with_changed_check
 from trunkline.health.health_state import ExpectedTask, HealthState
 from trunkline.health.lookup import HostNews
 from trunkline.health.observation import Report, Task
-from trunkline.health.report_order import sequence_numbers
 from trunkline.health.resolution import NOTHING_RESOLVED, Resolutions
 from trunkline.results.checks import TaskState
 from trunkline.runtime.clock_steps import ClockSteps
