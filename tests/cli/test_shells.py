@@ -106,11 +106,12 @@ def test_pasted_names_are_read_as_they_are(tmp_path: Path, shell: str) -> None:
 @pytest.mark.parametrize(
     ("reason", "command"),
     [
-        (Reason("change_or_delete", kind="access_domain", name="a|b/A"), "`trunkline delete access_domain 'a|b/A'`"),
-        (Reason("or_clear_override", name="--url=x"), "`trunkline undrain -- --url=x`"),
-        (Reason("listed_by", command="show pools"), "`trunkline show pools`"),
+        (Reason("change_or_delete", kind="access_domain", name="a|b/A"), "trunkline delete access_domain 'a|b/A'"),
+        (Reason("or_clear_override", name="--url=x"), "trunkline undrain -- --url=x"),
+        (Reason("listed_by", command="show pools"), "trunkline show pools"),
     ],
     ids=["special", "option", "command"],
 )
 def test_names_in_the_commands_of_reasons_are_quoted(language: str, reason: Reason, command: str) -> None:
-    assert command in Translator(language).reason(reason)
+    quotation_marks = "“”" if language == "zh" else "``"
+    assert command.join(quotation_marks) in Translator(language).reason(reason)

@@ -13,6 +13,7 @@ from trunkline.documents.settings import AlertSettings, Settings
 CANVAS = "/domains/gtm.example.com/A"
 EVERY_CHANGE = Settings(alerts=AlertSettings(flapping_seconds=0))
 """Other tests let the same servers fail."""
+COUNT_CLICKS = "addEventListener('mousedown', () => sessionStorage.clicks = +(sessionStorage.clicks ?? 0) + 1, true)"
 IS_AS_WIDE_AS_THE_WINDOW = "document.documentElement.scrollWidth <= document.documentElement.clientWidth"
 TABLES_THAT_SCROLL = """[...document.querySelectorAll("main table")]
   .filter((one) => one.checkVisibility() && one.scrollWidth > one.parentElement.clientWidth + 1)

@@ -10,9 +10,8 @@ from playwright.sync_api import expect
 
 from tests.console.accessibility import findings_in_both_themes
 from tests.console.console_server import READY, Console, running_console
-from tests.console.steps import untranslated
-from tests.console.test_new_access_domain import COUNT_CLICKS, NAME, choose_scenario, create, field
-from tests.console.translated_steps import agree, button
+from tests.console.steps import COUNT_CLICKS, untranslated
+from tests.console.translated_steps import agree, button, choose_scenario, create, field
 from tests.support.forked import ForkedProcess
 from tests.support.joining import inviting_node, run_join
 from tests.support.ports import free_port
@@ -26,6 +25,7 @@ from tests.support.processes import (
 from tests.support.waiting import TIMEOUT, eventually
 from trunkline.console.i18n import Translator
 
+NAME = "www.gtm.example.com"
 NS2 = "127.0.0.2"
 MAX_CLICKS = 30
 MAX_FIELDS = 14

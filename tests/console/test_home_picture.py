@@ -16,6 +16,7 @@ from tests.console.translated_steps import button, in_both_languages
 from tests.support import given
 from tests.support.processes import SERVERS
 from tests.support.real_site import FOR_DOCUMENTATION, real_site
+from tests.support.waiting import eventually
 from trunkline.console.i18n import Translator
 from trunkline.console.problem_grid import grid_title
 from trunkline.documents.monitors.monitor import Location
@@ -103,7 +104,9 @@ def test_a_dead_machine_with_two_names_and_both_versions_is_one_column(
     row = card.get_by_role("row").filter(has_text=UNICOM[t.language])
     expect(row.get_by_role("rowheader")).to_contain_text(t("Answer:") + " telecom-1")
     assert page.evaluate(IS_AS_WIDE_AS_THE_WINDOW)
-    assert "unicom-1 down" in console.tutorial.node.run("status").stdout.splitlines()[0]
+    # The card appears with the first of the server's four checks that fails.
+    node = console.tutorial.node
+    eventually(lambda: node.run("status").stdout.splitlines()[0], lambda headline: "unicom-1 down" in headline)
 
     button(card, t("Drain …")).click()
     page.get_by_label(t("Reason (visible to all users)")).fill("new disks")

@@ -10,12 +10,12 @@ from collections.abc import Iterator
 from pathlib import Path
 
 import pytest
-from playwright.sync_api import Browser, Locator, Page, expect
+from playwright.sync_api import Browser, Page, expect
 
 from tests.console.conftest import TIMEOUT, Open
 from tests.console.console_server import READY, Console, TutorialConsole, running_console
-from tests.console.steps import IS_AS_WIDE_AS_THE_WINDOW, PHONE, enter, serious
-from tests.console.translated_steps import agree, button, in_both_languages
+from tests.console.steps import COUNT_CLICKS, IS_AS_WIDE_AS_THE_WINDOW, PHONE, enter, serious
+from tests.console.translated_steps import agree, button, choose_scenario, create, field, in_both_languages
 from tests.support.older_node import announce_node_without
 from tests.support.ports import free_port
 from tests.support.processes import CLIENTS, MOBILE, TELECOM, UNICOM, running_node, running_servers
@@ -32,7 +32,6 @@ from trunkline.scenarios.presets import SCENARIOS
 
 NAME = "www.gtm.example.com"
 MAX_CLICKS = 10
-COUNT_CLICKS = "addEventListener('mousedown', () => sessionStorage.clicks = +(sessionStorage.clicks ?? 0) + 1, true)"
 
 
 def test_every_scenario_has_its_inputs_and_texts_in_both_languages() -> None:
@@ -68,10 +67,6 @@ def test_dig_asks_where_the_node_listens_and_a_name_stays_one_word(listening_at:
     assert words[:6] == ["dig", server, "-p", "53", "-q", r"a\$b.example.com"]
 
 
-def field(page: Page | Locator, label: str) -> Locator:
-    return page.get_by_label(label, exact=True).filter(visible=True)
-
-
 def type_into(page: Page, label: str, text: str) -> None:
     """Goes to an input with Tab, and types."""
     control = field(page, label)
@@ -84,19 +79,8 @@ def type_into(page: Page, label: str, text: str) -> None:
     raise AssertionError(f"Tab does not lead to {label}")
 
 
-def choose_scenario(page: Page, t: Translator, title: str) -> None:
-    page.get_by_text(t(title), exact=True).click()
-    expect(field(page, t("Domain name"))).to_be_focused()
-
-
 def choose_time(page: Page, t: Translator, seconds: int) -> None:
     page.get_by_text(t("{seconds} s", seconds=seconds), exact=True).click()
-
-
-def create(page: Page, t: Translator) -> None:
-    button(page, t("Create")).click()
-    page.wait_for_url("**/domains/new?created=*")
-    page.wait_for_function(READY)
 
 
 @pytest.fixture

@@ -14,7 +14,7 @@ from trunkline.documents.reading.read import read_data
 from trunkline.documents.warn import warn
 from trunkline.errors import DocumentError, Problem
 
-COMMAND = re.compile("`.*?`")
+COMMAND = re.compile("“trunkline .*?”")
 ENGLISH = re.compile("[a-z]+ [a-z]+ [a-z]+")
 """Three consecutive words; names of fields and policies have at most one."""
 

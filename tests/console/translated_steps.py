@@ -1,10 +1,11 @@
-"""What a user does with the preview of a change, in either language."""
+"""What a user does with forms and the preview of a change, in either language."""
 
 from __future__ import annotations
 
 import pytest
 from playwright.sync_api import Locator, Page, expect
 
+from tests.console.console_server import READY
 from trunkline.console.i18n import Translator
 
 CLIENT = "192.0.2.99"
@@ -21,6 +22,10 @@ in_both_languages = pytest.mark.parametrize("t", TRANSLATORS)
 
 def button(within: Page | Locator, label: str) -> Locator:
     return within.get_by_role("button", name=label, exact=True)
+
+
+def field(page: Page | Locator, label: str) -> Locator:
+    return page.get_by_label(label, exact=True).filter(visible=True)
 
 
 def preview(page: Page, t: Translator) -> Locator:
@@ -40,3 +45,14 @@ def agree(page: Page, t: Translator, confirmation: str = "") -> None:
         type_to_confirm(page, t, confirmation)
     button(preview(page, t), t("Apply")).click()
     expect(preview(page, t)).to_have_count(0)
+
+
+def choose_scenario(page: Page, t: Translator, title: str) -> None:
+    page.get_by_text(t(title), exact=True).click()
+    expect(field(page, t("Domain name"))).to_be_focused()
+
+
+def create(page: Page, t: Translator) -> None:
+    button(page, t("Create")).click()
+    page.wait_for_url("**/domains/new?created=*")
+    page.wait_for_function(READY)

@@ -228,8 +228,8 @@ class Knowledge:
         return False
 
     def has_lasting_witnesses(self, first, last, node, users, server):
-        """Whether the locations that the node has heard all along, and that find the server down from the first of these
-        states to the last, outvote those that have come or gone, whatever these say."""
+        """Whether the locations that the node has heard all along, and that find the server down from the first of
+        these states to the last, outvote those that have come or gone, whatever these say."""
         positions = range(first, last + 1)
         since = self.worlds[first].begins - self.reconnection
         connecting = [at for at in range(last + 1) if self.worlds[at].ends > since]

@@ -174,8 +174,8 @@ class GridMaker:
             if effects[type_] != "all_down" and states.get(name) in BAD_STATES:
                 effects[type_] = "failing"
         effect = min(effects.values(), key=EFFECTS.index)
-        has_milder_type = len(set(effects.values())) > 1
-        version = ("IPv6" if effects.get("AAAA") == effect else "IPv4") if has_milder_type else ""
+        worst_version = "IPv6" if effects.get("AAAA") == effect else "IPv4"
+        version = worst_version if len(set(effects.values())) > 1 else ""
         locations = {result.location for name in shown for result in self._results_of(name)}
         lines_with_location = dict(locations_by_line(locations, self._config))
         is_checked = line == DEFAULT or not lines_with_location.keys().isdisjoint(lines)
