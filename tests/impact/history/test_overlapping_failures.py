@@ -17,6 +17,7 @@ from tests.impact.history.site import (
 )
 from tests.support import given
 from tests.support.line_table import table
+from trunkline.documents.monitors.monitor import Location
 from trunkline.health.status import Health, Status
 from trunkline.impact.history.availability import availability_of
 from trunkline.impact.history.exposure import Audience, caught_users
@@ -37,12 +38,15 @@ def lines_of(name, site):
     return {line: found.seconds for line, found in site.availability(name).items()}
 
 
-def test_an_old_report_that_takes_a_line_down_again_does_not_count_the_time_between(monkeypatch) -> None:
-    site = Site()
+@pytest.mark.parametrize(("location", "line"), [("mobile", "mobile"), ("unicom", "cn_mobile_huabei")])
+def test_an_old_report_that_takes_a_line_down_again_does_not_count_the_time_between(
+    monkeypatch, location, line
+) -> None:
+    site = Site(carrier_config().changed([Location(name=location, lines=(line,))], (), 2))
     site.stop_servers("mobile")
     site.run(600)
     old_reports = site._reports_on("mobile", site.config)
-    site.broken.remove(("mobile", "mobile"))
+    site.broken.remove(("mobile", location))
     site.run(15)
     monkeypatch.setattr(site.record, "_reports_on", lambda address, config: old_reports)
     outage(site, everywhere("mobile"))

@@ -102,6 +102,12 @@ def further_parts(before: Status | None, now: Status) -> frozenset[Part]:
     return frozenset(part for part in parts if fails_in(now, part) and not fails_in(before, part))
 
 
+def recovered_lines(before: Status, now: Status) -> set[str]:
+    """The lines for which an address is up again, and the wider ones under which their users may be reported."""
+    clients = (chain(*lines_in(line)) for line, ip in further_parts(now, before) if not ip)
+    return {line for client in clients for line in (*client[:-1], _line_of(client, ()))}
+
+
 def fails_in(status: Status, part: Part) -> bool:
     """Whether this part of an address is down."""
     of_part = dict(status.down_ips).get(part.ip) if part.ip else status

@@ -26,6 +26,7 @@ from trunkline.impact.history.exposure import (
     further_parts,
     has_relapsed,
     is_worse,
+    recovered_lines,
 )
 from trunkline.impact.history.failures import Failure, FailureId, Interruption, Onset, recovery_time, relapse_onset
 from trunkline.impact.history.following import Difference, Follower
@@ -267,9 +268,8 @@ class IncidentTracker:
             if status is None:
                 self._up_since.pop(name, None)
             elif before and before is not status:
-                for line, ip in further_parts(status, before):
-                    if not ip:
-                        self._up_since.setdefault(name, {})[line] = step.at
+                for line in recovered_lines(before, status):
+                    self._up_since.setdefault(name, {})[line] = step.at
 
     def _end_interruptions(self, step: _Step) -> Mapping[Audience, set[str]]:
         """Ends the interruptions of names that serve their users again. Returns the names of those that continue."""
