@@ -73,11 +73,15 @@ def _usual_seconds(run):
 
 def _weight(run, subject):
     """How many plain networks need as much CPU time as the network of this run."""
-    return 1 if layout_of(run, subject).is_plain else 2
+    layout = layout_of(run, subject)
+    return 1 if layout.is_plain else layout.node_count
 
 
 def batches(runs, subject, networks):
-    """Runs that can share an installation, divided so that all batches take about equally long; the longest first."""
+    """Runs that can share an installation, divided so that all batches take about equally long.
+
+    Those that need the whole machine come first, and then the longest.
+    """
 
     def duration(some_runs):
         return sum(map(_usual_seconds, some_runs))
@@ -92,7 +96,7 @@ def batches(runs, subject, networks):
     for group in groups.values():
         count = min(ceil(networks * duration(group) / work), len(group))
         divided += [group[index::count] for index in range(count)]
-    return sorted(divided, key=duration, reverse=True)
+    return sorted(divided, key=lambda batch: (_weight(batch[0], subject) >= networks, duration(batch)), reverse=True)
 
 
 def outcomes_of(runs, subject, networks):
