@@ -65,7 +65,7 @@ cluster: install ## start three nodes that share their documents in etcd, with t
 
 ##@ More tests
 
-test-all: WORKERS ?= 5
+test-all: WORKERS ?= 4
 test-all: install $(SITE_TOOLS) ## run the quick tests and the slow ones: browser, stories, guides, other servers; `make tools` installs what they need; SHORT=1: without repetitions
 	@$(MAKE) --no-print-directory --jobs 3 test-python test-engine test-load WORKERS=$(WORKERS) $(if $(SHORT),MARKERS="not repeated",LONG_RUNS=1)
 
