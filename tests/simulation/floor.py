@@ -21,6 +21,8 @@ JUST_LOST = "held to a later time: a location is lost meanwhile"
 MAX_DEAD_SHARE = 0.25
 """The part of the time for which users may get a dead server while the others fail in part."""
 
+HALF = 0.5
+
 
 class Duty(NamedTuple):
     """From `due` on, users must not get a server that has failed for them `since` that time.
@@ -150,8 +152,13 @@ class Floor:
         times = [inf]
         for other, witness in product(set(self._installation.servers) - {server}, witnesses):
             for first in reversed(positions):
-                is_served = self._worlds[first].serves(other, users.name)
+                is_served = self._is_of_use(self._worlds[first], other, users)
                 if not (is_served and self._known.must_be_in(range(first, last + 1), node, witness, other, doubt)):
                     break
                 times.append(self._worlds[first].begins + self._known.detection)
         return min(times)
+
+    def _is_of_use(self, world, server, users):
+        """Without `avoid_unsteady`, a server that refuses most requests is down like a dead one; `all_down` decides."""
+        is_given_up = not self._installation.avoid_unsteady and world.refused_shares.get(server, 0) > HALF
+        return world.serves(server, users.name) and not is_given_up
