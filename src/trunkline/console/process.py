@@ -78,7 +78,8 @@ def run_console(settings: Settings) -> None:
     from trunkline.console.browser_login import remove_former_logins
 
     os.nice(NICE)
-    os.sched_setscheduler(0, os.SCHED_BATCH, os.sched_param(0))  # never preempts the processes that answer DNS queries
+    if os.sched_getscheduler(0) != os.SCHED_IDLE:  # which is even lower, and which only root may leave
+        os.sched_setscheduler(0, os.SCHED_BATCH, os.sched_param(0))  # never preempts the processes that answer queries
     Path("/proc/self/timerslack_ns").write_text(str(TIMER_SLACK))
     if settings.child:
         threading.Thread(target=_terminate_when_stdin_closes, daemon=True).start()
