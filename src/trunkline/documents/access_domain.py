@@ -37,9 +37,11 @@ ANSWERS_WITH: dict[RecordType, tuple[EndpointType, ...]] = {
 }
 """The pool types allowed for each record type. A domain name is answered as CNAME."""
 
+MAX_PUBLIC_NAMES = 100
+
 
 class SteeringSettings(Part):
-    """The settings of an access domain: all of its fields but the name and the remark."""
+    """The settings of an access domain: all of its fields but the names and the remark."""
 
     kind: ClassVar[str] = "access_domain"
 
@@ -134,21 +136,27 @@ class AccessDomain(SteeringSettings, Document):
     name: DomainName = Field(
         description="a name in a hosted zone; *.example.com for all names that have no access domain of their own"
     )
+    public_names: Annotated[tuple[DomainName, ...], Field(max_length=MAX_PUBLIC_NAMES)] = Field(
+        (),
+        description="the names that users type, such as www.example.com with a CNAME record for this name. Commands "
+        "accept them, and messages show them. They do not change answers",
+    )
 
     @property
     def key(self) -> str:
         """Name and type: a name can have one access domain for A and one for AAAA."""
         return f"{self.name}/{self.type}"
 
-    def named(self, name: str) -> AccessDomain:
-        """A copy with another name, which must be valid. Unlike `model_copy`, it keeps the cached `settings`."""
+    def named(self, name: str, public_names: tuple[str, ...] = ()) -> AccessDomain:
+        """A copy with other names, which must be valid. Unlike `model_copy`, it keeps the cached `settings`."""
         fields = self.__dict__.copy()
         fields["name"] = name
+        fields["public_names"] = public_names
         return construct(AccessDomain, fields, self.model_fields_set)
 
     @cached_property
     def settings(self) -> SharedSettings:
-        """All fields except name and remark. Access domains with equal settings return the same object, so results
+        """All fields except names and remark. Access domains with equal settings return the same object, so results
         that depend only on the settings can be computed once for all of them."""
         settings = construct(SharedSettings, fields_from(SharedSettings, self), _NO_FIELDS_SET)
         # If two threads get here at the same time, there may be two equal objects. That only costs time.

@@ -133,7 +133,8 @@ def _problems_of(
         case AccessDomain():
             targets = once_per_settings(cname_targets, document, config)
             steering_problems = once_per_settings(_steering_problems, document, config, known_lines)
-            return chain(steering_problems, check_zone_rules(document, config, targets, cycles))
+            name_problems = _public_name_problems(document, config) if document.public_names else ()
+            return chain(steering_problems, name_problems, check_zone_rules(document, config, targets, cycles))
         case Zone():
             return chain(zone_problems(document), alias_loops(document, cycles))
         case Monitor():
@@ -157,6 +158,19 @@ def _problems_of(
         case Settings():
             return _settings_problems(document, config)
     return ()
+
+
+def _public_name_problems(domain: AccessDomain, config: Config) -> FieldProblems:
+    """A name that users type can have only one CNAME record, so it leads to one name."""
+    for index, name in enumerate(domain.public_names):
+        field = f"public_names.{index}"
+        owners = {config.access_domains[key].name for key in config.domains_of_public_name[name]}
+        if reason := next(_domain_name_problems(name), None):
+            yield FieldProblem(field, reason)
+        elif "*" in name.removeprefix("*."):
+            yield FieldProblem(field, Reason("misplaced_wildcard", name=name))
+        elif others := owners - {domain.name}:
+            yield FieldProblem(field, Reason("public_name_taken", name=name, other=min(others)))
 
 
 def _settings_problems(settings: Settings, config: Config) -> FieldProblems:

@@ -15,7 +15,7 @@ from types import MappingProxyType
 from typing import NamedTuple, TypeVar, cast
 
 from trunkline.documents import node_documents
-from trunkline.documents.access_domain import AccessDomain
+from trunkline.documents.access_domain import ANSWERS_WITH, AccessDomain
 from trunkline.documents.contact_group import ContactGroup
 from trunkline.documents.copy_on_write import with_changes
 from trunkline.documents.dns_name import with_parents
@@ -291,6 +291,16 @@ class Config:
                     break  # its ancestors were added with it
                 names[name] = domain.name
         return names
+
+    def domains_named(self, name: str) -> list[AccessDomain]:
+        """The access domains of a name: one for each of its record types."""
+        domains = (self.access_domains.get(f"{name}/{record_type}") for record_type in ANSWERS_WITH)
+        return [domain for domain in domains if domain]
+
+    @property
+    def domains_of_public_name(self) -> Referrers:
+        """A name that users type → keys of the access domains that have it in `public_names`."""
+        return self._index.public_names
 
     @cached_property
     def name_owners(self) -> NameOwners:

@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections import defaultdict
 from collections.abc import Callable, Collection, Iterable, Mapping
 from dataclasses import dataclass
+from operator import attrgetter
 from typing import Any
 
 from trunkline.documents.access_domain import AccessDomain
@@ -35,6 +36,12 @@ _TARGETS: Mapping[str, tuple[str, Callable[[Any], Collection[str]]]] = {
 
 REFERRER: Mapping[str, str] = {target: kind for kind, (target, _) in _TARGETS.items()}
 """For each kind, the kind of the documents that refer to it. For example, pools refer to addresses."""
+
+
+def references_of(document: Document) -> list[Key]:
+    """The pools of an access domain, the addresses of a pool, or the monitors of an address."""
+    kind, targets_of = _TARGETS[document.kind]
+    return [(kind, name) for name in targets_of(document)]
 
 
 def names_by_kind(keys: Iterable[Key]) -> dict[str, Names]:
@@ -68,12 +75,14 @@ class Index:
     """The addresses with `flatten`, by name."""
     cname_addresses: Mapping[str, Address]
     """The addresses that are answered as a CNAME, by name."""
+    public_names: Referrers
+    """The keys of access domains, by the names that their users type."""
 
     @classmethod
     def of(cls, documents: Mapping[Key, Document]) -> Index:
         """The index of these documents."""
         no_referrers: dict[str, Referrers] = {target_kind: {} for target_kind, _ in _TARGETS.values()}
-        empty_index = cls(kinds={}, referrers=no_referrers, flattened={}, cname_addresses={})
+        empty_index = cls(kinds={}, referrers=no_referrers, flattened={}, cname_addresses={}, public_names={})
         return empty_index.changed(put=documents, removed=())
 
     def changed(self, put: Mapping[Key, Document], removed: Iterable[Key]) -> Index:
@@ -94,7 +103,12 @@ class Index:
                 referrers[target_kind] = _update_referrers(referrers[target_kind], targets_of, before, changes)
         addresses = by_kind.get(Address.kind, {})
         flattened = _subset_after(self.flattened, addresses, lambda address: address.flatten)
-        return Index(kinds, referrers, flattened, _subset_after(self.cname_addresses, addresses, _is_cname))
+        cname_addresses = _subset_after(self.cname_addresses, addresses, _is_cname)
+        public_names = self.public_names
+        if domains := by_kind.get(AccessDomain.kind):
+            former_domains = self.kinds.get(AccessDomain.kind, {})
+            public_names = _update_referrers(public_names, attrgetter("public_names"), former_domains, domains)
+        return Index(kinds, referrers, flattened, cname_addresses, public_names)
 
 
 def _update_referrers(

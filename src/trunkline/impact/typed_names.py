@@ -1,7 +1,7 @@
 """The names that users type, and the order in which several names are shown.
 
-Users of www.gtm.example.com type www.example.com, whose CNAME record is at another provider. The node knows that name
-only because the health checks ask for it.
+Users of www.gtm.example.com type www.example.com, whose CNAME record is at another provider. An access domain states
+that name in `public_names`. Without this field, the node knows it only if the health checks ask for it.
 """
 
 from __future__ import annotations
@@ -14,7 +14,7 @@ from typing import NamedTuple
 
 from trunkline.documents.config import Config
 from trunkline.documents.dns_name import with_parents
-from trunkline.documents.kind_names import ACCESS_DOMAIN_TYPES
+from trunkline.documents.monitors.host import host_for
 from trunkline.documents.monitors.http import WebMonitor
 from trunkline.health.demand import Counts
 from trunkline.scenarios.way_in import parent_of, usual_alias
@@ -57,22 +57,32 @@ class Naming:
         return ShownNames(tuple(first), tuple(map(self.typed, first)), len(names))
 
 
-def typed_name(name: str, config: Config) -> str:
-    """The name that users type to reach an access domain.
+def typed_names(name: str, config: Config) -> tuple[str, ...]:
+    """The names that users type to reach an access domain; its own name if no other is known."""
+    stated = [typed for domain in config.domains_named(name) for typed in domain.public_names]
+    return tuple(dict.fromkeys(stated)) or (_guessed_name(name, config),)
 
-    A checked host counts only if it fits the name, because one monitor may serve many names.
-    """
+
+def typed_name(name: str, config: Config) -> str:
+    """The first of `typed_names`, which messages show."""
+    return typed_names(name, config)[0]
+
+
+def _guessed_name(name: str, config: Config) -> str:
+    """A checked host counts only if it fits the name, because one monitor may serve many names."""
     zone = config.zone_of(name)
     if zone is None:
         return name
     aliases = {usual_alias(name), name.removesuffix(zone.name) + parent_of(zone.name)}
     outside = {alias for alias in aliases if "." in alias and not config.zone_of(alias)}
-    return next(filter(outside.__contains__, _checked_hosts(name, config)), name) if outside else name
+    by_host = {host_for(alias): alias for alias in outside}
+    hosts = _checked_hosts(name, config) if outside else ()
+    return next((by_host[host] for host in hosts if host in by_host), name)
 
 
 def name_behind(typed: str, config: Config) -> str:
     """The name of the access domain for a name that users type; that name itself if there is none."""
-    if config.zone_of(typed):
+    if config.domains_named(typed):
         return typed
     parents = set(with_parents(typed))
     for zone in config.zones:
@@ -80,12 +90,12 @@ def name_behind(typed: str, config: Config) -> str:
             for name in (typed.removesuffix(parent) + zone, zone):
                 if typed_name(name, config) == typed:
                     return name
-    return typed
+    keys = config.domains_of_public_name.get(typed)
+    return config.access_domains[keys[0]].name if keys else typed
 
 
 def _checked_hosts(name: str, config: Config) -> Iterator[str]:
-    domains = (config.access_domains.get(f"{name}/{type_}") for type_ in ACCESS_DOMAIN_TYPES)
-    pools = (config.pools[reference.pool] for domain in domains if domain for reference in domain.pools)
+    pools = (config.pools[reference.pool] for domain in config.domains_named(name) for reference in domain.pools)
     addresses = (config.addresses[reference.address] for pool in pools for reference in pool.addresses)
     monitors = (config.monitors[reference.monitor] for address in addresses for reference in address.monitors)
     return (monitor.host.partition(":")[0] for monitor in monitors if isinstance(monitor, WebMonitor) and monitor.host)

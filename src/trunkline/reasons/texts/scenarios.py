@@ -38,6 +38,10 @@ TEXTS = {
         "it, drain both addresses of a machine",
         "有节点版本过旧，因此地址未设置 `server` | 在升级所有节点并设置之前，请同时摘除一台机器的两个地址",
     ),
+    "public_name_taken": Text(
+        "{name} is also a public name of {other} | remove it from one of them",
+        "{name} 同时是 {other} 的业务域名 | 请从其中一个接入域名中删除",
+    ),
     "servers_given_twice": Text(
         "the servers and pools are taken from another name | leave out {name}, or that name",
         "服务器和地址池已取自另一个域名 | 请去掉 {name}，或去掉该域名",
