@@ -24,7 +24,7 @@ from trunkline.checks.target import Target, try_in_turn
 from trunkline.documents.document import HEADER_VALUE
 from trunkline.documents.monitors.host import normal_host_name
 from trunkline.documents.monitors.http import REDIRECTS
-from trunkline.documents.monitors.requests import HttpReply, HttpRequest, TlsOptions
+from trunkline.documents.monitors.requests import NO_COST, HttpReply, HttpRequest, TlsOptions
 from trunkline.errors import CannotProbe
 from trunkline.reasons.reason import Reason
 from trunkline.runtime.browser_view import ServerCertificate, server_certificate
@@ -35,6 +35,9 @@ DEFAULT_HEADERS = {"User-Agent": "trunkline", "Accept": "*/*", "Accept-Encoding"
 CONNECT_DELAY = 0.25
 """If a redirect leads to a host with several addresses, the next address is tried in parallel after this many seconds,
 as RFC 8305 section 5 recommends."""
+
+TLS_BYTES = 1300
+"""About what a server sends in a TLS handshake, besides its certificates."""
 
 _URL_CHARACTERS = "".join(map(chr, range(0x21, 0x7F)))
 """Printable ASCII without the space. A URL contains these characters unchanged; all others are percent-encoded."""
@@ -75,11 +78,16 @@ async def send_request(request: HttpRequest, target: Target) -> HttpReply:
     cookies = Cookies()
     hop_with_cookies = hop
     certificate = None
+    cost = NO_COST
     for _ in range(1 + request.redirects):
         try:
             reply, certificate = await _send(hop_with_cookies, target, began, certificate)
         except Unprocessed:  # repeating it is safe (RFC 9113 section 8.7)
             reply, certificate = await _send(hop_with_cookies, target, began, certificate)
+        if hop.address:  # otherwise another server has responded
+            cost = cost.plus(reply.cost)
+        if hop is not first_hop:
+            reply = replace(reply, cost=cost)
         if not request.redirects or not _is_redirect(reply):
             return reply
         if request.same_host and _leaves_host(hop, reply):
@@ -170,6 +178,7 @@ def _with_certificate(reply: HttpReply, certificate: ServerCertificate | None) -
         certificate_date=certificate.expires.date().isoformat(),
         certificate_lifetime=certificate.lifetime,
         certificate_refusal=certificate.refusal,
+        cost=reply.cost._replace(size=reply.cost.size + TLS_BYTES + certificate.chain_size),
     )
 
 

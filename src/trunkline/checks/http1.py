@@ -17,7 +17,7 @@ from trunkline.checks.connection import Connection
 from trunkline.checks.errors import BadReply, HungUp, Unfinished
 from trunkline.checks.http1_message import Head, body_of, end_of_head, read_head, refuse_other_protocol
 from trunkline.documents.monitors.http import DECODED
-from trunkline.documents.monitors.requests import HttpReply, HttpRequest
+from trunkline.documents.monitors.requests import CheckCost, HttpReply, HttpRequest
 from trunkline.reasons.reason import Reason
 
 MAX_HEAD_BYTES = 300 * 1024
@@ -25,6 +25,15 @@ MAX_HEAD_BYTES = 300 * 1024
 
 SWITCHING_PROTOCOLS = 101
 """The status of a response after which the server speaks another protocol."""
+
+TCP_BYTES = 250
+"""About what a server sends to open and close a connection, with the headers of its first packets."""
+
+UNREAD_BYTES = 16_000
+"""About how much more of a long body is under way when a check closes the connection."""
+
+UNREAD_BYTES_OF_SEARCH = 64_000
+"""UNREAD_BYTES for a check that searches the body, and so has a larger receive window."""
 
 Decode = Callable[[bytes, int], bytes]
 """Decodes the next part of a body, into at most the given number of bytes."""
@@ -116,7 +125,17 @@ class _Reply:
         latency = self._head_received_at - began
         status, headers, *_ = self.head
         lacks_body = not (self._body_size or self._body.is_whole)
-        return HttpReply(status, latency, headers, bytes(self._content), head=self._head_bytes, lacks_body=lacks_body)
+        sent = self._body_size + self._unread_size(self.head)
+        cost = CheckCost(1, TCP_BYTES + self._parsed_size + sent, sent, "content-encoding" in headers)
+        content = bytes(self._content)
+        return HttpReply(status, latency, headers, content, head=self._head_bytes, lacks_body=lacks_body, cost=cost)
+
+    def _unread_size(self, head: Head) -> int:
+        """What the server still sends if the check ends now. A body of unknown length is taken to be half read."""
+        if self._body.is_whole:
+            return 0
+        rest = self._body_size if head.chunked or head.length is None else head.length - self._body_size
+        return min(rest, UNREAD_BYTES_OF_SEARCH if self._needed else UNREAD_BYTES)
 
     def take(self, data: bytes) -> None:
         """Adds data; empty data means the end of the connection. Raises BadReply."""

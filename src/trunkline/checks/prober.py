@@ -196,6 +196,7 @@ async def _check(monitor: Monitor, target: Target, limit: TimeLimit, seconds: fl
     Ping and UDP apply the time limit themselves, because a missing response can be a valid result for them.
     """
     request = monitor.request(secrets.randbits(16))
+    cost = None
     match request:
         case PingRequest():
             echoed = await echo(request.packets, target, seconds)
@@ -214,13 +215,14 @@ async def _check(monitor: Monitor, target: Target, limit: TimeLimit, seconds: fl
             size = len(reply.head) + len(reply.body)
             finding = await run_search(request.judge, reply, request.pattern_size * size, monitor.name)
             latency = reply.latency
+            cost = reply.cost if reply.cost.requests else None
         case _:
             raise CannotProbe(Reason("no_transport", protocol=monitor.protocol, kind=type(request).__name__))
     if finding.says_nothing:
         raise CannotProbe(finding.reason)
     if latency is None and not finding.ok:
         raise NoAnswer(finding.reason)
-    return Observation(finding.ok, finding.reason, latency, finding.load)
+    return Observation(finding.ok, finding.reason, latency, finding.load, cost=cost)
 
 
 async def _response(request: HttpRequest, target: Target, limit: TimeLimit) -> HttpReply:

@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Mapping
 from dataclasses import dataclass, field, replace
 
+from trunkline.documents.monitors.requests import CheckCost
 from trunkline.health.steadiness import UNMEASURED, Steadiness
 from trunkline.reasons.reason import Reason
 from trunkline.results.checks import TaskState
@@ -61,6 +62,8 @@ class Observation:
     """The value of the monitor's `load_header`; empty if the response lacks it, None if it was not read."""
     has_references: bool = False
     """Whether reference addresses would have shown if the network of this location were the cause of a failure."""
+    cost: CheckCost | None = field(default=None, compare=False)
+    """None without a response over HTTP/1.1."""
 
     @property
     def detail(self) -> str:

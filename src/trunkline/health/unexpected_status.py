@@ -54,7 +54,7 @@ def find_unexpected(
 
 def has_just_failed(task: Task, health: HealthState, now: float) -> bool:
     """Whether a location still finds the task up although its last check has failed, so that its status is unknown."""
-    return any(_passed_status(report.reason) is None for report in reports_of_up(task, health, now))
+    return any(passed_status(report.reason) is None for report in reports_of_up(task, health, now))
 
 
 def warning_of(statuses_by_task: Mapping[Task, Iterable[UnexpectedStatus]]) -> Reason | None:
@@ -99,7 +99,7 @@ def reports_of_up(task: Task, health: HealthState, now: float) -> list[Report]:
 def _unexpected_in(reports: Iterable[Report], monitor: WebMonitor) -> list[UnexpectedStatus]:
     locations_by_response: dict[tuple[int, bool], list[str]] = {}
     for report in reports:
-        if status := _passed_status(report.reason):
+        if status := passed_status(report.reason):
             is_expired_copy = "http_expired_copy" in report.reason.codes
             locations_by_response.setdefault((status, is_expired_copy), []).append(report.place)
     unexpected = []
@@ -116,7 +116,7 @@ def _can_follow(monitor: WebMonitor, status: int) -> bool:
     return status in REDIRECTS and not monitor.follow_redirects
 
 
-def _passed_status(reason: Reason) -> int | None:
+def passed_status(reason: Reason) -> int | None:
     """The status of an HTTP check that has passed; None for any other result."""
     status = dict(reason.parameters).get("status")
     if reason.code == "http_ok" and isinstance(status, int):

@@ -42,6 +42,7 @@ from trunkline.node.change_feed import ChangeFeed
 from trunkline.node.cluster import Alone, Cluster
 from trunkline.node.disk.documents_file import DOCUMENTS, DocumentsFile
 from trunkline.node.disk.journal import last_written
+from trunkline.node.disk.name_faults_file import NAME_FAULTS
 from trunkline.node.disk.restart_state import RestartState
 from trunkline.node.disk.state_file import STATE, HealthChange
 from trunkline.node.disk.unwritten_file import UNWRITTEN, UnwrittenFile
@@ -76,6 +77,7 @@ from trunkline.node.loops.runner import LoopRunner
 from trunkline.node.loops.sampling import QuerySampling
 from trunkline.node.loops.serials import SerialCorrections
 from trunkline.node.loops.server_certificates import ServerCertificateWatch
+from trunkline.node.loops.shared_names import SharedNameWatch
 from trunkline.node.loops.signing_keys import SigningKeys
 from trunkline.node.loops.spill_over import DemandSteps, MissingDemandWatch, SpillPreparation, SpillWatch
 from trunkline.node.loops.stated_loads import StatedLoads
@@ -247,6 +249,16 @@ class Node:
         """Finds the lines of locations from their addresses."""
         self.rankings = Rankings(self.publisher, self.health)
         """Orders the members of lists with the policy `fastest`."""
+        self.shared_names = SharedNameWatch(
+            prober,
+            self.health,
+            place,
+            self._engine_state,
+            lambda: self.cluster,
+            saved.with_name(NAME_FAULTS),
+            self._owns_state_folder,
+        )
+        """Asks servers for the names that no monitor asks for."""
         self._disabled_names = DisabledNameWatch(lambda: self.answering)
         self._sampling = QuerySampling(engine, lambda: self.answering, [self._disabled_names, self.overload.senders])
         self._active_members = ActiveMembers(self.publisher, self.documents)
@@ -337,7 +349,8 @@ class Node:
                 self._locations_silent,
                 self.location_lines.last_addresses,
             ),
-            ServerCertificateWatch(self.health, lambda: self.answering),
+            self.shared_names,
+            ServerCertificateWatch(self.health, lambda: self.answering, lambda: self.shared_names.problems),
             UnexpectedStatusWatch(self.health, lambda: self.answering, self._addresses_changed),
             self.stated_loads,
             QueryReadings(self.queries),

@@ -128,7 +128,7 @@ class Problems:
         for finding in findings:
             code = _code(finding.type, finding.zone)
             codes.add(code)
-            if finding.resumed_since is not None:
+            if finding.resumed_since is not None and code not in self._known:
                 self._resume(finding, finding.resumed_since)
             elif finding.subjects:
                 self.note_about(finding.type, finding.subjects, finding.reason, finding.zone)

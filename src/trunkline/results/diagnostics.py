@@ -15,7 +15,8 @@ from trunkline.results.traffic import Loads
 class Considered:
     """A pool or an address that was a candidate for an answer: whether it was chosen, its health, and the reason.
 
-    `check_warning` is as in the status of the address. It is None for pools, and for a time in the past.
+    `check_warning` is as in the status of the address, followed by the faults that a shared name has on it. It is None
+    for pools, and for a time in the past.
     """
 
     name: str

@@ -88,6 +88,9 @@ SERVER_CERTIFICATE_EXPIRES = ProblemType("server_certificate_expires", kinds.NOT
 SERVER_CERTIFICATE_REFUSED = ProblemType("server_certificate_refused", kinds.NOTICE, shared=True)
 """Servers pass their checks with a certificate for another name, or with one that is not trusted."""
 
+SHARED_NAME_FAILS = ProblemType("shared_name_fails", kinds.NOTICE, shared=True)
+"""Names without checks of their own fail on servers that pass the shared check."""
+
 CHECKS_LATE = ProblemType("checks_late", kinds.UNCHECKED, shared=True)
 """The checks of some locations begin late, so a failover may take longer than its printed time."""
 

@@ -30,6 +30,8 @@ class ServerCertificate(NamedTuple):
     expires: datetime
     lifetime: float
     refusal: Reason | None
+    chain_size: int = 0
+    """The bytes of all certificates that the server has sent."""
 
 
 def server_certificate(tls: Any, name: str) -> ServerCertificate | None:
@@ -49,7 +51,8 @@ def _examine(chain: tuple[str, ...], name: str, day: int) -> ServerCertificate |
     expires = leaf.not_valid_after_utc
     intermediates = list(filter(None, map(_read, chain[1:])))
     refusal = _refusal(leaf, intermediates, name.lower().rstrip(".")) if _is_host_name(name) else None
-    return ServerCertificate(expires, (expires - leaf.not_valid_before_utc).total_seconds(), refusal)
+    chain_size = sum(len(ssl.PEM_cert_to_DER_cert(member)) for member in chain)
+    return ServerCertificate(expires, (expires - leaf.not_valid_before_utc).total_seconds(), refusal, chain_size)
 
 
 def _refusal(leaf: x509.Certificate, intermediates: list[x509.Certificate], name: str) -> Reason | None:

@@ -67,8 +67,8 @@ class DecisionState:
     """The source of the current response times for the policy `fastest`; None for a state in the past."""
     engine: Engine | None = None
     """The engine that answers from this state; None for a state in the past."""
-    check_warning: Callable[[str], Reason | None] = lambda address: None
-    """Returns the present warning about the checks of an address."""
+    check_warning: Callable[[str, str], Reason | None] = lambda address, domain: None
+    """Returns the present warning about the checks of an address, for the access domain with this key."""
     held: HeldAnswers = field(default_factory=dict)
     verdicts: Verdicts = field(default_factory=dict)
     """The present verdicts. `availability` has the details of the checks that last changed a status."""
@@ -90,7 +90,7 @@ class DecisionState:
             lambda domain, view: choices.get(domain.key, {}).get(view),
             node.rankings.ranker(time.monotonic()),
             node.engine,
-            partial(check_warning, node),
+            partial(_warning_for_domain, node),
             published.compiled.held,
             node.health.verdicts,
         )
@@ -295,8 +295,13 @@ def _addresses(
             lines=ref.lines,
             endpoint=config.addresses[ref.address].endpoint,
             flatten=ref.address in config.flattened,
-            check_warning=state.check_warning(ref.address),
+            check_warning=state.check_warning(ref.address, decision.domain.key),
         )
+
+
+def _warning_for_domain(node: Node, address: str, domain: str) -> Reason | None:
+    warnings = [*filter(None, (check_warning(node, address), node.shared_names.warning(address, domain)))]
+    return several(warnings) if warnings else None
 
 
 def _comes_first(name: str, chosen: Sequence[str], order: Sequence[str]) -> bool:

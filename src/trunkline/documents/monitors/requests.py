@@ -7,7 +7,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass, field
-from typing import Generic, TypeVar
+from typing import Generic, NamedTuple, TypeVar
 
 from trunkline.reasons.reason import Reason
 
@@ -119,6 +119,24 @@ class UdpRequest(Request[UdpReply]):
     needs_reply: bool = False
 
 
+class CheckCost(NamedTuple):
+    """The requests of one HTTP check, and an estimate of the bytes that the server sends for them. `body` of these
+    bytes are pages, and `is_compressed` is about the last page."""
+
+    requests: int
+    size: int
+    body: int = 0
+    is_compressed: bool = False
+
+    def plus(self, later: CheckCost) -> CheckCost:
+        """The cost of these requests and the later ones."""
+        requests = self.requests + later.requests
+        return CheckCost(requests, self.size + later.size, self.body + later.body, later.is_compressed)
+
+
+NO_COST = CheckCost(0, 0)
+
+
 @dataclass(frozen=True, slots=True)
 class HttpReply:
     """The response to an HTTP request.
@@ -146,6 +164,7 @@ class HttpReply:
     """The seconds for which that certificate was issued."""
     certificate_refusal: Reason | None = None
     """Why browsers refuse it, apart from its expiry."""
+    cost: CheckCost = field(default=NO_COST, compare=False)
 
 
 @dataclass(frozen=True, slots=True)

@@ -7,30 +7,23 @@ from __future__ import annotations
 
 from collections.abc import Callable, Collection, Iterable, Mapping
 
+from trunkline.documents.access_domain import AccessDomain
 from trunkline.documents.config import Config
 from trunkline.documents.monitors.http import HttpsMonitor, WebMonitor
 from trunkline.documents.pool import Address
+from trunkline.health.certificate_flaws import PROBLEM_TYPES, flaws_in, is_about_chain, urgency
 from trunkline.health.health_state import HealthState
 from trunkline.health.observation import Report, Task
-from trunkline.health.unexpected_status import MAX_NAMED, has_just_failed, named_servers, reports_of_up
+from trunkline.health.unexpected_status import has_just_failed, named_servers, reports_of_up
 from trunkline.node.loops.loop import WATCH_CPU_SHARE, Loop, Now, Outcome
+from trunkline.node.name_problems import NameProblem, problem_reason
 from trunkline.node.problems import Finding
-from trunkline.reasons.reason import Reason, reasons_among
+from trunkline.reasons.reason import Reason
 from trunkline.results.problem_types import (
-    SERVER_CERTIFICATE_EXPIRED,
-    SERVER_CERTIFICATE_EXPIRES,
     SERVER_CERTIFICATE_REFUSED,
     ProblemType,
 )
 from trunkline.runtime.threads import off_loop
-
-_PROBLEM_TYPES = {
-    "certificate_expired": SERVER_CERTIFICATE_EXPIRED,
-    "certificate_expires_today": SERVER_CERTIFICATE_EXPIRES,
-    "certificate_expires": SERVER_CERTIFICATE_EXPIRES,
-    "browsers_refuse": SERVER_CERTIFICATE_REFUSED,
-}
-"""The reasons with which a check reports a certificate, the worst first, and the problems that they cause."""
 
 Flaws = dict[tuple[Task, bool], Reason]
 """For each task, the worst refusal of its certificate (True) and the worst expiry (False)."""
@@ -43,8 +36,14 @@ class ServerCertificateWatch(Loop):
     interval = 5.0
     max_cpu_share = WATCH_CPU_SHARE
 
-    def __init__(self, health: HealthState, config: Callable[[], Config]) -> None:
+    def __init__(
+        self,
+        health: HealthState,
+        config: Callable[[], Config],
+        of_shared_names: Callable[[], Mapping[ProblemType, NameProblem]] = dict,
+    ) -> None:
         super().__init__()
+        self._of_shared_names = of_shared_names
         self._health = health
         self._config = config
         self._flaws: Flaws = {}
@@ -63,8 +62,14 @@ class ServerCertificateWatch(Loop):
         self._flaws = flaws
         by_type: dict[ProblemType, dict[Reason, set[str]]] = {}
         for (task, _), flaw in flaws.items():
-            by_type.setdefault(_PROBLEM_TYPES[flaw.code], {}).setdefault(flaw, set()).add(task.address)
-        return Outcome(findings=[_finding(problem_type, addresses) for problem_type, addresses in by_type.items()])
+            by_type.setdefault(PROBLEM_TYPES[flaw.code], {}).setdefault(flaw, set()).add(task.address)
+        of_names = self._of_shared_names()
+        findings = [
+            _finding(problem_type, by_type.get(problem_type, {}), of_names.get(problem_type, NameProblem()))
+            for problem_type in dict.fromkeys(PROBLEM_TYPES.values())
+            if problem_type in by_type or problem_type in of_names
+        ]
+        return Outcome(findings=findings)
 
     def _find_flaws(self, tasks: Collection[Task], config: Config, now: float) -> Flaws:
         """A wrong name always counts. An untrusted chain counts only if the same location trusts another server of the
@@ -77,12 +82,11 @@ class ServerCertificateWatch(Loop):
         flaws: Flaws = {}
         for report in reports:
             address = config.addresses.get(report.task.address)
-            for flaw in _flaws_in(report.reason) if address and address.enabled else ():
-                is_refusal = _PROBLEM_TYPES[flaw.code] is SERVER_CERTIFICATE_REFUSED
-                is_about_chain = is_refusal and "certificate_of_other_name" not in flaw.codes
-                if not is_about_chain or (report.task.monitor, report.place) in trusting:
+            for flaw in flaws_in(report.reason) if address and address.enabled else ():
+                is_refusal = PROBLEM_TYPES[flaw.code] is SERVER_CERTIFICATE_REFUSED
+                if not is_about_chain(flaw) or (report.task.monitor, report.place) in trusting:
                     key = report.task, is_refusal
-                    flaws[key] = min(flaw, flaws.get(key, flaw), key=_urgency)
+                    flaws[key] = min(flaw, flaws.get(key, flaw), key=urgency)
         return flaws
 
     def _note_trust(self, reports: Iterable[Report], config: Config) -> None:
@@ -94,25 +98,13 @@ class ServerCertificateWatch(Loop):
                 self._trusted.add((report.task, report.place))
 
 
-def _flaws_in(reason: Reason) -> list[Reason]:
-    """A check adds the flaws to its result. With `verify`, an expiry is the cause of a failure instead."""
-    if reason.code != "several":
-        return [reason] if reason.code in _PROBLEM_TYPES else []
-    parts = reasons_among(value for _, value in reason.parameters)
-    return [flaw for part in parts for flaw in _flaws_in(part)]
-
-
-def _urgency(flaw: Reason) -> tuple[int, int, str]:
-    return list(_PROBLEM_TYPES).index(flaw.code), dict(flaw.parameters).get("days", 0), str(flaw)
-
-
-def _finding(problem_type: ProblemType, addresses_by_flaw: Mapping[Reason, set[str]]) -> Finding:
-    flaws = sorted(addresses_by_flaw, key=_urgency)
-    causes = tuple(
+def _finding(problem_type: ProblemType, addresses_by_flaw: Mapping[Reason, set[str]], names: NameProblem) -> Finding:
+    causes = [
         Reason("certificate_of_servers", servers=named_servers(addresses_by_flaw[flaw]), cause=flaw)
-        for flaw in flaws[:MAX_NAMED]
-    )
-    code = "refused_certificates" if problem_type is SERVER_CERTIFICATE_REFUSED else "server_certificates"
-    reason = Reason(code, causes=causes, more=len(flaws[MAX_NAMED:]) or None)
+        for flaw in sorted(addresses_by_flaw, key=urgency)
+    ]
     addresses = set[str]().union(*addresses_by_flaw.values())
-    return Finding(problem_type, reason, addresses, objects={Address.kind: addresses})
+    reason = problem_reason(problem_type, [*causes, *names.causes], "" if addresses else names.first_name)
+    resumed_since = None if addresses else names.resumed_since
+    objects = {Address.kind: addresses, AccessDomain.kind: names.domains}
+    return Finding(problem_type, reason, addresses | names.subjects, resumed_since, objects=objects)

@@ -1,0 +1,63 @@
+"""Asks a server for the home page of a shared name."""
+
+from __future__ import annotations
+
+from http import HTTPStatus
+
+from trunkline.checks.prober import Prober
+from trunkline.documents.monitors.host import host_for
+from trunkline.documents.monitors.http import HttpsMonitor
+from trunkline.documents.monitors.monitor import Monitor
+from trunkline.documents.monitors.requests import NO_COST, CheckCost
+from trunkline.errors import CannotProbe
+from trunkline.health.certificate_flaws import flaws_in
+from trunkline.health.name_faults import Grade, NameResult
+from trunkline.health.observation import Observation
+from trunkline.health.shared_names import NameCheck
+from trunkline.health.unexpected_status import passed_status
+from trunkline.reasons.reason import Reason
+
+TIMEOUT = 10.0
+"""Seconds for a response. A home page may be much slower than the page of a monitor."""
+
+_HEAD_REFUSED = HTTPStatus.METHOD_NOT_ALLOWED, HTTPStatus.NOT_IMPLEMENTED
+
+_WRONG_NAME = Reason("browsers_refuse", cause=Reason("certificate_for_another_name"))
+"""It leaves out the name, so that many names have one cause."""
+
+
+async def ask_for_name(
+    prober: Prober, check: NameCheck, shared: Monitor, endpoint: str
+) -> tuple[NameResult, CheckCost]:
+    """Sends HEAD, or GET if the server refuses that. Raises CannotProbe if there is no result."""
+    cost = NO_COST
+    for method in ("HEAD", "GET"):
+        observation = await prober.check(_monitor_for(check.name, shared, method), endpoint, check.task.port)
+        cost = cost.plus(observation.cost or _cost_of_failure(observation))
+        if passed_status(observation.reason) not in _HEAD_REFUSED:
+            break
+    return _result_of(observation.reason, has_tls=isinstance(shared, HttpsMonitor)), cost
+
+
+def _monitor_for(name: str, shared: Monitor, method: str) -> Monitor:
+    """Copies only fields that hold no secret. Every status passes, so that the certificate is always judged."""
+    fields = shared.model_dump(include={"protocol", "ip_version", "certificate_days"})
+    fields |= {"name": "shared names", "host": host_for(name), "method": method, "status_codes": ["200-599"]}
+    fields |= {"follow_redirects": True, "same_host_only": True, "interval": TIMEOUT, "timeout": TIMEOUT}
+    return Monitor.model_validate(fields)
+
+
+def _cost_of_failure(observation: Observation) -> CheckCost:
+    redirects = dict(observation.reason.parameters)["count"] if observation.reason.code == "redirects" else 0
+    return CheckCost(1 + redirects, 0)
+
+
+def _result_of(reason: Reason, *, has_tls: bool) -> NameResult:
+    status = passed_status(reason)
+    if status is None:
+        return NameResult(Grade.FAILS, reason)
+    if status == HTTPStatus.TOO_MANY_REQUESTS:
+        raise CannotProbe(Reason("http_rate_limited"))
+    grade = {4: Grade.CLIENT_ERROR, 5: Grade.FAILS}.get(status // 100, Grade.WORKS)
+    flaws = tuple(_WRONG_NAME if "certificate_of_other_name" in flaw.codes else flaw for flaw in flaws_in(reason))
+    return NameResult(grade, status, flaws, is_trusted=has_tls and "browsers_refuse" not in reason.codes)

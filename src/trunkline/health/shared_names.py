@@ -1,0 +1,77 @@
+"""Finds the names that users type and that no monitor asks for, and how often nodes ask each server for them."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from functools import cache
+from typing import NamedTuple
+
+from trunkline.documents.access_domain import AccessDomain
+from trunkline.documents.config import Config
+from trunkline.documents.monitors.host import host_for
+from trunkline.documents.monitors.http import HttpsMonitor, WebMonitor
+from trunkline.documents.pool import Address
+from trunkline.health.observation import Task
+
+ROUND_SECONDS = 300.0
+"""A node asks an address for a name at most this often, except to confirm a fault."""
+
+REQUEST_GAP = 1.5
+"""The fewest seconds between two requests of a node to one server."""
+
+MAX_BYTES_PER_SECOND = 8000
+"""What a server sends to one node for these requests, on average."""
+
+
+class NameCheck(NamedTuple):
+    """A request to one address for a `name` that users type to reach the access domain with the key `domain`.
+
+    `task` is the health check of that address from which it takes protocol and port.
+    """
+
+    name: str
+    domain: str
+    task: Task
+
+    @property
+    def site(self) -> tuple[str, str]:
+        """Equal for the checks that should get the same response, over IPv4 and IPv6."""
+        return self.name, self.domain.rpartition("/")[0]
+
+
+def name_checks(config: Config) -> dict[str, list[NameCheck]]:
+    """The checks of all enabled access domains, by the name of the server."""
+    web_tasks = cache(lambda pools: list(_web_tasks(pools, config)))
+    checks: dict[str, list[NameCheck]] = {}
+    for domain in config.access_domains.values():
+        for name in _permitted_names(domain, config) if domain.enabled and domain.public_names else ():
+            host = host_for(name)
+            for task, checked_hosts in web_tasks(domain.settings.pool_names):
+                if host and host not in checked_hosts:
+                    server = config.servers.of(task.address)
+                    checks.setdefault(server.name, []).append(NameCheck(name, domain.key, task))
+    return {server: sorted(of_server) for server, of_server in checks.items()}
+
+
+def _permitted_names(domain: AccessDomain, config: Config) -> list[str]:
+    """One team must not cause requests for the names of another, nor messages about them."""
+    team = config.team_of(domain)
+    return [name for name in domain.public_names if not team or config.name_owners.team_of(name) in (None, team)]
+
+
+def _web_tasks(pool_names: tuple[str, ...], config: Config) -> Iterator[tuple[Task, set[str]]]:
+    """One web check of each address in these pools, over HTTPS if it has one, and the hosts that its checks ask for."""
+    pools = (config.pools[name] for name in pool_names)
+    for name in {member.address for pool in pools if pool.enabled for member in pool.addresses}:
+        address = config.addresses[name]
+        if address.enabled and not address.flatten and (monitors := dict(_web_monitors(address, config))):
+            secure = (task for task, monitor in monitors.items() if isinstance(monitor, HttpsMonitor))
+            hosts = {monitor.host.partition(":")[0] for monitor in monitors.values() if monitor.host}
+            yield next(secure, next(iter(monitors))), hosts
+
+
+def _web_monitors(address: Address, config: Config) -> Iterator[tuple[Task, WebMonitor]]:
+    for reference in address.monitors:
+        monitor = config.monitors[reference.monitor]
+        if isinstance(monitor, WebMonitor):
+            yield Task(address.name, monitor.name, monitor.port_for(reference.port)), monitor
