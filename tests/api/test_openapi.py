@@ -39,7 +39,7 @@ def test_every_section_has_its_routes_and_schema(openapi: Any, section: str) -> 
 
 OTHERS = {
     "/healthz", "/readyz", "/metrics", "/v1/documents", "/v1/apply", "/v1/plan", "/v1/explain", "/v1/probe",
-    "/v1/plan/access_domains", "/v1/plan/patch",
+    "/v1/plan/access_domains", "/v1/plan/patch", "/v1/plan/price", "/v1/price",
     "/v1/nodes", "/v1/nodes/{name}", "/v1/nodes/promote", "/v1/replication/promotion", "/v1/replication/promotions",
     "/v1/replication/documents", "/v1/replication/writes", "/v1/replication/history", "/v1/replication/written",
     "/v1/replication/nodes", "/v1/replication/line_table", "/v1/replication/revision",

@@ -85,6 +85,7 @@ ADDRESS_OF_B = {"addresses": [{"name": "b1", "endpoint": "192.0.2.99"}]}
 REFUSED: dict[str, tuple[str, Any]] = {
     "POST /apply": ("/apply", ADDRESS_OF_B),
     "POST /plan": ("/plan", ADDRESS_OF_B),
+    "POST /plan/price": ("/plan/price", {"pools": [{"name": "b", "remark": "by a"}]}),
     "POST /plan/patch": ("/plan/patch?kind=pool&key=b", {"remark": "by a"}),
     "POST /rename": ("/rename?kind=pool&key=b&to=mine", None),
     "POST /undo": ("/undo?revision={revision}", None),

@@ -24,6 +24,7 @@ from trunkline.documents.config import Config
 from trunkline.documents.contact_group import ContactGroup
 from trunkline.documents.document import Document
 from trunkline.documents.monitors.monitor import Location
+from trunkline.documents.monitors.requests import CheckCost
 from trunkline.documents.node_documents import ClusterNode, FoundLines
 from trunkline.documents.reading.read import read_texts
 from trunkline.documents.settings import Settings
@@ -243,6 +244,11 @@ CLOSED_ELSEWHERE: list[tuple[str, tuple[Plant, ...], str]] = [
     (f"weak_point:{SERVER}", (put(given.pool("all", [SERVER])), ONE_POOL), f"simulate --address '{SERVER}'"),
     ("unsteady_servers_kept:agent:mobile", (facts(agents_without_strikes=["mobile"]),), "upgrade the agent"),
     ("too_many_checks:max-checks", (many_names(10), facts(max_checks=5)), "--max-checks 6 "),
+    (
+        f"costly_checks:{SERVER}",
+        (facts(check_costs={Task(SERVER, MONITOR, 80): CheckCost(1, 99_000, 98_000)}),),
+        "gzip",
+    ),
     ("too_many_checks:rate", (put(given.monitor("tcp", interval=1, timeout=1)), UNUSED_SERVERS), "below 800 a second"),
     ("carrier_without_location:unicom", (put(without=(("place", "unicom"),)),), "invite agent unicom --line unicom"),
     ("carrier_without_node:mobile", (NODES_ON_TWO_CARRIERS,), "trunkline invite node ns3"),

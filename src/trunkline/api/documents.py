@@ -20,9 +20,11 @@ from trunkline.api.router import JSON, Revision, V1Router, schema_reference
 from trunkline.control.documents.apply import apply, delete, parse_large_zones
 from trunkline.control.documents.change import Change, Precondition
 from trunkline.control.documents.plan import plan, plan_rename
+from trunkline.control.documents.prepare import prepare
 from trunkline.control.documents.rename import rename
 from trunkline.control.documents.rollback import rollback
 from trunkline.control.documents.undo import undo
+from trunkline.control.price import price_of_address, price_of_change
 from trunkline.control.roles import OPERATORS, VIEWERS, Principal, readable_keys, readers
 from trunkline.control.teams.rights import require_member
 from trunkline.control.teams.scope import Scope
@@ -34,6 +36,7 @@ from trunkline.errors import NotFound
 from trunkline.node.node import Node
 from trunkline.reasons.reason import Reason
 from trunkline.results.documents import ApplyResult, Plan
+from trunkline.results.traffic import Price
 from trunkline.runtime.memory import gc_paused
 from trunkline.runtime.threads import operation
 
@@ -154,6 +157,22 @@ async def plan_documents(
     with operation():
         result = await plan(node, await _read_apply(request, node, caller, teams, prune=prune), caller)
         return await respond_in_parts(result, etag=result.revision)
+
+
+@router.add("GET /price", VIEWERS, "Estimate the requests and traffic of the checks of a server")
+async def read_price(
+    node: ThisNode, address: Annotated[str, Query(description="the name of one of the server's addresses")]
+) -> Price:
+    """The size of a page is that of this node's last check."""
+    return Price.of(await price_of_address(node, address))
+
+
+@router.add("POST /plan/price", VIEWERS, "Estimate the requests and traffic of checks after a change", body=_BODY)
+async def plan_price(request: Request, node: ThisNode, caller: Caller) -> Price:
+    """The body is as for a plan. Nothing is written. Unless the caller is a viewer, new pages are fetched once."""
+    change = await _read_apply(request, node, caller, (), prune=False)
+    prepared = await asyncio.to_thread(prepare, node.cluster, change, caller, node.stored, is_plan=True)
+    return Price.of(await price_of_change(node, prepared.after, prepared.changed_keys, caller))
 
 
 @router.add(

@@ -7,6 +7,7 @@ from dataclasses import dataclass, field, replace
 from trunkline.documents.failover_time import lasts
 from trunkline.documents.monitors.http import TURNED_AWAY
 from trunkline.documents.monitors.monitor import Monitor
+from trunkline.documents.monitors.requests import CheckCost
 from trunkline.health.observation import Observation, Report, Task
 from trunkline.health.steadiness import UNMEASURED, Steadiness
 from trunkline.health.succession import Trouble
@@ -34,6 +35,8 @@ class CheckState:
     """Whether the last check was not possible."""
     load: str | None = None
     """The most recent load that the server has reported."""
+    cost: CheckCost | None = None
+    """The cost of the last check that has passed."""
     _observation: Observation | None = None
     _awaited: tuple[CheckState, ...] = ()
     """The predecessors whose running checks count for this task too."""
@@ -115,6 +118,8 @@ class CheckState:
         # After one failure the previous load is kept: a busy server may miss a check just when its load matters.
         if self.tally.failures != 1:
             self.load = observation.load
+        if observation.ok:
+            self.cost = observation.cost
         self._observation = observation
         self.has_returned = False
         self.is_unable = False

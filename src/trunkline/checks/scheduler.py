@@ -20,6 +20,7 @@ from trunkline.checks.prober import Prober
 from trunkline.checks.searches import search_lateness
 from trunkline.documents.failover_time import lasts
 from trunkline.documents.monitors.monitor import Monitor
+from trunkline.documents.monitors.requests import CheckCost
 from trunkline.errors import CannotProbe
 from trunkline.health.assignment import Assignment
 from trunkline.health.observation import Observation, Report, Task, predecessors
@@ -142,6 +143,11 @@ class CheckScheduler:
         """The current state of a task; None before its first check."""
         state = self._states.get((task, endpoint))
         return state.tally if state else None
+
+    def costs(self) -> dict[Task, CheckCost]:
+        """What the last passed HTTP check of each task has cost. One IP address stands for all of a flattened host."""
+        states = self._states.items()
+        return {Task(task.address, task.monitor, task.port): state.cost for (task, _), state in states if state.cost}
 
     def load(self, tallies: Tallies) -> None:
         """Continues with the state of an earlier process."""

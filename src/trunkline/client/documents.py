@@ -193,6 +193,14 @@ class DocumentClient(HttpConnection):
         content = _json_content(documents, is_part=bool(teams))
         return self.read(results.documents.Plan, "POST", "/v1/plan", query, **content)
 
+    def price(self, address: str) -> results.traffic.Price:
+        """What checks cost the server of an address. Raises NotFound, also at a node of an earlier release."""
+        return self.read(results.traffic.Price, "GET", "/v1/price", {"address": address})
+
+    def plan_price(self, documents: Documents) -> results.traffic.Price:
+        """What checks would cost the servers of these objects after `apply`."""
+        return self.read(results.traffic.Price, "POST", "/v1/plan/price", **_json_content(documents, is_part=False))
+
     def edit_many(self, edit: Mapping[str, Json], *, why: str = "", **filters: Json) -> results.documents.ApplyResult:
         """Atomically changes many access domains. `edit` is a BulkEdit; `filters` work as in `statuses`."""
         return self.write(

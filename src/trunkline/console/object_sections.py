@@ -27,6 +27,7 @@ from trunkline.console.labels.layout import LAYOUTS, Field, Values
 from trunkline.console.parts.data_table import ListPager, Rows, StatusPager
 from trunkline.console.parts.formatting import display_name, object_path
 from trunkline.console.parts.markup import MarkupElement, facts, html_tag, icon, span
+from trunkline.console.parts.price import draw_price
 from trunkline.console.parts.refresh import RefreshTask
 from trunkline.console.parts.relative_time import ago
 from trunkline.console.parts.state import DISABLED, OVERLOADED, UNKNOWN, UP, chip, state_of
@@ -152,6 +153,7 @@ def draw_settings(session: DraftSession, id: DocumentId) -> Update:
     Text("h3", t("Settings"))
     settings_list = MarkupElement("dl", classes="facts")
     failover_text = Text("p", classes="failover")
+    price = draw_price(session.ctx, lambda: session.ctx.client.price(id.key)) if id.kind == "address" else None
 
     def show(state: ConsoleState) -> None:
         nonlocal shown_revision, from_documents
@@ -161,6 +163,8 @@ def draw_settings(session: DraftSession, id: DocumentId) -> Update:
             settings_list.show(facts(dict(main_settings(t, id.kind, body))))
             from_documents = failover_time(id.kind, body, RelatedDocuments(state, Draft()))
         row = state.rows.get(id)
+        if price and isinstance(row, AddressStatus):  # the size of a page is known after its first passed check
+            price.request_for((state.revision, [task.state for task in row.tasks]))
         # Only the node knows of older agents.
         from_node = row.failover if isinstance(row, AddressStatus | DomainStatus | MonitorStatus) else None
         reason = from_node or from_documents

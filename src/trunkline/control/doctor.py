@@ -67,6 +67,7 @@ async def read_installation(
         unexpected_statuses=await asyncio.to_thread(find_unexpected, tasks, health, config, now),
         layers=table_layers(node.table.sources, now),
         aliases=delegations.aliases.last_traces(aliases) if is_searched else None,
+        check_costs=node.checks.scheduler.costs(),
         max_checks=node.checks.scheduler.at_once,
         agents_without_strikes=await asyncio.to_thread(_agents_without_strikes, health.reports.copy(), config, now),
         agents_without_ipv6=await asyncio.to_thread(find_agents_without_ipv6, health.reports.copy(), config, now),

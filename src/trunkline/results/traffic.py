@@ -212,3 +212,16 @@ def overload_threshold(*, spill_over: bool, is_overloaded: bool) -> float:
 def rate_text(rate: float) -> str:
     """Queries per second as a number; with decimals only if it is small."""
     return f"{rate:,.0f}" if rate >= 10 else f"{round(rate, 3):.2g}"
+
+
+@dataclass(frozen=True)
+class Price:
+    """What checks cost servers, as sentences and as data. Both are empty for servers without checks."""
+
+    notes: tuple[str, ...] = ()
+    reasons: tuple[Reason, ...] = ()
+
+    @classmethod
+    def of(cls, reasons: tuple[Reason, ...]) -> Price:
+        """The price with these reasons."""
+        return cls(tuple(map(str, reasons)), reasons)

@@ -235,7 +235,13 @@ def _show_one(session: Session, kind: str, key: str) -> None:
     loads = _loads(client, kind, key) if status and kind in ("address", "pool") else None
     if loads:
         result["traffic"] = loads
-    session.print(result, chain(_render_one(kind, fetched, status, failover), render_loads(loads or Loads())))
+    price = _price(client, key) if kind == "address" else ()
+    if price:
+        result["price"] = price
+    price_lines: Sequence[str | Text] = ["", *(Text(str(note)) for note in price)] if price else []
+    session.print(
+        result, chain(_render_one(kind, fetched, status, failover), price_lines, render_loads(loads or Loads()))
+    )
 
 
 def _failover_time(client: Client, monitor: Json) -> Reason:
@@ -247,6 +253,14 @@ def _failover_time(client: Client, monitor: Json) -> Reason:
     from trunkline.documents.monitors.monitor import Monitor
 
     return monitor_failover(Monitor.model_validate(monitor))
+
+
+def _price(client: Client, address: str) -> tuple[Reason, ...]:
+    """What checks cost the server; empty if the node is too old to say it."""
+    try:
+        return client.price(address).reasons
+    except NotFound:
+        return ()
 
 
 def _loads(client: Client, kind: str, key: str) -> Loads | None:

@@ -24,6 +24,7 @@ from trunkline.console.parts.data_table import Cell, draw_row, draw_table
 from trunkline.console.parts.fields import Fields
 from trunkline.console.parts.formatting import document_title
 from trunkline.console.parts.markup import MarkupElement
+from trunkline.console.parts.price import draw_price
 from trunkline.console.parts.refresh import RefreshTask
 from trunkline.console.parts.widgets import Text, named, panel
 from trunkline.console.previews.confirm import confirm_action, draw_warning
@@ -185,6 +186,7 @@ class NewDomainForm:
                 lines = t(", ").join(map(t.line, reference.lines)) or t("Everyone")
                 draw_row(Cell(reference.pool, tag="th"), lines, Cell(endpoints, "answer"))
         self._draw_promise(domain, Config.of(planned.documents.values()))
+        draw_price(self._ctx, partial(self._ctx.client.plan_price, draft.documents())).request()
         if self._scenario != EMPTY:
             for note in (*self._scenario_inputs.notes, *self._existing.notes):
                 Text("p", t.reason(note), "quiet")

@@ -17,6 +17,7 @@ from trunkline.errors import Problem
 from trunkline.health.delegation import Observation
 from trunkline.health.observation import Task
 from trunkline.health.unexpected_status import UnexpectedStatus
+from trunkline.impact.price import Costs
 from trunkline.lines.catalogue import DEFAULT, canonical
 from trunkline.policies import find_policy
 from trunkline.reasons.reason import Reason
@@ -83,6 +84,7 @@ class Installation:
     agents_without_strikes: Sequence[str] = ()
     """The agents of an earlier release that run a monitor without its `avoid_unsteady`."""
     agents_without_ipv6: Sequence[str] = ()
+    check_costs: Costs = field(default_factory=dict)
 
     @cached_property
     def locations(self) -> frozenset[str]:

@@ -10,7 +10,7 @@ from collections.abc import Callable, Container, Iterable, Mapping
 
 from trunkline.documents.accepted_gap import AcceptedGap
 from trunkline.documents.config import Config
-from trunkline.impact.gaps import aliases, failover, locations, name_servers, pace, upkeep
+from trunkline.impact.gaps import aliases, failover, locations, name_servers, pace, price, upkeep
 from trunkline.impact.gaps.installation import Finding, Findings, Installation, Unknown, command_of
 from trunkline.reasons.reason import Reason
 from trunkline.results.doctor import Acceptance, Checkup, FieldChange, Gap, NeededMember, Unchecked
@@ -30,6 +30,7 @@ RULES: Mapping[str, Callable[[Installation], Findings]] = {
     "slow_failover": failover.slow_failover,
     "unsteady_servers_kept": failover.unsteady_servers_kept,
     "too_many_checks": pace.too_many_checks,
+    "costly_checks": price.costly_checks,
     "carrier_without_location": locations.carrier_without_location,
     "location_on_other_carrier": locations.location_on_other_carrier,
     "agent_without_ipv6": locations.agent_without_ipv6,

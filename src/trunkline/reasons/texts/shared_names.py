@@ -7,9 +7,9 @@ TEXTS = {
         "a name fails on a server that stays in answers", "域名在仍参与解析的服务器上出现故障"
     ),
     "shared_name_fails": Text(
-        "{causes:; }[; and {more} more]. Other addresses do not have this fault, but no users move, because the shared check "
-        "passes | repair the site on that server. To let a name fail over alone, give it its own checks: "
-        "`trunkline unshare {name}`",
+        "{causes:; }[; and {more} more]. Other addresses do not have this fault, but no users move, because "
+        "the shared check passes | repair the site on that server. To let a name fail over alone, give it its own "
+        "checks: `trunkline unshare {name}`",
         "{causes:；}[；另有 {more} 项]。其他地址没有此故障，但共用的健康检查仍然通过，因此用户不会被切走 | "
         "请修复该服务器上的站点。如需让域名单独切换，请为其创建独立的健康检查：`trunkline unshare {name}`",
     ),
