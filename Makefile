@@ -11,7 +11,7 @@ PYTHON ?= $(shell for python in python3 python3.14 python3.13 python3.12 python3
 ENGINE_SOURCES := engine/Cargo.toml engine/Cargo.lock engine/xdp/Cargo.toml $(shell find engine/src engine/xdp/src -name '*.rs')
 # Without a Rust that is new enough, one is fetched into this folder.
 RUST := .cache/rust
-FETCH_RUST := $(BIN)/python scripts/fetch_rust.py $(RUST)
+FETCH_RUST := $(BIN)/python packaging/fetch_rust.py $(RUST)
 export PATH := $(CURDIR)/$(RUST)/bin:$(PATH)
 # Cargo cannot reach the job server that MAKEFLAGS names, and would warn of it.
 IN_ENGINE := cd engine && MAKEFLAGS= cargo

@@ -17,7 +17,7 @@ from pathlib import Path
 
 import pytest
 
-SCRIPT = Path(__file__).parents[2] / "scripts" / "fetch_rust.py"
+SCRIPT = Path(__file__).parents[2] / "packaging" / "fetch_rust.py"
 FETCH = runpy.run_path(str(SCRIPT))
 TARGET = f"{platform.machine()}-unknown-linux-gnu"
 INSTALLER = f"rustup/archive/{FETCH['RUSTUP_VERSION']}/{TARGET}/rustup-init"
