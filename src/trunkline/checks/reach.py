@@ -29,6 +29,7 @@ from trunkline.reasons.reason import Reason
 from trunkline.runtime.destinations import DEFAULT, Destinations
 from trunkline.runtime.logs import log
 from trunkline.runtime.proxies import has_proxy
+from trunkline.runtime.shielded import shielded
 
 REFERENCE_TEST_GAP = 1.0
 """Seconds between two tests of the references. All checks that fail in between share the next test. It comes sooner
@@ -245,7 +246,7 @@ class ReferenceTests:
         if self._newest_test is None or self._last_test <= since:  # another check may have started one in the meantime
             self._last_test = monotonic()
             self._newest_test = asyncio.create_task(self._test_all(references, self._last_test))
-        return await asyncio.shield(self._newest_test)  # other checks wait for the same test
+        return await shielded(self._newest_test)  # other checks wait for the same test
 
     async def _test_all(self, references: Sequence[Reference], began: float) -> bool | None:
         tests = [asyncio.create_task(self._responds(reference)) for reference in references]

@@ -27,6 +27,7 @@ from weakref import WeakKeyDictionary
 from trunkline.checks.errors import NAME_UNKNOWN, BadReply
 from trunkline.errors import CannotProbe
 from trunkline.reasons.reason import Reason
+from trunkline.runtime.shielded import shielded
 
 MAX_THREADS = 256
 """Maximum number of simultaneous lookups."""
@@ -218,7 +219,7 @@ class Resolver:
             await asyncio.wait({lookup.result}, timeout=max(0, SLOW_LOOKUP_SECONDS - elapsed))
             if not (lookup.result.done() or lookup.others_resolved):
                 return None
-        return await asyncio.shield(lookup.result)
+        return await shielded(lookup.result)
 
     def _or_last_addresses(self, lookup: _Lookup, result: Addresses | Exception | None) -> Addresses | Exception:
         """The result, or the last known addresses if the resolver is the cause of a failure."""

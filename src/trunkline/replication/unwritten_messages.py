@@ -16,6 +16,7 @@ from trunkline.replication.members import Members
 from trunkline.replication.remote_node import RemoteNode
 from trunkline.replication.revocations import MAX_WRITES, stored_revocations
 from trunkline.replication.schema import ACTIVE_MEMBERS
+from trunkline.runtime.shielded import shielded
 from trunkline.store.contract import Revision, Write
 
 MEETING_TIMEOUT = 1.5
@@ -73,4 +74,4 @@ async def meet(members: Members, others: Iterable[RemoteNode]) -> None:
 
 async def take_changes(node: Node, messages: Iterable[SentChange]) -> None:
     """Applies the changes of another node. That node has checked the rights of their authors."""
-    await asyncio.shield(node.documents.take_unwritten(read_changes(messages)))  # a timeout must not end it halfway
+    await shielded(node.documents.take_unwritten(read_changes(messages)))  # a timeout must not end it halfway

@@ -11,6 +11,7 @@ from trunkline.documents.field_problem import internal_error
 from trunkline.errors import EntryUnreadable, StoreNotWritable, StoreUnreadable
 from trunkline.reasons.reason import Reason
 from trunkline.runtime.logs import log
+from trunkline.runtime.shielded import shielded
 
 T = TypeVar("T")
 
@@ -63,7 +64,7 @@ async def uninterrupted(work: Coroutine[Any, Any, T]) -> T:
     """Awaits work that must not be interrupted: if the caller is cancelled, the work is finished first."""
     task = asyncio.ensure_future(work)
     try:
-        return await asyncio.shield(task)
+        return await shielded(task)
     except asyncio.CancelledError:
         await asyncio.wait({task})
         if not task.cancelled() and (error := task.exception()):

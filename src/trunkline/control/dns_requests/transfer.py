@@ -28,6 +28,7 @@ from trunkline.documents.zones.serial import is_newer
 from trunkline.documents.zones.zone import Zone
 from trunkline.errors import NotReady
 from trunkline.node.node import Node
+from trunkline.runtime.shielded import shielded
 from trunkline.snapshot.snapshot import ZoneRecords
 from trunkline.snapshot.zone import SERIAL
 from trunkline.snapshot.zone_copy import ZoneCopy, copy_zone
@@ -250,7 +251,7 @@ class Copies:
             return ()
         if serial not in new_entry.changes:
             new_entry.changes[serial] = asyncio.create_task(asyncio.to_thread(_changes, old_copy, copy))
-        return await asyncio.shield(new_entry.changes[serial])
+        return await shielded(new_entry.changes[serial])
 
 
 def _changes(before: ZoneCopy, after: ZoneCopy) -> Sequence[bytes]:

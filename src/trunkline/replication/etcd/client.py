@@ -17,6 +17,7 @@ from trunkline.client.tls import CLIENT_CERTIFICATE, tls_context
 from trunkline.errors import TrunklineError, Unauthorized, Unreachable
 from trunkline.reasons.reason import Reason
 from trunkline.replication.etcd.transaction import Item, Range, Result, Transaction, encoded, ranges_in, reads_of
+from trunkline.runtime.shielded import shielded
 from trunkline.runtime.threads import is_set_within
 
 TIMEOUT = 6.0
@@ -297,7 +298,7 @@ class EtcdLogin:
                 login = asyncio.create_task(self._log_in(url))
                 login.add_done_callback(lambda ended: self._forget_login(url, ended))
                 self._logins[url] = login
-            await asyncio.shield(self._logins[url])
+            await shielded(self._logins[url])
         return {"Authorization": self._token} if self._token else {}
 
     async def close(self) -> None:

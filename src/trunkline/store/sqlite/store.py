@@ -14,6 +14,7 @@ from weakref import WeakValueDictionary
 
 from trunkline.errors import StoreReplaced
 from trunkline.reasons.reason import Reason
+from trunkline.runtime.shielded import shielded
 from trunkline.store.contract import (
     LIMITED_LOGS,
     Contents,
@@ -221,7 +222,7 @@ class SqliteStore:
             self._notifier.notify()
 
         # The thread commits even if the caller is cancelled, and the watches must then learn of it too.
-        await asyncio.shield(replace_and_notify())
+        await shielded(replace_and_notify())
 
     async def add_used_keys(self, used_keys: Sequence[UsedToken]) -> None:
         """For a replica: adds idempotency keys that were used in the source store."""

@@ -15,6 +15,7 @@ from typing import TypeVar
 
 from trunkline.errors import EntryUnreadable, StoreNotWritable, StoreUnreadable
 from trunkline.reasons.reason import Reason
+from trunkline.runtime.shielded import shielded
 from trunkline.store.sqlite.damage import DamageSearch
 from trunkline.store.sqlite.errors import transaction, translate_errors
 from trunkline.store.sqlite.file import FileIdentity
@@ -109,7 +110,7 @@ class StoreThread:
         self._is_closed = True
         closed = self._executor.submit(self._close_file)
         self._executor.shutdown(wait=False)
-        await asyncio.shield(asyncio.wrap_future(closed))
+        await shielded(asyncio.wrap_future(closed))
 
     def _execute(self, operation: Callable[[], T]) -> T:
         self._busy_since = time.monotonic()
