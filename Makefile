@@ -6,13 +6,21 @@ SHELL := /bin/bash
 VENV := .venv
 BIN := $(VENV)/bin
 INSTALLED := $(VENV)/.installed
-PYTHON ?= $(shell for python in python3 python3.14 python3.13 python3.12 python3.11; do \
-	$$python -c 'import sys, venv, ensurepip; sys.exit(sys.version_info < (3, 11))' 2>/dev/null && echo $$python && break; done)
+IS_USABLE := import sys, venv, ensurepip; sys.exit(sys.version_info < (3, 11))
+PYTHON ?= $(shell for python in python3 python3.14 python3.13 python3.12 python3.11 $(CURDIR)/$(BIN)/python; do \
+	$$python -c '$(IS_USABLE)' 2>/dev/null && echo $$python && break; done)
+CHECK_SYSTEM = sh packaging/check_system.sh && { "$(PYTHON)" -c '$(IS_USABLE)' 2>/dev/null || \
+	{ echo "trunkline needs Python 3.11 or newer with venv (Debian: python3-venv): install it, or name it as in make PYTHON=/path/to/python3" >&2; exit 1; }; }
+PACKAGING = --no-print-directory --file packaging/Makefile PYTHON=$(PYTHON)
 ENGINE_SOURCES := engine/Cargo.toml engine/Cargo.lock engine/xdp/Cargo.toml $(shell find engine/src engine/xdp/src -name '*.rs')
 # Without a Rust that is new enough, one is fetched into this folder.
 RUST := .cache/rust
-FETCH_RUST := $(BIN)/python packaging/fetch_rust.py $(RUST)
+FETCH_RUST = $(PYTHON) packaging/fetch_rust.py $(RUST)
 export PATH := $(CURDIR)/$(RUST)/bin:$(PATH)
+# Cargo keeps its crates in the home folder, which a user such as nobody lacks.
+ifeq ($(shell test -w "$$HOME" && echo writable),)
+export CARGO_HOME ?= $(CURDIR)/.cache/cargo
+endif
 # Cargo cannot reach the job server that MAKEFLAGS names, and would warn of it.
 IN_ENGINE := cd engine && MAKEFLAGS= cargo
 # Tests and benchmarks start Python hundreds of times: without cached bytecode each would compile all modules again.
@@ -23,7 +31,7 @@ IN_LOAD := cd bench/load && MAKEFLAGS= cargo
 SITE_VENV := .cache/site-tools
 SITE_TOOLS := $(SITE_VENV)/.installed
 
-.PHONY: help install run carriers cluster demo test-carriers outages simulation dist release test-packages test-git-install test-upgrade test-systemd test-rolling-upgrade image test-image test test-all build-tests test-python test-engine test-load check lint lint-engine lint-load lint-python types bench performance browser tools screenshots measure faults cluster-faults secondaries coverage fuzz fuzz-api docs site requirements audit clean
+.PHONY: help install rust run carriers cluster demo test-carriers outages simulation dist release test-packages test-git-install test-upgrade test-systemd test-rolling-upgrade image test-image test test-all build-tests test-python test-engine test-load check lint lint-engine lint-load lint-python types bench performance browser tools screenshots measure faults cluster-faults secondaries coverage fuzz fuzz-api docs site requirements audit clean
 
 help:
 	@sed -nE 's/^##@ (.*)/\n\1/p; s/^([a-z-]+):[^#]*## /  \1\t/p' Makefile | expand -t 24 | tail -n +2
@@ -198,17 +206,17 @@ measure: install ## list the other benchmarks, or run one: BENCH=zone OPTIONS="-
 
 ##@ Packages and releases
 
-dist: ## build the files of a release in dist/: source, wheels, Debian and RPM packages, container image, Helm chart; URL= the repository's web address, ARCHITECTURES=x86_64 only this one
-	@$(MAKE) --no-print-directory --file packaging/Makefile dist
+dist: rust ## build the files of a release in dist/: source, wheels, Debian and RPM packages, container image, Helm chart; URL= the repository's web address, ARCHITECTURES=x86_64 only this one
+	@$(MAKE) $(PACKAGING) dist
 
-image: ## build the container image in dist/ (needs root, and Debian); VARIANT=node: without console and alerts
-	@$(MAKE) --no-print-directory --file packaging/Makefile image
+image: rust ## build the container image in dist/ (needs root, and Debian); VARIANT=node: without console and alerts
+	@$(MAKE) $(PACKAGING) image
 
-release: ## commit and tag VERSION with the notes from CHANGELOG.md, and build its files in dist/; uploads nothing
+release: rust ## commit and tag VERSION with the notes from CHANGELOG.md, and build its files in dist/; uploads nothing
 	@MAKE=$(MAKE) ARCHITECTURES="$(or $(ARCHITECTURES),x86_64 aarch64)" $(PYTHON) packaging/release.py $(VERSION)
 
 test-packages: install ## install a wheel and a Debian package on new systems, and run the tutorial there and in the container image (needs root, and Debian)
-	@$(MAKE) --no-print-directory --file packaging/Makefile test
+	@$(MAKE) $(PACKAGING) test
 
 test-image: image ## run the tutorial in the container image
 	@packaging/container/test.sh dist/trunkline-image$(if $(VARIANT),-$(VARIANT)).tar
@@ -217,10 +225,10 @@ test-git-install: ## install the last commit with pip from its git URL, which bu
 	@packaging/test/git.sh
 
 test-upgrade: install ## upgrade the wheel, the Debian and the RPM package of an older commit, or of FROM=, while the node answers (needs root, and Debian)
-	@$(MAKE) --no-print-directory --file packaging/Makefile test-upgrade
+	@$(MAKE) $(PACKAGING) test-upgrade
 
 test-systemd: install ## follow Going live with the Debian package under systemd in containers, with an upgrade, a reboot and a restore (needs root, and Debian)
-	@$(MAKE) --no-print-directory --file packaging/Makefile test-systemd FROM=$(or $(FROM),82ca4f9a)
+	@$(MAKE) $(PACKAGING) test-systemd FROM=$(or $(FROM),82ca4f9a)
 
 test-rolling-upgrade: install ## upgrade three nodes of the program OLD= one at a time, under queries and writes, with a primary and over etcd
 	$(BIN)/python -m tests.rolling_upgrade $(OLD)
@@ -231,6 +239,10 @@ requirements: install ## write the hashed lists of Python packages in packaging/
 
 audit: install ## look up known vulnerabilities of all Python and Rust packages; fails if the database cannot be reached; OSV= another one
 	@$(BIN)/python scripts/audit.py $(OSV)
+
+rust:
+	@$(CHECK_SYSTEM)
+	@$(FETCH_RUST)
 
 # The load generator, for benchmarks.
 $(LOAD): $(LOAD_SOURCES)
@@ -245,7 +257,7 @@ $(SITE_TOOLS): packaging/site-tools.txt
 
 # Installs the versions that users get, so that the tests run with them.
 $(INSTALLED): pyproject.toml packaging/requirements.txt $(ENGINE_SOURCES)
-	@test -n "$(PYTHON)" || { echo "trunkline needs Python 3.11 or newer with venv: install it, or name it as in make PYTHON=/path/to/python3" >&2; exit 1; }
+	@$(CHECK_SYSTEM)
 	@echo "Building trunkline and its engine into $(VENV): the first time this takes a few minutes."
 	@test -x $(BIN)/python || $(PYTHON) -m venv $(VENV)
 	@$(BIN)/python -m pip install --quiet --upgrade pip

@@ -12,6 +12,7 @@ URL ?= $(shell git remote get-url origin 2>/dev/null | grep '^https://')
 MAINTAINER ?= $(shell git log -1 --format='%an <%ae>')
 export URL MAINTAINER
 
+PYTHON ?= python3
 TOOLS := .cache/dist-tools
 VERSIONS := $(TOOLS)/bin/python packaging/versions.py
 INSTALLED := $(TOOLS)/.installed
@@ -124,9 +125,9 @@ test-systemd: $(if $(BUILT),,test-wheel) $(OLD)/.built | $(DEBIAN_ROOT)
 
 source: $(INSTALLED)
 	@mkdir -p $(SOURCE) dist
-	python3 packaging/copy_source.py $(SOURCE) "$(URL)"
+	$(TOOLS)/bin/python packaging/copy_source.py $(SOURCE) "$(URL)"
 
 $(INSTALLED): packaging/build-tools.txt
-	@test -x $(TOOLS)/bin/python || python3 -m venv $(TOOLS)
+	@test -e $@ || $(PYTHON) -m venv --clear $(TOOLS)
 	$(TOOLS)/bin/python -m pip install --quiet --requirement packaging/build-tools.txt
 	@touch $@

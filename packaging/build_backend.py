@@ -6,9 +6,12 @@ An editable installation keeps the version of the source, because its code chang
 from __future__ import annotations
 
 import os
+import subprocess
+import sys
 from pathlib import Path
 from typing import Any
 
+import fetch_rust
 import maturin
 from maturin import (  # noqa: F401  # the hooks that stay as they are
     build_editable,
@@ -22,6 +25,20 @@ from versions import build_version, stamp, with_version
 os.environ["MATURIN_NO_MISSING_BUILD_BACKEND_WARNING"] = "1"
 
 Settings = dict[str, Any] | None
+
+PACKAGING = Path(__file__).absolute().parent
+RUST = PACKAGING.parent / ".cache" / "rust"
+
+
+def provide_rust() -> None:
+    """Fetches Rust as `make install` does. Otherwise maturin would run an installer without a known checksum."""
+    if subprocess.run(["sh", PACKAGING / "check_system.sh"]).returncode:
+        sys.exit(1)
+    os.environ["PATH"] = os.pathsep.join([str(RUST / "bin"), *os.get_exec_path()])
+    fetch_rust.main(RUST)
+
+
+provide_rust()  # each hook runs in a new process, and looks for Cargo
 
 
 def prepare_metadata_for_build_wheel(metadata_directory: str, config_settings: Settings = None) -> str:

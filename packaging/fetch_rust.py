@@ -1,7 +1,7 @@
 """Fetches a Rust toolchain into FOLDER, unless the one on PATH can build the engine: `python fetch_rust.py FOLDER`.
 
-Each file must have its known checksum, so any mirror will do. Nothing outside FOLDER is changed.
-FOLDER/bin gets the commands, and the Makefile puts it first on PATH.
+It comes from Rust's server or a mirror, as archives with known checksums. If these cannot be had, an installed client
+of conda-forge fetches and verifies it. FOLDER/bin gets the commands, and the caller puts it first on PATH.
 """
 
 from __future__ import annotations
@@ -13,6 +13,7 @@ import re
 import shutil
 import subprocess
 import sys
+import tarfile
 import tomllib
 from http.client import HTTPException
 from pathlib import Path
@@ -24,28 +25,31 @@ MANIFEST = Path(__file__).parents[1] / "engine" / "Cargo.toml"
 OFFICIAL_SERVER = "https://static.rust-lang.org"
 
 RUST_VERSION = "1.95.0"
-CHANNEL_SHA256 = "821ff14e4c4a1cbe1e8915f35aff0a3fbbdf8d293ad48ab8f31e3b0440c581f9"
-"""Of the file that lists the parts of that version, each with its own checksum."""
-
-PARTS = ("rustc", "cargo", "rust-std")
-
-RUSTUP_VERSION = "1.29.0"
-RUSTUP_SHA256 = {
-    "x86_64-unknown-linux-gnu": "4acc9acc76d5079515b46346a485974457b5a79893cfb01112423c89aeb5aa10",
-    "aarch64-unknown-linux-gnu": "9732d6c5e2a098d3521fca8145d826ae0aaa067ef2385ead08e6feac88fa5792",
-    "x86_64-unknown-linux-musl": "9cd3fda5fd293890e36ab271af6a786ee22084b5f6c2b83fd8323cec6f0992c1",
-    "aarch64-unknown-linux-musl": "88761caacddb92cd79b0b1f939f3990ba1997d701a38b3e8dd6746a562f2a759",
+RELEASE_DATE = "2026-04-16"
+SHA256 = {
+    "x86_64": {
+        "cargo": "e74edd2cf7d0f1f1383b4f00eb90c843750bc489e2ccf7214e6476678a907425",
+        "rustc": "8426a3d170a5879f5682f5fbdd024a1779b3951e7baba685af2d6dc32a6dfc15",
+        "rust-std": "047ea7098803d3500fa1072e9cee5392697e21525559e4458128a2bf874aa382",
+        "clippy": "ac779bc9839dd47180806b133e4e2563c4a34716284cd5b8fede8ef289f452ca",
+        "rustfmt": "f1b2a7301513ffdd95ebf22ebbdd932e4d17fc806f748d93924740d0297b1396",
+    },
+    "aarch64": {
+        "cargo": "7c070aeba9bbf12073646995a03f36c346bb5f541d0078ba6d9dc2a7adaaf6af",
+        "rustc": "0fe3689eeaed603e5ef24572d11597d3edadaefd2cb181674ad621260f2501d2",
+        "rust-std": "3a21b271b1ff973b94d69b25e7a39992f9fbcae1ab6d9475844a23e6ad3908ac",
+        "clippy": "fb021e0c0fc2238be9266d7614f4a26bc372544c4cba3528d729ab24ad229fc9",
+        "rustfmt": "64cce868f0f3d29f1524e11e9bab01ac9d538a31665fea1cd6b78af46a1c0a41",
+    },
 }
+"""Of each archive: its `xz_hash` in Rust's channel-rust-VERSION.toml. That file is not used, as mirrors rewrite it."""
+
+CONDA_CLIENTS = ("micromamba", "mamba", "conda")
 
 TIMEOUT = 60
 """Seconds for which a server may be silent."""
 
-COMMANDS = ("cargo", "rustc", "rustup")
-WRAPPER = f"""#!/bin/sh
-folder=$(cd "$(dirname "$0")/.." && pwd)
-export RUSTUP_HOME="$folder/rustup" CARGO_HOME="$folder/cargo" RUSTUP_TOOLCHAIN={RUST_VERSION}
-exec "$CARGO_HOME/bin/$(basename "$0")" "$@"
-"""
+COMMANDS = ("rustc", "rustdoc", "rustfmt", "cargo-fmt", "cargo-clippy", "clippy-driver", "cargo")
 
 REMEDY = """
 Rust could not be fetched: {cause}
@@ -55,11 +59,15 @@ Install Rust {needed} or newer from your distribution, and run this again:
     apt install cargo        # Debian 13
     dnf install cargo        # Fedora
 
-Or name a mirror of Rust in RUSTUP_DIST_SERVER and RUSTUP_UPDATE_ROOT: see docs/installing.md."""
+Or name a mirror of Rust in RUSTUP_DIST_SERVER: see docs/installing.md."""
 
 
 class FetchFailed(Exception):
     """Its text is the cause."""
+
+
+class Unavailable(FetchFailed):
+    """The archives cannot be had, so another source may be tried. A changed archive ends the build instead."""
 
 
 def main(folder: Path) -> None:
@@ -70,10 +78,10 @@ def main(folder: Path) -> None:
         return
     finding = f"this machine has {oldest}" if oldest else "none was found"
     print(f"trunkline's engine needs Rust {needed} or newer, and {finding}.")
-    print(f"Fetching Rust into {folder}; `make clean` removes it.", flush=True)
+    print(f"Fetching Rust into {folder}.", flush=True)
     try:
         fetch(folder.absolute())
-    except FetchFailed as error:
+    except (FetchFailed, OSError) as error:
         sys.exit(REMEDY.format(cause=error, needed=needed))
 
 
@@ -93,66 +101,78 @@ def numbers(version: str) -> list[int]:
 
 def fetch(folder: Path) -> None:
     """Writes the commands last, so that a failed download does not hide a Rust that is installed afterwards."""
-    target = f"{platform.machine()}-unknown-linux-{'gnu' if platform.libc_ver()[0] == 'glibc' else 'musl'}"
-    if target not in RUSTUP_SHA256:
-        raise FetchFailed(f"there is no checksum for {target}")
+    toolchain = folder / "toolchain"
+    shutil.rmtree(toolchain, ignore_errors=True)
     folder.mkdir(parents=True, exist_ok=True)
     with TemporaryDirectory(dir=folder) as downloads:
-        installer = download_all(Path(downloads), target)
-        environment = os.environ | {
-            "RUSTUP_HOME": str(folder / "rustup"),
-            "CARGO_HOME": str(folder / "cargo"),
-            "RUSTUP_DIST_SERVER": Path(downloads).as_uri(),
-            "RUSTUP_INIT_SKIP_PATH_CHECK": "yes",
-        }
-        environment.pop("RUSTUP_TOOLCHAIN", None)
-        options = ["--profile", "minimal", "--default-host", target, "--default-toolchain", RUST_VERSION]
-        if subprocess.run([installer, "-y", "--quiet", "--no-modify-path", *options], env=environment).returncode:
-            raise FetchFailed("rustup-init has failed")
-    link_cargo_settings(folder / "cargo" / "config.toml")
+        try:
+            archives = download_all(Path(downloads))
+        except Unavailable as cause:
+            install_from_conda_forge(toolchain, Path(downloads), cause)
+        else:
+            for archive in archives:
+                unpack(archive, toolchain)
     (folder / "bin").mkdir(exist_ok=True)
     for command in COMMANDS:
-        (folder / "bin" / command).write_text(WRAPPER)
-        (folder / "bin" / command).chmod(0o755)
+        link = folder / "bin" / command
+        link.unlink(missing_ok=True)
+        link.symlink_to(f"../toolchain/bin/{command}")
 
 
-def download_all(folder: Path, target: str) -> Path:
-    """Makes the folder a mirror with only verified files, so that rustup needs no network. Returns the installer."""
+def download_all(folder: Path) -> list[Path]:
+    """Returns the verified archives."""
+    machine = platform.machine()
+    if machine not in SHA256:
+        raise Unavailable(f"its archives are known for {' and '.join(SHA256)}, and this machine is {machine}")
     server = (os.environ.get("RUSTUP_DIST_SERVER") or OFFICIAL_SERVER).rstrip("/")
-    rustup_server = (os.environ.get("RUSTUP_UPDATE_ROOT") or f"{server}/rustup").rstrip("/")
-    installer = folder / "rustup-init"
-    download(f"{rustup_server}/archive/{RUSTUP_VERSION}/{target}/rustup-init", installer, RUSTUP_SHA256[target])
-    installer.chmod(0o755)
-    channel = f"dist/channel-rust-{RUST_VERSION}.toml"
-    download(f"{server}/{channel}", folder / channel, CHANNEL_SHA256)
-    (folder / f"{channel}.sha256").write_text(CHANNEL_SHA256)
-    packages = tomllib.loads((folder / channel).read_text())["pkg"]
-    for part in PARTS:
-        archive = packages[part]["target"][target]
-        path = archive["xz_url"].removeprefix(f"{OFFICIAL_SERVER}/")
-        download(f"{server}/{path}", folder / path, archive["xz_hash"])
-    return installer
+    archives = []
+    for part, sha256 in SHA256[machine].items():
+        archive = folder / f"{part}-{RUST_VERSION}-{machine}-unknown-linux-gnu.tar.xz"
+        download(f"{server}/dist/{RELEASE_DATE}/{archive.name}", archive, sha256)
+        archives.append(archive)
+    return archives
 
 
 def download(url: str, file: Path, sha256: str) -> None:
     """urllib follows the redirects of mirrors, and reads only the proxy variables that it needs."""
     print(f"Downloading {file.name}", flush=True)
-    file.parent.mkdir(parents=True, exist_ok=True)
     try:
         with urlopen(url, timeout=TIMEOUT) as response, file.open("wb") as content:
             shutil.copyfileobj(response, content)
     except (OSError, ValueError, HTTPException) as error:
-        raise FetchFailed(f"{url}: {error}") from None
+        raise Unavailable(f"{url}: {error}") from None
     with file.open("rb") as content:
         if hashlib.file_digest(content, "sha256").hexdigest() != sha256:
             raise FetchFailed(f"{url} is not the file that Rust has published: its SHA-256 differs")
 
 
-def link_cargo_settings(link: Path) -> None:
-    """The user's settings may name a mirror of the crates, now or later."""
-    cargo_home = Path(os.environ.get("CARGO_HOME") or Path.home() / ".cargo")
-    link.unlink(missing_ok=True)
-    link.symlink_to(cargo_home.absolute() / "config.toml")
+def unpack(archive: Path, toolchain: Path) -> None:
+    """An archive has its programs and libraries in TOP/PART/bin and TOP/PART/lib."""
+    print(f"Unpacking {archive.name}", flush=True)
+    try:
+        with tarfile.open(archive, "r:xz") as members:
+            for member in members:
+                path = Path(*Path(member.name).parts[2:])
+                if member.isfile() and len(path.parts) > 1:
+                    file = toolchain / path
+                    file.parent.mkdir(parents=True, exist_ok=True)
+                    with file.open("wb") as content:
+                        shutil.copyfileobj(members.extractfile(member), content)
+                    file.chmod(member.mode)
+    except tarfile.CompressionError:
+        raise FetchFailed(f"{sys.executable} cannot unpack it, because it was built without the module lzma") from None
+
+
+def install_from_conda_forge(toolchain: Path, downloads: Path, cause: Unavailable) -> None:
+    """The client knows the user's mirror, and compares each package with the checksum in the channel's index."""
+    client = next(filter(shutil.which, CONDA_CLIENTS), None)
+    if not client:
+        raise cause
+    print(f"{cause}\nFetching Rust from conda-forge instead, with {client}.", flush=True)
+    options = ["--yes", "--quiet", "--prefix", str(toolchain), "--override-channels", "--channel", "conda-forge"]
+    environment = os.environ | {"CONDA_PKGS_DIRS": str(downloads)}
+    if subprocess.run([client, "create", *options, f"rust={RUST_VERSION}"], env=environment).returncode:
+        raise FetchFailed(f"{cause}; {client} has failed too")
 
 
 if __name__ == "__main__":

@@ -28,7 +28,7 @@ mkdir -p "$packages" "$environment"/{bin,system,local}
 for python in 3.11 3.12 3.13 3.14; do
     install_for "$python" "$build/$python"
     rm -rf "$build/$python/bin" "$build/$python/.lock"
-    cp --recursive --no-clobber "$build/$python/." "$packages/"
+    tar --create --directory "$build/$python" . | tar --extract --skip-old-files --directory "$packages"
     rm -rf "${build:?}/$python"
     ln -s python3 "$environment/lib/python$python"
     ln -s "/usr/bin/python$python" "$environment/system/"

@@ -6,7 +6,6 @@ import hashlib
 import io
 import platform
 import runpy
-import shutil
 import subprocess
 import sys
 import tarfile
@@ -19,8 +18,8 @@ import pytest
 
 SCRIPT = Path(__file__).parents[2] / "packaging" / "fetch_rust.py"
 FETCH = runpy.run_path(str(SCRIPT))
-TARGET = f"{platform.machine()}-unknown-linux-gnu"
-INSTALLER = f"rustup/archive/{FETCH['RUSTUP_VERSION']}/{TARGET}/rustup-init"
+MACHINE = platform.machine()
+CARGO = f"dist/{FETCH['RELEASE_DATE']}/cargo-{FETCH['RUST_VERSION']}-{MACHINE}-unknown-linux-gnu.tar.xz"
 
 
 def fetch_offline(home: Path, **scripts: str) -> subprocess.CompletedProcess[str]:
@@ -62,43 +61,30 @@ def put(file: Path, content: bytes) -> str:
     return hashlib.sha256(content).hexdigest()
 
 
-def test_a_changed_installer_is_refused_and_not_kept(tmp_path: Path) -> None:
-    put(tmp_path / "mirror" / INSTALLER, f"#!/bin/sh\necho > {tmp_path}/ran\n".encode())
-    done = fetch_offline(tmp_path)
+def test_a_changed_archive_is_refused_and_no_other_source_hides_that(tmp_path: Path) -> None:
+    put(tmp_path / "mirror" / CARGO, archive_of_cargo())
+    done = fetch_offline(tmp_path, micromamba="true")
     assert done.returncode == 1
-    assert "rustup-init is not the file that Rust has published" in done.stderr
-    assert not (tmp_path / "ran").exists()
+    assert f"{CARGO} is not the file that Rust has published" in done.stderr
     assert not list((tmp_path / "rust").iterdir())
 
 
-def archive_of(part: str) -> bytes:
-    """A part of Rust as rustup expects it, with one command that prints its name."""
-    files = {
-        "rust-installer-version": "3",
-        "components": part,
-        f"{part}/manifest.in": f"file:bin/{part}",
-        f"{part}/bin/{part}": f"#!/bin/sh\necho {part} 1.95.0",
-    }
+def test_conda_forge_is_tried_if_the_archives_cannot_be_had(tmp_path: Path) -> None:
+    done = fetch_offline(tmp_path, conda='echo "$@"; exit 1')
+    assert f"--channel conda-forge rust={FETCH['RUST_VERSION']}" in done.stdout
+    assert "conda has failed too" in done.stderr
+    assert not (tmp_path / "rust" / "bin").exists()
+
+
+def archive_of_cargo() -> bytes:
+    """`make test-git-install` uses the real archives."""
+    script = b"#!/bin/sh\necho cargo 1.95.0\n"
     content = io.BytesIO()
     with tarfile.open(fileobj=content, mode="w:xz") as archive:
-        for name, text in files.items():
-            entry = tarfile.TarInfo(f"top/{name}")
-            entry.size, entry.mode = len(text) + 1, 0o755
-            archive.addfile(entry, io.BytesIO(f"{text}\n".encode()))
+        entry = tarfile.TarInfo("top/cargo/bin/cargo")
+        entry.size, entry.mode = len(script), 0o755
+        archive.addfile(entry, io.BytesIO(script))
     return content.getvalue()
-
-
-def write_channel(mirror: Path) -> str:
-    """Returns its checksum."""
-    lines = ['manifest-version = "2"', 'date = "2026-04-16"', f"profiles.minimal = {list(FETCH['PARTS'])}"]
-    for part in (*FETCH["PARTS"], "rust"):
-        url = f"{FETCH['OFFICIAL_SERVER']}/dist/{part}.tar.xz"
-        checksum = put(mirror / "dist" / f"{part}.tar.xz", archive_of(part))
-        lines += [f"[pkg.{part}]", 'version = "1.95.0"', f"[pkg.{part}.target.{TARGET}]", "available = true"]
-        lines += [f'xz_url = "{url}"', f'xz_hash = "{checksum}"']
-    for part in FETCH["PARTS"]:
-        lines += [f"[[pkg.rust.target.{TARGET}.components]]", f'pkg = "{part}"', f'target = "{TARGET}"']
-    return put(mirror / "dist" / f"channel-rust-{FETCH['RUST_VERSION']}.toml", "\n".join(lines).encode())
 
 
 class RedirectingMirror(SimpleHTTPRequestHandler):
@@ -110,25 +96,14 @@ class RedirectingMirror(SimpleHTTPRequestHandler):
         return self.end_headers()
 
 
-@pytest.mark.parametrize("changed", [None, "cargo.tar.xz", f"channel-rust-{FETCH['RUST_VERSION']}.toml"])
-def test_rustup_installs_only_verified_files_from_a_mirror_that_redirects(
-    tmp_path: Path, monkeypatch: pytest.MonkeyPatch, changed: str | None
-) -> None:
-    rustup = shutil.which("rustup")
-    if not rustup or put(tmp_path / INSTALLER, Path(rustup).read_bytes()) != FETCH["RUSTUP_SHA256"].get(TARGET):
-        pytest.skip("needs the installer, which is the command rustup of that version")
-    monkeypatch.setitem(FETCH["fetch"].__globals__, "CHANNEL_SHA256", write_channel(tmp_path))
+def test_a_mirror_needs_only_the_archives_and_may_redirect(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setitem(FETCH["SHA256"], MACHINE, {"cargo": put(tmp_path / CARGO, archive_of_cargo())})
     with HTTPServer(("127.0.0.1", 0), partial(RedirectingMirror, directory=tmp_path)) as mirror:
         threading.Thread(target=mirror.serve_forever, args=[0.01], daemon=True).start()
         monkeypatch.setenv("RUSTUP_DIST_SERVER", f"http://127.0.0.1:{mirror.server_port}/front/")
-        monkeypatch.delenv("RUSTUP_UPDATE_ROOT", raising=False)
+        monkeypatch.setenv("PATH", str(tmp_path))
         monkeypatch.setenv("all_proxy", "socks5://127.0.0.1:9")
         monkeypatch.setenv("no_proxy", "127.0.0.1,fd00::/8")
-        if changed:
-            put(tmp_path / "dist" / changed, b"changed")
-            with pytest.raises(FETCH["FetchFailed"], match=f"{changed} is not the file"):
-                FETCH["fetch"](tmp_path / "rust")
-        else:
-            FETCH["fetch"](tmp_path / "rust")
-            assert subprocess.check_output([tmp_path / "rust/bin/cargo"], text=True) == "cargo 1.95.0\n"
+        FETCH["fetch"](tmp_path / "rust")
         mirror.shutdown()
+    assert subprocess.check_output([tmp_path / "rust/bin/cargo"], text=True) == "cargo 1.95.0\n"
