@@ -9,6 +9,7 @@ from typing import TYPE_CHECKING
 
 from trunkline.cli import completion
 from trunkline.cli.command_table import OLD_NAMES, UNLISTED, Entry, all_groups, entries_of
+from trunkline.cli.output_encoding import substitute_missing_characters
 from trunkline.runtime.memory import collect_rarely
 
 if TYPE_CHECKING:
@@ -50,6 +51,7 @@ LOCAL_COMMANDS: Mapping[str, Mapping[str, Entry]] = {
 def main() -> None:
     """Runs the command line, and exits with the codes of `trunkline.cli.errors`."""
     collect_rarely()
+    substitute_missing_characters()
     # httpx imports its own command line, with Click, Rich and Pygments, unless that import fails.
     sys.modules.setdefault("httpx._main", None)  # type: ignore[arg-type]
     try:

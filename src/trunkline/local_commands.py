@@ -297,7 +297,7 @@ def backup(
 
     with exit_codes():
         saved = save_daily_backup(state, file, date.today(), keep) if keep else save_backup(state, file, replace=force)
-    print(f"revision {saved.revision} is saved in {saved.path}")
+    print(escape(f"revision {saved.revision} is saved in {saved.path}"))
     if saved.warning:
         print_error(f"warning: {saved.warning}")
 

@@ -99,7 +99,8 @@ EXIT_CODES: Mapping[int, str] = {
 """Every exit code, with its meaning."""
 
 
-_TERMINAL_CONTROLS = re.compile(rf"[\x00-\x08\x0b-\x1f\x7f-\x9f{DIRECTION_MARKS}]")
+_TERMINAL_CONTROLS = re.compile(rf"[\x00-\x08\x0b-\x1f\x7f-\x9f\ud800-\udfff{DIRECTION_MARKS}]")
+"""Includes surrogates, which cannot be printed. They stand for the bytes of a file name in another encoding."""
 
 
 def escape(text: str) -> str:

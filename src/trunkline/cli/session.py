@@ -17,6 +17,7 @@ from trunkline.cli import node_address
 from trunkline.cli.errors import escape, escape_quoted, exit_codes, print_error
 from trunkline.cli.help_text import SHARED_OPTIONS
 from trunkline.cli.hints import hints_for, with_hints
+from trunkline.cli.output_encoding import print_data
 from trunkline.cli.saved_logins import saved_login
 from trunkline.cli.usage import PlainCommand, group_of
 from trunkline.errors import NotFound, Unauthorized
@@ -119,7 +120,7 @@ library for the command line, derives them from the function's signature."""
 
 def print_json(result: object, json_of: Callable[[Any], Json] | None = None) -> None:
     """Prints JSON as the only standard output. `json_of` converts the values that are not JSON yet."""
-    print(escape_quoted(json.dumps(result, ensure_ascii=False, indent=2, default=json_of)))
+    print_data(escape_quoted(json.dumps(result, ensure_ascii=False, indent=2, default=json_of)) + "\n")
 
 
 def terminal() -> Console:

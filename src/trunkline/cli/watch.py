@@ -12,6 +12,7 @@ import typer
 from rich.text import Text
 
 from trunkline.cli.errors import print_error
+from trunkline.cli.output_encoding import print_data
 from trunkline.cli.session import Session, terminal
 from trunkline.client import Client
 from trunkline.errors import NotReady, Unreachable
@@ -46,6 +47,8 @@ def watch(session: Session, show: Callable[[], None], *, is_repeated: bool) -> N
         for output in _outputs(session.client, show):
             if live:
                 live.update(Text.from_ansi(output.rstrip("\n")), refresh=True)
+            elif session.as_json:
+                print_data(output)
             else:
                 print(output, end="", flush=True)
 

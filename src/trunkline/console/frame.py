@@ -58,7 +58,7 @@ LANGUAGE_TAGS: Mapping[str, Literal["en-US", "zh-CN"]] = {"en": "en-US", "zh": "
 
 ASSETS = Path(__file__).parent / "assets"
 
-STYLE_SHEET = "\n".join(sheet.read_text() for sheet in sorted(ASSETS.glob("*.css")))
+STYLE_SHEET = "\n".join(sheet.read_text("utf-8") for sheet in sorted(ASSETS.glob("*.css")))
 """All style sheets as one file, which saves requests: a browser shows nothing until it has loaded every style sheet."""
 
 STYLE_LINK = f'<link rel="stylesheet" href="/style.css?{sha256(STYLE_SHEET.encode()).hexdigest()[:16]}">'

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+import os
 import signal
 import socket
 import subprocess
@@ -81,7 +82,8 @@ class ExampleSetup:
         """Runs a trunkline command against this node, and returns its output. If it fails, raises SystemExit."""
         url = f"http://127.0.0.1:{self.http_port}"
         command = [*self.program, *arguments, "--url", url, "--state", str(self.state)]
-        process = subprocess.run(command, capture_output=True, text=True)
+        environment = os.environ | {"PYTHONIOENCODING": "utf-8"}
+        process = subprocess.run(command, capture_output=True, encoding="utf-8", env=environment)
         if process.returncode:
             raise SystemExit(f"trunkline {' '.join(arguments)} failed:\n{process.stderr}")
         return process.stdout
@@ -108,16 +110,16 @@ class ExampleSetup:
 
     def _documents(self) -> Path:
         """Writes the example's configuration, with the port of these servers, to a file. Returns its path."""
-        text = (DEMO_FOLDER / "gtm.yaml").read_text()
+        text = (DEMO_FOLDER / "gtm.yaml").read_text("utf-8")
         path = self.state / "gtm.yaml"
-        path.write_text(text.replace("port: 8080", f"port: {self.server_port}"))
+        path.write_text(text.replace("port: 8080", f"port: {self.server_port}"), "utf-8")
         return path
 
     def _wait_until_ready(self) -> None:
         deadline = time.monotonic() + START_TIMEOUT
         while time.monotonic() < deadline:
             if self.node and self.node.poll() is not None:
-                output = self.log.read_text() if self.log else "see its log above"
+                output = self.log.read_text(errors="replace") if self.log else "see its log above"
                 raise SystemExit(f"the node ended with exit code {self.node.returncode}: {output}")
             if _is_ready(self.http_port):
                 return

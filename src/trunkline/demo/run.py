@@ -42,7 +42,7 @@ OTHER_COMMANDS_HINT = "Other commands, such as `undo`, reach this node only with
 
 def failover() -> str:
     """How long a failover takes with the documents of the example."""
-    text = (DEMO_FOLDER / "gtm.yaml").read_text()
+    text = (DEMO_FOLDER / "gtm.yaml").read_text("utf-8")
     config = Config.of(parsed.document for parsed in read_texts([("gtm.yaml", text)]))
     return str(domain_failover(config.access_domains["gtm.example.com/A"], config))
 

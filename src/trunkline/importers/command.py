@@ -15,6 +15,7 @@ import typer
 from trunkline.cli.commands.export import sections_to_yaml
 from trunkline.cli.errors import TEST_FAILED, escape, exit_codes
 from trunkline.cli.limited_file import name_of, read_limited
+from trunkline.cli.output_encoding import print_data
 from trunkline.documents.dns_name import normalize_name
 from trunkline.documents.endpoint import endpoint_type, normalize_endpoint
 from trunkline.importers import providers
@@ -62,7 +63,7 @@ def import_export(
         check = default_check(monitor)
         conversion = read_export(source.value, export_files(files), zones, check)
         result = result_of(conversion, name_servers)
-    print(sections_to_yaml(result.sections), end="")
+    print_data(sections_to_yaml(result.sections))
     for line in result.messages():
         print(escape(line), file=sys.stderr)
     if strict and conversion.differences:

@@ -48,7 +48,8 @@ def set_up_logs(form: str) -> None:
     `form` is "text" or "json".
     """
     add_timestamp = structlog.processors.MaybeTimeStamper(fmt="iso", utc=True)
-    as_json: Processor = structlog.processors.JSONRenderer(ensure_ascii=False)
+    is_utf8 = (sys.stderr.encoding or "utf-8").lower() == "utf-8"
+    as_json: Processor = structlog.processors.JSONRenderer(ensure_ascii=not is_utf8)
     as_text: Processor = structlog.dev.ConsoleRenderer(colors=sys.stderr.isatty(), pad_event_to=0)
     in_chosen_form = as_json if form == "json" else as_text
 

@@ -12,6 +12,7 @@ import yaml
 
 from trunkline.cli.errors import escape_quoted, has_controls, print_error
 from trunkline.cli.kinds import names_of
+from trunkline.cli.output_encoding import print_data
 from trunkline.cli.session import Session, print_json
 from trunkline.client import Json, sections_of
 from trunkline.runtime.memory import gc_paused
@@ -46,7 +47,7 @@ def export(session: Session, without_secrets: WithoutSecrets = False, teams: Tea
     if session.as_json:
         print_json(sections)
         return
-    print(sections_to_yaml(sections), end="")
+    print_data(sections_to_yaml(sections))
 
 
 def sections_to_yaml(sections: Json) -> str:

@@ -16,6 +16,7 @@ from trunkline.cli.harm import print_harm, print_undo
 from trunkline.cli.hints import with_hints
 from trunkline.cli.options import Reason
 from trunkline.cli.output import Output
+from trunkline.cli.output_encoding import print_data
 from trunkline.cli.session import Command, Session, create_group
 from trunkline.client import Json
 from trunkline.results.documents import ScenarioSetUp
@@ -44,7 +45,7 @@ def _command(model: type[Scenario]) -> Command:
         result = session.client.set_up(model.code, values, why=reason, dry_run=dry_run)
         if dry_run and not session.as_json:
             comments = (f"# {sentence}" for sentence in (*result.notes, *result.next_steps, *_record_lines(result)))
-            print(*comments, sections_to_yaml(result.documents), sep="\n", end="")
+            print_data("\n".join([*comments, sections_to_yaml(result.documents)]))
         else:
             session.print(result, _render(result))
         if result.applied:
