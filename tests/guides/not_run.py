@@ -131,6 +131,12 @@ NOT_RUN = (
         instead="`trunkline serve` accepts the options of both nodes in that file",
     ),
     NotRun(
+        ("docker run --rm -it -v \"$PWD:/source:ro\" python:3.13 sh -c 'cp -r /source /demo && make -C /demo demo'",),
+        needs="Docker and an image registry",
+        checked_by="make demo",
+        instead="the same command runs without a container",
+    ),
+    NotRun(
         ("helm install gtm packaging/helm/trunkline --set image.repository=registry.example.com/trunkline",),
         needs="a Kubernetes cluster",
         checked_by="tests/project/test_helm_chart.py",
