@@ -2,6 +2,7 @@
 
 import asyncio
 import json
+import sys
 from collections.abc import AsyncIterator
 from contextlib import asynccontextmanager
 from dataclasses import replace
@@ -127,6 +128,22 @@ async def test_a_test_message_needs_the_right_key(url: str, monkeypatch: pytest.
         right, wrong = await send_test(group(url.format(key=KEY), url.format(key="wrong-key")))
     assert (right.detail, service.events) == ("sent", ["open 1"])
     assert wrong.detail.startswith("the service returned HTTP 40")
+
+
+WITHOUT_INTERNALS = """
+import sys
+from apprise.plugins import jira, opsgenie
+del jira.JIRA_API_LOOKUP, opsgenie.OPSGENIE_API_LOOKUP
+from trunkline.alerts.send import Message, error_of
+sys.exit(error_of(sys.argv[1], lambda limit: Message("title", "body"), "info"))
+"""
+
+
+async def test_other_channels_work_if_apprise_renames_the_urls_of_paging(monkeypatch: pytest.MonkeyPatch) -> None:
+    async with serving(monkeypatch) as (_, port):
+        url = f"json://127.0.0.1:{port}/hook"
+        process = await asyncio.create_subprocess_exec(sys.executable, "-c", WITHOUT_INTERNALS, url)
+        assert await process.wait() == 0
 
 
 async def test_a_message_that_is_too_large_for_a_webhook_is_sent_in_parts(monkeypatch: pytest.MonkeyPatch) -> None:

@@ -23,15 +23,12 @@ from dataclasses import replace
 from functools import partial
 from http import HTTPStatus
 from ipaddress import ip_address
+from pkgutil import resolve_name
 from typing import Any
 from urllib.parse import quote, unquote
 
 import requests
 from apprise import Apprise, AppriseAsset, NotifyBase, NotifyFormat, NotifyType
-from apprise.logger import logger
-from apprise.manager_plugins import NotificationManager
-from apprise.plugins.jira import JIRA_API_LOOKUP
-from apprise.plugins.opsgenie import OPSGENIE_API_LOOKUP
 
 from trunkline.alerts.connections import Adapter, ProxyFailed, default_context
 from trunkline.alerts.credentials import misread_credentials
@@ -112,9 +109,13 @@ def _page_with_pagerduty(plugin: Any, message: Message, message_type: str) -> bo
     return True
 
 
-def _page_with_opsgenie(api_urls: Mapping[str, str], plugin: Any, message: Message, message_type: str) -> bool:
-    """Apprise closes only alerts that the same plugin object has opened, and otherwise succeeds without a request."""
+def _page_with_opsgenie(urls_name: str, plugin: Any, message: Message, message_type: str) -> bool:
+    """Apprise closes only alerts that the same plugin object has opened, and otherwise succeeds without a request.
+
+    `urls_name` names an internal of Apprise. It is imported only here, so that its loss stops no other message.
+    """
     for key in message.closes:
+        api_urls = resolve_name(urls_name)
         response = requests.post(
             f"{api_urls[plugin.region_name]}/{quote(plugin.alias or key, safe='')}/close",
             params={"identifierType": "alias"},
@@ -134,8 +135,8 @@ def _page_with_opsgenie(api_urls: Mapping[str, str], plugin: Any, message: Messa
 
 _SENDERS: Mapping[str, Callable[[Any, Message, str], bool]] = {
     "PagerDuty": _page_with_pagerduty,
-    "Opsgenie": partial(_page_with_opsgenie, OPSGENIE_API_LOOKUP),
-    "Jira": partial(_page_with_opsgenie, JIRA_API_LOOKUP),
+    "Opsgenie": partial(_page_with_opsgenie, "apprise.plugins.opsgenie:OPSGENIE_API_LOOKUP"),
+    "Jira": partial(_page_with_opsgenie, "apprise.plugins.jira:JIRA_API_LOOKUP"),
 }
 """The paging services, by Apprise's class name. Jira Service Management has the API of Opsgenie."""
 
@@ -196,6 +197,8 @@ def _lacks_tls_mode(url: str, plugin: NotifyBase) -> bool:
 
 def known_schemes() -> list[str]:
     """Every scheme that Apprise supports."""
+    from apprise.manager_plugins import NotificationManager  # an internal, which sending must not depend on
+
     return sorted(NotificationManager().schemas())  # type: ignore[no-untyped-call]
 
 
@@ -246,6 +249,7 @@ def _context_while_sending(*arguments: Any, **options: Any) -> ssl.SSLContext:
 # Importing this module installs a handler for Apprise's log, and wrappers in `requests` and `ssl`.
 _create_default_context = ssl.create_default_context
 ssl.create_default_context = _context_while_sending
+logger = logging.getLogger("apprise")
 logger.handlers = [_LogCapture(logging.DEBUG)]
 logger.propagate = False
 logger.setLevel(logging.DEBUG)
