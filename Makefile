@@ -102,7 +102,7 @@ browser: ## install Chromium and a Chinese font from Debian, for the console's t
 	@command -v chromium >/dev/null && command -v chromium-headless-shell >/dev/null || { apt-get update -qq && \
 		apt-get install -y -qq --no-install-recommends chromium chromium-headless-shell fonts-noto-cjk >/dev/null; }
 
-lint: lint-engine lint-load lint-python ## check format and lint rules of Python and Rust, and the word list
+lint: lint-engine lint-load lint-python ## check format and lint rules of Python and Rust, and the glossary's terms
 
 lint-engine: install
 	$(IN_ENGINE) fmt --all --check
