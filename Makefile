@@ -31,7 +31,7 @@ IN_LOAD := cd bench/load && MAKEFLAGS= cargo
 SITE_VENV := .cache/site-tools
 SITE_TOOLS := $(SITE_VENV)/.installed
 
-.PHONY: help install rust run carriers cluster demo test-carriers outages simulation dist release test-packages test-git-install test-upgrade test-systemd test-rolling-upgrade image test-image test test-all build-tests test-python test-engine test-load check lint lint-engine lint-load lint-python types bench performance browser tools screenshots measure faults cluster-faults secondaries coverage fuzz fuzz-api docs site requirements audit clean
+.PHONY: help install rust run carriers cluster demo test-carriers outages simulation dist release test-packages test-git-install test-upgrade test-systemd test-rolling-upgrade image test-image test test-all build-tests test-python test-engine test-load check lint lint-engine lint-load lint-python types bench performance browser tools screenshots measure faults cluster-faults secondaries coverage fuzz fuzz-api docs translations site requirements audit clean
 
 help:
 	@sed -nE 's/^##@ (.*)/\n\1/p; s/^([a-z-]+):[^#]*## /  \1\t/p' Makefile | expand -t 24 | tail -n +2
@@ -184,6 +184,9 @@ fuzz-api: install ## send FUZZ_EXAMPLES random requests to each route of the API
 site: $(SITE_TOOLS) ## build the manual as a static site with search, in English and Chinese, in build/site
 	@rm -rf build/site
 	@PYTHONPATH=scripts $(SITE_VENV)/bin/python -m manual build/site
+
+translations: install ## list the texts and guides whose Chinese version is missing or differs
+	$(BIN)/pytest -m translation --tb=short -rN -o verbosity_assertions=2 --ignore tests/console/test_every_page.py
 
 screenshots: install browser ## take screenshots of every page of the console: light and dark, English and Chinese, laptop and phone
 	@command -v pngquant >/dev/null || apt-get install -y -qq pngquant >/dev/null

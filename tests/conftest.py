@@ -16,7 +16,7 @@ from hypothesis import settings
 
 from tests.support import cpu_time
 from tests.support.forked_worker import fork_workers
-from tests.support.marks import runs
+from tests.support.marks import SKIP_TRANSLATIONS, runs
 from tests.support.memory_folder import keep_files_in_memory
 from tests.support.normal_priority import keep_priority
 from trunkline.runtime import supervise
@@ -62,10 +62,13 @@ def top_folder(item: pytest.Item) -> str:
 
 
 def pytest_itemcollected(item: pytest.Function) -> None:
-    """Marks the tests of slow folders, and tests that start the browser or a console, or need root."""
+    """Marks the tests of slow folders, and tests that start the browser or a console, or need root or translations."""
     uses_console = "launched_browser" in item.fixturenames or "shared_console" in item.fixturenames
     if top_folder(item) in SLOW_FOLDERS or uses_console or item.get_closest_marker("needs_root"):
         item.add_marker("slow")
+    if item.get_closest_marker("translation"):
+        item.add_marker("slow")
+        item.add_marker(pytest.mark.skipif(SKIP_TRANSLATIONS, reason="SKIP_TRANSLATIONS is set"))
 
 
 def pytest_collection_modifyitems(items: list[pytest.Item]) -> None:

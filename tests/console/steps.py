@@ -8,6 +8,7 @@ from typing import Any
 from playwright.sync_api import Locator, Page, ViewportSize, expect
 
 from tests.console.accessibility import findings
+from tests.support.marks import SKIP_TRANSLATIONS
 from trunkline.documents.settings import AlertSettings, Settings
 
 CANVAS = "/domains/gtm.example.com/A"
@@ -64,6 +65,8 @@ COMMAND = re.compile(r"“[^”]*”|\btrunkline [ -~]*")
 
 def untranslated(page: Page) -> list[str]:
     """The lines of a Chinese page, folded ones too, with a backtick or three English words outside a command."""
+    if SKIP_TRANSLATIONS:
+        return []
     text = page.locator("main").evaluate(
         "main => { main.querySelectorAll('details').forEach(part => part.open = true); return main.innerText; }"
     )

@@ -37,6 +37,7 @@ def test_an_empty_url_field_keeps_the_stored_url(way: str, typed: str, channel: 
     assert channel_of(Channel(**STORED_CHANNEL), "chat", way, typed) == channel
 
 
+@pytest.mark.translation
 def test_all_services_are_described_in_both_languages() -> None:
     texts = [*URL_EXAMPLES, *(text for service in SERVICES.values() for text in (service.name, service.hint))]
     assert [text for text in texts if text not in CHINESE] == []

@@ -99,6 +99,7 @@ def page(outage: TutorialConsole, browser: Browser, request: pytest.FixtureReque
 
 
 @pytest.mark.parametrize("page", ["phone"], indirect=True, scope="module")
+@pytest.mark.translation
 def test_no_chinese_page_has_an_english_sentence(page: Page, outage: TutorialConsole) -> None:
     lines_by_path = {}
     for path in PATHS:

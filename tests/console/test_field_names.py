@@ -84,5 +84,6 @@ def fields_without_a_label() -> Iterator[str]:
     yield from (path for path in paths if re.search(r"[a-z]_[a-z]|^[a-z.]+$", field_title(ZH, "settings", path)))
 
 
+@pytest.mark.translation
 def test_every_field_of_every_kind_has_a_chinese_name() -> None:
     assert [*fields_without_a_label()] == []

@@ -35,10 +35,15 @@ def related() -> RelatedDocuments:
 
 
 @pytest.mark.parametrize("kind", LAYOUTS)
-def test_every_field_of_a_form_exists_and_has_texts_in_both_languages(kind: str) -> None:
+def test_every_field_of_a_form_exists(kind: str) -> None:
     models = PROTOCOLS.values() if kind == "monitor" else [KINDS[kind]]
     known = {name for model in models for name in model.model_fields}
     assert {field.name for field in fields(kind)} <= known
+
+
+@pytest.mark.translation
+@pytest.mark.parametrize("kind", LAYOUTS)
+def test_the_texts_of_a_form_are_translated(kind: str) -> None:
     texts = {text for field in fields(kind) for text in (field.label, field.hint, *field.choices.values())}
     texts.add(NEW_LABELS.get(kind, ""))
     assert [text for text in sorted(texts) if text not in CHINESE and not text.isupper() and len(text) > 4] == []

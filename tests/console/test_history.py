@@ -43,8 +43,12 @@ def test_differences_are_listed_by_field(kind: str, before: Any, after: Any, fou
     assert [*differences(RecordedChange(kind, "name", before, after), Translator())] == found
 
 
-def test_every_kind_of_document_has_a_name_in_both_languages() -> None:
+def test_every_kind_of_document_has_a_name() -> None:
     assert set(KINDS) == {*SECTION_OF, "token"}
+
+
+@pytest.mark.translation
+def test_kinds_and_signs_are_translated() -> None:
     assert [text for text in (*KINDS.values(), *SIGNS) if text not in CHINESE] == []
 
 

@@ -49,6 +49,10 @@ def test_recent_changes_say_what_was_done(language: str, sentence: str) -> None:
         RecordedChange(kind="override", key="b", before={"state": "drain"}, after=None),
     ]
     assert describe_changes(Translator(language), changes) == sentence
+
+
+@pytest.mark.translation
+def test_the_actions_of_changes_are_translated() -> None:
     assert set(ACTIONS.values()) <= set(CHINESE)
 
 

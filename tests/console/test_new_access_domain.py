@@ -34,10 +34,14 @@ NAME = "www.gtm.example.com"
 MAX_CLICKS = 10
 
 
-def test_every_scenario_has_its_inputs_and_texts_in_both_languages() -> None:
+def test_every_scenario_has_its_inputs_and_texts() -> None:
     assert TEXTS.keys() == SCENARIOS.keys()
     servers = {name for scenario in SCENARIOS.values() for name in scenario.servers}
     assert servers <= {field.name for field in MAIN_FIELDS}
+
+
+@pytest.mark.translation
+def test_the_texts_of_scenarios_are_translated() -> None:
     labels = [(field.label, field.hint) for field in (*MAIN_FIELDS, *MORE_FIELDS)]
     assert [
         text

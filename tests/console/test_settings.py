@@ -37,18 +37,26 @@ def api(console: TutorialConsole, token: str | None = None) -> Client:
     return Client(f"http://127.0.0.1:{console.tutorial.node.http}", token or console.token)
 
 
-def test_every_role_has_a_description_in_both_languages() -> None:
+def test_every_role_has_a_description() -> None:
     assert set(ROLE_DESCRIPTIONS) == set(Role)
+
+
+@pytest.mark.translation
+def test_the_descriptions_of_roles_are_translated() -> None:
     assert [text for text in ROLE_DESCRIPTIONS.values() if text not in CHINESE] == []
 
 
-def test_every_field_of_the_settings_is_in_one_section_and_has_texts_in_both_languages() -> None:
+def test_every_field_of_the_settings_is_in_one_section() -> None:
     sections = (*GENERAL_SECTIONS, *LOCATION_SECTIONS)
     assert sorted(path for section in sections for path in section.paths) == sorted(LABELS)
     assert set(HINTS) <= set(LABELS)
     assert set(setting_fields()) == set(LABELS)
     assert {choice for field in setting_fields().values() for choice in field.enum} == set(OPTIONS)
     assert set(EVENTS) == set(Event)
+
+
+@pytest.mark.translation
+def test_the_texts_of_the_settings_are_translated() -> None:
     texts = [
         *LABELS.values(),
         *GROUPS.values(),

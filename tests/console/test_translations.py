@@ -52,6 +52,7 @@ def test_texts_of_the_pages_are_found() -> None:
     assert len({text for _, text in texts()}) > 30
 
 
+@pytest.mark.translation
 def test_every_text_has_a_chinese_translation() -> None:
     assert [f"{where}: {text}" for where, text in texts() if text not in CHINESE] == []
 

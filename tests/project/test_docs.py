@@ -131,7 +131,7 @@ def test_the_objects_that_a_guide_shows_are_valid(page: Path) -> None:
             assert read_texts([(page.name, text)])
 
 
-@pytest.mark.parametrize("folder", ["docs", "docs/zh-CN"])
+@pytest.mark.parametrize("folder", ["docs", pytest.param("docs/zh-CN", marks=pytest.mark.translation)])
 def test_the_contents_list_each_guide_by_its_title(folder: str) -> None:
     contents = ROOT / folder / "contents.md"
     pages = [ROOT / folder / guide.name for guide in GUIDES if guide.name != contents.name]
@@ -140,16 +140,19 @@ def test_the_contents_list_each_guide_by_its_title(folder: str) -> None:
 
 
 @pytest.mark.parametrize(("english", "chinese"), CHINESE.items(), ids=CHINESE)
+@pytest.mark.translation
 def test_a_page_shows_the_same_commands_in_both_languages(english: str, chinese: str) -> None:
     assert code_blocks(ROOT / chinese) == code_blocks(ROOT / english)
 
 
 @pytest.mark.parametrize(("english", "chinese"), CHINESE.items(), ids=CHINESE)
+@pytest.mark.translation
 def test_a_page_names_the_same_fields_and_options_in_both_languages(english: str, chinese: str) -> None:
     assert inline_code(ROOT / chinese) == inline_code(ROOT / english)
 
 
 @pytest.mark.parametrize(("english", "chinese"), CHINESE.items(), ids=CHINESE)
+@pytest.mark.translation
 def test_each_language_of_a_page_links_to_the_other(english: str, chinese: str) -> None:
     for page, other in ((ROOT / english, ROOT / chinese), (ROOT / chinese, ROOT / english)):
         assert f"]({os.path.relpath(other, page.parent)})" in page.read_text().partition("\n## ")[0]

@@ -47,12 +47,14 @@ def english_texts() -> list[str]:
     return list(texts)
 
 
+@pytest.mark.translation
 def test_every_text_of_the_configuration_is_translated(english_texts: list[str]) -> None:
     missing = [text for text in english_texts if not TEXTS.get(text) and text not in CONSOLE_TEXTS]
     entries = "".join(f'{json.dumps(text, ensure_ascii=False)}: "",\n' for text in missing)
     assert not missing, f"translate these into Chinese in scripts/reference_zh.py, then run `make docs`:\n{entries}"
 
 
+@pytest.mark.translation
 def test_every_translation_is_used(english_texts: list[str]) -> None:
     unused = "\n".join(text for text in TEXTS if text not in english_texts)
     assert not unused, (

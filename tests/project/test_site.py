@@ -19,7 +19,6 @@ from manual.navigation import Menu, menu
 from manual.pages import (
     CHINESE,
     ENGLISH,
-    LANGUAGES,
     ROOT,
     Language,
     SiteError,
@@ -40,7 +39,7 @@ def pages_of(entries: Menu) -> list[str]:
     return [page for target in targets for page in ([target] if isinstance(target, str) else pages_of(target))]
 
 
-@pytest.mark.parametrize("language", LANGUAGES, ids=lambda language: language.code)
+@pytest.mark.parametrize("language", [ENGLISH, pytest.param(CHINESE, marks=pytest.mark.translation)], ids=["en", "zh"])
 def test_the_menu_has_every_guide_and_page_of_the_reference_once(language: Language) -> None:
     docs = ROOT / "docs"
     files = [str(file.relative_to(docs)) for file in (*docs.glob("*.md"), *docs.glob("reference/*.md"))]
@@ -53,6 +52,7 @@ def test_no_two_pages_have_the_same_address() -> None:
     assert [address for address, count in addresses.items() if count > 1] == []
 
 
+@pytest.mark.translation
 def test_the_menus_of_both_languages_have_the_same_order() -> None:
     assert pages_of(menu(CHINESE)) == pages_of(menu(ENGLISH))
 

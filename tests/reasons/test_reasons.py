@@ -107,6 +107,12 @@ def test_every_template_is_a_sentence_in_every_language(language: str, names: Ca
         assert not re.search(r"\[ |\{\w+\}| \| ", sentence), sentence
 
 
+@pytest.mark.translation
+def test_every_reason_has_a_chinese_template() -> None:
+    texts = [(name, code, text) for name, topic in TOPICS.items() for code, text in topic.items()]
+    assert [f"reasons/texts/{name}.py: {code}" for name, code, text in texts if not text.zh] == []
+
+
 def made_in_the_source() -> Iterator[tuple[str, set[str]]]:
     """The code and the parameters of each Reason("code", name=…)."""
     for path in Path(trunkline.__file__).parent.rglob("*.py"):

@@ -14,5 +14,7 @@ TOPICS: Mapping[str, Mapping[str, texts.Text]] = {
 TEMPLATES: Mapping[str, str] = {code: text.en for topic in TOPICS.values() for code, text in topic.items()}
 """Code → English template."""
 
-CHINESE_TEMPLATES: Mapping[str, str] = {code: text.zh for topic in TOPICS.values() for code, text in topic.items()}
-"""Code → Chinese template."""
+CHINESE_TEMPLATES: Mapping[str, str] = {
+    code: text.zh or text.en for topic in TOPICS.values() for code, text in topic.items()
+}
+"""Code → Chinese template, or the English one if it has no translation."""

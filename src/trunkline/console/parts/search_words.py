@@ -42,8 +42,8 @@ _ASCII_TEXT = "[ -~]+"
 
 _TEXT_BY_CODE = {
     **{f"reason:{code}": sub(_ASCII_TEXT, " ", template) for code, template in REASONS["zh"].items()},
-    **{code: f" {label} {CHINESE[label]}".casefold() for code, label in _LABEL_BY_CODE.items()},
-    "state:ok_alert": "".join(f" {label} {CHINESE[label]}".casefold() for label in _PARTLY_FAILING_LABELS),
+    **{code: f" {label} {CHINESE.get(label, '')}".casefold() for code, label in _LABEL_BY_CODE.items()},
+    "state:ok_alert": "".join(f" {label} {CHINESE.get(label, '')}".casefold() for label in _PARTLY_FAILING_LABELS),
 }
 """Search code, such as `state:ok` → the texts that pages show for it. Reasons have only their Chinese text, because the
 node itself searches their English sentences."""

@@ -14,4 +14,5 @@ class Text(NamedTuple):
     """
 
     en: str
-    zh: str
+    zh: str = ""
+    """Without it, the English template is shown, and `make translations` lists the reason."""
