@@ -13,16 +13,17 @@ stages: [test, release]
   interruptible: true
   timeout: 60m
   rules:
+    - if: $CI_COMMIT_BRANCH == $CI_DEFAULT_BRANCH
     - if: $CI_COMMIT_TAG == null
+      variables:
+        SKIP_TRANSLATIONS: "true"
 
 # Each stage of .ci/run is a job. Those with network namespaces and mounts need a privileged runner.
 ci:
   extends: .tests
   parallel:
     matrix:
-      - STAGE: [check, demo, cluster-faults, all-tests, carriers, outages, faults, audit, packages, quick-tests, coverage]
-  variables:
-    OSV: https://api.osv.dev
+      - STAGE: [check, demo, cluster-faults, quick-tests, slow-tests, carriers, outages, faults, packages]
   script:
     - .ci/run $STAGE
 
@@ -33,15 +34,18 @@ site:
   artifacts:
     paths: [build/site/]
 
-newest-python:
+# A new advisory must not fail a merge request that has nothing to do with it.
+scheduled:
   extends: .tests
-  image: python:3.14-trixie
+  rules:
+    - if: $CI_PIPELINE_SOURCE == "schedule"
+  parallel:
+    matrix:
+      - STAGE: [audit, coverage]
   variables:
-    PYTHON: python3.14
+    OSV: https://api.osv.dev
   script:
-    - apt-get update && apt-get install --yes --no-install-recommends rustup
-    - rustup toolchain install stable --profile minimal && rustup default stable
-    - .ci/run quick-tests
+    - .ci/run $STAGE
 
 # Tries the newest Python dependencies, beyond the bounds in pyproject.toml. It needs a pipeline schedule in the project.
 newest-libraries:
@@ -69,6 +73,7 @@ release:
     - apt-get update && apt-get install --yes --no-install-recommends python3-venv jq
     - rustup target add x86_64-unknown-linux-gnu aarch64-unknown-linux-gnu
     - test "$CI_COMMIT_TAG" = "v$(python3 packaging/versions.py)"
+    - make audit
     - make dist URL="$CI_PROJECT_URL"
     - |
       project=$CI_API_V4_URL/projects/$CI_PROJECT_ID

@@ -28,10 +28,12 @@ unexport PYTHONDONTWRITEBYTECODE
 LOAD := bench/load/target/release/load
 LOAD_SOURCES := bench/load/Cargo.toml bench/load/Cargo.lock $(shell find bench/load/src engine/xdp/src -name '*.rs')
 IN_LOAD := cd bench/load && MAKEFLAGS= cargo
+NEWEST_PYTHON := 3.14
+NEWEST := .cache/python$(NEWEST_PYTHON)
 SITE_VENV := .cache/site-tools
 SITE_TOOLS := $(SITE_VENV)/.installed
 
-.PHONY: help install rust run carriers cluster demo test-carriers outages simulation dist release test-packages test-git-install test-upgrade test-systemd test-rolling-upgrade image test-image test test-all build-tests test-python test-engine test-load check lint lint-engine lint-load lint-python types bench performance browser tools screenshots measure faults cluster-faults secondaries coverage fuzz fuzz-api docs translations site requirements audit clean
+.PHONY: help install rust run carriers cluster demo test-carriers outages simulation dist release test-packages test-git-install test-upgrade test-systemd test-rolling-upgrade image test-image test test-all build-tests test-python install-newest-python test-newest-python test-engine test-load check lint lint-engine lint-load lint-python types bench performance browser tools screenshots measure faults cluster-faults secondaries coverage fuzz fuzz-api docs translations site requirements audit clean
 
 help:
 	@sed -nE 's/^##@ (.*)/\n\1/p; s/^([a-z-]+):[^#]*## /  \1\t/p' Makefile | expand -t 24 | tail -n +2
@@ -75,7 +77,7 @@ cluster: install ## start three nodes that share their documents in etcd, with t
 
 test-all: WORKERS ?= 4
 test-all: install $(SITE_TOOLS) ## run the quick tests and the slow ones: browser, stories, guides, other servers; `make tools` installs what they need; SHORT=1: without repetitions
-	@$(MAKE) --no-print-directory --jobs 3 test-python test-engine test-load WORKERS=$(WORKERS) $(if $(SHORT),MARKERS="not repeated",LONG_RUNS=1)
+	@$(MAKE) --no-print-directory --jobs 3 test-python test-engine test-load WORKERS=$(WORKERS) $(if $(SHORT),MARKERS="$(if $(ONLY_SLOW),slow and )not repeated",LONG_RUNS=1)
 
 # Builds what `test-all` needs, and runs no test. Collecting caches the bytecode, which each worker would compile itself.
 build-tests: install $(SITE_TOOLS)
@@ -85,6 +87,12 @@ build-tests: install $(SITE_TOOLS)
 
 test-python: install
 	$(BIN)/pytest --numprocesses $(or $(WORKERS),auto) --dist loadfile --no-loadscope-reorder -m "$(MARKERS)"
+
+install-newest-python: $(NEWEST)/.installed
+
+test-newest-python: install-newest-python ## run Python's quick tests in one process on the newest supported Python, which it fetches
+	@$(NEWEST)/venv/bin/python --version
+	$(NEWEST)/venv/bin/pytest -m "not slow"
 
 test-engine: install
 	@$(FETCH_RUST)
@@ -256,6 +264,10 @@ $(LOAD): $(LOAD_SOURCES)
 $(SITE_TOOLS): packaging/site-tools.txt
 	$(PYTHON) -m venv $(SITE_VENV)
 	$(SITE_VENV)/bin/python -m pip install --quiet --disable-pip-version-check --requirement $<
+	@touch $@
+
+$(NEWEST)/.installed: $(INSTALLED)
+	scripts/install_for_python.sh $(NEWEST_PYTHON) $(NEWEST)
 	@touch $@
 
 # Installs the versions that users get, so that the tests run with them.

@@ -40,7 +40,7 @@ def pytest_addoption(parser: pytest.Parser) -> None:
 
 
 def pytest_configure(config: pytest.Config) -> None:
-    if config.option.markexpr in ("not slow", "not repeated"):
+    if config.option.markexpr in ("not slow", "not repeated", "slow and not repeated"):
         keep_files_in_memory(config)
     if group := config.getoption("--cpu-time", None):
         config.pluginmanager.register(cpu_time.CpuTime(group))

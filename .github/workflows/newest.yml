@@ -1,5 +1,5 @@
 # Runs all tests each week with the newest versions of the Python dependencies, beyond the bounds in pyproject.toml.
-# It also plays the simulation, with other stories each week.
+# It also plays the simulation, with other stories each week, and runs the stages that pull requests do not need.
 name: newest
 
 on:
@@ -11,6 +11,26 @@ permissions:
   contents: read
 
 jobs:
+  stage:
+    name: ${{ matrix.stage }}
+    strategy:
+      fail-fast: false
+      matrix:
+        stage: [audit, coverage]
+    runs-on: ubuntu-latest
+    timeout-minutes: 60
+    container:
+      image: rust:1-bookworm
+      options: --init
+    env:
+      OSV: https://api.osv.dev
+    steps:
+      - uses: actions/checkout@v6
+        with:
+          persist-credentials: false
+      - run: git config --global --add safe.directory "$PWD"
+      - run: .ci/run ${{ matrix.stage }}
+
   newest-libraries:
     runs-on: ubuntu-latest
     timeout-minutes: 120

@@ -15,7 +15,8 @@ import yaml
 ROOT = Path(__file__).parents[2]
 SCRIPT = ROOT / ".ci" / "run"
 STAGES = set(re.findall(r"^stage_([a-z-]+)\(\)", SCRIPT.read_text(), re.MULTILINE)) - {"install"}
-FULL_RUN = {"check", "demo", "cluster-faults", "all-tests", "carriers", "outages", "faults", "audit", "packages"}
+FULL_RUN = {"check", "demo", "cluster-faults", "quick-tests", "slow-tests", "carriers", "outages", "faults", "packages"}
+SCHEDULED = {"audit", "coverage"}
 
 STAND_INS = {
     "make": 'echo "make $*"; for target; do [ "$target" != "$FAILING" ] || { echo broken >&2; exit 2; }; done',
@@ -72,7 +73,10 @@ def test_a_stage_runs_alone_with_targets_that_exist(run: Run, stage: str) -> Non
     assert targets <= set(re.findall(r"^([a-z-]+):", (ROOT / "Makefile").read_text(), re.MULTILINE))
 
 
-@pytest.mark.parametrize(("target", "stage"), [("check", "check"), ("demo", "demo"), ("test-packages", "packages")])
+@pytest.mark.parametrize(
+    ("target", "stage"),
+    [("check", "check"), ("demo", "demo"), ("test-newest-python", "quick-tests"), ("test-packages", "packages")],
+)
 def test_a_failed_stage_fails_the_run_and_the_others_still_run(run: Run, target: str, stage: str) -> None:
     result = run(failing=target)
     assert result.exit_code == 1
@@ -101,8 +105,15 @@ def test_an_unknown_stage_is_refused_before_any_other_runs(run: Run) -> None:
 def test_both_workflows_run_every_stage() -> None:
     github = yaml.safe_load((ROOT / ".github" / "workflows" / "test.yml").read_text())["jobs"]
     gitlab = yaml.safe_load((ROOT / ".gitlab-ci.yml").read_text())
-    assert set(github["stage"]["strategy"]["matrix"]["stage"]) == STAGES
-    assert {*gitlab["ci"]["parallel"]["matrix"][0]["STAGE"], "site"} == STAGES
+    assert set(github["stage"]["strategy"]["matrix"]["stage"]) == STAGES - SCHEDULED
+    assert {*gitlab["ci"]["parallel"]["matrix"][0]["STAGE"], "site"} == STAGES - SCHEDULED
     assert gitlab["site"]["script"] == [".ci/run site"]
     assert gitlab[".tests"]["image"] == github["stage"]["container"]["image"]
-    assert gitlab["newest-python"]["image"] == github["newest-python"]["container"]["image"]
+    weekly = yaml.safe_load((ROOT / ".github" / "workflows" / "newest.yml").read_text())["jobs"]
+    assert set(weekly["stage"]["strategy"]["matrix"]["stage"]) == SCHEDULED
+    assert set(gitlab["scheduled"]["parallel"]["matrix"][0]["STAGE"]) == SCHEDULED
+
+
+@pytest.mark.parametrize("workflow", [".github/workflows/release.yml", ".gitlab-ci.yml"])
+def test_a_release_is_audited_before_it_is_built(workflow: str) -> None:
+    assert re.findall(r"make (audit|dist)", (ROOT / workflow).read_text()) == ["audit", "dist"]
