@@ -63,7 +63,7 @@ def test_the_texts_of_the_settings_are_translated() -> None:
         *EVENTS.values(),
         *OPTIONS.values(),
         *HINTS.values(),
-        *(section.title for section in sections),
+        *(section.title for section in (*GENERAL_SECTIONS, *LOCATION_SECTIONS)),
     ]
     assert [text for text in texts if text not in CHINESE] == []
 
