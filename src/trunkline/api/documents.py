@@ -15,7 +15,7 @@ from trunkline.api.access import Caller, ThisNode
 from trunkline.api.bodies import encode, json_response, read_json, respond, respond_in_parts, take_bytes
 from trunkline.api.change_request import Writing
 from trunkline.api.document_sections import read_sections
-from trunkline.api.resources import Resource, shown_to
+from trunkline.api.resources import Resource, WithUnused, shown_to
 from trunkline.api.router import JSON, Revision, V1Router, schema_reference
 from trunkline.control.documents.apply import apply, delete, parse_large_zones
 from trunkline.control.documents.change import Change, Precondition
@@ -199,10 +199,12 @@ async def plan_patch(request: Request, node: ThisNode, caller: Caller, kind: Any
 @router.add(
     "GET /deletion", VIEWERS, "Plan a deletion: the changed objects and answers", response_model=Plan, name="plan_end"
 )
-async def plan_deletion(node: ThisNode, caller: Caller, kind: AnyKind, key: AnyKey) -> Response:
+async def plan_deletion(
+    node: ThisNode, caller: Caller, kind: AnyKind, key: AnyKey, with_unused: WithUnused = False
+) -> Response:
     """Nothing is written. The status is 409 if other objects refer to the object. The ETag is the revision that the
     plan was compared with."""
-    return _respond(await plan(node, delete(kind, key), caller))
+    return _respond(await plan(node, delete(kind, key, with_unused=with_unused), caller))
 
 
 @router.add("GET /rename", VIEWERS, "Plan a renaming: the changed objects and answers", response_model=Plan)

@@ -9,6 +9,7 @@ from typing import Annotated, Any, Literal
 from fastapi import Query
 
 from trunkline.api.router import Contains
+from trunkline.control.lookup import find_keys
 from trunkline.control.status import zone_finder
 from trunkline.documents.access_domain import AccessDomain, RecordType, SharedSettings
 from trunkline.documents.config import Config
@@ -66,8 +67,12 @@ class Filter:
             return True
         if isinstance(document, Address):
             return search_text in document.endpoint.casefold() or search_text in (document.server or "").casefold()
-        is_punycode = "xn--" in document.name
-        return is_punycode and search_text in unicode_name(document.name).casefold()
+        names = (document.name, *document.public_names) if isinstance(document, AccessDomain) else (document.name,)
+        return any(_is_in_name(search_text, name) for name in names)
+
+
+def _is_in_name(text: str, name: str) -> bool:
+    return text in name or ("xn--" in name and text in unicode_name(name).casefold())
 
 
 @dataclass(frozen=True, slots=True)
@@ -118,6 +123,7 @@ class AccessDomainFilter(Filter):
     line: Annotated[
         str | None, Query(description="only those with a pool or an address for this line, or for a part of it")
     ] = None
+    name: Annotated[Contains, Query(description="only those of this name, or of this name that users type")] = None
 
 
 @dataclass(frozen=True, slots=True)
@@ -154,6 +160,8 @@ def matching_keys(config: Config, kind: str, document_filter: Filter) -> Iterato
     """The keys of the objects that match, in order."""
     documents = config.documents
     keys = config.sorted_keys(kind)
+    if isinstance(document_filter, AccessDomainFilter) and document_filter.name is not None:
+        keys = [key for key in find_keys(config, kind, document_filter.name) if key in config.access_domains]
     for used_kind in USAGE_FIELDS:
         used_name = getattr(document_filter, used_kind, None)
         if used_name is not None:

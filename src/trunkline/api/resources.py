@@ -8,7 +8,7 @@ from collections.abc import Callable, Iterator, Mapping
 from dataclasses import dataclass
 from typing import Annotated, Any
 
-from fastapi import Depends, Request, Response
+from fastapi import Depends, Query, Request, Response
 
 from trunkline.api import bodies
 from trunkline.api.access import Caller, ThisNode
@@ -17,8 +17,8 @@ from trunkline.api.filters import FILTERS, Filter, matching_keys
 from trunkline.api.pagination import Page, SelectedKeys, list_of, page
 from trunkline.api.router import JSON, V1Router, schema_reference
 from trunkline.control.documents.apply import apply, delete, draft_of, parse_large_zones, require_document
-from trunkline.control.documents.change import Change, Draft
-from trunkline.control.lookup import find_key
+from trunkline.control.documents.change import Change, Draft, Precondition
+from trunkline.control.lookup import find_key, keys_to_change
 from trunkline.control.roles import TEAM_KINDS, Principal, is_owned, readable_keys, readers, reads_secrets, writers
 from trunkline.control.teams.rights import require_owned
 from trunkline.documents.access_domain import AccessDomain
@@ -41,6 +41,10 @@ router = V1Router()
 
 ParsedObject = tuple[Document, tuple[Problem, ...]]
 """An object, and warnings about the text that it was parsed from."""
+
+WithUnused = Annotated[
+    bool, Query(description="true: also delete the pools, addresses and monitors that nothing else uses")
+]
 
 
 @dataclass(frozen=True)
@@ -98,12 +102,9 @@ class Resource:
             patched_earlier = document, warnings
 
         def derive(config: Config) -> Draft:
-            stored = _patch_target(config, key)
-            if patched_earlier and stored is stored_earlier:
-                document, warnings = patched_earlier
-            else:
-                document, warnings = patched(stored, config)
-            return draft_of([document], config, warnings)
+            if patched_earlier and config.documents.get(key) is stored_earlier:
+                return _draft_of([patched_earlier], config)
+            return _draft_of([patched(stored, config) for stored in _patch_targets(config, key)], config)
 
         return await self._write(request, Change(derive))
 
@@ -123,27 +124,29 @@ class Resource:
         """The change for the plan of a patch. It starts from the object as the caller may read it."""
 
         def derive(config: Config) -> Draft:
-            stored = _patch_target(config, (self.model.kind, name))
-            if caller.role not in readers(stored.kind):
-                require_owned(caller, stored, config)
-            document, warnings = self._patched(shown_to(caller, stored, config), patch)
-            return draft_of([document], config, warnings)
+            patched = []
+            for stored in _patch_targets(config, (self.model.kind, name)):
+                if caller.role not in readers(stored.kind):
+                    require_owned(caller, stored, config)
+                patched.append(self._patched(shown_to(caller, stored, config), patch))
+            return _draft_of(patched, config)
 
         return Change(derive)
 
-    async def delete(self, request: Writing) -> Response:
+    async def delete(self, request: Writing, with_unused: WithUnused = False) -> Response:
         """The status is 409 if other objects refer to this object."""
         key = self.model.kind, self._name_in(request.http)
-        return bodies.respond(await request.submit(delete(*key), request.precondition_for(key)))
+        change = delete(*key, with_unused=with_unused)
+        return bodies.respond(await request.submit(change, _precondition(request, key)))
 
     async def _write(self, request: ChangeRequest, change: Change) -> Response:
         """Submits the change. The ETag of the response is the object's new revision. There is no ETag if another
         request has written the object again since."""
         key = self.model.kind, self._name_in(request.http)
-        result = await request.submit(change, request.precondition_for(key))
+        result = await request.submit(change, _precondition(request, key))
         is_created = any(written.what is ChangeKind.CREATED for written in result.documents)
         revision = request.node.stored.revisions.get(key, 0)
-        etag = revision if revision <= result.revision else None
+        etag = revision if 0 < revision <= result.revision else None
         return bodies.respond(result, status=201 if is_created else 200, etag=etag)
 
     def _name_in(self, request: Request) -> str:
@@ -176,11 +179,24 @@ class Resource:
         return max((len(value) for value in data.values() if isinstance(value, list)), default=0)
 
 
-def _patch_target(config: Config, key: Key) -> Document:
-    """The object that a patch starts from; raises NotFound. Settings that are not stored yet have their defaults."""
+def _precondition(request: ChangeRequest, key: Key) -> Precondition:
+    """An ETag is that of one object, so it is refused for a name with several access domains."""
+    kind, name = key
+    if kind == AccessDomain.kind and "if-match" in request.http.headers:
+        name = find_key(request.node.stored, kind, name)
+    return request.precondition_for((kind, name))
+
+
+def _patch_targets(config: Config, key: Key) -> list[Document]:
+    """The objects that a patch starts from; raises NotFound. Settings that are not stored yet have their defaults."""
     if key == (Settings.kind, DEFAULT_SETTINGS.key):
-        return config.settings
-    return require_document(config, key)
+        return [config.settings]
+    return [require_document(config, target) for target in keys_to_change(config, *key)]
+
+
+def _draft_of(patched: list[ParsedObject], config: Config) -> Draft:
+    documents = [document for document, _ in patched]
+    return draft_of(documents, config, [warning for _, warnings in patched for warning in warnings])
 
 
 def _unknown_resets(fields: Any, patch: Any) -> Iterator[str]:
@@ -274,6 +290,9 @@ def _add_resource(section: str, model: type[Document]) -> None:
     add("PUT", path, resource.put, f"Create or replace one {title}", body=put_body, responses=created)
     add("PATCH", path, resource.patch, f"Change some fields of one {title}", body=patch_body)
     add("DELETE", path, resource.delete, f"Delete one {title}")
+    if model is AccessDomain:
+        add("PATCH", path_without_type, resource.patch, "Change all access domains of a name", body=patch_body)
+        add("DELETE", path_without_type, resource.delete, "Delete all access domains of a name")
 
 
 def _parameters(path: str) -> list[dict[str, Any]]:

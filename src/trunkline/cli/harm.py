@@ -90,6 +90,16 @@ def _ask(harm: Harm) -> None:
         raise typer.Exit(NOT_CONFIRMED)
 
 
+def agrees(question: str) -> bool:
+    """Asks a question on the terminal. The default answer is no."""
+    print_error(f"{question} [y/N] ", end="")
+    try:
+        return sys.stdin.readline().strip().lower() in ("y", "yes")
+    except (KeyboardInterrupt, UnicodeDecodeError):
+        print_error("not confirmed: nothing was changed")
+        raise typer.Exit(NOT_CONFIRMED) from None
+
+
 def _has_same_size(harm: Harm, other: Harm | None) -> bool:
     """Whether both harms need the same confirmation text, and have the same number of names with each effect."""
     if other is None or other.confirmation != harm.confirmation:

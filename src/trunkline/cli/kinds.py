@@ -16,7 +16,7 @@ from trunkline.cli.saved_logins import saved_login
 from trunkline.client import Client
 from trunkline.client.http import PAGE
 from trunkline.documents.kind_names import ACCESS_DOMAIN_TYPES, OPERATIONS, SECTION_OF
-from trunkline.errors import NotFound, TrunklineError
+from trunkline.errors import DocumentError, NotFound, TrunklineError
 from trunkline.reasons.reason import Reason, reason_of
 from trunkline.reasons.shell import shell_word
 
@@ -77,38 +77,55 @@ def _spelling(text: str) -> str:
 
 
 def full_key(client: Client, kind: str, key: str) -> str:
-    """The normal form of a key. Raises NotFound, or a usage error if several documents match.
+    """The one of `full_keys`. For several access domains it is their name, which means all of them in a write."""
+    return _common_key(full_keys(client, kind, key))
 
-    Domain names are normalized, and an access domain gets its type: `WWW.example.com` becomes `www.example.com/A`.
-    The endpoint or the server of an address becomes the name of that address.
+
+def _common_key(keys: Sequence[str]) -> str:
+    return keys[0] if len(keys) == 1 else keys[0].rpartition("/")[0]
+
+
+def full_keys(client: Client, kind: str, key: str) -> list[str]:
+    """The keys that a user's text means, in their normal form. Raises NotFound.
+
+    The name of an access domain, or a name that its users type, means all its record types: `WWW.example.com` becomes
+    `www.example.com/A` and `www.example.com/AAAA`. The endpoint or the server of an address becomes its name.
     """
     if kind == "address":
-        return next(_existing_keys(client, kind, key), key)
+        return [next(_existing_keys(client, kind, key), key)]
     if kind == "zone":
-        return _normalized(key)
-    if kind == "access_domain":
-        return _access_domain_key(client, key)
-    return key
+        return [_normalized(key)]
+    if kind != "access_domain":
+        return [key]
+    keys = list(_existing_keys(client, kind, key)) or keys_behind(client, key)
+    if not keys:
+        raise NotFound(Reason("not_found", kind="access domain", name=_common_key(possible_domain_keys(key))))
+    return keys
 
 
-def _access_domain_key(client: Client, key: str) -> str:
-    from trunkline.documents.dns_name import normalize_name  # slow to import
+def possible_domain_keys(text: str) -> list[str]:
+    """The key for NAME/TYPE, or the keys of all record types for a name alone."""
+    name, types = _name_and_types(text)
+    return [f"{name}/{type_}" for type_ in types]
 
-    name, slash, type_ = key.rpartition("/")
-    ends_with_type = type_.upper() in ACCESS_DOMAIN_TYPES  # domain names can contain a slash too (RFC 2317)
-    if ends_with_type:
-        with suppress(ValueError):
-            key = f"{normalize_name(name)}{slash}{type_.upper()}"
-    else:
-        key = _normalized(key)
-    if ends_with_type and slash:
-        return key
-    matches = list(_existing_keys(client, "access_domain", key))
-    if not matches:
-        raise NotFound(Reason("not_found", kind="access domain", name=key))
-    if len(matches) > 1:
-        raise typer.BadParameter(f"there are two access domains {key}: write {' or '.join(map(shell_word, matches))}")
-    return matches[0]
+
+def _name_and_types(text: str) -> tuple[str, Sequence[str]]:
+    name, slash, type_ = text.rpartition("/")
+    if slash and type_.upper() in ACCESS_DOMAIN_TYPES:  # domain names can contain a slash too (RFC 2317)
+        return _normalized(name), [type_.upper()]
+    return _normalized(text), ACCESS_DOMAIN_TYPES
+
+
+def keys_behind(client: Client, text: str) -> list[str]:
+    """The keys of the access domains for a name that users type, which may be followed by /TYPE."""
+    name, types = _name_and_types(text)
+    if "." not in name:
+        return []
+    try:
+        bodies = client.list("access_domain", name=name).body
+    except DocumentError:  # a node of an earlier release has no such filter
+        return []
+    return [key_of("access_domain", body) for body in bodies if body["type"] in types]
 
 
 def _normalized(name: str) -> str:
@@ -121,8 +138,11 @@ def _normalized(name: str) -> str:
 
 
 def find_by_name(client: Client, name: str, kinds: Sequence[str] = CAN_BE_DISABLED) -> tuple[str, str]:
-    """Kind and key of the document of this name. Raises NotFound, or a usage error if several match."""
-    matches = [(kind, key) for kind in kinds for key in _existing_keys(client, kind, name)]
+    """Kind and `full_key` of the document of this name. Raises NotFound, or a usage error if several kinds match."""
+    keys_by_kind = {kind: list(_existing_keys(client, kind, name)) for kind in kinds}
+    if "access_domain" in kinds and not any(keys_by_kind.values()):
+        keys_by_kind["access_domain"] = keys_behind(client, name)
+    matches = [(kind, _common_key(keys)) for kind, keys in keys_by_kind.items() if keys]
     if not matches:
         raise NotFound(Reason("no_steered_object" if kinds == CAN_BE_DISABLED else "no_object", name=name))
     if len(matches) > 1:
@@ -141,13 +161,13 @@ def with_suggestion(client: Client, error: NotFound) -> NotFound:
     kinds = NAMED_KINDS if mentioned_kinds == ["object"] else [_SPELLINGS[word] for word in mentioned_kinds]
     pages = {kind: client.json("GET", f"/v1/{SECTION_OF[kind]}", {"limit": PAGE}) for kind in kinds}
     keys = [key_of(kind, body) for kind, page in pages.items() for body in page]
+    keys += [typed for body in pages.get("access_domain", ()) for typed in body.get("public_names", ())]
     has_type = "/" in name
     # If the user left out the type of an access domain, the keys are compared without their types too.
-    key_by_name = {key if has_type else key.partition("/")[0]: key for key in keys}
-    similar_names = get_close_matches(name, key_by_name, n=1)
+    similar_names = get_close_matches(name, {key if has_type else key.partition("/")[0] for key in keys}, n=1)
     if not similar_names:
         return error
-    return NotFound(Reason("not_found_but_similar", cause=reason_of(error), close=key_by_name[similar_names[0]]))
+    return NotFound(Reason("not_found_but_similar", cause=reason_of(error), close=similar_names[0]))
 
 
 def _existing_keys(client: Client, kind: str, key: str) -> Iterator[str]:
@@ -155,8 +175,7 @@ def _existing_keys(client: Client, kind: str, key: str) -> Iterator[str]:
 
     The name of an access domain without a type may mean two of them: the one of type A and the one of type AAAA.
     """
-    lacks_type = kind == "access_domain" and "/" not in key
-    candidates = [f"{key}/{type_}" for type_ in ACCESS_DOMAIN_TYPES] if lacks_type else [key]
+    candidates = possible_domain_keys(key) if kind == "access_domain" else [key]
     for candidate in candidates:
         if kind != "access_domain" and "/" in candidate:
             continue
@@ -234,6 +253,17 @@ def _fetch_names(context: typer.Context, kinds: Sequence[str], incomplete: str) 
             query = {"after": _just_before(incomplete), "limit": MAX_COMPLETIONS}
             names = (body["name"] for body in client.json("GET", f"/v1/{SECTION_OF[kind]}", query))
             yield from (name for name in names if name.startswith(incomplete))
+        if "access_domain" in kinds:
+            with suppress(TrunklineError):
+                yield from _typed_names(client, incomplete)
+
+
+def _typed_names(client: Client, incomplete: str) -> Iterator[str]:
+    """The names that users type. A guessed one has only its first label in common with its access domain."""
+    first_label, dot, _ = incomplete.partition(".")
+    query = {"contains": first_label + dot or None, "limit": MAX_COMPLETIONS}
+    for row in client.json("GET", "/v1/status/access_domains", query):
+        yield from (name for name in row.get("typed_names", ()) if name.startswith(incomplete))
 
 
 def _just_before(text: str) -> str:

@@ -92,10 +92,12 @@ class DocumentClient(HttpConnection):
         return self.read(results.documents.Plan, "POST", "/v1/plan/patch", query, json=dict(changes))
 
     def delete(
-        self, kind: str, key: str, *, why: str = "", expected: int | None = None
+        self, kind: str, key: str, *, why: str = "", expected: int | None = None, with_unused: bool = False
     ) -> results.documents.ApplyResult:
-        """Deletes a document; raises NotFound, StillReferenced."""
-        return self._change("DELETE", path_of(kind, key), why, expected)
+        """Deletes a document, and `with_unused` what only it used; raises NotFound, StillReferenced."""
+        query = {"why": why, "with_unused": with_unused or None}
+        path = path_of(kind, key)
+        return self.write(results.documents.ApplyResult, "DELETE", path, query, headers=_condition(expected))
 
     def documents(self, *, secrets: bool = True, teams: Sequence[str] = ()) -> Fetched[Json]:
         """All documents by section, at one revision of the store. Without `secrets`, placeholders replace secrets.
@@ -126,9 +128,10 @@ class DocumentClient(HttpConnection):
         """What `undo` would change, without a write. Raises DocumentError if later changes conflict with it."""
         return self.read(results.documents.Plan, "GET", "/v1/undo", {"revision": revision})
 
-    def plan_deletion(self, kind: str, key: str) -> results.documents.Plan:
+    def plan_deletion(self, kind: str, key: str, *, with_unused: bool = False) -> results.documents.Plan:
         """What the deletion of a document would change, without a write. Raises the errors of `delete`."""
-        return self.read(results.documents.Plan, "GET", "/v1/deletion", {"kind": kind, "key": key})
+        query = {"kind": kind, "key": key, "with_unused": with_unused or None}
+        return self.read(results.documents.Plan, "GET", "/v1/deletion", query)
 
     def undrain(
         self,

@@ -12,14 +12,12 @@ from itertools import islice
 
 from trunkline.control.lookup import find_keys
 from trunkline.documents.access_domain import AccessDomain
-from trunkline.documents.monitors.host import normal_host_name
 from trunkline.errors import BadRequest, NotFound, StoreUnreadable
 from trunkline.impact.history.availability import WINDOW, UnknownTime, availability_of
 from trunkline.impact.history.grouping import ID_FORMAT
 from trunkline.impact.history.incident import Incident
 from trunkline.impact.history.summary import described
 from trunkline.impact.incidents import ANY
-from trunkline.impact.typed_names import name_behind
 from trunkline.node.events.gaps import watched_lines
 from trunkline.node.events.incidents import IncidentRecord
 from trunkline.node.node import Node
@@ -72,7 +70,7 @@ async def name_availability(
     now = time.time()
     record = node.incidents
     config = node.stored
-    keys = find_keys(config, AccessDomain.kind, name_behind(normal_host_name(text), config))
+    keys = find_keys(config, AccessDomain.kind, text)
     domains = [config.access_domains[key] for key in keys if key in config.access_domains]
     if not domains:
         raise NotFound(Reason("not_found", kind="access domain", name=text))

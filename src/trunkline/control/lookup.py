@@ -9,10 +9,11 @@ from typing import TypeVar
 
 from trunkline.documents.access_domain import ANSWERS_WITH, AccessDomain
 from trunkline.documents.config import Config, Key
-from trunkline.documents.dns_name import normalize_name
+from trunkline.documents.dns_name import normalize_name, with_parents
 from trunkline.documents.endpoint import normalize_endpoint
 from trunkline.documents.pool import Address, Pool
 from trunkline.errors import DocumentError, NotFound, Problem
+from trunkline.impact.typed_names import name_behind
 from trunkline.lines.catalogue import canonical, catalogue, published_codes
 from trunkline.reasons.reason import Reason, reason_of
 from trunkline.results.documents import References, Referrer
@@ -30,7 +31,8 @@ def read_parameter(name: str, read: Callable[[str], T], text: str) -> T:
 
 def find_key(config: Config, kind: str, text: str, teams: Collection[str] = ()) -> str:
     """The key of the object that the text means. The text may be a domain name in any spelling, an access domain
-    without its type, or the endpoint or server of an address. If objects of the `teams` match, it means only these.
+    without its type, a name that users type, or the endpoint or server of an address. If objects of the `teams` match,
+    it means only these.
 
     Returns the text itself if nothing matches; raises DocumentError if several objects match.
     """
@@ -61,7 +63,7 @@ def _matching_keys(config: Config, kind: str, text: str) -> list[str]:
             name = normalize_name(text)
             return [name] if name in config.zones else []
         case "access_domain":
-            return [key for key in _possible_domain_keys(text) if key in config.access_domains]
+            return [key for key in _possible_domain_keys(config, text) if key in config.access_domains]
         case "address":
             if endpoints := {address.endpoint for address in config.addresses.values() if address.server == text}:
                 return [name for name, address in config.addresses.items() if address.endpoint in endpoints]
@@ -70,11 +72,32 @@ def _matching_keys(config: Config, kind: str, text: str) -> list[str]:
     return []
 
 
-def _possible_domain_keys(text: str) -> list[str]:
+def _possible_domain_keys(config: Config, text: str) -> list[str]:
+    """A whole key means only itself, because programs ask for it to learn whether that access domain exists."""
     name, _, suffix = text.rpartition("/")
     if suffix.upper() in ANSWERS_WITH:
         return [f"{normalize_name(name)}/{suffix.upper()}"]
-    return [f"{normalize_name(text)}/{record_type}" for record_type in ANSWERS_WITH]
+    return [domain.key for domain in config.domains_named(name_behind(normalize_name(text), config))]
+
+
+def keys_to_change(config: Config, kind: str, text: str) -> list[Key]:
+    """The objects that a patch or a deletion is about: one, or all access domains of a name without a type."""
+    names = find_keys(config, kind, text) if kind == AccessDomain.kind else [text]
+    return [(kind, name) for name in names]
+
+
+def queried_name(config: Config, name: str) -> str:
+    """The name that resolvers query at this node for users who type `name`.
+
+    A wildcard also covers the names below it. Writes do not follow this rule, or a typing error would change it.
+    """
+    if config.zone_of(name):
+        return name
+    _, *parents = with_parents(name)
+    for typed in (name, *(f"*.{parent}" for parent in parents)):
+        if (steered := name_behind(typed, config)) != typed:
+            return steered
+    return name
 
 
 def find_line_code(config: Config, text: str) -> str | None:

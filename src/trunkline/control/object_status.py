@@ -17,6 +17,7 @@ from trunkline.documents.access_domain import AccessDomain
 from trunkline.documents.capacity import states_utilisation
 from trunkline.documents.config import Config, Key
 from trunkline.documents.failover_time import address_failover, domain_failover, monitor_failover
+from trunkline.documents.kind_names import ACCESS_DOMAIN_TYPES
 from trunkline.documents.monitors.monitor import Monitor
 from trunkline.documents.pool import Address, Pool
 from trunkline.health.address_status import Verdicts, checked_endpoints, tasks_of
@@ -27,6 +28,7 @@ from trunkline.health.unexpected_status import find_unexpected, warning_of
 from trunkline.health.utilisation import figure_of
 from trunkline.health.verdict import UNKNOWN
 from trunkline.impact.analyses import dead_ends_of, domain_statuses_of, once_per_state
+from trunkline.impact.typed_names import typed_names
 from trunkline.node.node import Node
 from trunkline.reasons.reason import Reason
 from trunkline.results.checks import TaskState
@@ -167,7 +169,9 @@ def domain_dependencies(published: EngineState, key: str) -> tuple[object, ...] 
     choices = compiled.choices.get(key)
     config = compiled.config
     dead_end = dead_ends_of(published).access_domains.get(key)
-    return None if choices is None else (choices, config.access_domains[key], config.monitors, config.teams, dead_end)
+    name = config.access_domains[key].name
+    domains = (config.access_domains.get(f"{name}/{record_type}") for record_type in ACCESS_DOMAIN_TYPES)
+    return None if choices is None else (choices, *domains, config.monitors, config.teams, dead_end)
 
 
 def access_domain(node: Node, key: str) -> DomainStatus:
@@ -198,6 +202,7 @@ def access_domain(node: Node, key: str) -> DomainStatus:
         on_duty=active_member(domain, config),
         failover=domain_failover(domain, config, older_agents=node.pace.older_agents),
         team=config.team_of(domain),
+        typed_names=typed_names(domain.name, config),
     )
 
 

@@ -340,7 +340,7 @@ class DomainStatus:
     many seconds it takes to detect that an address has failed, and how long caches then keep the old answer.
 
     `queries_per_second` is the mean of the last minute at this node. It is None if it was not requested, or if the
-    name is not among the 10,000 with the most queries.
+    name is not among the 10,000 with the most queries. `typed_names` are the names that its users type.
     """
 
     name: str
@@ -359,6 +359,7 @@ class DomainStatus:
     queries_per_second: float | None = None
     sticky: bool = False
     team: str | None = None
+    typed_names: tuple[str, ...] = ()
 
 
 @dataclass(frozen=True)

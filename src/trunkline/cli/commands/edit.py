@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections import Counter
 from contextlib import suppress
 from enum import StrEnum
 from functools import partial
@@ -22,13 +23,14 @@ from trunkline.cli.addresses import (
 )
 from trunkline.cli.change_output import effect_of, print_change, print_plan, print_warnings
 from trunkline.cli.errors import print_error, warn_of_unused
-from trunkline.cli.harm import RefuseHarm, Yes, confirm_harm, is_interactive
+from trunkline.cli.harm import RefuseHarm, Yes, agrees, confirm_harm, is_interactive
 from trunkline.cli.hints import hint
 from trunkline.cli.kinds import (
     CAN_BE_DISABLED,
     enable_arguments,
     find_by_name,
     full_key,
+    full_keys,
     is_kind,
     kinds_only,
     name_after_kind,
@@ -37,10 +39,10 @@ from trunkline.cli.kinds import (
 from trunkline.cli.last_change import suggest_undo
 from trunkline.cli.node_client import NodeClient
 from trunkline.cli.options import AllNodes, DryRun, IfRevision, Reason
-from trunkline.cli.output import Output, document_title, state_text
+from trunkline.cli.output import Output, count, document_title, state_text
 from trunkline.cli.session import Session
 from trunkline.documents.kind_names import SECTION_OF
-from trunkline.errors import NotFound
+from trunkline.errors import NotFound, TrunklineError
 from trunkline.reasons.shell import shell_arguments
 
 if TYPE_CHECKING:
@@ -143,20 +145,40 @@ def delete(
     session: Session,
     kind: Kind,
     key: Annotated[str, typer.Argument(help="Its name.", autocompletion=name_after_kind)],
+    with_unused: Annotated[
+        bool, typer.Option("--with-unused", help="Also delete the pools, addresses and monitors that only it uses.")
+    ] = False,
     reason: Reason = "",
     wait: AllNodes = False,
     yes: Yes = False,
     refuse_harm: RefuseHarm = False,
 ) -> None:
-    """Delete an object, unless others refer to it.
+    """Delete an object, unless others refer to it. For a name, a terminal offers to delete what only it uses.
 
     For example: trunkline delete access-domain gtm.example.com
     """
+    client = session.client
     kind = read_kind(kind)
-    key = full_key(session.client, kind, key)
-    with confirm_harm(lambda: session.client.plan_deletion(kind, key), yes=yes, refuse=refuse_harm) as confirmed:
-        result = session.client.delete(kind, key, why=reason)
+    key = full_key(client, kind, key)
+    unused = _used_only_by(client, key) if kind == "access_domain" and not with_unused else ""
+    if unused and is_interactive() and not (yes or refuse_harm):
+        with_unused = agrees(f"Only {key} uses {unused}. Delete them too?")
+    make_plan = partial(client.plan_deletion, kind, key, with_unused=with_unused)
+    with confirm_harm(make_plan, yes=yes, refuse=refuse_harm) as confirmed:
+        result = client.delete(kind, key, why=reason, with_unused=with_unused)
     print_change(session, result, wait, confirmed=confirmed)
+    if unused and not with_unused:
+        print_error(f"now unused: {unused}. To delete them too, undo this and repeat it with --with-unused")
+
+
+def _used_only_by(client: NodeClient, key: str) -> str:
+    """What nothing but these access domains uses, such as "8 pools, 6 addresses, 1 monitor"; empty if unknown."""
+    try:
+        plan = client.plan_deletion("access_domain", key, with_unused=True)
+    except TrunklineError:  # as from a node of an earlier release; the deletion reports its own errors
+        return ""
+    counts = Counter(change.kind for change in plan.documents)
+    return ", ".join(count(counts[kind], kind) for kind in ("pool", "address", "monitor") if counts[kind])
 
 
 def _set_enabled(
@@ -165,8 +187,8 @@ def _set_enabled(
     kind, key = _find_document(session, arguments)
 
     def make_plan() -> Plan:
-        body = {**session.client.get(kind, key).body, "enabled": enabled}
-        return session.client.plan({SECTION_OF[kind]: [body]})
+        bodies = [session.client.get(kind, member).body for member in full_keys(session.client, kind, key)]
+        return session.client.plan({SECTION_OF[kind]: [{**body, "enabled": enabled} for body in bodies]})
 
     with confirm_harm(make_plan, yes=yes, refuse=refuse) as confirmed:
         result = session.client.patch(kind, key, {"enabled": enabled}, why=reason)

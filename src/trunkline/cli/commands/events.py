@@ -9,6 +9,7 @@ from rich.text import Text
 
 from trunkline.cli import output
 from trunkline.cli.change_output import changed_objects
+from trunkline.cli.kinds import keys_behind
 from trunkline.cli.options import Contains, Limit, Since, Until, read_period
 from trunkline.cli.session import Session
 from trunkline.client import Client
@@ -44,10 +45,23 @@ def events(
 
     For example: trunkline log events --since 2h --contains telecom
     """
-    all_events = _read(session, limit, contains=contains, **read_period(since, until))
+    period = read_period(since, until)
+    all_events = list(_read(session, limit, contains=contains, **period))
+    steered = steered_text(session.client, contains)
+    if steered != contains:
+        known = {(event.at, event.text.plain) for event in all_events}
+        further = _read(session, limit, contains=steered, **period)
+        all_events += [event for event in further if (event.at, event.text.plain) not in known]
     newest = sorted(all_events, key=lambda event: event.at, reverse=True)[:limit]
     bodies = [{"log": event.log, "at": event.at, "entry": event.entry} for event in newest]
     session.print(bodies, _render(newest, is_cut=len(newest) == limit))
+
+
+def steered_text(client: Client, text: str | None) -> str | None:
+    """The text to search logs for. They have the name of an access domain, not the one that its users type."""
+    if not text or not (keys := keys_behind(client, text)):
+        return text
+    return text if text.lower() in keys[0].lower() else keys[0].rpartition("/")[0]
 
 
 def _read(session: Session, limit: int, **filters: Any) -> Iterator[Event]:

@@ -3,7 +3,8 @@
 from __future__ import annotations
 
 import time
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
+from contextlib import suppress
 from typing import TYPE_CHECKING, Annotated
 
 import typer
@@ -30,12 +31,16 @@ from trunkline.cli.output import (
 )
 from trunkline.cli.session import Session
 from trunkline.cli.traffic import render_loads
+from trunkline.errors import NotReady
 
 if TYPE_CHECKING:
     from trunkline.results.diagnostics import Considered, Explanation, ProbeRow, Simulation
 
 Name = Annotated[str, typer.Argument(help="Domain name.", autocompletion=names_of("access_domain"))]
-Type = Annotated[str, typer.Option("--type", help="Record type.")]
+Type = Annotated[
+    str | None,
+    typer.Option("--type", help="Record type. Default: A, followed by AAAA if that is steered; with --json only A."),
+]
 Addresses = Annotated[
     list[str] | None,
     typer.Option(
@@ -58,14 +63,31 @@ Cuts = Annotated[
 def probe(
     session: Session,
     name: Name,
-    type: Type = "A",
+    type: Type = None,
     lines: Annotated[list[str] | None, typer.Option("--line", help="Only this line; can be repeated.")] = None,
 ) -> None:
     """Query the node as a client on each line, and show the answers.
 
     For example: trunkline probe www.example.com --line telecom --line mobile
     """
-    answers = session.client.probe(name, type, lines or ())
+    answers = session.client.probe(name, type or "A", lines or ())
+    parts = list(_render_probe(answers))
+    if type is None and answers and _explain_ipv6(session, name, answers[0].asker):
+        parts += ["", *_render_probe(session.client.probe(name, "AAAA", lines or ()))]
+    session.print(answers, parts)
+
+
+def _explain_ipv6(session: Session, name: str, client: str, at: float | None = None) -> Explanation | None:
+    """The explanation for AAAA, if the name has an access domain for it. JSON has room for only one type."""
+    if not session.as_json:
+        with suppress(NotReady):
+            result = session.client.explain(name, client, "AAAA", at=at)
+            if result.access_domain and result.access_domain.endswith("/AAAA"):
+                return result
+    return None
+
+
+def _render_probe(answers: Sequence[ProbeRow]) -> Output:
     rows = table("line", "client", "answer", "ttl", "scope", "reason")
     reason_above = ""
     for row in answers:
@@ -73,22 +95,26 @@ def probe(
         reason = ditto(row.because, reason_above)
         rows.add_row(row.line, row.asker, _answer(row), format_seconds(row.ttl), scope, reason)
         reason_above = row.because
-    session.print(answers, [rows])
+    yield rows
 
 
 def explain(
     session: Session,
     name: Name,
     client: Annotated[str, typer.Option("--from", help="IP address of the client.")],
-    type: Type = "A",
+    type: Type = None,
     at: Annotated[str | None, typer.Option("--at", help=f"At a time in the past: {TIME_EXAMPLES}.")] = None,
 ) -> None:
     """Show how the answer for a client is chosen, and why other addresses are not.
 
     For example: trunkline explain www.example.com --from 202.96.128.86 --at '5m ago'
     """
-    result = session.client.explain(name, client, type, at=read_optional_time(at, time.time()))
-    session.print(result, _render_explanation(result))
+    past = read_optional_time(at, time.time())
+    result = session.client.explain(name, client, type or "A", at=past)
+    parts = list(_render_explanation(result))
+    if type is None and (ipv6 := _explain_ipv6(session, name, client, past)):
+        parts += ["", *_render_explanation(ipv6)]
+    session.print(result, parts)
 
 
 def _render_explanation(result: Explanation) -> Output:

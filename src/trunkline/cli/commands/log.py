@@ -3,6 +3,9 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Mapping, Sequence
+from functools import partial
+from heapq import merge
+from itertools import chain, islice
 from typing import Annotated, TypeVar
 
 import typer
@@ -10,15 +13,23 @@ from rich.text import Text
 
 from trunkline.cli import output
 from trunkline.cli.change_output import SIGNS, ListAll, action_of, groups_of
-from trunkline.cli.commands.events import events, logged_answers
+from trunkline.cli.commands.events import events, logged_answers, steered_text
 from trunkline.cli.commands.incidents import incidents
 from trunkline.cli.commands.operations import sent_text
-from trunkline.cli.kinds import full_key, kinds_only, name_after_kind, read_kind
+from trunkline.cli.kinds import (
+    full_keys,
+    keys_behind,
+    kinds_only,
+    name_after_kind,
+    possible_domain_keys,
+    read_kind,
+)
+from trunkline.cli.node_client import NodeClient
 from trunkline.cli.options import Contains, Limit, Since, Until, read_period
 from trunkline.cli.session import Command, Session, create_group
 from trunkline.client import Client
 from trunkline.client.answer_groups import AnswerGroup, group_answers
-from trunkline.documents.kind_names import ACCESS_DOMAIN_TYPES, plural_of
+from trunkline.documents.kind_names import plural_of
 from trunkline.errors import NotFound
 from trunkline.reasons.reason import Reason
 from trunkline.results.documents import ChangeGroup, HistoryEntry, RecordedChange
@@ -55,23 +66,34 @@ def history(
     filters = {**read_period(since, until), "by": by}
     if kind is not None and kind != "token":
         kind = read_kind(kind)
-    if kind is not None and key is not None:
-        key = key_in_history(session.client, kind, key)
+    client = session.client
+    keys = keys_in_history(client, kind, key) if kind is not None and key is not None else [None]
     max_changes = None if session.as_json else MAX_CHANGES
-    writes = session.client.history(kind, key, limit=limit, before=before, changes=max_changes, **filters)
+    read = partial(client.history, kind, limit=limit, before=before, changes=max_changes, **filters)
+    writes = _joined_writes(client, map(read, keys))[:limit]
     session.print(writes, _render_writes(writes, with_values=key is not None))
 
 
-def key_in_history(client: Client, kind: str, key: str) -> str:
-    """The full key of a document that exists, or existed; raises NotFound if there never was one."""
+def keys_in_history(client: Client, kind: str, text: str) -> Sequence[str | None]:
+    """The keys that a text means, also of deleted documents; raises NotFound if there never was one."""
     try:
-        keys = [full_key(client, kind, key)]
-    except NotFound:  # a deleted access domain, whose type is unknown
-        keys = [f"{key}/{type_}" for type_ in ACCESS_DOMAIN_TYPES]
-    for candidate in keys:
-        if client.history(kind, candidate, limit=1, changes=1):
-            return candidate
-    raise NotFound(Reason("never_existed", kind=output.kind_title(kind), name=output.display_key(key)))
+        keys = full_keys(client, kind, text)
+    except NotFound:  # a deleted access domain
+        keys = []
+    if kind == "access_domain":
+        keys = sorted({*keys, *possible_domain_keys(text)})
+    if keys := [key for key in keys if client.history(kind, key, limit=1, changes=1)]:
+        return keys
+    raise NotFound(Reason("never_existed", kind=output.kind_title(kind), name=output.display_key(text)))
+
+
+def _joined_writes(client: NodeClient, histories: Iterable[Sequence[HistoryEntry]]) -> list[HistoryEntry]:
+    """The histories of several documents as one, newest first."""
+    writes: dict[int, HistoryEntry] = {}
+    for write in chain.from_iterable(histories):
+        known = writes.get(write.revision)
+        writes[write.revision] = client.replace(known, changes=(*known.changes, *write.changes)) if known else write
+    return [writes[revision] for revision in sorted(writes, reverse=True)]
 
 
 def _render_writes(writes: Iterable[HistoryEntry], *, with_values: bool) -> output.Output:
@@ -133,14 +155,19 @@ def answers(
     For example: trunkline log answers --since 2h --contains telecom
     """
     client = session.client
-    if key and "/" not in key:
-        key = key_in_history(client, "access_domain", key)
-    filters = {"contains": contains, "key": key, **read_period(since, until)}
+    keys: Sequence[str | None] = [key]
+    if key and "/" in key:
+        keys = keys_behind(client, key) or keys
+    elif key:
+        keys = keys_in_history(client, "access_domain", key)
+    filters = {"contains": steered_text(client, contains), **read_period(since, until)}
+    logs = (logged_answers(client, filters | {"key": domain}) for domain in keys)
+    switches = merge(*logs, key=lambda switch: -switch.number)
     if list_all or session.as_json:
-        entries = client.log(LoggedSwitch, limit=limit, **filters)
+        entries = list(islice(switches, limit))
         session.print(entries, _render_answers(groups_of(entries, list_all=True)))
     else:
-        groups = group_answers(logged_answers(client, filters), limit).groups
+        groups = group_answers(switches, limit).groups
         session.print(groups, _render_answers(groups))
 
 

@@ -7,7 +7,7 @@ from typing import Annotated
 import typer
 from rich.text import Text
 
-from trunkline.cli.kinds import full_key, kinds_only, name_after_kind, read_kind
+from trunkline.cli.kinds import full_keys, kinds_only, name_after_kind, read_kind
 from trunkline.cli.output import document_title, kind_title, table
 from trunkline.cli.session import Session
 
@@ -27,9 +27,11 @@ def references(
     For example: trunkline show address server-mobile --references
     """
     kind = read_kind(kind)
-    result = session.client.references(kind, full_key(session.client, kind, key))
+    first_key, *other_keys = full_keys(session.client, kind, key)  # nothing can refer to any access domain
+    result = session.client.references(kind, first_key)
     if not result.referrers:
-        session.print(result, [Text(f"nothing refers to {document_title(result.kind, result.key)}")])
+        titles = " or ".join([document_title(result.kind, result.key), *other_keys])
+        session.print(result, [Text(f"nothing refers to {titles}")])
         return
     rows = table("kind", "name", "through")
     for referrer in result.referrers:

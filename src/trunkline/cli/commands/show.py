@@ -130,8 +130,7 @@ def _show(session: Session, kind: str | None, key: str | None, filters: Filters)
     if kind is None:
         _show_all(session)
     elif key is not None:
-        kind = kinds.read_kind(kind)
-        _show_one(session, kind, kinds.full_key(session.client, kind, key))
+        _show_named(session, kinds.read_kind(kind), key)
     elif kind in NODES:
         show_nodes(session)
     elif kinds.is_kind(kind):
@@ -140,7 +139,7 @@ def _show(session: Session, kind: str | None, key: str | None, filters: Filters)
         kinds.read_kind(kind)  # raises the usage error
     else:
         name = kind  # the only argument is not a kind
-        _show_one(session, *_find(session.client, name))
+        _show_named(session, *_find(session.client, name))
 
 
 def _find(client: Client, name: str) -> tuple[str, str]:
@@ -214,8 +213,15 @@ def _render_table(kind: str, page: StatusPage[object], limit: int) -> Output:
         yield Text(f"  … and {page.count - limit:,} more: {hint(command)}", "dim", no_wrap=True)
 
 
-def _show_one(session: Session, kind: str, key: str) -> None:
-    client = session.client
+def _show_named(session: Session, kind: str, name: str) -> None:
+    """Prints one object, or the access domains of a name. In JSON, several are a list."""
+    keys = kinds.full_keys(session.client, kind, name)
+    results, outputs = zip(*(_read_one(session.client, kind, key) for key in keys), strict=True)
+    parts = chain(outputs[0], *(chain([""], output) for output in outputs[1:]))
+    session.print(results if len(results) > 1 else results[0], parts)
+
+
+def _read_one(client: Client, kind: str, key: str) -> tuple[Json, Output]:
     status = None
     failover = None
     fetched = client.get(kind, key)
@@ -239,9 +245,7 @@ def _show_one(session: Session, kind: str, key: str) -> None:
     if price:
         result["price"] = price
     price_lines: Sequence[str | Text] = ["", *(Text(str(note)) for note in price)] if price else []
-    session.print(
-        result, chain(_render_one(kind, fetched, status, failover), price_lines, render_loads(loads or Loads()))
-    )
+    return result, chain(_render_one(kind, fetched, status, failover), price_lines, render_loads(loads or Loads()))
 
 
 def _failover_time(client: Client, monitor: Json) -> Reason:

@@ -14,9 +14,8 @@ from trunkline.control.diagnostics.decision import (
 from trunkline.control.diagnostics.engine_query import normalize_query
 from trunkline.control.diagnostics.flattened import lookups_behind
 from trunkline.control.documents.rollback import config_at, revision_at
-from trunkline.control.lookup import read_parameter
+from trunkline.control.lookup import queried_name, read_parameter
 from trunkline.documents.ip_text import read_address
-from trunkline.impact.typed_names import name_behind
 from trunkline.lines.custom_lines import apply_custom_lines
 from trunkline.lines.table import Match
 from trunkline.node.node import Node
@@ -32,7 +31,7 @@ def explain(node: Node, name: str, client: str, type_: str = "A") -> Explanation
     client = str(read_parameter("from", read_address, client))
     name, type_ = normalize_query(name, type_)
     state = DecisionState.now(node)
-    answer = answer_for(state, name_behind(name, state.config), type_, client)
+    answer = answer_for(state, queried_name(state.config, name), type_, client)
     hosts = lookups_behind(state, node.hosts, answer.decision, answer.alias, answer.match.lines)
     return _explanation(state, answer, name, type_, client, hosts=hosts)
 
@@ -48,7 +47,7 @@ async def explain_at(node: Node, name: str, client: str, type_: str, at: float) 
     config = await config_at(node.documents, await revision_at(node.store, at))
     table = apply_custom_lines(node.table, config.lines.values())
     state = DecisionState.of(config, await availability_at(node.store, config, at), table)
-    answer = answer_for(state, name_behind(name, config), type_, client)
+    answer = answer_for(state, queried_name(config, name), type_, client)
     return _explanation(state, answer, name, type_, client, at=at)
 
 
@@ -66,7 +65,7 @@ def _explanation(
     decision = answer.decision
     response = answer.response
     comparison = drain_or_disable(state, decision, answer.match.lines) if decision else None
-    is_typed_name = name_behind(name, state.config) != name  # its CNAME record is at another provider
+    is_typed_name = queried_name(state.config, name) != name  # its CNAME record is at another provider
     chain = (name, *response.names) if is_typed_name else response.names
     return Explanation(
         name=chain[0],

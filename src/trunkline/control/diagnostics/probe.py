@@ -23,7 +23,7 @@ import dns.rcode
 from trunkline.control.diagnostics.client_answer import answer_for
 from trunkline.control.diagnostics.decision import DecisionState, keys_of
 from trunkline.control.diagnostics.engine_query import normalize_query, query_engine
-from trunkline.control.lookup import line_code
+from trunkline.control.lookup import line_code, queried_name
 from trunkline.documents.config import Config
 from trunkline.errors import NotFound, NotReady
 from trunkline.lines.catalogue import DEFAULT, catalogue, find_line
@@ -59,6 +59,7 @@ async def probe(node: Node, name: str, type_: str = "A", lines: Sequence[str] | 
     name, type_ = normalize_query(name, type_)
     if not node.ready:
         raise NotReady(node.reason)
+    name = queried_name(node.answering, name)
     lines = [line_code(node.answering, line) for line in lines or ()]
     probed_lines = lines or _default_lines(node, name, type_)
     clients = await asyncio.to_thread(node.publisher.compiler.clients_on, probed_lines)

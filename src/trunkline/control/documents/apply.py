@@ -11,7 +11,7 @@ import dns.name
 from trunkline.control.documents.change import Change, Draft
 from trunkline.control.documents.prune import pruned
 from trunkline.control.invitations import keys_of_member
-from trunkline.control.lookup import references
+from trunkline.control.lookup import keys_to_change, references
 from trunkline.control.roles import name_documents
 from trunkline.control.teams.assignment import as_stored, with_teams
 from trunkline.control.teams.scope import Scope
@@ -23,6 +23,7 @@ from trunkline.documents.pool import Address, Override
 from trunkline.documents.role import MemberRole
 from trunkline.documents.secrets import with_stored_secrets
 from trunkline.documents.silence import Silence
+from trunkline.documents.unused import left_unused
 from trunkline.documents.zones.secondary_zone import unused_records, with_records, with_stored_records
 from trunkline.documents.zones.zone import RecordSet, Zone
 from trunkline.errors import NotFound, Problem, StillReferenced
@@ -58,23 +59,28 @@ def apply(
     return Change(derive, overwrites=not has_tags, covers_all=prune, is_urgent=has_only_overrides and not prune)
 
 
-def delete(kind: str, name: str) -> Change:
-    """Deletes one object. It is refused with NotFound, or with StillReferenced while other objects refer to it."""
+def delete(kind: str, name: str, *, with_unused: bool = False) -> Change:
+    """Deletes one object, or all access domains of a name. `with_unused` also deletes what only they used.
+
+    It is refused with NotFound, or with StillReferenced while other objects refer to it.
+    """
 
     def derive(present: Config) -> Draft:
-        require_document(present, (kind, name))
-        deleted = [(kind, name)]
+        deleted = keys_to_change(present, kind, name)
+        require_document(present, deleted[0])
+        if with_unused:
+            deleted += left_unused(present, deleted=deleted)
         if kind == Address.kind:  # its override or silence would otherwise apply to a future address of that name
             deleted += [key for key in ((Override.kind, name), (Silence.kind, name)) if key in present.documents]
         if kind == Location.kind:
             deleted += keys_of_member(present, name, MemberRole.AGENT)
 
         def refusal(problems: Sequence[Problem]) -> StillReferenced:
-            return still_referenced(present, (kind, name), _keys_with_problems(problems))
+            return still_referenced(present, deleted[0], _keys_with_problems(problems))
 
         return Draft(deleted=deleted, refusal=refusal)
 
-    return Change(derive, overwrites=True, is_urgent=kind == Override.kind)
+    return Change(derive, overwrites=not with_unused, is_urgent=kind == Override.kind)
 
 
 def delete_dynamic_records(name: str, record_type: str | None = None) -> Change:
