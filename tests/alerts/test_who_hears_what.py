@@ -116,7 +116,7 @@ class Site:
         return [message_of_all(alert, ROOMY).title.removeprefix("trunkline: ") for alert in sent if alert]
 
 
-NONE = ": no working server for 2 access domains"
+NONE = ": no working server for 2 names"
 STABLE = "a is up again, and no longer flapping"
 DRILL = ["failover drill: pool A is no longer available", "failover drill: pool A is available again"]
 

@@ -43,8 +43,8 @@ def test_home_and_events_count_the_same_access_domains(pages: tuple[Page, Page],
         client.apply([*names, EVERY_CHANGE], why="many names")
     console.tutorial.servers["mobile"].kill()  # changes two lines of each
     for page, alert, affected, changed in (
-        (pages[0], "server-mobile is down", "120 access domains affected", "120 access domains · China Mobile"),
-        (pages[1], "server-mobile 异常", "影响 120 个接入域名", "120 个接入域名 · 中国移动"),
+        (pages[0], "server-mobile is down", "120 names affected", "120 access domains · China Mobile"),
+        (pages[1], "server-mobile 异常", "影响 120 个域名", "120 个接入域名 · 中国移动"),
     ):
         expect(entry(page, alert)).to_contain_text(affected)
         expect(entry(page, changed)).to_contain_text("127.1.1.1 → 127.2.2.2")

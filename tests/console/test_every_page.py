@@ -33,14 +33,14 @@ NAMES = 200
 SHOWN = {
     "/": {
         "en": [
-            "201 access domains affected: clients on China Unicom now get server-mobile",
+            "201 names affected: clients on China Unicom now get server-mobile",
             "Queries by line",
             "201 / 201",
         ],
-        "zh": ["影响 201 个接入域名：中国联通线路的用户现在解析到 server-mobile", "各线路查询量", "201 / 201"],
+        "zh": ["影响 201 个域名：中国联通线路的用户现在解析到 server-mobile", "各线路查询量", "201 / 201"],
     },
     "/probe?view=places": {"en": ["Beijing"], "zh": ["北京"]},
-    "/zones": {"en": ["201 access domains moved"], "zh": ["201 个接入域名已切换"]},
+    "/zones": {"en": ["201 names moved"], "zh": ["201 个域名已切换"]},
     "/nodes": {"en": ["Locations and agents", "Health by line"], "zh": ["探测点与探针", "按线路判定健康状态"]},
     "/events": {"en": ["201 access domains · China Unicom"], "zh": ["201 个接入域名 · 中国联通"]},
     "/weak-points?view=simulate&line=mobile": {"en": ["603 answers would change"], "zh": ["603 条解析结果将发生变化"]},

@@ -144,7 +144,7 @@ def test_a_name_without_a_server_leads_although_another_is_busier() -> None:
     assert (problem.kind, problem.summary) == (
         "outage",
         "no working server for only.example.com: only down (refused); "
-        "a-mobile down (refused): 1 access domain moved to a-telecom",
+        "a-mobile down (refused): 1 name moved to a-telecom",
     )
     assert (problem.access_domains, problem.also_affected) == (1, 1)
 

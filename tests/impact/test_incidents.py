@@ -64,28 +64,28 @@ def names(count: int, *pools: Any, **fields: Any) -> list[Document]:
     ("documents", "down", "expected"),
     [
         (names(1, *ON_LINES), "", []),
-        (names(200, *ON_LINES), "u", ["u down: 200 access domains affected: clients on unicom now get d"]),
+        (names(200, *ON_LINES), "u", ["u down: 200 names affected: clients on unicom now get d"]),
         (names(2, *ON_LINES), "s", ["s down: no access domain uses it"]),
         (names(2, "T", "U", policy="sequence"), "u", ["u down: no answer changes"]),
         (
             names(2, "T", "U", policy="sequence"),
             "t",
-            ["t down: 2 access domains affected: all clients now get u"],
+            ["t down: 2 names affected: all clients now get u"],
         ),
         (
             [*names(1, *ON_LINES), domain("only.example.com", ["U"])],
             "uts",
             [
-                "u down: 2 access domains affected, 1 of them without an available address: all clients still get "
+                "u down: 2 names affected, 1 of them without an available address: all clients still get "
                 "u (1 of them); clients on unicom now get d (1 of them)",
-                "t down: 1 access domain affected: clients on telecom now get d",
+                "t down: 1 name affected: clients on telecom now get d",
                 "s down: no access domain uses it",
             ],
         ),
         (
             names(3, "U", all_down="servfail"),
             "u",
-            ["u down: 3 access domains without an available address: all clients now get SERVFAIL"],
+            ["u down: 3 names without an available address: all clients now get SERVFAIL"],
         ),
         ([*names(1, *ON_LINES), override("u", "drain", "new disk", by="ann")], "", ["u drain: new disk (ann)"]),
         (
@@ -96,16 +96,16 @@ def names(count: int, *pools: Any, **fields: Any) -> list[Document]:
         (
             [pool("E"), *names(2, "E")],
             "",
-            ["E empty: no enabled address: 2 access domains without an available address"],
+            ["E empty: no enabled address: 2 names without an available address"],
         ),
-        ([pool("E"), *names(2, "E", "T")], "", ["E empty: no enabled address: 2 access domains affected"]),
+        ([pool("E"), *names(2, "E", "T")], "", ["E empty: no enabled address: 2 names affected"]),
         ([pool("E", enabled=False), *names(1, "E", "T")], "", []),
         (
             [pool("E", ["s"], enabled=False), *names(1, "E")],
             "",
-            ["E empty: disabled: 1 access domain without an available address"],
+            ["E empty: disabled: 1 name without an available address"],
         ),
-        (names(1), "", ["n0.example.com/A empty: no pool: 1 access domain without an available address"]),
+        (names(1), "", ["n0.example.com/A empty: no pool: 1 name without an available address"]),
         (names(3, *ON_LINES, enabled=False), "u", ["u down: no answer changes"]),
     ],
 )
@@ -136,26 +136,26 @@ def test_the_first_names_and_all_changes_are_data() -> None:
 def test_a_failing_address_that_the_brake_keeps_in_answers_is_the_worst() -> None:
     first, second = incidents(config(servers(), names(3, *ON_LINES)), down="t", held="u")
     assert (first.name, first.state, second.name) == ("u", "held", "t")
-    assert first.effect == "3 access domains affected: clients on unicom still get u"
+    assert first.effect == "3 names affected: clients on unicom still get u"
 
 
 def test_a_failing_address_that_is_forced_up_is_degraded_and_follows_those_that_change_answers() -> None:
     first, second = incidents(config(servers(), names(3, *ON_LINES), override("t", "up")), down="tu")
     assert (first.name, second.name, second.state) == ("u", "t", "degraded")
-    assert second.effect == "3 access domains affected: clients on telecom still get t"
+    assert second.effect == "3 names affected: clients on telecom still get t"
 
 
 def test_an_address_that_was_replaced_as_active_member_is_compared_with_its_own_answer() -> None:
     stays = domain(pools=["T", "U"], policy="sequence", sequence_mode="non_preemptive")
     (incident,) = incidents(config(servers(), stays, active_member(stays, "U")), "t")
-    assert incident.effect == "1 access domain affected: all clients now get u"
+    assert incident.effect == "1 name affected: all clients now get u"
 
 
 def test_the_fastest_address_is_compared_with_its_own_answer_after_the_next_one_became_active() -> None:
     order = LineOrder(line="default", members=("T", "U"), active="U")
     ranking = Ranking(name="access_domain gtm.example.com/A", orders=(order,))
     (incident,) = incidents(config(servers(), domain(pools=["U", "T"], policy="fastest"), ranking), "t")
-    assert incident.effect == "1 access domain affected: all clients now get u"
+    assert incident.effect == "1 name affected: all clients now get u"
 
 
 def test_names_that_compete_for_servers_are_compared_with_their_usual_shares() -> None:
@@ -163,7 +163,7 @@ def test_names_that_compete_for_servers_are_compared_with_their_usual_shares() -
     setup = Sites.of(sites({"mobile": 100, "telecom": 100, "unicom": 100}), carrier_domain(), other)
     compiled = setup.compile({KEY: {"mobile": 50, "telecom": 40}, other.key: {"mobile": 50}}, ["mobile"])
     (incident,) = find_incidents(compiled, availability(setup.config, ["mobile"]), {})
-    assert incident.effect.startswith("2 access domains affected: clients on mobile now get ")
+    assert incident.effect.startswith("2 names affected: clients on mobile now get ")
     assert {(change.before, change.after) for change in incident.changes} == {
         (("192.0.2.1",), ("192.0.2.2", "192.0.2.3"))
     }
@@ -173,7 +173,7 @@ def test_of_many_different_settings_only_some_are_examined(monkeypatch: pytest.M
     monkeypatch.setattr("trunkline.impact.incidents.MAX_GROUPS", 2)
     different = [domain(f"{end}.example.com", [*ON_LINES, pool.name], **NEAR) for end, pool in OWN_POOLS.items()]
     (incident,) = incidents(config(servers(), OWN_POOLS.values(), different), "u")
-    assert incident.effect == "5 access domains affected: clients on unicom now get d"
+    assert incident.effect == "5 names affected: clients on unicom now get d"
     assert [change.access_domains for change in incident.changes] == [2]
 
 

@@ -72,7 +72,7 @@ def listed(documents: Config, down: Iterable[str], flapping: Mapping[str, Flaps]
     ("documents", "down", "expected"),
     [
         (names(3, T, U, D), "", []),
-        (names(3, T, U, D), "u", [f"failover: u down {REFUSED}: 3 access domains moved to d"]),
+        (names(3, T, U, D), "u", [f"failover: u down {REFUSED}: 3 names moved to d"]),
         (names(3, T, U, D), "s", [f"spare: s down {REFUSED}: no answer changes"]),
         (
             [*names(19, "U"), *names(100, T, U, D, prefix="other")],
@@ -80,7 +80,7 @@ def listed(documents: Config, down: Iterable[str], flapping: Mapping[str, Flaps]
             [
                 "19 names are down",
                 f"outage: no working server for n0.example.com and 18 more: u down {REFUSED}",
-                f"failover: t down {REFUSED}: 100 access domains moved to d",
+                f"failover: t down {REFUSED}: 100 names moved to d",
             ],
         ),
         (
@@ -113,15 +113,15 @@ def listed(documents: Config, down: Iterable[str], flapping: Mapping[str, Flaps]
         (
             [*names(2, T, U, D), override("t", "drain", "disks"), override("u", "drain", "disks")],
             "",
-            ["drain: t, u drained (disks): 2 access domains moved to d"],
+            ["drain: t, u drained (disks): 2 names moved to d"],
         ),
         (
             [*names(1, T, U, D), *names(9, T, D, prefix="more"), override("u", "up", "it works")],
             "tu",
             [
-                "failing_server: users of 1 access domain get a failing server: u failing (forced up: it works; "
+                "failing_server: users of 1 name get a failing server: u failing (forced up: it works; "
                 "checks fail, connection refused)",
-                f"failover: t down {REFUSED}: 10 access domains moved to d",
+                f"failover: t down {REFUSED}: 10 names moved to d",
             ],
         ),
         ([*names(3, T, U, D), SILENCE], "", []),
@@ -129,8 +129,8 @@ def listed(documents: Config, down: Iterable[str], flapping: Mapping[str, Flaps]
             [*names(3, T, U, D), SILENCE],
             "tu",
             [
-                f"failover: t down {REFUSED}: 3 access domains moved to d",
-                f"silenced: u down {REFUSED}: 3 access domains moved to d; {SILENCED}",
+                f"failover: t down {REFUSED}: 3 names moved to d",
+                f"silenced: u down {REFUSED}: 3 names moved to d; {SILENCED}",
             ],
         ),
         (
@@ -142,7 +142,7 @@ def listed(documents: Config, down: Iterable[str], flapping: Mapping[str, Flaps]
             [*names(1, T, U, D), override("u", "up", "it works"), SILENCE],
             "u",
             [
-                "failing_server: users of 1 access domain get a failing server: u failing (forced up: it works; "
+                "failing_server: users of 1 name get a failing server: u failing (forced up: it works; "
                 f"checks fail, {SILENCED_FAILURE})"
             ],
         ),
@@ -150,7 +150,7 @@ def listed(documents: Config, down: Iterable[str], flapping: Mapping[str, Flaps]
             [*names(2, "T", "U", "D", policy="sequence"), override("u", "drain", "disks")],
             "t",
             [
-                f"failover: t down {REFUSED}: 2 access domains moved to d",
+                f"failover: t down {REFUSED}: 2 names moved to d",
                 "drain: u drained (disks): cannot replace t",
             ],
         ),
@@ -167,7 +167,7 @@ def test_each_cause_is_one_row_and_the_worst_comes_first(
     ("pools", "down", "expected"),
     [
         ((T, U, D), "", "flapping: u is flapping, 12 changes in 5 min"),
-        ((T, U, D), "u", f"flapping: u is flapping, 12 changes in 5 min; u down {REFUSED}: 1 access domain moved to d"),
+        ((T, U, D), "u", f"flapping: u is flapping, 12 changes in 5 min; u down {REFUSED}: 1 name moved to d"),
         (
             ("U",),
             "u",

@@ -142,6 +142,6 @@ async def test_a_webhook_learns_what_clients_get(tmp_path: Path) -> None:
         "trunkline: one.example.com: all users are moved (left is down)",
         "warning",
     )
-    assert first == "1 access domain affected: all clients now get right"
+    assert first == "1 name affected: all clients now get right"
     assert (when[:9], when[-9:]) == ("Warning, ", "UTC+08:00")
     assert link == f"https://gtm.example.com/incidents/{posted['alerts'][0]['incident']}"

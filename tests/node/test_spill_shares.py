@@ -140,7 +140,7 @@ async def test_the_forecast_the_alert_the_problem_and_the_status_have_the_same_s
         assert any(f"clients on China Mobile now get {SHARES}" in body for body in bodies)
         failover, spill = node.problem_lister.list(node.problem_sources).problems
         assert (failover.kind, spill.kind, spill.addresses) == ("failover", "spill_over", ("telecom",))
-        assert spill.summary == f"spill-over in 1 access domain, full: telecom; clients on mobile get {SHARES}"
+        assert spill.summary == f"spill-over in 1 name, full: telecom; clients on mobile get {SHARES}"
         rows = object_status.access_domain(node, KEY).answers
         assert [row.line for row in rows if row.because.endswith(f"spill-over: {SHARES}")] == ["mobile"]
         assert [(row.line, share.percent) for row in rows for share in row.shares] == [("mobile", 60), ("mobile", 40)]

@@ -111,7 +111,7 @@ def test_one_line_without_a_server_is_an_incident_and_makes_the_access_domain_do
     status = domain_status(config.access_domains[KEY], config, availability.pools)
     assert (status.available, status.because) == (False, "nothing available for telecom, the fallback answers")
     worst, harmless = find_incidents(compiled(config, "t m1"), availability, {})
-    assert worst.effect == "1 access domain without an available address: clients on telecom still get t"
+    assert worst.effect == "1 name without an available address: clients on telecom still get t"
     assert (harmless.name, harmless.unavailable) == ("m1", 0)
 
 
@@ -128,9 +128,9 @@ def test_alerts_are_critical_only_for_the_servers_of_a_line_that_has_none() -> N
         situation = Situation(config, availability)
         for alert in alerts_for(changes, situation, gate, now) + alerts_for((), situation, gate, now + MAX_WAIT):
             if alert.kind == "address":
-                reported.append((alert.title, str(alert.severity), "works again for 1 access" in alert.body))
+                reported.append((alert.title, str(alert.severity), "works again for 1 name" in alert.body))
     assert reported == [
-        ("t is down: no working server for 1 access domain", "critical", False),
+        ("t is down: no working server for 1 name", "critical", False),
         ("m1 is down", "warning", False),
         ("m1 is up again", "warning", False),
         ("t is up again", "critical", True),

@@ -153,7 +153,7 @@ def test_the_incident_names_the_line_and_who_gets_what():
     availability = judged(config, {("mobile", "mobile")})
     (incident,) = find_incidents(Compiler(TABLE).compile(config, availability), availability, {})
     assert (incident.name, incident.state, incident.lines) == ("server-mobile", "down", ("mobile",))
-    assert incident.effect == "1 access domain affected: clients on mobile now get server-telecom"
+    assert incident.effect == "1 name affected: clients on mobile now get server-telecom"
 
 
 def test_without_the_setting_a_server_that_some_locations_do_not_reach_is_an_incident_too():

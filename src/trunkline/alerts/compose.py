@@ -199,7 +199,9 @@ def _alert(change: StatusChange, users: Users, impacts: _Impacts, config: Config
     is_held_failure = change.status.held and event in BAD  # the brake keeps answers from reacting to it
     is_critical = impact.without_server or is_held_failure or impacts.reaches_users(change)
     severity = Severity.CRITICAL if is_critical else Severity.WARNING
-    decision = gate.decide(change, severity, flapping_window)
+    is_leftover = _is_leftover(change, users, config)
+    muted_change = replace(change, status=replace(change.status, planned=True)) if is_leftover else change
+    decision = gate.decide(muted_change, severity, flapping_window)
     announces_flapping = decision.is_flapping and not (decision.not_sent or change.stays_down)
     message = alert_message(change, config, users, impact, flapping_window if announces_flapping else None)
     news = impacts.news(change)
@@ -223,6 +225,8 @@ def _alert(change: StatusChange, users: Users, impacts: _Impacts, config: Config
     not_sent = decision.not_sent
     if not_sent and change.is_planned and not config.silences.keys().isdisjoint(_addresses(change, config)):
         not_sent = Reason("unsent_while_silenced")
+    elif not_sent and is_leftover:
+        not_sent = Reason("effect_unused")
     return replace(
         alert,
         not_sent=not_sent,
@@ -232,6 +236,12 @@ def _alert(change: StatusChange, users: Users, impacts: _Impacts, config: Config
         incident=incident,
         parts=impacts.server_parts(change, users, impact),
     )
+
+
+def _is_leftover(change: StatusChange, users: Users, config: Config) -> bool:
+    """Whether the subject is what a deleted name has left. As in maintenance, its failure is only logged."""
+    addresses = [] if users.settings else _addresses(change, config)
+    return bool(addresses) and all(map(config.servers.is_leftover, addresses))
 
 
 def _as_partial_failure(message: AlertReasons, address: str) -> AlertReasons:
@@ -308,17 +318,20 @@ class _Impacts:
         if differed_by_line and not is_problem:
             return Impact(unconfirmed_lines=_unconfirmed_lines(change, situation))
         pools = frozenset(pools_of(change.subject, situation.config))
-        domains_without_server = sum(
-            domain_count
-            for settings, domain_count in users.settings.items()
+        missing = [
+            settings
+            for settings in users.settings
             if settings.enabled and not pools.isdisjoint(self._missed_pools(settings, is_problem))
-        )
+        ]
+        ipv6_count = sum(users.settings[settings] for settings in missing if settings.type == "AAAA")
+        other_count = sum(users.settings[settings] for settings in missing) - ipv6_count
+        names_without_server = max(ipv6_count, other_count)  # a pool of domain names can serve both types of a name
         if not is_problem:
-            return Impact(domains_without_server, None, ())
+            return Impact(names_without_server, None, ())
         effects = {self._effects[name] for name in _addresses(change, situation.config) if name in self._effects}
         common_effect = effects.pop() if len(effects) == 1 else None
         loads = (*self._moved(change, users), *_overloads(users, situation))
-        return Impact(domains_without_server, common_effect, loads)
+        return Impact(names_without_server, common_effect, loads)
 
     def server_parts(self, change: StatusChange, users: Users, impact: Impact) -> tuple[ServerPart, ...]:
         """What the alert adds to the paragraph of its server; empty unless that has a name or several addresses."""

@@ -8,6 +8,7 @@ from typing import NamedTuple
 from trunkline.documents.servers import Server, Title
 from trunkline.health.events import MAX_LISTED_NAMES, AlertReasons
 from trunkline.impact.moved_load import MovedLoad
+from trunkline.impact.name_counts import count_names
 from trunkline.impact.server_problems import first_names
 from trunkline.reasons.reason import Reason
 
@@ -55,7 +56,7 @@ def subject_of(parts: Sequence[ServerPart]) -> Title:
 
 def paragraph(reasons: AlertReasons, parts: Sequence[ServerPart], headline: Reason | None) -> AlertReasons:
     """The `reasons` of the most important alert, extended to all parts."""
-    without_server = sum({tuple(part.domains): part.without_server for part in parts}.values())
+    without_server = count_names({tuple(part.domains): part.without_server for part in parts}.items())
     title = _retitled(reasons.title, subject_of(parts), headline, without_server)
     if len(parts) == 1:
         return AlertReasons(title, reasons.body)
@@ -106,8 +107,9 @@ def _effects(parts: Sequence[ServerPart]) -> Iterator[Reason]:
     if not alike and parts[0].effect:
         yield parts[0].effect
     for same in list(alike.values())[:MAX_EFFECTS]:
-        effects = list({tuple(part.domains): part.effect for part in same if part.effect}.values())
-        count = sum(dict(effect.parameters)["count"] for effect in effects)
-        total = Reason(effects[0].code, **dict(effects[0].parameters) | {"count": count})
+        effects = {tuple(part.domains): part.effect for part in same if part.effect}
+        count = count_names([(keys, dict(effect.parameters)["count"]) for keys, effect in effects.items()])
+        first = next(iter(effects.values()))
+        total = Reason(first.code, **dict(first.parameters) | {"count": count})
         titles = same[0].server.titles([part.address for part in same])
         yield total if len(alike) == 1 else Reason("located", where=first_names(titles), cause=total)

@@ -191,13 +191,11 @@ def _heading(t: Translator, problem: ListedProblem) -> Markup:
     if not (problem.grid and problem.cause_reason):
         return join_markup(t.reason(problem.summary_reason), " ", age)
     key = problem.grid.access_domain
-    has_all_names = problem.access_domains == len(problem.examples)
-    more = len({example.rpartition("/")[0] for example in problem.examples}) - 1 if has_all_names else 0
-    names = Reason("first_names", names=(problem.grid.typed_name,), more=max(more, 0) or None)
+    names = Reason("first_names", names=(problem.grid.typed_name,), more=max(problem.name_count - 1, 0) or None)
     link = html_tag("a", {"href": object_path("access_domain", key)}, t.reason(names))
-    notes = [] if has_all_names else [t("{count} access domains in all", count=f"{problem.access_domains:,}")]
-    if problem.also_affected:
-        notes.append(t("{count} more with a milder effect", count=f"{problem.also_affected:,}"))
+    notes = (
+        [t("{count} more with a milder effect", count=f"{problem.further_names:,}")] if problem.further_names else []
+    )
     others = (join_markup(span(note, "quiet age"), " ") for note in notes)
     title = grid_title(t, problem.grid)
     cause = t.reason(problem.cause_reason)

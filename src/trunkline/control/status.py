@@ -20,6 +20,7 @@ from trunkline.health.address_status import tasks_of
 from trunkline.health.assignment import runs_at
 from trunkline.health.status import Health, Status
 from trunkline.impact.analyses import dead_ends_of, domain_statuses_of
+from trunkline.impact.name_counts import is_ipv6
 from trunkline.node.node import Node
 from trunkline.reasons.reason import Reason
 from trunkline.results.status import (
@@ -97,7 +98,23 @@ def summary(node: Node) -> Summary:
         task for address in config.addresses.values() for task in tasks_of(address, config, node.hosts.resolutions)
     ]
     probe_tasks = sum(location_counts[task.monitor] for task in tasks)
-    return Summary(config.revision, _count_objects(node), len(tasks), probe_tasks, status_counts(node))
+    counts = status_counts(node)
+    names = _name_count(node) if counts else None
+    return Summary(config.revision, _count_objects(node), len(tasks), probe_tasks, counts, names)
+
+
+def _name_count(node: Node) -> StatusCount:
+    """The count of access domains, without the less telling one of each name that has A and AAAA."""
+    published = node.published
+    domains = published.compiled.config.access_domains
+    by_key = domain_statuses_of(published)
+    counts = list(by_key.counted())
+    for ipv6_key in filter(is_ipv6, domains):
+        ipv4_key = ipv6_key.removesuffix("AAAA") + "A"
+        if ipv4_key in domains:
+            omitted = max(by_key[ipv4_key], by_key[ipv6_key], key=lambda status: (status.is_disabled, status.available))
+            counts.append((omitted, -1))
+    return _status_count(counts)
 
 
 def statuses(node: Node, kind: str) -> Mapping[str, Status]:

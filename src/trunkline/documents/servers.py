@@ -83,6 +83,15 @@ class Servers:
         """The names of the servers of these addresses."""
         return [server.name for server in self.grouped(addresses)]
 
+    def is_leftover(self, name: str) -> bool:
+        """Whether an address is only in pools that no name uses, while other addresses of its server are in use.
+
+        A deleted name leaves such addresses. Their checks ask for a retired site, so they say nothing about the server.
+        """
+        pools = self._pools_of_address.get(name, ())
+        is_unused = bool(pools) and not any(pool in self._used_pools for pool in pools)
+        return is_unused and bool(self.of(name).types)
+
     def _is_in_use(self, address: Address) -> bool:
         pools = self._pools_of_address.get(address.name, ())
         return address.enabled and any(pool in self._used_pools for pool in pools)

@@ -104,8 +104,8 @@ class StatusChange:
 class Impact:
     """What a status change means for clients.
 
-    without_server     how many access domains have no available pool after a failure, or had none before a recovery;
-                       with `all_down: as_if_up`, an access domain counts if one of its lines has no available pool
+    without_server     how many names have no available pool after a failure, or had none before a recovery;
+                       with `all_down: as_if_up`, a name counts if one of its lines has no available pool
     effect             what clients get instead
     loads              how many queries have moved, and which servers that now get them are above their capacity
     unconfirmed_lines  the lines for which a failure has ended without a successful check

@@ -12,7 +12,7 @@ from trunkline.impact.counted import Counted
 from trunkline.impact.forecast import Transition
 from trunkline.impact.incidents import widest_lines
 from trunkline.impact.losses import Loss, Losses, Service, find_losses
-from trunkline.impact.outages import names_of
+from trunkline.impact.name_counts import names_of
 from trunkline.impact.traffic import queries_with_views
 from trunkline.reasons.reason import Reason
 from trunkline.results.documents import DocumentChange

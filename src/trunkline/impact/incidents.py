@@ -6,7 +6,7 @@ or pools are the incidents. The access domain itself is an incident only if it h
 
 from __future__ import annotations
 
-from collections import Counter, defaultdict
+from collections import defaultdict
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence, Set
 from dataclasses import dataclass, field
 from functools import cached_property, lru_cache
@@ -20,6 +20,7 @@ from trunkline.documents.node_documents import ActiveMember, Ranking
 from trunkline.health.availability import NO_ENABLED_ADDRESS, Availability, can_serve, domain_status, missed_pools
 from trunkline.health.status import DISABLED, Health, Status
 from trunkline.impact.dead_ends import causes, find_dead_ends
+from trunkline.impact.name_counts import names_of
 from trunkline.lines.catalogue import DEFAULT, ancestors
 from trunkline.reasons.reason import Reason
 from trunkline.results.answers import AnswerEffect, Incident, State
@@ -78,10 +79,9 @@ def find_incidents(compiled: Compiled, availability: Availability, held: Mapping
     dead_ends = find_dead_ends(compiled, availability)
     for name, reason in causes(dead_ends, compiled).items():
         keys = dead_ends.users[name]
-        unavailable = sum(not dead_ends.access_domains[key].available for key in keys)
+        unavailable = [key for key in keys if not dead_ends.access_domains[key].available]
         addresses[name] = _Cause("down", reason)
-        examples = nsmallest(MAX_EXAMPLES, keys)
-        address_effects[name] = Effect(access_domains=len(keys), unavailable=unavailable, examples=examples)
+        address_effects[name] = Effect.on(keys, unavailable)
     incidents = [_incident("address", name, cause, address_effects[name], config) for name, cause in addresses.items()]
     incidents += [_incident("pool", name, cause, pool_effects[name], config) for name, cause in pools.items()]
     incidents += _domains_without_pools(compiled)
@@ -178,7 +178,7 @@ def _domains_without_pools(compiled: Compiled) -> Iterator[Incident]:
         domain = config.access_domains[key]
         if not domain.pools:
             cause = _Cause("empty", domain_status(domain, config, {}).reason)
-            effect = Effect(access_domains=1, unavailable=1, examples=(key,))
+            effect = Effect.on([key], unavailable=[key])
             yield _incident("access_domain", key, cause, effect, config)
 
 
@@ -195,8 +195,9 @@ def _incident(kind: str, name: str, cause: _Cause, effect: Effect, config: Confi
         reason=cause.reason,
         effect=_sentence(reason),
         effect_reason=reason,
-        access_domains=effect.access_domains,
-        unavailable=effect.unavailable,
+        access_domains=effect.affected.domain_count,
+        name_count=effect.affected.name_count,
+        unavailable=effect.unavailable.domain_count,
         examples=tuple(effect.examples),
         changes=effect.changes,
         lines=cause.lines,
@@ -209,60 +210,90 @@ def _sentence(reason: Reason) -> str:
     return str(reason)
 
 
+class _Domains:
+    """Counts access domains and their names. The keys are read only if a name can occur twice."""
+
+    def __init__(self) -> None:
+        self.domain_count = 0
+        self._groups: list[Sequence[str]] = []
+        self._types: set[str] = set()
+
+    def add(self, keys: Sequence[str], types: Set[str]) -> None:
+        """Adds further access domains, which have these record types."""
+        self.domain_count += len(keys)
+        self._groups.append(keys)
+        self._types |= types
+
+    @property
+    def name_count(self) -> int:
+        return len(names_of(chain.from_iterable(self._groups))) if len(self._types) > 1 else self.domain_count
+
+
+def _types_of(keys: Iterable[str]) -> set[str]:
+    return {key.rpartition("/")[2] for key in keys}
+
+
 @dataclass
 class Effect:
     """Adds up the effect of one cause; see Incident.
 
-    `counts` has the number of access domains with each change. `unexamined` is the number of access domains whose
-    changes were not determined: see MAX_GROUPS.
+    `by_change` has the access domains with each change. Changes are known only for the `examined` ones: see MAX_GROUPS.
     """
 
-    access_domains: int = 0
-    unavailable: int = 0
+    affected: _Domains = field(default_factory=_Domains)
+    unavailable: _Domains = field(default_factory=_Domains)
+    examined: _Domains = field(default_factory=_Domains)
     examples: Sequence[str] = ()
-    counts: Counter[_Change] = field(default_factory=Counter)
-    unexamined: int = 0
+    by_change: defaultdict[_Change, _Domains] = field(default_factory=lambda: defaultdict(_Domains))
     is_used: bool = True
+
+    @classmethod
+    def on(cls, keys: Sequence[str], unavailable: Sequence[str]) -> Effect:
+        """An effect on these access domains that changes no answer."""
+        effect = cls(examples=nsmallest(MAX_EXAMPLES, keys))
+        effect.affected.add(keys, _types_of(keys))
+        effect.unavailable.add(unavailable, _types_of(unavailable))
+        return effect
 
     def add(self, group: _Group, changes: Iterable[_Change], *, available: bool, examined: bool = True) -> None:
         """Counts a group of access domains that are affected."""
-        count = len(group.keys)
-        self.access_domains += count
+        self.affected.add(group.keys, group.types)
         if not available:
-            self.unavailable += count
-        if not examined:
-            self.unexamined += count
+            self.unavailable.add(group.keys, group.types)
+        if examined:
+            self.examined.add(group.keys, group.types)
         self.examples = nsmallest(MAX_EXAMPLES, [*self.examples, *group.examples])
-        self.counts.update(dict.fromkeys(changes, count))
+        for change in set(changes):
+            self.by_change[change].add(group.keys, group.types)
+
+    def _most_frequent(self, count: int) -> list[tuple[_Change, _Domains]]:
+        return nsmallest(count, self.by_change.items(), key=lambda pair: (-pair[1].domain_count, pair[0]))
 
     @property
     def changes(self) -> tuple[AnswerEffect, ...]:
         """The most frequent changes."""
-        if not self.counts:
-            return ()
-        ordered = sorted(self.counts, key=lambda change: (-self.counts[change], change))
         return tuple(
-            AnswerEffect(change.lines, change.before, change.after, self.counts[change], change.servers, change.shares)
-            for change in ordered[:MAX_CHANGES]
+            AnswerEffect(change.lines, change.before, change.after, domains.domain_count, change.servers, change.shares)
+            for change, domains in self._most_frequent(MAX_CHANGES)
         )
 
     @property
     def reason(self) -> Reason:
-        """The effect as a sentence, with the most frequent changes."""
-        if not self.access_domains:
+        """The effect as a sentence, with the most frequent changes. It counts names."""
+        count = self.affected.name_count
+        if not count:
             return Reason("effect_none" if self.is_used else "effect_unused")
-        examined = self.access_domains - self.unexamined
-        shown = tuple(_change_reason(change, examined) for change in self.changes[:MAX_IN_SENTENCE])
-        count = self.access_domains
-        changes = shown or None
-        unlisted_count = len(self.counts) - len(shown)
-        more = unlisted_count or None
-        if self.unavailable == count:
+        examined = self.examined.name_count
+        frequent = self._most_frequent(MAX_IN_SENTENCE)
+        changes = tuple(_change_reason(change, domains.name_count, examined) for change, domains in frequent) or None
+        more = len(self.by_change) - len(frequent) or None
+        unavailable = self.unavailable.name_count
+        if unavailable == count:
             return Reason("effect_unavailable", count=count, changes=changes, more=more)
-        return Reason("effect", count=count, unavailable=self.unavailable or None, changes=changes, more=more)
+        return Reason("effect", count=count, unavailable=unavailable or None, changes=changes, more=more)
 
 
-def _change_reason(change: AnswerEffect, affected: int) -> Reason:
+def _change_reason(change: _Change, count: int, affected: int) -> Reason:
     clients = "all" if change.lines == (ANY,) else "clients"
     when = "still" if change.before == change.after else "now"
     shares = tuple(share.reason for share in change.shares if share.percent)
@@ -275,7 +306,7 @@ def _change_reason(change: AnswerEffect, affected: int) -> Reason:
         other_lines=len(change.lines) - len(lines) or None,
         after=after,
         more=len(replacements) - len(after) or None,
-        count=change.access_domains if change.access_domains < affected else None,
+        count=count if count < affected else None,
     )
 
 
@@ -298,6 +329,10 @@ class _Group:
     @cached_property
     def is_held(self) -> bool:
         return any(choice.hold for choice in self.choices.values())
+
+    @cached_property
+    def types(self) -> set[str]:
+        return _types_of(self.keys)
 
     @cached_property
     def examples(self) -> list[str]:

@@ -9,7 +9,7 @@ from trunkline.health.demand import NO_DEMAND
 from trunkline.impact.harm import MAX_LINES
 from trunkline.impact.incidents import widest_lines
 from trunkline.impact.losses import find_losses, may_have_losses
-from trunkline.impact.outages import names_of
+from trunkline.impact.name_counts import names_of
 from trunkline.reasons.reason import Reason
 from trunkline.snapshot.advance import advance
 from trunkline.snapshot.state import EngineState

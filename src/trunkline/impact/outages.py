@@ -56,11 +56,6 @@ def outages_among(
     return _merged(chain(without_server, _without_answers(unanswered, compiled), _leading_nowhere(dead_ends)))
 
 
-def names_of(keys: Iterable[str]) -> set[str]:
-    """The names of these access domains. Access domains for A and AAAA can have the same name."""
-    return {key[: key.rindex("/")] for key in keys}
-
-
 def only_version(keys: Collection[str], config: Config) -> str | None:
     """IPv4 or IPv6, if these access domains are all of that version, and their names also answer for the other."""
     for version, record_type, other_type in (("IPv4", "A", "AAAA"), ("IPv6", "AAAA", "A")):

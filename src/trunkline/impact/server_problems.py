@@ -7,13 +7,16 @@ from dataclasses import replace
 from functools import lru_cache
 from heapq import nsmallest
 from itertools import islice
+from operator import attrgetter
 from typing import NamedTuple, TypeVar
 
 from trunkline.documents.config import Config, Key
 from trunkline.documents.servers import Title
 from trunkline.health.by_line import main_lines
 from trunkline.impact.incidents import MAX_EXAMPLES, MAX_IN_SENTENCE
-from trunkline.impact.outages import Outage, names_of, only_version
+from trunkline.impact.name_counts import is_ipv6, names_of
+from trunkline.impact.outages import Outage, only_version
+from trunkline.impact.typed_names import typed_name
 from trunkline.reasons.causes import DEAD_ENDS, causes_in, spares_users
 from trunkline.reasons.flapping import Flaps
 from trunkline.reasons.reason import Reason, several
@@ -38,6 +41,14 @@ class OpenIncident(NamedTuple):
 NO_OPEN_INCIDENTS: Mapping[Key, OpenIncident] = {}
 
 
+class _Extent(NamedTuple):
+    """How many access domains and names a problem affects, and the first keys."""
+
+    access_domains: int
+    name_count: int
+    examples: Sequence[str]
+
+
 class _Part(NamedTuple):
     """A row, and the failures that it is about."""
 
@@ -55,8 +66,11 @@ def server_problems(
     """The problems of servers, pools and access domains. `flapping` has the flapping addresses by name.
 
     Each incident and each flapping address appears only in the row of its worst effect. What is `recorded` as one
-    incident has one row, unless an operator has drained or silenced a part of it.
+    incident has one row, unless an operator has drained or silenced a part of it. The failure of a leftover is no
+    problem: see `Servers.is_leftover`.
     """
+    incidents = [incident for incident in incidents if not _is_failed_leftover(incident, config)]
+    flapping = {name: flaps for name, flaps in flapping.items() if not config.servers.is_leftover(name)}
     rows = _Rows(config, flapping, incidents, recorded)
     unlisted: dict[Key, Incident] = {(incident.kind, incident.name): incident for incident in incidents}
     parts = []
@@ -73,6 +87,11 @@ def server_problems(
     return problems
 
 
+def _is_failed_leftover(incident: Incident, config: Config) -> bool:
+    is_failure = incident.kind == "address" and incident.state in ("down", "degraded")
+    return is_failure and config.servers.is_leftover(incident.name)
+
+
 def headline(outages: Sequence[Outage], config: Config) -> tuple[int, Reason | None]:
     """The number of names that are down for all or some clients, and the sentence that says so."""
     down = names_of(key for outage in outages for key in outage.keys)
@@ -83,7 +102,7 @@ def headline(outages: Sequence[Outage], config: Config) -> tuple[int, Reason | N
     lines = None if down else _first_lines(line for outage in outages for line in outage.lines)
     version = only_version([key for outage in outages for key in (*outage.keys, *outage.partial_keys)], config)
     if len(names) == 1:
-        return 1, Reason("name_is_down", name=min(names), version=version, lines=lines)
+        return 1, Reason("name_is_down", name=typed_name(min(names), config), version=version, lines=lines)
     partly = len(partly_down) if down else 0
     return len(names), Reason("names_are_down", count=len(names), version=version, lines=lines, partly=partly or None)
 
@@ -114,17 +133,18 @@ class _Rows:
         """The row that says which names are down, and because of which incidents."""
         keys = {*outage.keys, *outage.partial_keys}
         examples = nsmallest(MAX_EXAMPLES, outage.keys or keys)
+        extent = _Extent(len(keys), len(names_of(keys)), examples)
         (first_name,) = names_of(examples[:1])
         summary = Reason(
             "no_working_server",
-            name=first_name,
-            more=len(names_of(keys)) - 1 or None,
+            name=typed_name(first_name, self._config),
+            more=extent.name_count - 1 or None,
             version=only_version(keys, self._config),
             lines=None if outage.keys else _first_lines(outage.lines),
             causes=(*self._states(incidents), *self._flaps(_addresses(incidents))) or None,
         )
         subject = incidents[0].name if incidents else examples[0]
-        return self._problem(kinds.OUTAGE, subject, summary, incidents, len(keys), examples)
+        return self._problem(kinds.OUTAGE, subject, summary, incidents, extent)
 
     def of_flapping(self, names: Sequence[str]) -> ListedProblem:
         """The row for the flapping addresses of a server that are up at the moment. It has no cause, and so no grid."""
@@ -147,7 +167,8 @@ class _Rows:
         effects = [part.row.summary_reason for part in parts if part.row.access_domains] or [worst.summary_reason]
         subject = worst.id.partition(":")[2]
         kind = kinds.BY_NAME[worst.kind]
-        return self._problem(kind, subject, several(effects), incidents, worst.access_domains, worst.examples)
+        extent = _Extent(worst.access_domains, worst.name_count, worst.examples)
+        return self._problem(kind, subject, several(effects), incidents, extent)
 
     def cause_of(self, incident: Incident) -> Hashable:
         """A value that is equal for incidents that probably have one cause.
@@ -176,8 +197,8 @@ class _Rows:
         """The row for incidents with one cause and one kind of effect."""
         widest = max(incidents, key=lambda incident: incident.access_domains)
         kind = self._kind_of(widest)
-        examples = {key for incident in incidents for key in incident.examples}
-        count = self._count_of_domains(incidents)
+        extent = self._extent_of(incidents)
+        count = extent.name_count
         state = several(self._states(incidents))
         if kind is not kinds.DRAIN and _is_answered(widest):
             code = "brake_keeps_failing" if widest.state == "held" else "users_get_failing"
@@ -196,22 +217,35 @@ class _Rows:
         if kind is kinds.SILENCED:
             summary = self._config.silences[widest.name].added_to(summary)
         subject = min(incident.name for incident in incidents)
-        return self._problem(kind, subject, summary, incidents, count, nsmallest(MAX_EXAMPLES, examples))
+        return self._problem(kind, subject, summary, incidents, extent)
 
-    def _count_of_domains(self, incidents: Sequence[Incident]) -> int:
-        """About how many access domains are affected. An incident lists only the first few. Beyond those, addresses of
-        the same pools count once, and the sum is limited to the access domains that use those pools."""
+    def _extent_of(self, incidents: Sequence[Incident]) -> _Extent:
+        """An incident lists only its first access domains. Beyond those, the IP version with more names counts."""
+        keys = {key for incident in incidents for key in incident.examples}
+        examples = nsmallest(MAX_EXAMPLES, keys)
         if all(incident.access_domains == len(incident.examples) for incident in incidents):
-            return len({key for incident in incidents for key in incident.examples})
+            return _Extent(len(keys), len(names_of(keys)), examples)
+        by_version = _grouped(incidents, lambda incident: all(map(is_ipv6, incident.examples)))
+        name_count = max(self._estimate(related, attrgetter("name_count"), names_of) for related in by_version)
+        return _Extent(self._estimate(incidents, attrgetter("access_domains"), set), name_count, examples)
+
+    def _estimate(
+        self,
+        incidents: Sequence[Incident],
+        count_of: Callable[[Incident], int],
+        distinct: Callable[[Iterable[str]], set[str]],
+    ) -> int:
+        """About how many access domains or names are affected. Addresses of the same pools count once, and the sum is
+        limited to the `distinct` users of those pools."""
         counts: dict[tuple[str, ...], int] = {}
         for incident in filter(lambda incident: incident.access_domains, incidents):
             is_address = incident.kind == "address"
             pools = tuple(self._config.pools_of_address.get(incident.name, ())) if is_address else (incident.name,)
-            counts[pools] = max(counts.get(pools, 0), incident.access_domains)
+            counts[pools] = max(counts.get(pools, 0), count_of(incident))
         if len(counts) == 1:
             return sum(counts.values())
         all_pools = {pool for pools in counts for pool in pools}
-        users = {key for pool in all_pools for key in self._config.domains_of_pool.get(pool, ())}
+        users = distinct(key for pool in all_pools for key in self._config.domains_of_pool.get(pool, ()))
         return min(sum(counts.values()), len(users))
 
     def _failed_beside(self, incidents: Sequence[Incident]) -> list[str]:
@@ -251,13 +285,7 @@ class _Rows:
         return [_state(alike, self._config) for alike in groups]
 
     def _problem(
-        self,
-        kind: Kind,
-        subject: str,
-        summary: Reason,
-        incidents: Sequence[Incident],
-        access_domains: int,
-        examples: Sequence[str],
+        self, kind: Kind, subject: str, summary: Reason, incidents: Sequence[Incident], extent: _Extent
     ) -> ListedProblem:
         addresses = _addresses(incidents)
         details = tuple(map(_details, incidents[:MAX_DETAILED]))
@@ -275,12 +303,18 @@ class _Rows:
             since=self._flapping[subject].first if kind is kinds.FLAPPING else None,
             addresses=addresses,
             overridden=bool(addresses) and all(name in self._config.overrides for name in addresses),
-            access_domains=access_domains,
-            examples=examples,
+            access_domains=extent.access_domains,
+            examples=extent.examples,
             cause=cause,
         )
-        also_affected = max(self._count_of_domains(incidents) - access_domains, 0)
-        return replace(row, incident=recorded.id if recorded else "", also_affected=also_affected)
+        whole = self._extent_of(incidents)
+        return replace(
+            row,
+            incident=recorded.id if recorded else "",
+            also_affected=max(whole.access_domains - extent.access_domains, 0),
+            name_count=extent.name_count,
+            further_names=max(whole.name_count - extent.name_count, 0),
+        )
 
 
 def _joined_outages(outages: Iterable[Outage], recorded: Mapping[Key, OpenIncident]) -> Iterator[Outage]:

@@ -6,6 +6,7 @@ from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 
 from trunkline.impact.incidents import MAX_IN_SENTENCE, widest_lines
+from trunkline.impact.name_counts import names_of
 from trunkline.impact.server_problems import first_names
 from trunkline.lines.catalogue import DEFAULT
 from trunkline.reasons.reason import Reason
@@ -34,7 +35,7 @@ class Spills:
         return Reason(
             "servers_full",
             servers=first_names(self.full_addresses),
-            count=len(self.keys),
+            count=len(names_of(self.keys)),
             sentences=tuple(sentences),
             more=len(self.lines_by_shares) - len(sentences) or None,
         )

@@ -84,6 +84,7 @@ class Incident:
     `examples`        the names of the first few affected access domains
     `effect`          a sentence that sums up what clients get, with the most frequent of the `changes`
     `lines`           the lines for which an address is down, if it is not down for all lines
+    `name_count`      the number of names that the affected access domains have
     """
 
     kind: str
@@ -100,6 +101,7 @@ class Incident:
     examples: tuple[str, ...]
     changes: tuple[AnswerEffect, ...]
     lines: tuple[str, ...] = ()
+    name_count: int = 0
 
 
 @dataclass(frozen=True)

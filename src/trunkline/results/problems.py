@@ -80,6 +80,8 @@ class ListedProblem:
     `cause`           for failing servers: what has failed, without the effect
     `incident`        the ID of its incident; empty if it has none
     `grid`            for failing servers, if grids were requested
+    `name_count`      for problems of servers: like `access_domains`, but A and AAAA of a name count once
+    `further_names`   the number of further names, on which the cause has a milder effect
     """
 
     id: str
@@ -101,6 +103,8 @@ class ListedProblem:
     cause_reason: Reason | None = None
     incident: str = ""
     grid: Grid | None = None
+    name_count: int = 0
+    further_names: int = 0
 
 
 @dataclass(frozen=True)

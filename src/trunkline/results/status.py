@@ -402,7 +402,8 @@ class Summary:
     """The number of objects by section, and of health checks.
 
     A health task is a monitor on an address at a port. A probe task is a health task at one location. `status` counts
-    addresses, pools and access domains by section; it is empty until the node answers queries.
+    addresses, pools and access domains by section; it is empty until the node answers queries. `names` counts A and
+    AAAA of a name once: it is available if all its enabled access domains are.
     """
 
     revision: int
@@ -410,6 +411,7 @@ class Summary:
     health_tasks: int
     probe_tasks: int
     status: dict[str, StatusCount] = field(default_factory=dict)
+    names: StatusCount | None = None
 
 
 @dataclass(frozen=True)

@@ -45,12 +45,12 @@ class TestWithNode:
         revision = gtm.apply([domain(f"{name}.example.com", ["Unicom"]) for name in "ab"]).revision
         output = run("drain", "server-unicom", "--dry-run").stdout
         assert "unicom server-unicom (127.3.3.3) server-mobile (127.1.1.1)" in " ".join(output.split())
-        assert "2 access domains will have no available address: a.example.com" in output
+        assert "2 names will have no available address: a.example.com" in output
         plan = json.loads(run("drain", "server-unicom", "--dry-run", "--json").stdout)
         assert (plan["revision"], plan["servers"]["127.1.1.1"]) == (revision, "server-mobile")
         drained = run("drain", "server-unicom", "--reason", "disks", "--json")
         assert json.loads(drained.stdout)["address"] == "server-unicom"
-        assert "warning: 2 access domains will have no available address" in drained.stderr
+        assert "warning: 2 names will have no available address" in drained.stderr
 
     @pytest.mark.parametrize("options", [(), ("--for", "1h"), ("--at", "3h", "--for", "1h")])
     def test_the_printed_way_back_ends_it_for_all_servers(

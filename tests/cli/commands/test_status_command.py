@@ -90,7 +90,7 @@ def test_a_drained_server_is_an_incident_until_the_drain_ends(run: Run, gtm: Cli
     ended = run("status")
     assert ended.exit_code == 0
     assert "server-unicom drained (new disks" in ended.stdout
-    assert "1 access domain moved to server-mobile" in " ".join(ended.stdout.split())
+    assert "1 name moved to server-mobile" in " ".join(ended.stdout.split())
     assert run("status", "--check").exit_code == 0
     printed = json.loads(run("status", "--json").stdout)
     assert [(incident["name"], incident["reason"]["why"]) for incident in printed["incidents"]] == [

@@ -90,7 +90,7 @@ def test_maintenance_and_a_drain_of_a_server_are_one_line_each(run, gtm):
     assert {body["name"] for body in gtm.list("maintenance").body} == set(addresses_of("mobile"))
     succeed(run, "drain", "unicom-1", "--reason", "fans", "--yes")
     drain, maintenance = (problem.summary for problem in gtm.problems().problems if problem.severity == "planned")
-    assert drain == "unicom-1 drained (fans): 4 access domains moved to telecom-1"
+    assert drain == "unicom-1 drained (fans): 2 names moved to telecom-1"
     assert maintenance.startswith("maintenance of mobile-1 starts")
 
 

@@ -66,7 +66,7 @@ def message_about(site, addresses, event=Event.ADDR_ALERT, language="en", has_ne
 def test_a_dead_machine_is_one_row_one_column_and_one_cause(site):
     stop(site, MOBILE)
     (problem,) = problems(site)
-    assert problem.summary == f"{problem.cause}: 4 access domains moved to telecom-1"
+    assert problem.summary == f"{problem.cause}: 2 names moved to telecom-1"
     assert problem.cause == "mobile-1 down (refused, fails at 3 of 3 locations)"
     grid = grid_of(site, problem)
     assert (grid.titles, grid.more_servers) == (("mobile-1", "telecom-1", "unicom-1"), 0)
@@ -97,7 +97,7 @@ def test_a_dead_machine_is_one_paragraph_but_programs_get_each_address(site, lan
 def test_a_paragraph_counts_all_names_that_have_no_server(site):
     stop(site, [*MOBILE, *addresses_of("telecom"), *addresses_of("unicom")])
     body = message_about(site, [*MOBILE, *addresses_of("telecom")], has_news=False).body
-    assert "mobile-1 is down: no working server for 4 access domains" in body
+    assert "mobile-1 is down: no working server for 2 names" in body
 
 
 def test_a_name_is_down_only_over_the_version_that_is_lost(site):

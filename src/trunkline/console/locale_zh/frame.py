@@ -82,7 +82,7 @@ WORDS = {
     "No access domains yet": "还没有接入域名",
     "Set up the first one in a few steps: choose a scenario, then enter a domain name and your servers.": "只需几步即可创建：选择场景，填写域名和服务器。",
     "Queries per second": "每秒查询数",
-    "Access domains available": "可用的接入域名",
+    "Names available": "可用的域名",
     "Pools available": "可用的地址池",
     "Addresses available": "可用的地址",
     "Revision": "配置版本",

@@ -31,7 +31,6 @@ WORDS = {
     "Unsteady": "不稳定",
     "Answer:": "解析到",
     "{version} only": "仅 {version}",
-    "{count} access domains in all": "共 {count} 个接入域名",
     "*: checked only from other networks": "*：仅从其他网络检查",
     "Addresses not shown: {count}": "另有 {count} 个地址未显示",
     "Lines not shown: {count}": "另有 {count} 条线路未显示",

@@ -129,7 +129,7 @@ class _Figures(RefreshTask):
         with ui.element("dl").classes("figures"):
             self.rate = _figure(t("Queries per second"))
             self._counts = {
-                "access_domains": _figure(t("Access domains available"), "/domains"),
+                "names": _figure(t("Names available"), "/domains"),
                 "pools": _figure(t("Pools available"), formatting.OBJECT_PATHS["pool"]),
                 "addresses": _figure(t("Addresses available"), formatting.OBJECT_PATHS["address"]),
             }
@@ -138,8 +138,9 @@ class _Figures(RefreshTask):
     async def _read(self) -> None:
         state = self._ctx.state
         summary = await self._ctx.call(self._ctx.feed.reader.result, state.read_at, Client.summary)
+        counts = {**summary.status, "names": summary.names}
         for section, figure in self._counts.items():
-            count = summary.status.get(section, StatusCount(0, 0, 0))
+            count = counts.get(section) or StatusCount(0, 0, 0)
             is_all_up = count.available == count.enabled
             figure.set_text(f"{count.available} / {count.enabled}")
             figure.classes(replace="all-up" if is_all_up else "some-down")

@@ -35,6 +35,7 @@ from trunkline.impact.dead_ends import causes
 from trunkline.impact.forecast import Forecast, Transition, forecast
 from trunkline.impact.harm import find_harm, with_lost_settings
 from trunkline.impact.loads import changed_loads
+from trunkline.impact.name_counts import names_of
 from trunkline.impact.present import Present
 from trunkline.impact.weak_points.created import WEAK_POINT_CODES, warn_of_weak_points
 from trunkline.node.node import Node
@@ -191,10 +192,8 @@ def _warn_of_fallbacks(before: Compiled, after: Compiled) -> list[Problem]:
     keys = [key for key in recompiled if _fallback_lines(after, key) - _fallback_lines(before, key)]
     if not keys:
         return []
-    unnamed_count = len(keys) - 1
-    return [
-        Problem("", "", Reason("left_without_address", count=len(keys), name=min(keys), more=unnamed_count or None))
-    ]
+    count = len(names_of(keys))
+    return [Problem("", "", Reason("left_without_address", count=count, name=min(keys), more=count - 1 or None))]
 
 
 def _fallback_lines(compiled: Compiled, key: str) -> set[str]:

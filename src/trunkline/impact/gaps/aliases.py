@@ -16,28 +16,33 @@ from trunkline.scenarios.way_in import alias_of, cname_record, is_whole_domain, 
 def find_aliases(config: Config) -> list[Alias]:
     """The names outside the hosted zones that should lead to enabled access domains, in order of name.
 
-    They are the hosts that the checks of a domain ask for. Without one, www.gtm.example.com suggests www.example.com.
+    They are its `public_names`, or else the hosts that its checks ask for. Without either, www.gtm.example.com suggests
+    www.example.com.
     """
     targets: dict[str, set[str]] = defaultdict(set)
-    checked_hosts = set()
+    known: set[str | None] = set()
     for domain in config.access_domains.values():
         zone = config.zone_of(domain.name)
         if not (domain.enabled and zone):
             continue
-        hosts = {host for host in _checked_hosts(domain, config) if _may_be_alias(host, domain, zone.name, config)}
-        checked_hosts |= hosts
-        for host in hosts or {""}:
-            alias = host_for(alias_of(domain.name, zone.name, host) or domain.name)
+        if names := [name for sibling in config.domains_named(domain.name) for name in sibling.public_names]:
+            known.update(map(host_for, names))
+        else:
+            hosts = {host for host in _checked_hosts(domain, config) if _may_be_alias(host, domain, zone.name, config)}
+            known |= hosts
+            guesses = (alias_of(domain.name, zone.name, host) for host in hosts or {""})
+            names = [name for name in guesses if name and name not in config.domains_of_public_name]
+        for alias in map(host_for, names):
             if alias and "." in alias and not config.zone_of(alias) and not is_whole_domain(alias):
                 targets[alias].add(domain.name)
-    return [Alias(name, tuple(sorted(targets[name])), name not in checked_hosts) for name in sorted(targets)]
+    return [Alias(name, tuple(sorted(targets[name])), name not in known) for name in sorted(targets)]
 
 
 def _may_be_alias(host: str, domain: AccessDomain, zone: str, config: Config) -> bool:
     """Whether the host is neither the domain's own name, nor that of another domain which shares its servers."""
     name = name_in_zone(host, zone)
     is_of_other = name != domain.name and f"{name}/{domain.type}" in config.access_domains
-    return not is_of_other and host != host_for(domain.name)
+    return not is_of_other and host not in config.domains_of_public_name and host != host_for(domain.name)
 
 
 def _checked_hosts(domain: AccessDomain, config: Config) -> set[str]:

@@ -46,6 +46,7 @@ RULES: Mapping[str, Callable[[Installation], Findings]] = {
     "monitor_certificate_expires": upkeep.monitor_certificate_expires,
     "no_backup": upkeep.no_backup,
     "old_line_table": upkeep.old_line_table,
+    "unused_pools": upkeep.unused_pools,
     "plan_warning": failover.plan_warning,
 }
 """The rules by their codes, the most serious first."""

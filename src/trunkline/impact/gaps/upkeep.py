@@ -20,6 +20,7 @@ from trunkline.impact.gaps.installation import (
     free_name,
     set_command,
 )
+from trunkline.impact.server_problems import first_names
 from trunkline.reasons.reason import Reason
 from trunkline.reasons.shell import shell_arguments, shell_word
 from trunkline.results.line_table import FETCHED_PROVINCES
@@ -34,6 +35,9 @@ NOTICE_SHARE = 0.25
 MAX_BACKUP_DAYS = 7
 
 MAX_TABLE_DAYS = 365
+
+MAX_DELETIONS = 20
+"""The most commands that are listed for unused pools."""
 
 
 def no_alerts(installation: Installation) -> Findings:
@@ -153,3 +157,18 @@ def _update_command(layer: TableLayer) -> str:
         return f"trunkline lines import FILE --name={shell_word(layer.name)}"
     source = " --from-file FILE" if layer.name == "country" else ""  # that layer has no download
     return f"trunkline lines update --what {layer.name}{source}"
+
+
+def unused_pools(installation: Installation) -> Findings:
+    """Pools that no name uses, with addresses that are checked only for them. Deleted names leave these."""
+    config = installation.config
+
+    def is_checked_in_vain(name: str) -> bool:
+        is_used = any(pool in config.domains_of_pool for pool in config.pools_of_address[name])
+        return bool(config.addresses[name].monitors) and not is_used
+
+    unused = (pool for name, pool in config.pools.items() if name not in config.domains_of_pool)
+    names = sorted(pool.name for pool in unused if any(is_checked_in_vain(ref.address) for ref in pool.addresses))
+    if names:
+        commands = [f"trunkline delete --with-unused pool {shell_arguments(name)}" for name in names[:MAX_DELETIONS]]
+        yield Finding("", Reason("gap_unused_pools", pools=first_names(names)), Reason("close_unused_pools"), commands)

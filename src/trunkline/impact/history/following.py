@@ -19,7 +19,7 @@ from trunkline.health.status import Rank, Status
 from trunkline.impact.analyses import dead_ends_of
 from trunkline.impact.dead_ends import DeadEnds
 from trunkline.impact.history.exposure import Exposure, is_failing, is_kept, unserved_users
-from trunkline.impact.outages import names_of
+from trunkline.impact.name_counts import names_of
 from trunkline.snapshot.state import EngineState
 
 V = TypeVar("V")

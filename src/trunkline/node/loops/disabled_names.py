@@ -10,11 +10,14 @@ import asyncio
 from collections.abc import Callable, Mapping, Sequence
 
 import dns.rcode
+from dns.rdatatype import RdataType
 
 from trunkline.documents.access_domain import AccessDomain
 from trunkline.documents.config import Config
+from trunkline.documents.dns_name import parse_name
 from trunkline.engine import Sample
-from trunkline.impact.outages import names_of
+from trunkline.impact.name_counts import names_of
+from trunkline.impact.typed_names import typed_name
 from trunkline.node.loops.loop import WATCH_CPU_SHARE, Loop, Now, Outcome
 from trunkline.node.loops.sampling import possible_keys
 from trunkline.node.problems import Finding
@@ -65,12 +68,14 @@ class DisabledNameWatch(Loop):
         self._unanswered_at = {
             key: at
             for key, at in self._unanswered_at.items()
-            if key in self._disabled and now.monotonic - at < CLEAR_DELAY
+            if key in self._disabled
+            and now.monotonic - at < CLEAR_DELAY
+            and not _leaves_ipv4(config.access_domains[key], config)
         }
         if not self._unanswered_at:
             return Outcome()
         names = names_of(self._unanswered_at)
-        reason = Reason("disabled_names", name=min(names), more=len(names) - 1 or None)
+        reason = Reason("disabled_names", name=typed_name(min(names), config), more=len(names) - 1 or None)
         # Names that were disabled together cause one alert, although their queries arrive one by one.
         revisions = {str(self._disabled[key]) for key in self._unanswered_at}
         objects = {AccessDomain.kind: set(self._unanswered_at)}
@@ -87,6 +92,17 @@ class DisabledNameWatch(Loop):
         may_match_wildcard = sample.code == dns.rcode.NXDOMAIN or bool(sample.answers)
         keys = possible_keys(sample.question, with_wildcards=may_match_wildcard)
         return next((key for key in keys if key in self._disabled), None)
+
+
+def _leaves_ipv4(domain: AccessDomain, config: Config) -> bool:
+    """Whether only the IPv6 of a name is switched off. Clients then use IPv4, so the name works."""
+    if domain.type != "AAAA":
+        return False
+    ipv4 = config.access_domains.get(f"{domain.name}/A")
+    if ipv4 and ipv4.enabled:
+        return True
+    zone = config.zone_of(domain.name)
+    return zone is not None and RdataType.A in zone.contents.sets.get(parse_name(domain.name), {})
 
 
 def _is_negative(sample: Sample) -> bool:

@@ -40,12 +40,12 @@ TEXTS = {
         "自故障以来，{lines:、}上没有探测点访问成功。现在由其他探测点判定",
     ),
     "without_server": Text(
-        "{title}: no working server for {count:access domain|access domains}",
-        "{title}：{count} 个接入域名没有可用的服务器",
+        "{title}: no working server for {count:name|names}",
+        "{title}：{count} 个域名没有可用的服务器",
     ),
     "with_server_again": Text(
-        "A server works again for {count:access domain|access domains} that had none",
-        "{count} 个接入域名重新有了可用的服务器",
+        "A server works again for {count:name|names} that had none",
+        "{count} 个域名重新有了可用的服务器",
     ),
     "flapping_pause": Text(
         "It failed again soon after it recovered. The next alert follows if it stays down, or when it has been stable "

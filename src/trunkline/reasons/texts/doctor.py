@@ -291,6 +291,18 @@ TEXTS = {
     "close_monitor_certificate_expires": Text(
         "put a renewed certificate into the monitor {name}", "请为监控 {name} 换上续期后的证书"
     ),
+    "gap_unused_pools": Text(
+        "no name uses these pools, but their addresses are still checked: {pools}",
+        "以下地址池未被任何域名使用，但其地址仍在接受检查：{pools}",
+    ),
+    "because_of_unused_pools": Text(
+        "your servers get requests whose results change no answer",
+        "服务器会持续收到检查请求，而检查结果不影响任何解析",
+    ),
+    "close_unused_pools": Text(
+        "delete them, with the addresses and monitors that only they use",
+        "请删除这些地址池，以及仅由它们使用的地址和监控",
+    ),
     "gap_no_backup": Text("none of the present nodes has made a backup", "现有节点都没有做过备份"),
     "gap_old_backup": Text("the last backup was made at {at}", "上次备份的时间是 {at}"),
     "because_of_no_backup": Text(

@@ -118,19 +118,18 @@ TEXTS = {
     "effect_unused": Text("no access domain uses it", "未被任何接入域名使用"),
     "effect_none": Text("no answer changes", "解析结果没有变化"),
     "effect": Text(
-        "{count:access domain|access domains} affected[, {unavailable} of them without an available address][: "
+        "{count:name|names} affected[, {unavailable} of them without an available address][: "
         "{changes:; }][; and {more} other changes]",
-        "影响 {count} 个接入域名[，其中 {unavailable} 个没有可用地址][：{changes:；}][；另有 {more} 种变化]",
+        "影响 {count} 个域名[，其中 {unavailable} 个没有可用地址][：{changes:；}][；另有 {more} 种变化]",
     ),
     "effect_unavailable": Text(
-        "{count:access domain|access domains} without an available address[: {changes:; }][; and {more} other changes]",
-        "{count} 个接入域名没有可用地址[：{changes:；}][；另有 {more} 种变化]",
+        "{count:name|names} without an available address[: {changes:; }][; and {more} other changes]",
+        "{count} 个域名没有可用地址[：{changes:；}][；另有 {more} 种变化]",
     ),
     "left_without_address": Text(
-        "{count:access domain|access domains} will have no available address: {name}[ and {more} more]. Clients get "
+        "{count:name|names} will have no available address: {name}[ and {more} more]. Clients get "
         "the fallback, by default addresses that are down or drained",
-        "{count} 个接入域名将没有可用地址：{name}[ 和另外 {more} 个]。"
-        "将向用户返回兜底解析结果，默认是异常或已摘除的地址",
+        "{count} 个域名将没有可用地址：{name}[ 和另外 {more} 个]。将向用户返回兜底解析结果，默认是异常或已摘除的地址",
     ),
     "clients_now_get": Text(
         "clients on {lines:, }[ and {other_lines} more lines] now get {after:, }[ and {more} more][ ({count} of them)]",

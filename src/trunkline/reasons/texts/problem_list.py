@@ -15,21 +15,21 @@ TEXTS = {
         "{name} [及另外 {more:,} 个域名][通过 {version} 访问时][对{lines:、}]没有可用的服务器[：{causes:；}]",
     ),
     "users_get_failing": Text(
-        "users of {count:access domain|access domains} get a failing server: {cause}",
-        "{count} 个接入域名的用户仍解析到故障服务器：{cause}",
+        "users of {count:name|names} get a failing server: {cause}",
+        "{count} 个域名的用户仍解析到故障服务器：{cause}",
     ),
     "brake_keeps_failing": Text(
-        "users of {count:access domain|access domains} get a failing server, because the brake holds changes: {cause} "
+        "users of {count:name|names} get a failing server, because the brake holds changes: {cause} "
         "| see `trunkline brake`",
-        "切换保护暂缓了变更，{count} 个接入域名的用户仍解析到故障服务器：{cause} | 请查看 `trunkline brake`",
+        "切换保护暂缓了变更，{count} 个域名的用户仍解析到故障服务器：{cause} | 请查看 `trunkline brake`",
     ),
     "brake_holds": Text(
         "the brake holds changes: {cause} | see `trunkline brake`",
         "切换保护暂缓了变更：{cause} | 请查看 `trunkline brake`",
     ),
     "failed_over": Text(
-        "{cause}: {count:access domain|access domains} moved[ to {servers}]",
-        "{cause}：{count} 个接入域名已切换[到 {servers}]",
+        "{cause}: {count:name|names} moved[ to {servers}]",
+        "{cause}：{count} 个域名已切换[到 {servers}]",
     ),
     "users_get_working": Text(
         "{cause}: users get only working IP addresses",

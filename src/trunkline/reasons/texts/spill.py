@@ -27,8 +27,8 @@ TEXTS = {
         "但可用 `trunkline log answers` 查看各线路的地址",
     ),
     "servers_full": Text(
-        "spill-over in {count:access domain|access domains}[, full: {servers}]; {sentences:; }[; and {more} more]",
-        "{count} 个接入域名发生容量溢出[，{servers} 已满]：{sentences:；}[；另有 {more} 项]",
+        "spill-over in {count:name|names}[, full: {servers}]; {sentences:; }[; and {more} more]",
+        "{count} 个域名发生容量溢出[，{servers} 已满]：{sentences:；}[；另有 {more} 项]",
     ),
     "spill_clients": Text(
         "clients on {lines:, }[ and {other_lines} more lines] get {shares}",
