@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import asyncio
+from collections.abc import Iterable
 from typing import Annotated, Any
 
 from fastapi import Depends, Request, Response
@@ -21,7 +22,9 @@ from trunkline.control.documents.plan import plan
 from trunkline.control.roles import OPERATORS, VIEWERS
 from trunkline.documents.access_domain import AccessDomain
 from trunkline.documents.bulk_edit import BulkEdit
+from trunkline.documents.config import Config
 from trunkline.documents.reading.read import read_document
+from trunkline.impact.name_counts import names_of
 from trunkline.node.node import Node
 from trunkline.results.documents import ApplyResult, Plan
 from trunkline.runtime.threads import operation
@@ -95,9 +98,15 @@ async def _read_change(
     )
     require_access_domains(node.stored, edit.without)
     excluded = set(edit.without)
+    if edit.by_name:
+        matching_keys = await asyncio.to_thread(_with_other_types, matching_keys, node.stored)
     has_filter = bool(mentions) or not document_filter.is_empty or status_filter != StatusFilter()
     if edit.keys is not None and has_filter:
         # Exclude the existing access domains that do not match. Unknown keys stay, so that they are refused later.
         excluded |= node.stored.access_domains.keys() - set(matching_keys)
     candidate_keys = matching_keys if edit.keys is None else dict.fromkeys(edit.keys)
     return edit_access_domains([key for key in candidate_keys if key not in excluded], edit)
+
+
+def _with_other_types(keys: Iterable[str], config: Config) -> list[str]:
+    return [domain.key for name in sorted(names_of(keys)) for domain in config.domains_named(name)]

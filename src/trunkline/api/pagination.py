@@ -90,6 +90,9 @@ class DomainPage(StatusPage):
         Query(description="severity: first those that are down, then degraded; queries: most in the last minute first"),
     ] = "key"  # type: ignore[assignment]  # FastAPI reads the choices from the type
     rates: Annotated[bool, Query(description="true: with `queries_per_second` of the last minute")] = False
+    by_name: Annotated[
+        bool, Query(description="true: pages and the total count names, and have all access domains of each name")
+    ] = False
 
 
 def list_of(row: type) -> dict[str, Any]:

@@ -125,7 +125,7 @@ def _add_list(model: type[Document]) -> None:
 
         order: Order = "severity" if selection.order == "severity" else "key"
         keys = await selected_keys(request, node, kind, document_filter, status_filter, order, tuple(mentions))
-        if isinstance(selection, DomainPage) and (selection.rates or selection.order == "queries"):
+        if isinstance(selection, DomainPage) and (selection.rates or selection.by_name or selection.order == "queries"):
             return await _page_with_rates(request, node, selection, keys)
         return page(request, selection, keys, row)
 
@@ -141,11 +141,14 @@ async def _page_with_rates(request: Request, node: Node, selection: DomainPage, 
     queries: defaultdict[str, float] = defaultdict(float)
 
     def count_and_order() -> Sequence[str]:
+        sums: defaultdict[str, float] = defaultdict(float)
         for (key, _), by_line in reading.counts.items():
             queries[key] += sum(by_line)
+            sums[_name_of(key) if selection.by_name else key] += sum(by_line)
+        entries = _first_of_each_name(keys) if selection.by_name else keys
         if selection.order == "queries":
-            return sorted(keys, key=lambda key: -queries.get(key, 0))
-        return keys
+            return sorted(entries, key=lambda key: -sums.get(_name_of(key) if selection.by_name else key, 0))
+        return entries
 
     ordered_keys = await asyncio.to_thread(count_and_order)
     newest_config = node.answering
@@ -157,7 +160,21 @@ async def _page_with_rates(request: Request, node: Node, selection: DomainPage, 
         rate = None if is_unknown else reading.rate(queries.get(key, 0))
         return encode(replace(access_domain(node, key), queries_per_second=rate), DomainStatus)
 
-    return page(request, selection, ordered_keys, row)
+    def rows_of_name(key: str) -> bytes:
+        return b",\n".join(row(domain.key) for domain in newest_config.domains_named(_name_of(key)))
+
+    return page(request, selection, ordered_keys, rows_of_name if selection.by_name else row)
+
+
+def _name_of(key: str) -> str:
+    return key.rpartition("/")[0]
+
+
+def _first_of_each_name(keys: Sequence[str]) -> Sequence[str]:
+    first_keys: dict[str, str] = {}
+    for key in keys:
+        first_keys.setdefault(_name_of(key), key)
+    return list(first_keys.values())
 
 
 async def selected_keys(

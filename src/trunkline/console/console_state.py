@@ -9,6 +9,7 @@ from typing import NamedTuple, TypeVar, cast
 
 from trunkline.client import Json
 from trunkline.documents.document import Document
+from trunkline.documents.kind_names import ACCESS_DOMAIN_TYPES
 from trunkline.documents.kinds import SECTIONS
 from trunkline.documents.team import NameOwners, Team
 from trunkline.reasons.reason import Reason
@@ -31,6 +32,13 @@ class DocumentId(NamedTuple):
     def of(cls, document: Document) -> DocumentId:
         """The ID of a document."""
         return cls(document.kind, document.key)
+
+    def other_types(self) -> list[DocumentId]:
+        """For an access domain: the IDs that the others of its name would have."""
+        if self.kind != "access_domain":
+            return []
+        keys = (f"{self.key.rpartition('/')[0]}/{record_type}" for record_type in ACCESS_DOMAIN_TYPES)
+        return [DocumentId(self.kind, key) for key in keys if key != self.key]
 
     def as_filter(self) -> dict[str, Json]:
         """The API filter that selects the objects that use this document."""

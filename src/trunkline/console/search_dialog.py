@@ -19,13 +19,14 @@ from trunkline.console.content_policy import with_nonce
 from trunkline.console.diagnostics.query_form import page_url
 from trunkline.console.i18n import CHINESE, Translator
 from trunkline.console.page import Page
-from trunkline.console.parts.formatting import display_name, kind_name, object_path
+from trunkline.console.parts.formatting import kind_name, object_path
 from trunkline.console.parts.markup import Markup, MarkupElement, html_tag, icon, join_markup, span
 from trunkline.console.parts.search_words import search_filter
 from trunkline.console.parts.widgets import named
 from trunkline.console.readers import NodeReader
+from trunkline.documents.dns_name import unicode_name
 from trunkline.documents.words import has_words
-from trunkline.results.status import AddressStatus, ZoneStatus
+from trunkline.results.status import AddressStatus, DomainStatus, ZoneStatus
 
 PATH = "/search"
 """The path of the route that returns the results. It takes the search text in the parameter `text`."""
@@ -146,7 +147,7 @@ def _option(index: int, result: Result) -> Markup:
 
 
 class Result(NamedTuple):
-    """An entry in the list of results. `note` is the endpoint of an address or the code of a line, else empty."""
+    """An entry in the list of results. `note` is an endpoint, the code of a line, or the name of an access domain."""
 
     title: str
     kind: str
@@ -170,12 +171,18 @@ def matching_documents(reader: NodeReader, state: ConsoleState, text: str) -> li
     if not text:
         return []
     matches = [match for kind in TYPES for match in _containing(reader, state, kind, text)]
+    if "." in text:
+        page = reader.statuses(state.read_at, DomainStatus, limit=MAX_RESULTS, order="key", name=text)
+        matches += [Match("access_domain", row) for row in page.rows]
     filters = search_filter(text)
     if not matches and filters["mentions"]:
         for kind, row_type in STATUS_TYPES.items():
             page = reader.statuses(state.read_at, row_type, limit=MAX_RESULTS, **filters)
             matches += [Match(kind, row) for row in page.rows]
-    return matches
+    first_of_each_name: dict[tuple[str, str], Match] = {}
+    for match in matches:
+        first_of_each_name.setdefault((match.kind, match.row.name), match)
+    return list(first_of_each_name.values())
 
 
 def _containing(reader: NodeReader, state: ConsoleState, kind: str, text: str) -> list[Match]:
@@ -213,11 +220,9 @@ def find(t: Translator, pages: Sequence[Page], text: str, documents: Iterable[Ma
     page_results = _pages(t, pages, text)
     if not text:
         return page_results
-    best_matches = nsmallest(
-        MAX_RESULTS, documents, key=lambda match: (_rank(match.row.name, text), len(match.row.name))
-    )
+    found = (_document(t, match.kind, match.row, text) for match in documents)
     results = [*_lines_of_client(t, text), *page_results]
-    results += [_document(t, match.kind, match.row) for match in best_matches]
+    results += nsmallest(MAX_RESULTS, found, key=lambda result: (_rank(result.title, text), len(result.title)))
     results += _lines(t, text)
     results.sort(key=lambda result: _rank(result.title, text))
     return results[:MAX_RESULTS]
@@ -248,10 +253,13 @@ def _rank(name: str, text: str) -> int:
     return 1 if name.startswith(text) else 2
 
 
-def _document(t: Translator, kind: str, row: ObjectStatus | ZoneStatus) -> Result:
+def _document(t: Translator, kind: str, row: ObjectStatus | ZoneStatus, text: str) -> Result:
     key = row_key(row)
+    if isinstance(row, DomainStatus):
+        title = min((*map(unicode_name, row.typed_names), row.name), key=lambda name: _rank(name, text))
+        return Result(title, kind_name(t, kind), "" if title == row.name else row.name, object_path(kind, key))
     endpoint = row.endpoint if isinstance(row, AddressStatus) else ""
-    return Result(display_name(kind, key), kind_name(t, kind), endpoint, object_path(kind, key))
+    return Result(key, kind_name(t, kind), endpoint, object_path(kind, key))
 
 
 def _lines(t: Translator, text: str) -> Iterator[Result]:

@@ -29,6 +29,7 @@ class BulkEdit(Part):
 
     keys: tuple[str, ...] | None = Field(description="such as www.example.com/A; null: all that match the filters")
     without: tuple[str, ...] = Field((), description="keys that are left out")
+    by_name: StrictBool = Field(False, description="true: if one access domain of a name matches the filters, all do")
     ttl: Annotated[int, Field(strict=True, ge=1, le=86_400)] | None = Field(None, description="the new TTL in seconds")
     enabled: StrictBool | None = Field(None, description="true enables them, false disables them")
     pool: PoolReplacement | None = Field(None, description="a pool to replace or to remove")

@@ -27,7 +27,7 @@ from trunkline.console.labels.layout import NEW_LABELS, Values
 from trunkline.console.parts.data_table import Rows
 from trunkline.console.parts.formatting import display_name, kind_name, object_path
 from trunkline.console.parts.widgets import Text, dialog_result, on_page, titled_dialog
-from trunkline.console.previews.confirm import confirm_by_name
+from trunkline.console.previews.confirm import confirm_deletion
 from trunkline.console.previews.harm import as_previewed
 from trunkline.console.take_out.actions import end_silence, force_up, put_back, silence_address
 from trunkline.console.take_out.drain import drain_address
@@ -81,9 +81,17 @@ class OperationButtons:
         if document is None or not self._session.may_change(id):
             return {}
         actions: dict[str, Action] = {}
+        other_types = [other for other in id.other_types() if other in self._session.state.documents]
         if isinstance(document, AccessDomain | Pool | Address):
             label = t("Disable") if document.enabled else t("Enable")
-            actions[label] = partial(self._enable, id, not document.enabled)
+            actions[label] = partial(self._enable, [id, *other_types], not document.enabled)
+        if isinstance(document, AccessDomain) and other_types:
+            type_ = document.type
+            label = t("Disable only {type}", type=type_) if document.enabled else t("Enable only {type}", type=type_)
+            actions[label] = partial(self._enable, [id], not document.enabled)
+            actions[t("Delete …")] = partial(self._delete_domains, document.name, [id, *other_types])
+            actions[t("Delete only {type} …", type=type_)] = partial(self._delete_domains, document.name, [id])
+            return actions
         if self._can_override(id) and DocumentId(Override.kind, id.key) not in self._session.state.documents:
             actions[t("Force up …")] = partial(force_up, self._session.ctx, id.key)
         owners = self._session.lists_with(self._domain, id) if self._domain else []
@@ -114,16 +122,33 @@ class OperationButtons:
             return {self._t("End silence"): partial(end_silence, self._session.ctx, name)}
         return {self._t("Silence …"): partial(silence_address, self._session.ctx, name)}
 
-    async def _enable(self, id: DocumentId, enabled: bool) -> None:
-        if document := self._session.document(id):
+    async def _enable(self, ids: Sequence[DocumentId], enabled: bool) -> None:
+        documents = [document for document in map(self._session.document, ids) if document]
+        for document in documents:
             self._session.change_document(document.model_copy(update={"enabled": enabled}))
+        if documents:
             await self._session.review()
 
     def _move(self, owner: Document, id: DocumentId, steps: int) -> None:
         reordered = move_by(members(owner), id, steps)
         self._session.change_document(with_members(owner, reordered))
 
+    async def _delete_domains(self, name: str, ids: Sequence[DocumentId]) -> None:
+        """Deletes one access domain or all of a name, and offers to delete what only they use."""
+        ctx = self._session.ctx
+        target = AccessDomain.kind, name if len(ids) > 1 else ids[0].key
+        plan = await ctx.call(ctx.client.plan_deletion, *target)
+        wider_plan = await ctx.call(ctx.client.plan_deletion, *target, with_unused=True)
+        if chosen := await confirm_deletion(self._t, name, plan, wider_plan):
+            with as_previewed(chosen.harm):
+                await ctx.write(ctx.client.delete, *target, with_unused=chosen is wider_plan)
+            deleted = (DocumentId(change.kind, change.key) for change in chosen.documents)
+            self._session.replace_draft(self._session.draft.without(*deleted))
+
     async def _delete(self, id: DocumentId) -> None:
+        if id.kind == AccessDomain.kind:
+            await self._delete_domains(id.key.rpartition("/")[0], [id])
+            return
         t = self._t
         ctx = self._session.ctx
         if referrer_kind := USER_KINDS.get(id.kind):
@@ -137,10 +162,8 @@ class OperationButtons:
                 referrer_ids = [DocumentId(referrer_kind, row_key(row)) for row in referrers.rows]
                 await _show_referrers(t, id, referrer_ids, referrers.count)
                 return
-        warning = t("It is deleted immediately. You can restore it from the history.")
-        name = id.key.partition("/")[0] if id.kind == "access_domain" else id.key
         plan = await ctx.call(ctx.client.plan_deletion, *id)
-        if await confirm_by_name(t, t("Delete {name}", name=name), warning, name, t("Delete"), plan):
+        if await confirm_deletion(t, id.key, plan):
             with as_previewed(plan.harm):
                 await ctx.write(ctx.client.delete, *id)
             self._session.replace_draft(self._session.draft.without(id))

@@ -25,9 +25,9 @@ Work = Callable[[], Awaitable[bool | None]]
 
 @dataclass(frozen=True, slots=True)
 class Selection:
-    """A selection of `count` access domains.
+    """A selection of `count` names, which match the `filters`.
 
-    They match the `filters`, are listed in `keys` (unless that is None), and are not listed in `without`.
+    Their access domains are listed in `keys` (unless that is None), and are not listed in `without`.
     """
 
     count: int
@@ -41,7 +41,7 @@ async def review_edit(ctx: PageContext, selection: Selection, **changes: Json) -
 
     Only the access domains in the preview are changed, even if others match the filters by the time of the write.
     """
-    target = {"keys": selection.keys, "without": selection.without}
+    target = {"keys": selection.keys, "without": selection.without, "by_name": True}
     plan = await ctx.call(ctx.client.plan_edit, target | changes, **selection.filters)
     keys = [change.key for change in plan.documents if change.kind == "access_domain"]
     edit = {"keys": keys, **changes}
@@ -54,7 +54,7 @@ async def change_ttl(ctx: PageContext, selection: Selection) -> bool | None:
     t = ctx.t
 
     def draw(fields: Fields) -> Work:
-        Text("p", t("Selected access domains: {count}", count=selection.count))
+        Text("p", t("Selected names: {count}", count=selection.count))
         ttl = fields.text("ttl", t("New TTL (seconds)")).props("autofocus inputmode=numeric")
         ttl.on("keydown.enter", fields.submit)
         return lambda: review_edit(ctx, selection, ttl=read_number(ttl.value))
@@ -67,7 +67,7 @@ async def replace_pool(ctx: PageContext, selection: Selection, old: str) -> bool
     t = ctx.t
 
     def draw(fields: Fields) -> Work:
-        Text("p", t("Selected access domains: {count}", count=selection.count))
+        Text("p", t("Selected names: {count}", count=selection.count))
         old_choice = fields.add("pool.old", _PoolChoice(ctx, t("Pool to replace"), old))
         return _ask_for_new_pool(ctx, fields, selection, old_choice)
 

@@ -34,7 +34,7 @@ class DraftSession:
     def __init__(self, ctx: PageContext, id: DocumentId, redraw: Callable[[], None]) -> None:
         self.ctx = ctx
         self._redraw_page = redraw
-        self._updates = DocumentUpdates(ctx, lambda: [id, *self.draft.used()], self._update_state)
+        self._updates = DocumentUpdates(ctx, lambda: [id, *id.other_types(), *self.draft.used()], self._update_state)
         self._stored = StoredDraft(ctx, object_path(*id), lambda saved: self._show_draft(Draft.from_json(saved)))
         self.state = ConsoleState()
         self.draft = Draft.from_json(self._stored.read())

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import asyncio
-from collections.abc import Awaitable, Callable
+from collections.abc import Awaitable, Callable, Iterator
 from dataclasses import dataclass
 from functools import partial
 
@@ -41,7 +41,7 @@ async def open_form(ctx: PageContext, kind: str, key: str | None) -> str | None:
 
     Returns the key after the change was applied, or None if the user cancelled. Raises TrunklineError.
     """
-    ids = [] if key is None else [DocumentId(kind, key)]
+    ids = [] if key is None else [DocumentId(kind, key), *DocumentId(kind, key).other_types()]
     state = await ctx.read_documents(ids)
     if key is not None and DocumentId(kind, key) not in state.documents:
         raise NotFound(Reason("not_found", kind=kind, name=key))
@@ -196,7 +196,21 @@ class FormDialog:
         document = self._document()
         if self._key is None and self._related.document(DocumentId.of(document)) is not None:
             raise field_error("name", self._t("This name is already in use."))
-        return SavedForm(document.key, self._created().with_change(Change(self._original, document)))
+        changes = self._created().with_change(Change(self._original, document))
+        for change in self._changes_of_other_types(document):
+            changes = changes.with_change(change)
+        return SavedForm(document.key, changes)
+
+    def _changes_of_other_types(self, document: Document) -> Iterator[Change]:
+        """Users type the same names for A and AAAA, so a change of `public_names` is made in both."""
+        id = DocumentId.of(document)
+        before = self._draft.document(self._state, id)
+        if not (isinstance(document, AccessDomain) and isinstance(before, AccessDomain)):
+            return
+        for other_id in id.other_types() if document.public_names != before.public_names else ():
+            if other := self._draft.document(self._state, other_id):
+                changed = other.model_copy(update={"public_names": document.public_names})
+                yield Change(self._draft.original(self._state, other_id), changed)
 
     async def _plan(self) -> Plan | None:
         """The effects of the form together with the draft; None if the node would refuse it."""
@@ -253,7 +267,7 @@ class FormDialog:
         """After a conflict, reads the document again and shows that version with this form's changes on top."""
         change = Change(self._original, self._document())
         id = DocumentId(self._kind, saved.key)
-        self._state = await self._ctx.read_documents([id, *saved.changes.used()])
+        self._state = await self._ctx.read_documents([id, *id.other_types(), *saved.changes.used()])
         self._original = self._state.documents.get(id)
         self._values.clear()
         self._values.update(change.values_on(self._original))

@@ -131,6 +131,9 @@ ACCESS_DOMAIN = Layout(
         Field("policy", "Policy", choices=POLICY),
         STICKY,
         SEQUENCE_MODE,
+        Field(
+            "public_names", "Names that users type", "one per line, such as www.example.com; for A and AAAA together"
+        ),
     ),
     (
         Field(

@@ -23,11 +23,12 @@ from trunkline.console.incidents.availability import AvailabilityPanel
 from trunkline.console.object_sections import draw_history
 from trunkline.console.page import Page, PageContext
 from trunkline.console.parts.formatting import OBJECT_PATHS, kind_name, object_path
-from trunkline.console.parts.markup import MarkupElement
+from trunkline.console.parts.markup import Markup, MarkupElement, html_tag, span
 from trunkline.console.parts.state import chip
 from trunkline.console.parts.widgets import Text, icon_button, named
 from trunkline.console.series_panels import draw_present_traffic, draw_queries_of
 from trunkline.console.teams import draw_owner_note
+from trunkline.documents.dns_name import unicode_name
 from trunkline.reasons.reason import Reason
 from trunkline.results.status import DomainStatus, LineStatus
 
@@ -36,10 +37,11 @@ async def build(ctx: PageContext) -> None:
     """Builds the page; later changes update it in place."""
     with ui.element("div").classes("row between"):
         _draw_links(ctx)
+        name_facts = MarkupElement("div", classes="row name-of-domain")
         edit = ui.button(ctx.t("Edit"), icon="edit").props("outline").set_visibility(_may_change(ctx))
     draw_owner_note(ctx, ctx.state.name_owners.team_of(ctx.path["name"]))
     with ui.element("div").classes("canvas-page") as element:
-        canvas = Canvas(ctx, element)
+        canvas = Canvas(ctx, element, name_facts)
     draw_queries_of(ctx, f"{ctx.path['name']}/{ctx.path['type']}")
     AvailabilityPanel(ctx, ctx.path["name"])
     edit.on_click(partial(canvas.forms.open, canvas.id))
@@ -60,11 +62,22 @@ def _draw_links(ctx: PageContext) -> None:
         ui.link(t("Events"), page_url("/events", {"sought": "/".join(parameters.values())}))
 
 
+def _name_facts(t: Translator, state: ConsoleState, id: DocumentId) -> Iterator[Markup]:
+    """Links to the other record types of the name, and the names that users type."""
+    for other in id.other_types():
+        if other in state.documents:
+            yield html_tag("a", {"href": object_path(*other)}, t("Show {type}", type=other.key.rpartition("/")[2]))
+    row = state.rows.get(id)
+    if isinstance(row, DomainStatus) and set(row.typed_names) - {row.name}:
+        yield span(t("Users type: {names}", names=", ".join(map(unicode_name, row.typed_names))), "quiet")
+
+
 class Canvas:
     """The graph of an access domain and the panel for the selected card. It draws itself into the current element."""
 
-    def __init__(self, ctx: PageContext, element: ui.element) -> None:
+    def __init__(self, ctx: PageContext, element: ui.element, name_facts: MarkupElement) -> None:
         self._ctx = ctx
+        self._name_facts = name_facts
         self._element = element
         self._graph = Graph((), ())
         self.id = DocumentId("access_domain", f"{ctx.path['name']}/{ctx.path['type']}")
@@ -93,6 +106,7 @@ class Canvas:
 
     def _redraw(self) -> None:
         state = self.session.state
+        self._name_facts.show(*_name_facts(self._ctx.t, state, self.id))
         graph = build_graph(self._ctx.t, state, self.id, self.session.draft)
         self._not_found.set_visibility(graph is None)
         if graph is None:

@@ -5,6 +5,7 @@ from __future__ import annotations
 
 from collections.abc import Awaitable, Callable, Mapping, Sequence
 from functools import partial
+from itertools import groupby
 
 from nicegui import ui
 
@@ -13,19 +14,30 @@ from trunkline.console.console_state import row_key
 from trunkline.console.diagnostics.query_form import set_page_url
 from trunkline.console.drafts.bulk import Selection, change_ttl, names_of, replace_pool, review_edit, suggest
 from trunkline.console.forms.members import LineNames
+from trunkline.console.i18n import Translator
 from trunkline.console.page import Group, Page, PageContext
 from trunkline.console.pages.objects import POOL_STATES
 from trunkline.console.parts.data_table import Rows, StatusPager, draw_table
-from trunkline.console.parts.formatting import MAX_LISTED, NEW_DOMAIN_PATH, display_name, object_path, policy_name
+from trunkline.console.parts.formatting import (
+    MAX_LISTED,
+    NEW_DOMAIN_PATH,
+    object_path,
+    policy_name,
+    shorten_list,
+)
 from trunkline.console.parts.markup import Markup, MarkupElement, html_tag, join_markup, span
 from trunkline.console.parts.search_words import search_filter
 from trunkline.console.parts.state import DISABLED, UP, chip, state_of
 from trunkline.console.parts.widgets import Text, focus, named, search_input
 from trunkline.console.teams import TeamFilter, with_team
+from trunkline.documents.dns_name import unicode_name
 from trunkline.results.status import DomainStatus, PoolStatus, ZoneStatus
 from trunkline.results.traffic import rate_text
 
 PATH = "/domains"
+
+NameRow = tuple[DomainStatus, ...]
+"""The access domains of one name."""
 
 RATES_INTERVAL = 5.0
 """Seconds between two updates of the query rates."""
@@ -91,10 +103,10 @@ class _Filters:
 
 
 class _DomainTable:
-    """The list of access domains, with a selection.
+    """The list of access domains, with one row for each name, and a selection.
 
-    Normally the access domains whose keys are in `_marked` are selected. After "Select all" (`_is_all`), the marks mean
-    the opposite: every access domain that matches the filters is selected, on all pages, except the marked ones.
+    Normally the names in `_marked` are selected. After "Select all" (`_is_all`), the marks mean the opposite: every name
+    that matches the filters is selected, on all pages, except the marked ones.
     """
 
     def __init__(self, ctx: PageContext) -> None:
@@ -104,8 +116,10 @@ class _DomainTable:
         self._may_write = ctx.may_change("access_domain")
         self._is_all = False
         self._marked: set[str] = set()
+        self._keys_of_marked: dict[str, list[str]] = {}
+        """The access domains of each marked name, as last shown."""
         self._count = 0
-        """How many access domains match the filters, on all pages."""
+        """How many names match the filters, on all pages."""
         self._requested_filters: Mapping[str, Json] = {}
         """The filters of the latest request."""
         self._shown_filters: Mapping[str, Json] = {}
@@ -113,8 +127,8 @@ class _DomainTable:
         self._filters = _Filters(ctx, lambda: self.pages.restart())
         self._draw_bar()
         numbers = t("TTL"), t("Queries/s")
-        body = draw_table((t("Access domain"), t("State"), t("Pools"), *numbers), "objects selectable", numbers=numbers)
-        self._rows = Rows[str, DomainStatus](body, self._draw_row, t("No access domains found."))
+        body = draw_table((t("Domain name"), t("State"), t("Pools"), *numbers), "objects selectable", numbers=numbers)
+        self._rows = Rows[str, NameRow](body, self._draw_row, t("No access domains found."))
         self.pages = StatusPager(ctx, DomainStatus, self._show, self._query, is_shared=False)
 
     def _draw_bar(self) -> None:
@@ -140,7 +154,12 @@ class _DomainTable:
 
     def _query(self) -> Mapping[str, Json]:
         self._requested_filters = self._filters.for_api()
-        return {**self._requested_filters, "order": self._filters["order"] or "severity", "rates": True}
+        return {
+            **self._requested_filters,
+            "order": self._filters["order"] or "severity",
+            "rates": True,
+            "by_name": True,
+        }
 
     async def update_rates(self) -> None:
         """Reads the rows again, except while the list is sorted by queries and has marks: new rates could then reorder
@@ -156,21 +175,26 @@ class _DomainTable:
             self._marked = set()
             self._shown_filters = self._requested_filters
         self._count = page.count
-        self._rows.show({row_key(row): row for row in page.rows})
+        self._rows.show({name: tuple(rows) for name, rows in groupby(page.rows, lambda row: row.name)})
         self._show_selection()
 
     def _selection(self) -> Selection:
         """The selection, without marked rows that have left the list, for example because their state changed."""
-        shown_keys = self._rows.current.keys()
-        shows_whole_list = len(shown_keys) == self._count
-        marked_keys = self._marked & shown_keys if shows_whole_list else self._marked
+        shown_names = self._rows.current.keys()
+        shows_whole_list = len(shown_names) == self._count
+        marked = self._marked & shown_names if shows_whole_list else self._marked
         if self._is_all:
-            count = max(self._count - len(marked_keys), 0)
-            return Selection(count, without=list(self._marked), filters=self._shown_filters)
-        return Selection(len(marked_keys), list(marked_keys), filters=self._shown_filters)
+            count = max(self._count - len(marked), 0)
+            return Selection(count, without=self._keys_of(self._marked), filters=self._shown_filters)
+        return Selection(len(marked), self._keys_of(marked), filters=self._shown_filters)
+
+    def _keys_of(self, marked: set[str]) -> list[str]:
+        return [key for name in marked for key in self._keys_of_marked[name]]
 
     def _show_selection(self) -> None:
         t = self._t
+        for name in self._marked & self._rows.current.keys():
+            self._keys_of_marked[name] = [row_key(row) for row in self._rows.current[name]]
         count = self._selection().count
         self._select_all.set_text(t("Select all {count}", count=f"{self._count:,}"))
         self._select_all.set_value(None if self._marked else self._is_all)  # None shows the checkbox as partly selected
@@ -178,7 +202,7 @@ class _DomainTable:
         # that team.
         self._select_all.set_enabled(self._ctx.acts_for(self._shown_filters.get("team")))
         if not self._may_write:
-            self._status.set_text(t("Access domains: {count}", count=f"{self._count:,}"))
+            self._status.set_text(t("Names: {count}", count=f"{self._count:,}"))
         else:
             self._status.set_text(t("{count} selected", count=f"{count:,}") if count else "")
         for button in self._buttons:
@@ -200,43 +224,60 @@ class _DomainTable:
             self._select(is_all=False, marked=set())
             focus(self._select_all)
 
-    def _draw_row(self, key: str) -> Callable[[DomainStatus], None]:
+    def _draw_row(self, name: str) -> Callable[[NameRow], None]:
         t = self._t
         with ui.element("tr"):
             with ui.element("th").props("scope=row"), ui.element("div"):
-                checkbox = self._draw_checkbox(key) if self._may_write else None
-                name = MarkupElement("div")
-            state_cell = MarkupElement("td")
+                checkbox = self._draw_checkbox(name) if self._may_write else None
+                title = MarkupElement("div")
+            state = MarkupElement("td")
             pools = MarkupElement("td", classes="pools")
             ttl = Text("td", classes="number")
             rate = Text("td", classes="number")
 
-        def show(row: DomainStatus) -> None:
-            link = html_tag("a", {"class": "name", "href": object_path("access_domain", key)}, row.name)
-            summary = f"{row.type} · {policy_name(t, row.policy, sticky=row.sticky)}"
-            name.show(link, span(with_team(t, summary, row.team), "quiet block"))
-            state = state_of(row)
-            reason = "" if state in (UP, DISABLED) else t.reason(row.reason)
-            state_cell.show(chip(t, state), span(reason, "quiet block why"))
-            pools.show(_pool_links(row.pools))
-            ttl.set_text(str(row.ttl))
-            queries = row.queries_per_second
-            rate.set_text("–" if queries is None else rate_text(queries))
+        def show(rows: NameRow) -> None:
+            title.show(_title(t, rows))
+            state.show(_state(t, rows))
+            pools.show(_pool_links(list(dict.fromkeys(pool for row in rows for pool in row.pools))))
+            ttl.set_text(" / ".join(dict.fromkeys(str(row.ttl) for row in rows)))
+            rates = [row.queries_per_second for row in rows if row.queries_per_second is not None]
+            rate.set_text(rate_text(sum(rates)) if rates else "–")
             if checkbox:
-                checkbox.set_enabled(self._ctx.acts_for(row.team))
-                is_marked = key in self._marked
+                checkbox.set_enabled(self._ctx.acts_for(rows[0].team))
+                is_marked = name in self._marked
                 checkbox.set_value(not is_marked if self._is_all else is_marked)
 
         return show
 
-    def _draw_checkbox(self, key: str) -> ui.checkbox:
+    def _draw_checkbox(self, name: str) -> ui.checkbox:
         def toggle() -> None:
-            self._select(is_all=self._is_all, marked=self._marked ^ {key})
+            self._select(is_all=self._is_all, marked=self._marked ^ {name})
 
-        checkbox = named(
-            ui.checkbox().props("dense"), self._t("Select {name}", name=display_name("access_domain", key))
-        )
+        checkbox = named(ui.checkbox().props("dense"), self._t("Select {name}", name=name))
         return checkbox.on("update:model-value", toggle, args=[])
+
+
+def _title(t: Translator, rows: NameRow) -> Markup:
+    """What users type, and below it the name of the access domains, their types and their policies."""
+    first = rows[0]
+    typed = shorten_list([unicode_name(name) for name in first.typed_names]) or first.name
+    link = html_tag("a", {"class": "name", "href": object_path("access_domain", row_key(first))}, typed)
+    facts = [first.name] if typed != first.name else []
+    facts.append(" + ".join(row.type for row in rows))
+    facts += dict.fromkeys(policy_name(t, row.policy, sticky=row.sticky) for row in rows)
+    return join_markup(link, span(with_team(t, " · ".join(facts), first.team), "quiet block"))
+
+
+def _state(t: Translator, rows: NameRow) -> Markup:
+    """One state, or one for each record type if they differ."""
+    is_uniform = len({state_of(row) for row in rows}) == 1
+    parts = []
+    for row in rows[:1] if is_uniform else rows:
+        state = state_of(row)
+        record_type = "" if is_uniform else span(f" {row.type}", "quiet")
+        reason = "" if state in (UP, DISABLED) else t.reason(row.reason)
+        parts.append(html_tag("div", {}, chip(t, state), record_type, span(reason, "quiet block why")))
+    return join_markup(*parts)
 
 
 def _pool_links(pools: Sequence[str]) -> Markup:

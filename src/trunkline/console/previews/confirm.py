@@ -34,6 +34,9 @@ REFUSED = "refused_reason"
 """A key in a page's storage. Its value describes the last refused write: the IDs of the documents, and the reason that
 the user typed."""
 
+MAX_UNUSED = 30
+"""How many of the objects that a deletion leaves unused are listed."""
+
 MAX_ANSWERS = 50
 """How many groups of changed answers are listed. The others are only counted."""
 
@@ -122,6 +125,27 @@ async def confirm_by_name(
         _, button = dialog_buttons(dialog, t("Cancel"), action)
         guard_by_typing(t, harm.confirmation if harm else name, button, lambda: dialog.submit(True))
     return bool(await dialog_result(dialog))
+
+
+async def confirm_deletion(t: Translator, name: str, plan: Plan, with_unused: Plan | None = None) -> Plan | None:
+    """Like `confirm_by_name`, and returns the confirmed plan. `with_unused` is offered if it deletes more."""
+    deleted = {(change.kind, change.key) for change in plan.documents}
+    unused = [change for change in (with_unused or plan).documents if (change.kind, change.key) not in deleted]
+    with titled_dialog(t("Delete {name}", name=name), "plan", role="alertdialog") as dialog:
+        draw_harm(t, plan.harm)
+        ui.label(t("It is deleted immediately. You can restore it from the history."))
+        offer = None
+        if unused:
+            offer = ui.checkbox(t("Also delete what nothing else uses ({count})", count=len(unused)), value=True)
+            titles = [document_title(t, change.kind, change.key) for change in unused[:MAX_UNUSED]]
+            Text("p", t("; ").join(titles), "quiet")
+            draw_left_out_count(t, len(unused) - MAX_UNUSED)
+        _draw_changes(t, plan)
+        _, button = dialog_buttons(dialog, t("Cancel"), t("Delete"))
+        guard_by_typing(t, plan.harm.confirmation if plan.harm else name, button, lambda: dialog.submit(True))
+    if not await dialog_result(dialog):
+        return None
+    return with_unused if offer and offer.value else plan
 
 
 def draw_plan(t: Translator, plan: Plan) -> None:
