@@ -8,7 +8,7 @@ from pathlib import Path
 import pytest
 
 from tests.support import forked
-from tests.support.given import address
+from tests.support.given import address, domain, zone
 from tests.support.node_process import NodeProcess
 from trunkline.client import Client
 
@@ -40,6 +40,11 @@ def complete(shell: str, typed: str, folder: Path, **environment: str) -> list[s
 @pytest.mark.slow
 def test_a_word_is_completed(node: NodeProcess, tmp_path: Path, typed: str, expected: str) -> None:
     assert complete("bash", typed, tmp_path, TRUNKLINE_STATE=str(node.state)) == [expected]
+
+
+def test_a_name_that_users_type_is_completed(node: NodeProcess, gtm: Client, tmp_path: Path) -> None:
+    gtm.apply([zone(), domain("a.example.com", public_names=["shop.example.org"])])
+    assert complete("bash", "disable shop.e", tmp_path, TRUNKLINE_STATE=str(node.state)) == ["shop.example.org"]
 
 
 def test_without_a_node_nothing_is_completed(tmp_path: Path) -> None:

@@ -9,10 +9,11 @@ from playwright.sync_api import Page, expect
 
 from tests.console.conftest import Open
 from tests.console.console_server import READY, TutorialConsole
-from tests.console.steps import card
+from tests.console.steps import card, choose
 from tests.console.translated_steps import CLIENT, agree, button, in_both_languages, preview
 from tests.support.given import address, domain, pool, zone
 from tests.support.processes import CLIENTS, MOBILE, TELECOM, UNICOM
+from tests.support.waiting import eventually
 from trunkline.client import Client
 from trunkline.console.i18n import Translator
 from trunkline.reasons.reason import Reason
@@ -125,7 +126,7 @@ def test_names_are_filtered_sorted_and_selected_one_by_one(
     expect(names.nth(1)).to_have_text("shop3.example.com")
     expect(names.first).to_have_text("site7.example.com")
     for name in ("site7", "shop3"):
-        page.get_by_role("checkbox", name=f"Select {name}.example.com A").click()
+        page.get_by_role("checkbox", name=f"Select {name}.example.com").click()
     expect(page.get_by_text("2 selected")).to_be_visible()
     button(page, "Disable").evaluate("one => { one.click(); one.click() }")  # both before the preview opens
     agree(page, EN, "2")
@@ -134,7 +135,7 @@ def test_names_are_filtered_sorted_and_selected_one_by_one(
     page.get_by_role("option", name="Disabled").click()
     expect(names).to_have_count(2)
     page.get_by_role("checkbox", name="Select all 2").click()
-    page.get_by_role("checkbox", name="Select shop3.example.com A").click()
+    page.get_by_role("checkbox", name="Select shop3.example.com").click()
     expect(page.get_by_text("1 selected")).to_be_visible()
     button(page, "Enable").click()
     agree(page, EN)
@@ -171,7 +172,7 @@ def test_the_search_finds_what_rows_show_and_exactly_those_are_changed(
 def test_selected_names_that_have_left_the_list_are_not_changed(open_page: Open, client: Client) -> None:
     page = open_page("/domains?pool=Old&search=shop4")
     for name in ("shop4", "shop40", "shop41"):
-        page.get_by_role("checkbox", name=f"Select {name}.example.com A").click()
+        page.get_by_role("checkbox", name=f"Select {name}.example.com").click()
     expect(page.get_by_text("3 selected")).to_be_visible()
     client.patch("access_domain", "shop40.example.com/A", {"pools": ["Telecom"]})
     client.delete("access_domain", "shop41.example.com/A")
@@ -184,7 +185,7 @@ def test_selected_names_that_have_left_the_list_are_not_changed(open_page: Open,
 
 def test_a_viewer_can_select_nothing(open_page: Open) -> None:
     page = open_page("/domains", role="viewer")
-    expect(page.get_by_text("Access domains: 1")).to_be_visible()
+    expect(page.get_by_text("Names: 1")).to_be_visible()
     expect(page.locator("main").get_by_role("checkbox").or_(button(page, "Disable"))).to_have_count(0)
 
 
@@ -204,3 +205,46 @@ def test_a_cname_to_a_missing_name_is_down(open_page: Open, console: TutorialCon
     expect(page.locator(".problems h2")).to_contain_text(t.reason(Reason("name_is_down", name="www.example.net")))
     console.go(page, "/domains/www.example.net/A")
     expect(card(page, t("Lines"), t("Everyone"))).to_contain_text(t("All down"))
+
+
+def test_a_name_with_both_versions_is_one_row_and_changes_as_one(open_page: Open, console: TutorialConsole) -> None:
+    name = "shop.example.com"
+    with console.tutorial.node.client() as client:
+        ipv6 = [address("six", "::1"), pool("Six", ["six"], type="IPv6"), domain(name, ["Six"], type="AAAA")]
+        client.apply([*ipv6, domain(name, ["Mobile"], public_names=["shop.example.org"])])
+
+        def values(field: str) -> list[object]:
+            return [body[field] for body in client.list("access_domain", name=name).body]
+
+        page = open_page("/domains?pool=Six")
+        expect(page.locator("tbody a.name")).to_have_text(["shop.example.org"])
+        page.get_by_role("checkbox", name="Select all 1").click()
+        button(page, "Disable").click()
+        agree(page, EN, name)
+        expect(page.locator("tbody .chip")).to_contain_text(["Disabled"])
+        assert values("enabled") == [False, False]
+
+        page.keyboard.press("Control+k")
+        page.keyboard.type("shop.example.org")
+        expect(page.get_by_role("option")).to_have_count(1)
+        page.keyboard.press("Enter")
+        page.wait_for_url(f"**/domains/{name}/A")
+        page.wait_for_function(READY)
+        button(page, "Edit").click()
+        page.get_by_label("Names that users type").fill("store.example.org")
+        button(page, "Save").click()
+        expect(page.get_by_text("Users type: store.example.org")).to_be_visible()
+        assert values("public_names") == [["store.example.org"]] * 2
+
+        choose(page, "Access domain", name)
+        button(page, "Enable").click()
+        agree(page, EN)
+        expect(page.get_by_role("dialog")).to_have_count(0)
+        eventually(lambda: values("enabled") == [True, True])
+        button(page, "Delete …").click()
+        expect(page.get_by_role("alertdialog")).to_contain_text("Pool Six")
+        page.get_by_label(f"Type {name} to confirm").fill(name)
+        button(page, "Delete").click()
+        expect(page.get_by_text("Access domain not found.")).to_be_visible()
+        deleted = {change.key for change in client.history(limit=1)[0].changes}
+        assert deleted == {f"{name}/A", f"{name}/AAAA", "Six", "six"}

@@ -288,6 +288,11 @@ CLOSED_ELSEWHERE: list[tuple[str, tuple[Plant, ...], str]] = [
     ),
     ("no_backup", (facts(nodes=(NS1, replace(NS2, upkeep=Upkeep()))),), ".backup --state /state"),
     ("no_backup", (facts(nodes=(NS1, replace(NS2, upkeep=Upkeep(NOW - 8 * DAY)))),), "trunkline backup"),
+    (
+        "unused_pools",
+        (put(given.address("old", monitors=[MONITOR]), given.pool("old jobs", ["old"])),),
+        "trunkline delete --with-unused pool 'old jobs'",
+    ),
     ("old_line_table:asn", (facts(layers=[TableLayer("asn", 366)]),), "trunkline lines update --what asn"),
     (
         "old_line_table:ip2region-provinces",

@@ -282,6 +282,8 @@ def sections_of(documents: Iterable[Document], *, is_part: bool = False) -> dict
             body: Json = {"name": document.name}
             if document.remark:
                 body["remark"] = document.remark
+            if document.public_names:
+                body["public_names"] = list(document.public_names)
             body |= body_of_settings(document.settings)
         else:
             body = document.without_defaults()

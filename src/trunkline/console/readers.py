@@ -186,6 +186,7 @@ class BusyName(NamedTuple):
     key: str
     rate: float
     availability: NameAvailability
+    typed_name: str = ""
 
 
 class RecentActivityReader:
@@ -241,4 +242,4 @@ def _busiest_names(client: Client) -> Iterator[BusyName]:
     for name, rows in islice(rows_by_name.items(), MAX_NAMES):
         rate = sum(row.queries_per_second or 0.0 for row in rows)
         with suppress(NotFound):  # it was deleted meanwhile
-            yield BusyName(row_key(rows[0]), rate, client.availability(name))
+            yield BusyName(row_key(rows[0]), rate, client.availability(name), next(iter(rows[0].typed_names), name))

@@ -22,6 +22,7 @@ def left_unused(config: Config, put: Collection[Document] = (), deleted: Collect
     after = config.changed(put, deleted, config.revision)
     changed = [*((document.kind, document.key) for document in put), *deleted]
     users = [key for key in changed if key[0] == AccessDomain.kind and key in config.documents]
+    users += [key for key in deleted if key[0] in (Pool.kind, Address.kind)]
     unused: list[Key] = []
     for _ in (Pool, Address, Monitor):
         gone = set(unused)

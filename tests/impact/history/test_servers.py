@@ -46,6 +46,10 @@ def grid_of(site, problem):
 
 
 def message_about(site, addresses, event=Event.ADDR_ALERT, language="en", has_news=True):
+    return message_of_all(alerts_about(site, addresses, event, has_news), TextLimit(250, 32768), language)
+
+
+def alerts_about(site, addresses, event=Event.ADDR_ALERT, has_news=True):
     state = site.state
     situation = Situation(
         site.config,
@@ -59,8 +63,7 @@ def message_about(site, addresses, event=Event.ADDR_ALERT, language="en", has_ne
         record = StatusRecord(status.health, status.available, True, status.reason, at=site.now, lines=status.lines)
         changes.append(StatusChange(event, ("address", name), record))
     gate = Gate()
-    alerts = alerts_for(changes, situation, gate, site.now) or alerts_for((), situation, gate, site.now + MAX_WAIT)
-    return message_of_all(alerts, TextLimit(250, 32768), language)
+    return alerts_for(changes, situation, gate, site.now) or alerts_for((), situation, gate, site.now + MAX_WAIT)
 
 
 def test_a_dead_machine_is_one_row_one_column_and_one_cause(site):
@@ -151,3 +154,28 @@ def test_a_recovered_server_is_one_line_below_the_present_failure(site):
     present, past = problems(site, flapping)
     assert present.kind == "failover"
     assert (past.summary, past.cause) == ("telecom-1 is flapping, 4 changes in 1 min", "")
+
+
+def test_twenty_names_count_as_twenty_although_one_lacks_ipv6(site):
+    ipv4, ipv6 = site.config.domains_named("www.example.com")
+    sharing = [domain.named(f"n{number}.example.com") for domain in (ipv4, ipv6) for number in range(17)]
+    site = Site(site.config.changed([*sharing, ipv4.named("a.example.com")], (), 2))
+    stop(site, MOBILE)
+    (problem,) = problems(site)
+    assert (problem.name_count, problem.access_domains) == (20, 39)
+    assert "20 names moved to telecom-1" in problem.summary
+    assert "20 names affected" in message_about(site, MOBILE).body
+
+
+def test_what_a_deleted_name_leaves_is_no_failure_of_its_server(site):
+    deleted = [(domain.kind, domain.key) for domain in site.config.domains_named("shop.example.com")]
+    site = Site(site.config.changed((), deleted, 2))
+    leftovers = [name for name in site.config.addresses if name.startswith("shop")]
+    stop(site, leftovers)
+    assert problems(site) == ()
+    assert {str(alert.not_sent) for alert in alerts_about(site, leftovers)} == {"no access domain uses it"}
+    assert not site.record.open
+    stop(site, MOBILE)
+    (problem,) = problems(site)
+    assert problem.cause.startswith("mobile-1 down")
+    assert "shop" not in problem.summary

@@ -7,6 +7,8 @@ from math import inf
 from pathlib import Path
 from typing import Any
 
+import dns.message
+import dns.query
 import pytest
 
 from tests.node.carrier_probes import ONE, alerts, all_up, cut_mobile, started
@@ -301,3 +303,18 @@ async def test_queries_are_sampled_only_while_a_name_is_disabled_and_show_that_i
         await wait_until(is_reported)
         await clients.harness.put(given.domain("off.example.com", ["Global"]))
         await wait_until(lambda: not node.engine.default_sampling)
+
+
+async def test_a_name_without_ipv6_is_missed_only_if_it_has_no_ipv4(tmp_path: Path) -> None:
+    names = GTM, "static.example.com", "z.example.com"
+    disabled = [given.domain(name, type="AAAA", enabled=False) for name in names]
+    async with serving(tmp_path, *BY_CARRIER, *disabled) as clients:
+        await clients.harness.put(given.zone("example.com", given.records("static", "A", "192.0.2.9")))
+        host, port = clients.node.network.asked_at
+
+        def reports() -> list[str]:
+            for name in names:
+                dns.query.udp(dns.message.make_query(name, "AAAA"), host, 30, port)
+            return [problem.message for problem in clients.node.problems.present if problem.code == "disabled_names"]
+
+        assert await wait_until(reports) == ["disabled, without records, and still queried: z.example.com"]

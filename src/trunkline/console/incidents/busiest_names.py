@@ -69,7 +69,8 @@ class BusiestNames(RefreshTask):
 def name_markup(t: Translator, name: BusyName) -> Markup:
     """An item of the list: the name, and a row for each line."""
     availability = name.availability
-    link = html_tag("a", {"class": "name", "href": object_path("access_domain", name.key)}, availability.name)
+    title = name.typed_name or availability.name
+    link = html_tag("a", {"class": "name", "href": object_path("access_domain", name.key)}, title)
     facts = [span(t("{rate} queries/s", rate=rate_text(name.rate)), "quiet")]
     if _is_young(availability):
         facts.append(span(t("since {when}", when=t.time(availability.since, "%m-%d %H:%M")), "quiet"))

@@ -105,8 +105,8 @@ class _Filters:
 class _DomainTable:
     """The list of access domains, with one row for each name, and a selection.
 
-    Normally the names in `_marked` are selected. After "Select all" (`_is_all`), the marks mean the opposite: every name
-    that matches the filters is selected, on all pages, except the marked ones.
+    Normally the names in `_marked` are selected. After "Select all" (`_is_all`), the marks mean the opposite: every
+    name that matches the filters is selected, on all pages, except the marked ones.
     """
 
     def __init__(self, ctx: PageContext) -> None:
