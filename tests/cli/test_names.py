@@ -1,6 +1,8 @@
 """A name is one thing: what users type is enough in every command, for A and AAAA together."""
 
 import json
+from unittest.mock import ANY
+from urllib.parse import urlsplit
 
 import pytest
 
@@ -67,7 +69,7 @@ def test_every_command_takes_a_name_for_both_types(run, gtm, typed):
 
 
 def test_without_public_names_the_checked_host_is_enough(run, gtm, node):
-    monitor = given.monitor(protocol="http", host="www.example.com", port=node.http)
+    monitor = given.monitor(protocol="http", host="www.example.com", port=urlsplit(node.url).port)
     gtm.apply([monitor, *site(public_names=(), monitors=["web"])])
     for command in ("disable", "enable"):
         succeed(run, f"{command} www.example.com")
@@ -110,6 +112,7 @@ def test_a_deletion_takes_only_what_is_its_own(run, gtm, keeper):
     succeed(run, "delete domain www.example.org --with-unused")
     assert last_written(gtm) == ["IPv6", "server IPv6", "server IPv6", *KEYS]
     gtm.undo(gtm.history(limit=1)[0].revision)
+    before["overrides"][0]["since"] = ANY  # caches count from the new write
     assert gtm.documents().body == before
 
 
@@ -131,8 +134,9 @@ def test_a_leftover_pool_takes_its_addresses_along(run, gtm):
     assert last_written(gtm) == ["IPv4", "server IPv4"]
 
 
-def test_an_export_keeps_the_public_names(run, gtm):
+def test_the_store_and_an_export_keep_the_public_names(run, gtm):
     gtm.apply(list(site(["www.example.org"])))
+    assert gtm.history("access_domain", KEYS[0])[0].changes[0].after["public_names"] == ["www.example.org"]
     assert succeed(run, "export").count("public_names: [www.example.org]") == 2
 
 

@@ -181,7 +181,8 @@ ALONE = facts(nodes=(replace(NS2, name="ns1", dns=NS1.dns),)), put(without=(("no
 NODES_ON_TWO_CARRIERS = put(FoundLines(name="ns1", lines=("telecom",)), FoundLines(name="ns2", lines=("unicom",)))
 NO_AGENTS = put(without=tuple(("place", carrier) for carrier in CARRIERS))
 ONE_POOL = patch("access_domain", DOMAIN, policy="sequence", pools=["all"])
-ALL_SERVERS = put(given.pool("all", [SERVER, "www Telecom 1"]))
+ALL_SERVERS = put(given.pool("all", [SERVER, "www Telecom 1", "www Unicom 1"]))
+CARRIER_POOLS = tuple(("pool", f"www {name}") for name in ("Mobile", "Telecom", "Unicom", "Global"))
 NO_ADDRESS = Reason("alias_has_no_address", lines=("mobile",))
 PASSES_301 = facts(unexpected_statuses={Task(SERVER, MONITOR, 80): [UnexpectedStatus(MONITOR, 301, can_follow=True)]})
 PASSES_404 = facts(unexpected_statuses={Task(SERVER, MONITOR, 80): [UnexpectedStatus(MONITOR, 404)]})
@@ -241,7 +242,11 @@ CLOSED_ELSEWHERE: list[tuple[str, tuple[Plant, ...], str]] = [
     ),
     (f"check_passes_4xx:{MONITOR}", (PASSES_404,), "path=PATH"),
     (f"check_passes_3xx:{MONITOR}", (PASSES_301,), "follow_redirects=true same_host_only=true"),
-    (f"weak_point:{SERVER}", (put(given.pool("all", [SERVER])), ONE_POOL), f"simulate --address '{SERVER}'"),
+    (
+        f"weak_point:{SERVER}",
+        (put(given.pool("all", [SERVER]), without=CARRIER_POOLS), ONE_POOL),
+        f"simulate --address '{SERVER}'",
+    ),
     ("unsteady_servers_kept:agent:mobile", (facts(agents_without_strikes=["mobile"]),), "upgrade the agent"),
     ("too_many_checks:max-checks", (many_names(10), facts(max_checks=5)), "--max-checks 6 "),
     (
