@@ -47,9 +47,10 @@ def test_an_ambiguous_access_domain_is_refused(http: httpx.Client) -> None:
     assert "both.example.com/A or both.example.com/AAAA" in refused.json()["message"]
 
 
-def test_deletion_needs_the_exact_key(http: httpx.Client) -> None:
+def test_deletion_guesses_no_address_and_no_type(http: httpx.Client) -> None:
     assert http.delete("/v1/addresses/192.0.2.1").status_code == 404
-    assert http.delete("/v1/access_domains/cdn.example.com").status_code == 405
+    for record_type in ("", "A", "MX"):
+        assert http.delete(f"/v1/access_domains/cdn.example.com/{record_type}").status_code == 404
 
 
 def test_references_and_filters_accept_other_names(http: httpx.Client) -> None:

@@ -91,6 +91,8 @@ REFUSED: dict[str, tuple[str, Any]] = {
     "POST /undo": ("/undo?revision={revision}", None),
     "POST /rollback": ("/rollback?revision={earlier}", None),
     "PATCH /access_domains": ("/access_domains", {"keys": None, "ttl": 5}),
+    "PATCH /access_domains/{name}": ("/access_domains/www.shop.example.com", {"ttl": 5}),
+    "DELETE /access_domains/{name}": ("/access_domains/www.shop.example.com?with_unused=true", None),
     "POST /plan/access_domains": ("/plan/access_domains", {"keys": None, "ttl": 5}),
     "POST /undrain": ("/undrain", {"addresses": ["b2"]}),
     "POST /plan/undrain": ("/plan/undrain", {"addresses": ["b2"]}),

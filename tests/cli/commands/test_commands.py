@@ -142,12 +142,6 @@ def test_the_kind_is_required_if_several_documents_have_the_name(run: Run, gtm: 
     assert run("disable", "pool", "twin").exit_code == 0
 
 
-def test_the_type_is_required_if_a_name_has_two_access_domains(run: Run, gtm: Client) -> None:
-    gtm.apply([zone("example.net"), domain("two.example.net"), domain("two.example.net", type="AAAA")])
-    assert "two.example.net/AAAA" in run("disable", "two.example.net").stderr
-    assert run("disable", "two.example.net/AAAA").exit_code == 0
-
-
 def test_an_override_ends_when_it_is_cleared(run: Run) -> None:
     run("override", "server-mobile", "down", "--reason", "disk swap")
     assert "forced down by local: disk swap" in run("show", "addresses").stdout

@@ -20,7 +20,7 @@ EXPECTED_OUTPUT = {
     "example.com": (0, "records:"),
     "pool Mobile": (0, "name: Mobile"),
     "server-mobil": (4, "there is no object server-mobil: did you mean server-mobile[?]"),
-    "gtm.example.con": (4, "did you mean gtm.example.com/A[?]"),
+    "gtm.example.con": (4, "did you mean gtm.example.com[?]"),
     "server-telecom": (
         2,
         "several objects are named server-telecom: write address server-telecom or pool server-telecom",

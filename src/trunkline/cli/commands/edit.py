@@ -21,7 +21,7 @@ from trunkline.cli.addresses import (
     plan_overrides,
     put_overrides,
 )
-from trunkline.cli.change_output import effect_of, print_change, print_plan, print_warnings
+from trunkline.cli.change_output import effect_of, print_change, print_plan, print_warnings, render_applied
 from trunkline.cli.errors import print_error, warn_of_unused
 from trunkline.cli.harm import RefuseHarm, Yes, agrees, confirm_harm, is_interactive
 from trunkline.cli.hints import hint
@@ -166,9 +166,13 @@ def delete(
     make_plan = partial(client.plan_deletion, kind, key, with_unused=with_unused)
     with confirm_harm(make_plan, yes=yes, refuse=refuse_harm) as confirmed:
         result = client.delete(kind, key, why=reason, with_unused=with_unused)
-    print_change(session, result, wait, confirmed=confirmed)
-    if unused and not with_unused:
-        print_error(f"now unused: {unused}. To delete them too, undo this and repeat it with --with-unused")
+
+    def render(result: ApplyResult) -> Output:
+        yield from render_applied(result)
+        if unused and not with_unused:
+            yield f"now unused: {unused}. To delete them too, undo this and repeat it with --with-unused"
+
+    print_change(session, result, wait, render, confirmed)
 
 
 def _used_only_by(client: NodeClient, key: str) -> str:
