@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import re
-from typing import Any
 
 import httpx
 import pytest
@@ -65,7 +64,7 @@ def test_existing_documents_are_an_error(gtm: Client) -> None:
     gtm.apply([zone(), pool("www Backup-DC")])
     before = gtm.documents()
     with pytest.raises(DocumentError, match="prefix: the pool www Backup-DC already exists") as refused:
-        gtm.set_up("active_standby", WWW)
+        gtm.set_up("active_standby", WWW | {"prefix": "www"})
     assert len(refused.value.problems) == 1
     assert gtm.documents() == before
     assert ("pool", "www 2 Backup-DC") in written(gtm.set_up("active_standby", WWW | {"prefix": "www 2"}))
@@ -77,24 +76,18 @@ def test_an_existing_pool_name_is_refused(gtm: Client) -> None:
         gtm.set_up("active_standby", {**WWW, "pool_names": ["Mobile", "B"]})
 
 
-def test_a_second_setup_names_every_document_but_the_zone(gtm: Client) -> None:
+def test_a_second_setup_says_only_that_the_name_exists(gtm: Client) -> None:
     gtm.set_up("active_standby", WWW)
     with pytest.raises(DocumentError) as refused:
         gtm.set_up("active_standby", WWW)
-    assert [problem.field for problem in refused.value.problems] == ["prefix"] * 5 + ["name"]
+    assert [problem.field for problem in refused.value.problems] == ["name"]
     assert "the access domain www.example.com/A already exists" in str(refused.value)
 
 
 def test_a_and_aaaa_of_one_name_can_coexist(gtm: Client) -> None:
     gtm.set_up("active_standby", WWW)
-    scenario = gtm.set_up(
-        "active_standby", WWW | {"type": "AAAA", "primary": ["::1"], "standby": ["2001:db8::1"]} | QUIET
-    )
+    scenario = gtm.set_up("active_standby", WWW | {"type": "AAAA", "primary": ["::1"], "standby": ["::1"]})
     assert ("pool", "www AAAA Primary-DC") in written(scenario)
-
-
-QUIET: dict[str, Any] = {"interval": 86_400.0}
-"""Nothing is sent to addresses beyond this machine."""
 
 
 def test_an_existing_zone_is_used_unchanged(gtm: Client) -> None:

@@ -81,6 +81,7 @@ OBJECTS_OF_B = {
 """For each kind that teams can own: the key of an object of the team b, and a body that would replace it."""
 
 ADDRESS_OF_B = {"addresses": [{"name": "b1", "endpoint": "192.0.2.99"}]}
+SHARING_OF_B = {"names": ["copy.example.org"], "pools_of": "www.example.org"}
 
 REFUSED: dict[str, tuple[str, Any]] = {
     "POST /apply": ("/apply", ADDRESS_OF_B),
@@ -96,6 +97,8 @@ REFUSED: dict[str, tuple[str, Any]] = {
     "POST /plan/access_domains": ("/plan/access_domains", {"keys": None, "ttl": 5}),
     "POST /undrain": ("/undrain", {"addresses": ["b2"]}),
     "POST /plan/undrain": ("/plan/undrain", {"addresses": ["b2"]}),
+    **{f"POST {path}": (path, SHARING_OF_B) for path in ("/share", "/plan/share")},
+    **{f"POST {path}": (path, {"name": "www.example.org"}) for path in ("/unshare", "/plan/unshare")},
     "DELETE /dynamic_records": ("/dynamic_records?name=_acme.shop.example.com", None),
     "POST /contact_groups/test": ("/contact_groups/test", {"name": "new", "channels": [{"url_env": "HOME"}]}),
     "POST /contact_groups/{name}/test": ("/contact_groups/b/test", None),
@@ -124,6 +127,8 @@ def test_every_route_that_may_write_is_known() -> None:
 async def test_every_route_that_may_write_refuses(tmp_path: Path) -> None:
     async with two_teams(tmp_path) as teams:
         await teams.do("admin", "PATCH /teams/b", {"names": [*NAMES["b"], EXAMPLE_NAME]})
+        await teams.do("b", "POST /scenarios/custom", {"name": "copy.example.org", "pools_of": "www.example.org"})
+        await teams.do("b", "POST /unshare", {"name": "copy.example.org"})
         tomorrow = int(time.time()) + 86_400
         await teams.do("b", "PUT /silences/b2", {"reason": "by b", "expires": tomorrow})
         await teams.do("b", "PUT /maintenance/b2", {**WINDOW, "reason": "by b"})

@@ -41,6 +41,8 @@ TYPED = [
     "silence server-mobile --reason known --for 2h",
     "unsilence server-unicom",
     "undrain server-unicom",
+    "share --pools-of gtm.example.com",
+    "unshare shop.example.com",
     "brake",
     "cookies",
     "cookies rotate --reason spring-cleaning",
@@ -123,6 +125,9 @@ def test_a_command_prints_json(run_json: Any, gtm: Client, typed: str, request: 
     gtm.put(NOBODY)
     if "PORT" in typed:
         typed = typed.replace("PORT", request.getfixturevalue("refusing_port"))
+    if typed.startswith("unshare"):
+        gtm.set_up("custom", {"name": "shop.example.com", "pools_of": "gtm.example.com"})
+        gtm.apply([override(body["name"], "up") for body in gtm.list("address").body])
     if typed.startswith(("undrain", "unsilence")):
         silence = Silence(name="server-unicom", reason="known", expires=gtm.node_time() + 3600)
         gtm.apply([override("server-unicom", "drain"), silence])

@@ -272,8 +272,8 @@ def going_live(reader: Reader) -> None:
     reader.run("trunkline backup /var/backups/trunkline --keep 14")  # as the timer does
     reader.paste("trunkline drill").interrupt()
     reader.wait_for("trunkline show locations | grep -c reporting", "5")
-    reader.wait_for("trunkline show addresses | grep -c ' up .*HTTP 200'", "12")
-    for name in ("www", "shop"):
+    reader.wait_for("trunkline show addresses | grep -c ' up .*HTTP 200'", "6")
+    for name in ("www", "shop", "api"):
         query = f"dig @198.51.100.1 {name}.gtm.example.com AAAA +subnet={CLIENTS['unicom']}/24 +short"
         reader.wait_for(query, "2001:db8::3")
 
@@ -282,6 +282,19 @@ def start_web_servers(reader: Reader) -> None:
     """At all IPv4 addresses of the guides, and at 2001:db8::1 to 2001:db8::5."""
     reader.run("for number in 1 2 3 4 5; do ip address replace 2001:db8::$number dev lo nodad; done")
     reader.run(f"python {ROOT}/tests/guides/web_server.py")
+
+
+def create_live_names(reader: Reader) -> None:
+    start_web_servers(reader)
+    start_node(reader)
+    for command in PAGES["going-live"].commands:
+        if command.text.startswith("trunkline scenario"):
+            reader.run(command.text)
+
+
+@story
+def names(reader: Reader) -> None:
+    create_live_names(reader)
 
 
 @story
@@ -296,11 +309,7 @@ def server_recipes(reader: Reader) -> None:
                 actual = {record["data"]: record["probability"] for record in records}
                 assert actual == pytest.approx({f"{network}{number}": share for number, share in shares.items()})
 
-    start_web_servers(reader)
-    start_node(reader)
-    for command in PAGES["going-live"].commands:
-        if command.text.startswith("trunkline scenario"):
-            reader.run(command.text)
+    create_live_names(reader)
     reader.paste("trunkline drain")
     require_shares({2: 1})
     reader.paste("trunkline add-server")

@@ -24,6 +24,7 @@ from trunkline.control.documents.scenario import (
     set_up,
     with_name_servers,
 )
+from trunkline.control.documents.scenario_names import fitted
 from trunkline.control.roles import VIEWERS
 from trunkline.documents.config import Config
 from trunkline.documents.document import Document
@@ -33,7 +34,6 @@ from trunkline.results.documents import ApplyResult, Preset
 from trunkline.scenarios.extras import EXTRAS, fields_too_new, notes_on_left_out
 from trunkline.scenarios.presets import SCENARIOS, read_scenario
 from trunkline.scenarios.scenario import Scenario, schema_of
-from trunkline.scenarios.servers_of import with_servers
 
 router = V1Router("scenarios")
 
@@ -71,7 +71,7 @@ def _add_scenario(code: str, model: type[Scenario]) -> None:
         parameters, it sets up an example."""
         node = request.node
         parameters = await read_json(request.http)
-        scenario = with_servers(await asyncio.to_thread(read_scenario, code, parameters), node.stored)
+        scenario = await asyncio.to_thread(lambda: fitted(read_scenario(code, parameters), node.stored))
         given = [name for name, value in (parameters or {}).items() if value]
         scenario, zone_notes = with_name_servers(scenario, given, node.stored, members_of(request.http).present())
         with advising_on_within(scenario):
@@ -95,10 +95,11 @@ async def _create(
         prepared = await asyncio.to_thread(prepare, node.cluster, change, request.caller, node.stored)
         return prepared.draft.put, None
     result = await request.submit(change)
-    written_keys = {(written.kind, written.key) for written in result.documents}
-    all_documents = scenario.documents(node.stored.zones)
+    order = {key_of(new): position for position, new in enumerate(scenario.documents(node.stored.zones))}
+    written = [(change.kind, change.key) for change in result.documents if change.kind in SECTION_OF]
+    written.sort(key=lambda key: order.get(key, len(order)))
     stored = node.stored.documents  # the stored objects have their team
-    return [stored.get(key_of(new), new) for new in all_documents if key_of(new) in written_keys], result
+    return [stored[key] for key in written if key in stored], result
 
 
 def _respond(
@@ -115,7 +116,7 @@ def _respond(
         documents=Documents.model_construct(**sections),
         applied=result,
         next_steps=remaining_steps(config, scenario, documents),
-        notes=(*notes(config, documents), *zone_notes),
+        notes=(*notes(config, scenario, documents), *zone_notes),
         records=records_to_add(config, scenario, documents),
     )
     return respond(body, etag=result.revision if result else None)

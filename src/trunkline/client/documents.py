@@ -230,6 +230,30 @@ class DocumentClient(HttpConnection):
             results.documents.ScenarioSetUp, "POST", path, {"why": why, "dry_run": dry_run}, json=dict(parameters)
         )
 
+    def share(
+        self, pools_of: str, names: Sequence[str] = (), *, drop_checks: bool = False, why: str = ""
+    ) -> results.documents.ApplyResult:
+        """Atomically replaces the copies that these names, or all, have of the pools of the name `pools_of`. Names
+        that differ are left, with a warning. With `drop_checks`, their checks may differ."""
+        body = {"pools_of": pools_of, "names": [*names], "drop_checks": drop_checks}
+        return self.write(results.documents.ApplyResult, "POST", "/v1/share", {"why": why}, json=body)
+
+    def plan_share(
+        self, pools_of: str, names: Sequence[str] = (), *, drop_checks: bool = False
+    ) -> results.documents.Plan:
+        """What `share` would change, without a write."""
+        body = {"pools_of": pools_of, "names": [*names], "drop_checks": drop_checks}
+        return self.read(results.documents.Plan, "POST", "/v1/plan/share", json=body)
+
+    def unshare(self, name: str, *, path: str | None = None, why: str = "") -> results.documents.ApplyResult:
+        """Gives a name copies of its pools, addresses and monitors, whose checks ask for that name."""
+        body = {"name": name, "path": path}
+        return self.write(results.documents.ApplyResult, "POST", "/v1/unshare", {"why": why}, json=body)
+
+    def plan_unshare(self, name: str, *, path: str | None = None) -> results.documents.Plan:
+        """What `unshare` would change, without a write."""
+        return self.read(results.documents.Plan, "POST", "/v1/plan/unshare", json={"name": name, "path": path})
+
     def references(self, kind: str, key: str) -> results.documents.References:
         """The documents that refer to this document, directly or through others; raises NotFound."""
         return self.read(results.documents.References, "GET", "/v1/references", {"kind": kind, "key": key})

@@ -297,6 +297,21 @@ class Config:
         domains = (self.access_domains.get(f"{name}/{record_type}") for record_type in ANSWERS_WITH)
         return [domain for domain in domains if domain]
 
+    def pools_of(self, domains: Iterable[AccessDomain]) -> list[Pool]:
+        """The pools of these access domains, each once."""
+        names = dict.fromkeys(ref.pool for domain in domains for ref in domain.pools)
+        return [self.pools[name] for name in names]
+
+    def addresses_of(self, domains: Iterable[AccessDomain]) -> list[Address]:
+        """The addresses in the pools of these access domains, each once."""
+        names = dict.fromkeys(ref.address for pool in self.pools_of(domains) for ref in pool.addresses)
+        return [self.addresses[name] for name in names]
+
+    def monitors_of(self, domains: Iterable[AccessDomain]) -> list[Monitor]:
+        """The monitors of the addresses of these access domains, each once."""
+        names = dict.fromkeys(ref.monitor for address in self.addresses_of(domains) for ref in address.monitors)
+        return [self.monitors[name] for name in names]
+
     @property
     def domains_of_public_name(self) -> Referrers:
         """A name that users type → keys of the access domains that have it in `public_names`."""

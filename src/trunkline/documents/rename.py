@@ -58,36 +58,47 @@ def renamed(config: Config, key: Key, new: str) -> tuple[Document, Mapping[Key, 
 
 
 def _updated_referrers(config: Config, kind: str, old: str, new: str) -> Iterator[tuple[Key, Document]]:
-    paths = _REFERRERS[kind]
+    new_names = {(kind, old): new}
     for key, document in config.documents.items():
-        updated = document
-        if document.kind in paths:
-            updated = _replaced(document, paths[document.kind], old, new)
-        elif isinstance(document, ActiveMember | Ranking):
-            updated = _renamed_in_list_state(document, kind, old, new)
+        updated = _with_new_names_of(kind, document, new_names)
         if updated is not document:
             yield key, updated
 
 
-def _replaced(value: Any, path: str, old: str, new: str) -> Any:
-    """The value with `old` replaced with `new` at the dotted `path`. The path continues in each member of a list."""
+def with_new_names(document: Document, new_names: Mapping[Key, str]) -> Document:
+    """The document with other names in its references. `new_names` has them by the keys that they replace."""
+    for kind in RENAMABLE:
+        document = _with_new_names_of(kind, document, new_names)
+    return document
+
+
+def _with_new_names_of(kind: str, document: Document, new_names: Mapping[Key, str]) -> Document:
+    if path := _REFERRERS[kind].get(document.kind):
+        document = _replaced(document, path, kind, new_names)
+    elif isinstance(document, ActiveMember | Ranking):
+        document = _renamed_in_list_state(document, kind, new_names)
+    return document
+
+
+def _replaced(value: Any, path: str, kind: str, new_names: Mapping[Key, str]) -> Any:
+    """The value with new names of this kind at the dotted `path`. The path continues in each member of a list."""
     if isinstance(value, tuple):
-        return tuple([_replaced(member, path, old, new) for member in value])
+        return tuple([_replaced(member, path, kind, new_names) for member in value])
     if not path:
-        return new if value == old else value
+        return new_names.get((kind, value), value)
     field, _, remaining_path = path.partition(".")
     old_value = getattr(value, field)
-    new_value = _replaced(old_value, remaining_path, old, new)
+    new_value = _replaced(old_value, remaining_path, kind, new_names)
     return value if new_value == old_value else value.model_copy(update={field: new_value})
 
 
-def _renamed_in_list_state(state: Document, kind: str, old: str, new: str) -> Document:
+def _renamed_in_list_state(state: Document, kind: str, new_names: Mapping[Key, str]) -> Document:
     """An ActiveMember or a Ranking after a rename. It changes if a member or the owner of its list is renamed."""
-    owner_kind = {Address.kind: Pool.kind, Pool.kind: AccessDomain.kind}.get(kind)
-    if owner_kind and state.name.startswith(f"{owner_kind} "):
+    owner_kind, _, owner = state.name.partition(" ")
+    if owner_kind == {Address.kind: Pool.kind, Pool.kind: AccessDomain.kind}.get(kind):
         paths = ["orders.members", "orders.active"] if isinstance(state, Ranking) else ["member"]
         for path in paths:
-            state = _replaced(state, path, old, new)
-    elif kind == Pool.kind and state.name == list_name(kind, old):
-        return state.model_copy(update={"name": list_name(kind, new)})
+            state = _replaced(state, path, kind, new_names)
+    elif owner_kind == kind and (kind, owner) in new_names:
+        return state.model_copy(update={"name": list_name(kind, new_names[kind, owner])})
     return state

@@ -68,6 +68,11 @@ class Servers:
             self._servers.setdefault(key, Server(key if is_named or len(members) > 1 else name, is_named, types))
         return self._servers[key]
 
+    def at(self, endpoint: str) -> Server | None:
+        """The server that has this endpoint."""
+        members = self._members.get(self._name_of_endpoint.get(endpoint, endpoint))
+        return self.of(members[0].name) if members else None
+
     def grouped(self, addresses: Iterable[str]) -> dict[Server, list[str]]:
         """These addresses by their server, in their order."""
         groups: dict[Server, list[str]] = {}

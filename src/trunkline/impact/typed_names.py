@@ -95,9 +95,7 @@ def name_behind(typed: str, config: Config) -> str:
 
 
 def _checked_hosts(name: str, config: Config) -> Iterator[str]:
-    pools = (config.pools[reference.pool] for domain in config.domains_named(name) for reference in domain.pools)
-    addresses = (config.addresses[reference.address] for pool in pools for reference in pool.addresses)
-    monitors = (config.monitors[reference.monitor] for address in addresses for reference in address.monitors)
+    monitors = config.monitors_of(config.domains_named(name))
     return (monitor.host.partition(":")[0] for monitor in monitors if isinstance(monitor, WebMonitor) and monitor.host)
 
 

@@ -13,7 +13,7 @@ service, says nothing about the checked server."""
 
 AVOID_UNSTEADY: Mapping[str, bool] = {"avoid_unsteady": True}
 
-EXTRAS = frozenset({"server", "same_host_only", *AVOID_UNSTEADY})
+EXTRAS = frozenset({"server", "public_names", "same_host_only", *AVOID_UNSTEADY})
 """These fields are left out while a node of an earlier release refuses them. The printed failover time still holds."""
 
 
@@ -25,7 +25,9 @@ def fields_too_new(error: TrunklineError) -> frozenset[str]:
 
 def notes_on_left_out(fields: Set[str]) -> Iterator[Reason]:
     """What the operator must know if these EXTRAS were refused."""
-    if of_monitor := fields - {"server"}:
+    if of_monitor := fields - {"server", "public_names"}:
         yield Reason("extras_left_out", fields=tuple(sorted(of_monitor)))
     if "server" in fields:
         yield Reason("server_left_out")
+    if "public_names" in fields:
+        yield Reason("public_names_left_out")

@@ -19,11 +19,17 @@ def next_steps(scenario: Scenario, zone: str, *, is_new_zone: bool, lines: Colle
     switching on the setting `by_line`, so callers pass `lines` only while it is off.
     """
     steps = []
-    for key in scenario.keys:
-        if isinstance(scenario, Custom):
-            steps.append(f"{key} has no pools yet, so the records of its zone answer: declare pools and apply them")
-        if not scenario.enable:
-            steps.append(f"{key} is disabled: `trunkline enable {shell_arguments(key)}` enables it")
+    first, *others = scenario.names
+    if isinstance(scenario, Custom) and not scenario.pools_of:
+        key = f"{first}/{scenario.type}"
+        steps.append(f"{key} has no pools yet, so the records of its zone answer: declare pools and apply them")
+    if others and not scenario.enable:
+        steps.append(
+            "the names are disabled: `trunkline enable NAME` enables one; for all, undo this, and add --enable"
+        )
+    elif not scenario.enable:
+        key = first if scenario.pools_of or len(scenario.types) > 1 else f"{first}/{scenario.types[0]}"
+        steps.append(f"{key} is disabled: `trunkline enable {shell_arguments(key)}` enables it")
     carriers = [carrier for carrier in CARRIERS if carrier in lines]
     if len(carriers) > 1 and isinstance(scenario, MultiIsp | ActiveStandbyMultiIsp | ActiveActiveMultiIsp):
         steps.append(
@@ -44,16 +50,18 @@ def provider_records(scenario: Scenario, zone: str, *, is_new_zone: bool) -> tup
         return ()
     if is_new_zone and not is_whole_domain(zone):
         records += delegation_records(zone, scenario.zone_nameservers, scenario.glue)
-    alias = _alias(scenario, zone)
     awaits_move = is_new_zone and is_whole_domain(zone)
-    if alias and not is_whole_domain(alias) and not awaits_move:
-        records.append(cname_record(alias, scenario.name))
+    for name, alias in _aliases(scenario, zone).items():
+        if not is_whole_domain(alias) and not awaits_move:
+            records.append(cname_record(alias, name))
     return tuple(records)
 
 
-def _alias(scenario: Scenario, zone: str) -> str:
+def _aliases(scenario: Scenario, zone: str) -> dict[str, str]:
+    """For each access domain, the name that needs a CNAME record for it, if one is known."""
     host = scenario.host if isinstance(scenario, ServerScenario) else None
-    return alias_of(scenario.name, zone, host or "")
+    aliases = {name: typed or alias_of(name, zone, host or "") for name, typed in scenario.names.items()}
+    return {name: alias for name, alias in aliases.items() if alias not in ("", name)}
 
 
 def _delegation_steps(scenario: Scenario, zone: str) -> Iterator[str]:
@@ -73,7 +81,10 @@ def _delegation_steps(scenario: Scenario, zone: str) -> Iterator[str]:
 
 
 def _cname_step(scenario: Scenario, zone: str) -> str:
-    alias = _alias(scenario, zone)
+    aliases = _aliases(scenario, zone)
+    if aliases and len(scenario.names) > 1:
+        return "last, replace the records of each name with its CNAME record: this moves its users"
+    alias = aliases.get(scenario.name)
     if not alias:
         record = cname_record("www.shop.example", scenario.name)
         return f"to use it for a name that is hosted elsewhere, add a record to its zone: {record}"

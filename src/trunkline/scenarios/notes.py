@@ -11,7 +11,9 @@ from trunkline.documents.config import Config
 from trunkline.documents.failover_time import domain_failover
 from trunkline.documents.monitors.http import WebMonitor
 from trunkline.documents.pool import Address
+from trunkline.documents.sharing import MAX_NAMES
 from trunkline.reasons.reason import Reason
+from trunkline.reasons.shell import shell_arguments, shell_word
 
 MAX_NAMED_ADDRESSES = 5
 """How many other addresses of one endpoint a note names."""
@@ -35,15 +37,30 @@ def price(interval: float, timeout: float, ttl: int) -> Reason:
     return Reason("failover_price", interval=interval, timeout=timeout, ttl=ttl)
 
 
-def notes_on(created: Config, others: Iterable[Address]) -> Iterator[Reason]:
-    """The notes on the objects that a scenario creates. `others` are the addresses that existed before."""
-    for domain in islice(created.access_domains.values(), 1):  # both record types have the same times
+def notes_on(created: Config, after: Config) -> Iterator[Reason]:
+    """The notes on the objects that a scenario creates. `after` is the whole configuration with them."""
+    for domain in islice(created.access_domains.values(), 1):  # all names and record types have the same times
+        if domain.pools:
+            yield promise(domain, after)
         for monitor in created.monitors.values():
-            yield promise(domain, created)
             yield price(monitor.interval, monitor.timeout, domain.ttl)
             if isinstance(monitor, WebMonitor) and monitor.host:
-                yield Reason("checks_ask_for", host=monitor.host, monitor=monitor.name)
+                path = None if monitor.path == "/" else monitor.path
+                yield Reason("checks_ask_for", host=monitor.host, path=path, monitor=monitor.name)
+        if domain.type == "AAAA" and (names := _sharers_without_ipv6(domain.name, after)):
+            options = f"--pools-of {shell_word(domain.name)} --enable"
+            yield Reason("sharers_lack_ipv6", command=f"trunkline scenario custom {options} {shell_arguments(*names)}")
+    others = (address for name, address in after.addresses.items() if name not in created.addresses)
     yield from second_addresses(created.addresses.values(), others)
+
+
+def _sharers_without_ipv6(name: str, config: Config) -> list[str]:
+    ipv4 = config.access_domains.get(f"{name}/A")
+    if not (ipv4 and ipv4.pools):
+        return []
+    users = (config.access_domains[key] for key in config.domains_of_pool[ipv4.pools[0].pool])
+    names = (domain.name for domain in users if domain.enabled and domain.pools == ipv4.pools)
+    return sorted(other for other in names if f"{other}/AAAA" not in config.access_domains)[:MAX_NAMES]
 
 
 def second_addresses(created: Iterable[Address], others: Iterable[Address]) -> Iterator[Reason]:

@@ -1,7 +1,7 @@
 """The base classes of preset scenarios.
 
 Every scenario creates an access domain for each record type, and optionally its zone. All scenarios except `custom`
-also create a monitor, addresses and pools.
+also create a monitor, addresses and pools, unless they share those of another name.
 """
 
 from __future__ import annotations
@@ -23,10 +23,11 @@ from trunkline.documents.monitors.host import host_for
 from trunkline.documents.monitors.monitor import Monitor
 from trunkline.documents.reading.read import read_document
 from trunkline.documents.reference import DEFAULT_POLICY, Judgement
+from trunkline.documents.sharing import DomainNames
 from trunkline.errors import DocumentError, Problem
 from trunkline.reasons.reason import Reason
 from trunkline.scenarios.extras import AVOID_UNSTEADY, OWN_REDIRECTS
-from trunkline.scenarios.way_in import address_type
+from trunkline.scenarios.way_in import address_type, label_of, small_zone
 from trunkline.scenarios.within import Within, timing_within
 
 EXAMPLE_NAME = "gtm.example.com"
@@ -34,6 +35,20 @@ EXAMPLE_ZONE = "example.com"
 
 Integer = Annotated[int, Field(strict=True)]
 """An integer without limits. Its range is checked later, by the document that gets the value."""
+
+
+@dataclass(frozen=True, slots=True)
+class Fit:
+    """What a scenario takes from the configuration in which it is set up."""
+
+    public_names: tuple[str, ...] = ()
+    label: str = ""
+    """What the names of objects begin with, if not the first label."""
+    copied_pools: Mapping[RecordType, Sequence[PoolPlan]] = field(default_factory=dict)
+    """With `servers_of`: these replace the record types and pools from the parameters."""
+    copied_path: str | None = None
+    sharing_domains: tuple[Document, ...] = ()
+    """With `pools_of`: the access domains of all names."""
 
 
 class Scenario(Part):
@@ -50,7 +65,15 @@ class Scenario(Part):
     needs_all: ClassVar[bool] = True
     """True if all parameters in `servers` are required; False if any one of them is enough."""
 
+    _fit: Fit = PrivateAttr(Fit())
+
     name: DomainName = Field(EXAMPLE_NAME, description="the domain name; wildcards such as *.example.com are possible")
+    more_names: DomainNames = Field((), description="further names that share the same pools; at most 1,000")
+    pools_of: DomainName | None = Field(
+        None,
+        description="instead of addresses: an existing name whose pools and checks the new names share, for all its "
+        "record types. This is the usual way to add names",
+    )
     type: RecordType = Field(
         "A", description="record type; with CNAME all addresses are domain names. IPv4 and IPv6 give both A and AAAA"
     )
@@ -72,7 +95,7 @@ class Scenario(Part):
     def _use_example_values(cls, values: Any) -> Any:
         if not isinstance(values, Mapping):
             return values
-        essential_fields = ("name", "servers_of", *cls.servers)
+        essential_fields = ("name", "more_names", "pools_of", "servers_of", *cls.servers)
         if not any(field in values for field in essential_fields):
             example: dict[str, Any] = {"zone": EXAMPLE_ZONE}
             if not values.get("nameservers"):
@@ -81,8 +104,13 @@ class Scenario(Part):
         if not values.get("name"):
             raise ValueError("name is missing: it is required if you give addresses")
         without_examples = dict.fromkeys(cls.servers, ())
-        if values.get("servers_of"):
-            if unused := [field for field in (*cls.servers, "weights", "pool_names") if values.get(field)]:
+        if values.get("more_names") and not values.get("pools_of"):
+            raise ValueError(Reason("more_names_need_pools"))
+        if values.get("more_names") and values.get("host"):
+            raise ValueError(Reason("host_of_several_names"))
+        if values.get("servers_of") or values.get("pools_of"):
+            of_copies = ("servers_of", "prefix") if values.get("pools_of") else ()
+            if unused := [field for field in (*cls.servers, "weights", "pool_names", *of_copies) if values.get(field)]:
                 raise ValueError(Reason("servers_given_twice", name=unused[0]))
             return {**values, **without_examples}
         missing_fields = [field for field in cls.servers if not values.get(field)]
@@ -96,7 +124,8 @@ class Scenario(Part):
 
     @model_validator(mode="after")
     def _is_inside_its_zone(self) -> Self:
-        if self.zone and self.zone not in with_parents(self.name):
+        zones = {zone for name in (self.name, *self.more_names) for zone in (*with_parents(name), small_zone(name))}
+        if self.zone and self.zone not in zones:
             raise ValueError(f"{self.name} is not in the zone {self.zone}")
         return self
 
@@ -114,15 +143,27 @@ class Scenario(Part):
         """The name of the scenario on the command line, as in `trunkline scenario active-standby`."""
         return cls.code.replace("_", "-")
 
+    def problem(self, parameter: str, reason: Reason) -> Problem:
+        """A problem of one of its parameters."""
+        return Problem(f"scenario {self.command()}", parameter, reason)
+
+    def fitted(self, **changes: Any) -> Self:
+        """A copy with these fields of its `Fit`."""
+        scenario = self.model_copy(deep=True)
+        scenario._fit = replace(self._fit, **changes)
+        return scenario
+
     @property
     def types(self) -> tuple[RecordType, ...]:
         """The record types, each of which gets an access domain."""
         return (self.type,)
 
     @property
-    def keys(self) -> tuple[str, ...]:
-        """The keys of the access domains."""
-        return tuple(f"{self.name}/{record_type}" for record_type in self.types)
+    def names(self) -> dict[str, str]:
+        """The name of each access domain, with the name that users type; empty if that is not known."""
+        domains = cast(Sequence[AccessDomain], self._fit.sharing_domains)
+        shared = {domain.name: domain.public_names[0] for domain in domains}
+        return shared or {self.name: next(iter(self._fit.public_names), "")}
 
     @property
     def zone_nameservers(self) -> tuple[str, ...]:
@@ -148,6 +189,8 @@ class Scenario(Part):
 
     def documents(self, hosted_zones: Container[str] = ()) -> tuple[Document, ...]:
         """All documents of the scenario; raises DocumentError for a parameter that is not valid in its document."""
+        if self.pools_of:
+            return (*self._zone(), *self._fit.sharing_domains)
         is_apex = self.name == self.zone or self.name in hosted_zones
         return (*self._zone(), *self.backend_documents(is_apex=is_apex), *map(self._access_domain, self.types))
 
@@ -181,6 +224,7 @@ class Scenario(Part):
 
     def _access_domain(self, record_type: RecordType) -> Document:
         fields = {"name": self.name, "type": record_type, "ttl": self.answer_ttl, "enabled": self.enable}
+        fields["public_names"] = self._fit.public_names
         return build_document("access_domains", **fields, **self.access_domain_fields(record_type))
 
 
@@ -224,8 +268,6 @@ class ServerScenario(Scenario):
     """The policy of the access domain."""
     address_fields: ClassVar[Mapping[str, Any]] = {}
     """Additional fields of each address."""
-
-    _taken_pools: Mapping[RecordType, Sequence[PoolPlan]] = PrivateAttr({})
 
     servers_of: DomainName | None = Field(
         None,
@@ -274,17 +316,21 @@ class ServerScenario(Scenario):
             raise ValueError(f"there are {numbers}: give one for each of {', '.join(titles)}")
         return self
 
-    def with_pools(self, plans: Mapping[RecordType, Sequence[PoolPlan]]) -> Self:
-        """A copy that has these record types and pools, in place of those from its parameters."""
-        scenario = self.model_copy(deep=True)
-        scenario._taken_pools = plans
-        return scenario
+    def differences_from(self, document: Document, *fields: str) -> list[str]:
+        """The `fields` that the user has given with another value than the document has."""
+        given = self._given(*(field for field in fields if field in self.model_fields_set))
+        return [field for field, value in given.items() if value != getattr(document, field, None)]
+
+    def differences_from_check(self, monitor: Monitor) -> list[str]:
+        """The given parameters of the check that an existing monitor does not fulfil, apart from the host."""
+        port = [] if self.port in (None, monitor.port_for(None)) else ["port"]
+        return self.differences_from(monitor, "protocol", "path", *TIMING_FIELDS) + port
 
     @property
     def types(self) -> tuple[RecordType, ...]:
         """A and AAAA if there are addresses of both IP versions."""
-        if self._taken_pools:
-            return tuple(self._taken_pools)
+        if self._fit.copied_pools:
+            return tuple(self._fit.copied_pools)
         versions = {endpoint_type(server.endpoint) for plan in self.pools() for server in plan.servers}
         return ("A", "AAAA") if self.type != "CNAME" and versions >= {"IPv4", "IPv6"} else (self.type,)
 
@@ -308,7 +354,7 @@ class ServerScenario(Scenario):
     def backend_documents(self, *, is_apex: bool) -> tuple[Document, ...]:
         """The monitor, one address for each different endpoint, and the pools."""
         flattened = self._flattened_endpoints(is_apex=is_apex)
-        monitor = self._prefixed("check", self.types[0])
+        monitor = self.prefixed("check", self.types[0])
         addresses: dict[str, Document] = {}
         pools = []
         for record_type in self.types:
@@ -335,7 +381,7 @@ class ServerScenario(Scenario):
         return {server.endpoint for plan in plans for server in plan.servers if server.is_flattened}
 
     def _address(self, server: Server, record_type: RecordType, monitor: str, *, flatten: bool) -> Document:
-        name = self._prefixed(server.title, record_type)
+        name = self.prefixed(server.title, record_type)
         fields = {"endpoint": server.endpoint, "server": server.machine, "flatten": flatten, **self.address_fields}
         return build_document("addresses", name=name, monitors=[monitor], **fields)
 
@@ -344,9 +390,9 @@ class ServerScenario(Scenario):
 
     def _named_pools(self, record_type: RecordType) -> Iterator[tuple[str, PoolPlan]]:
         """The name and plan of each pool of this record type."""
-        plans = self._taken_pools.get(record_type) or self._non_empty_pools()
+        plans = self._fit.copied_pools.get(record_type) or self._non_empty_pools()
         given_names = [self._for_type(name, record_type) for name in self.pool_names]
-        names = given_names or [self._prefixed(plan.title, record_type) for plan in plans]
+        names = given_names or [self.prefixed(plan.title, record_type) for plan in plans]
         other_versions = [VERSION_OF[other] for other in self.types if other != record_type]
         for name, plan in zip(names, plans, strict=True):
             if servers := [server for server in plan.servers if endpoint_type(server.endpoint) not in other_versions]:
@@ -358,6 +404,7 @@ class ServerScenario(Scenario):
             fields["host"] = host
         if self.protocol in ("http", "https"):
             fields |= OWN_REDIRECTS
+            fields.setdefault("path", self._fit.copied_path or "/")
         monitor = cast(Monitor, build_document("monitors", name=name, **fields))
         self._require_promise(monitor)
         return monitor
@@ -383,8 +430,8 @@ class ServerScenario(Scenario):
     def _checked_host(self) -> str | None:
         """The name that the checks ask for. Without one, a server with virtual hosts answers for another site."""
         if self.host is None and self.protocol in ("http", "https"):
-            return host_for(self.name)
-        return self.host
+            return host_for(self.names[self.name] or self.name)
+        return self.host.replace("*", "any", 1) if self.host and self.host.startswith("*.") else self.host
 
     def _require_promise(self, monitor: Monitor) -> None:
         """Raises DocumentError if values that the user gave make a failover take longer than `within`."""
@@ -394,7 +441,7 @@ class ServerScenario(Scenario):
         given = self._given(*(field for field in ("ttl", *TIMING_FIELDS) if field in self.model_fields_set))
         values = tuple(f"{field} {value:g}" for field, value in given.items())
         reason = Reason("within_exceeded", values=values, seconds=seconds, within=self.within)
-        raise DocumentError([Problem(f"scenario {self.command()}", "within", reason)])
+        raise DocumentError([self.problem("within", reason)])
 
     def _pool(
         self, name: str, plan: PoolPlan, record_type: RecordType, addresses: Mapping[str, Document], flattened: set[str]
@@ -415,11 +462,11 @@ class ServerScenario(Scenario):
             ],
         )
 
-    def _prefixed(self, title: str, record_type: RecordType) -> str:
+    def prefixed(self, title: str, record_type: RecordType) -> str:
         """The name of a document. It differs for A and AAAA, so that both can exist for one name."""
         if self.prefix:
             return f"{self._for_type(self.prefix, record_type)} {title}"
-        label = next((label for label in self.name.split(".") if label != "*"), "any")
+        label = self._fit.label or label_of(self.name)
         return f"{label} {title}" if record_type == "A" else f"{label} {record_type} {title}"
 
     def _for_type(self, given_name: str, record_type: RecordType) -> str:
@@ -442,11 +489,16 @@ def numbered_servers(title: str, endpoints: Sequence[str], weight: int = 1) -> l
     for number, endpoint in enumerate((endpoint for endpoint in endpoints if endpoint not in paired), start=1):
         server = Server(f"{title} {number}", endpoint, weight)
         if endpoint in ipv6_of:
-            server = replace(server, machine=server.title.lower().replace(" ", "-"))
+            server = replace(server, machine=machine_name(server.title))
             servers += server, replace(server, endpoint=ipv6_of[endpoint])
         else:
             servers.append(server)
     return servers
+
+
+def machine_name(title: str) -> str:
+    """The field `server` for the addresses with this title: mobile-1 for Mobile 1."""
+    return title.lower().replace(" ", "-")
 
 
 def weights_for(centre_count: int, weights: Sequence[Weight]) -> Sequence[Weight]:

@@ -5,21 +5,20 @@ from __future__ import annotations
 from collections.abc import Iterator
 from operator import attrgetter
 
-from trunkline.documents.access_domain import ANSWERS_WITH, AccessDomain
+from trunkline.documents.access_domain import AccessDomain
 from trunkline.documents.config import Config
-from trunkline.errors import DocumentError, Problem
+from trunkline.documents.monitors.http import WebMonitor
+from trunkline.errors import DocumentError
 from trunkline.health.availability import is_non_preemptive
 from trunkline.reasons.reason import Reason
-from trunkline.scenarios.scenario import PoolPlan, Scenario, Server, ServerScenario
-from trunkline.scenarios.way_in import name_in_zone, small_zone
+from trunkline.scenarios.scenario import PoolPlan, Server, ServerScenario
+from trunkline.scenarios.way_in import label_of, name_in_zone, small_zone
 
 
-def with_servers(scenario: Scenario, config: Config) -> Scenario:
-    """The scenario with the pools of the name `servers_of`, which may be the one that users type. Raises DocumentError
-    if that name has no servers, or if the copy would give users other servers than it does."""
-    if not (isinstance(scenario, ServerScenario) and (given := scenario.servers_of)):
-        return scenario
-    domains = _domains(given, config) or _domains(name_in_zone(given, small_zone(given)), config)
+def with_servers(scenario: ServerScenario, given: str, config: Config) -> ServerScenario:
+    """The scenario with copies of the pools of the given name, and the path of its checks. Raises DocumentError if that
+    name has no servers, or if the copy would give users other servers than it does."""
+    domains = model_domains(given, config)
     plans = {domain.type: list(_plans(domain, config)) for domain in domains}
     plans = {record_type: pools for record_type, pools in plans.items() if pools}
     other_policies = {domain.policy for domain in domains} - {scenario.policy}
@@ -32,19 +31,19 @@ def with_servers(scenario: Scenario, config: Config) -> Scenario:
     elif names := sorted({name for domain in domains for name in _taken_out(domain, config)}):
         reason = Reason("servers_of_out_of_service", names=tuple(names))
     else:
-        return scenario.with_pools(plans)
-    raise DocumentError([Problem(f"scenario {scenario.command()}", "servers_of", reason)])
+        paths = (monitor.path for monitor in config.monitors_of(domains) if isinstance(monitor, WebMonitor))
+        return scenario.fitted(copied_pools=plans, copied_path=next(paths, None))
+    raise DocumentError([scenario.problem("servers_of", reason)])
 
 
-def _domains(name: str, config: Config) -> list[AccessDomain]:
-    """The enabled record types of the name, or all while none is."""
-    domains = list(filter(None, (config.access_domains.get(f"{name}/{record_type}") for record_type in ANSWERS_WITH)))
+def model_domains(name: str, config: Config) -> list[AccessDomain]:
+    """The enabled record types of a name that another is to follow, or all while none is."""
+    domains = config.domains_named(name) or config.domains_named(name_in_zone(name, small_zone(name)))
     return [domain for domain in domains if domain.enabled] or domains
 
 
 def _taken_out(domain: AccessDomain, config: Config) -> Iterator[str]:
-    for member in (member for reference in domain.pools for member in config.pools[reference.pool].addresses):
-        address = config.addresses[member.address]
+    for address in config.addresses_of([domain]):
         override = config.overrides.get(address.name)
         is_unavailable = address.mode == "manual" and address.manual_status != "available"
         if address.enabled and (override.state != "up" if override else is_unavailable):
@@ -54,8 +53,11 @@ def _taken_out(domain: AccessDomain, config: Config) -> Iterator[str]:
 def _plans(domain: AccessDomain, config: Config) -> Iterator[PoolPlan]:
     """The enabled pools with their enabled addresses."""
 
+    first_words = {pool.name.partition(" ")[0] for pool in config.pools_of([domain])}
+    label = min(first_words) if len(first_words) == 1 and len(domain.pools) > 1 else label_of(domain.name)
+
     def title(name: str) -> str:
-        return name.removeprefix(f"{domain.name.partition('.')[0]} ").removeprefix(f"{domain.type} ")
+        return name.removeprefix(f"{label} ").removeprefix(f"{domain.type} ")
 
     for reference in sorted(domain.pools, key=attrgetter("serial")):
         pool = config.pools[reference.pool]

@@ -78,7 +78,16 @@ def alias_of(name: str, zone: str, host: str) -> str:
     usual = usual_alias(name) if zone == small_zone(name) else ""
     if not typed or is_address(typed) or (usual and typed == host_for(usual)):
         return usual
-    return "" if typed == host_for(name) else typed
+    if typed == host_for(name):
+        return ""
+    return typed.replace("any", "*", 1) if host.startswith("*.") else typed
+
+
+def label_of(name: str) -> str:
+    """What the names of an access domain's objects begin with: www for www.gtm.example.com, any for the wildcard."""
+    if name.startswith(f"*.{SMALL_ZONE_LABEL}."):
+        return "any"
+    return next((label for label in name.split(".") if label != "*"), "any")
 
 
 def cname_record(alias: str, name: str) -> str:

@@ -8,6 +8,7 @@ are the same servers.
 from __future__ import annotations
 
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
+from itertools import pairwise
 
 from trunkline.documents.access_domain import AccessDomain
 from trunkline.documents.config import Config, Key
@@ -59,6 +60,49 @@ def documents_to_store(
     return put, deleted
 
 
+def inherited_members(before: Config, after: Config, keys: Iterable[str]) -> list[ActiveMember]:
+    """The active members with which these access domains begin if they have none, or have got other pools. Without
+    them, they would lead to the former primary.
+
+    They follow a name with the same pools, or else stay with the servers that their own name has used.
+    """
+    domains = (after.access_domains[key] for key in keys if key in after.access_domains)
+    beginning = [
+        domain for domain in domains if _keeps_active(domain) and active_member(domain, after) not in _pools(domain)
+    ]
+    by_pools = _active_by_pools(after) if beginning else {}
+    inherited = []
+    for domain in beginning:
+        pools = _pools(domain)
+        members = by_pools.get(pools) or _on_former_servers(domain, before, after)
+        if position := max(map(pools.index, members), default=0):
+            inherited.append(_as_active(domain, pools[position]))
+    return inherited
+
+
+def _pools(domain: AccessDomain) -> tuple[str, ...]:
+    return tuple(name for _, name in sorted((ref.serial, ref.pool) for ref in domain.pools))
+
+
+def _active_by_pools(config: Config) -> dict[tuple[str, ...], dict[str, AccessDomain]]:
+    """For each non-preemptive list of pools: its active members, each with one access domain that uses it."""
+    by_pools: dict[tuple[str, ...], dict[str, AccessDomain]] = {}
+    for name, active in sorted(config.active_members.items()):
+        domain = config.access_domains.get(name.partition(" ")[2])
+        if domain and _keeps_active(domain) and active.member in _pools(domain):
+            by_pools.setdefault(_pools(domain), {}).setdefault(active.member, domain)
+    return by_pools
+
+
+def _on_former_servers(domain: AccessDomain, before: Config, after: Config) -> Iterator[str]:
+    """The pools of the access domain whose servers were active for its name, with any record type."""
+    for former in before.domains_named(domain.name):
+        if active := before.pools.get(active_member(former, before) or ""):
+            endpoints = {before.addresses[ref.address].endpoint for ref in active.addresses}
+            servers = {after.servers.at(endpoint) for endpoint in endpoints}
+            yield from (name for name, of_pool in _servers_by_member(domain, after).items() if of_pool <= servers)
+
+
 def active_addresses(config: Config) -> set[str]:
     """The names of the addresses that are active members, or are in a pool that is one."""
     names = set()
@@ -71,11 +115,15 @@ def active_addresses(config: Config) -> set[str]:
 
 
 def lists_apart(config: Config) -> list[tuple[Owner, Owner]]:
-    """The lists for A and AAAA of a name whose active members differ. Without names of servers, positions count."""
+    """The lists whose active members differ, although they are for A and AAAA of one name, or have the same pools.
+    Without names of servers, positions count."""
     keys = (name.partition(" ") for name in sorted(config.active_members))
     owners = (config.documents.get((kind, key)) for kind, _, key in keys)
     pairs = ((owner, twin) for owner in owners if isinstance(owner, Owner) for twin in _twins(owner, config))
-    return [(owner, twin) for owner, twin in pairs if owner.key < twin.key and _are_apart(owner, twin, config)]
+    apart = [(owner, twin) for owner, twin in pairs if owner.key < twin.key and _are_apart(owner, twin, config)]
+    for users in _active_by_pools(config).values():
+        apart += pairwise(users.values())
+    return apart
 
 
 def _are_apart(owner: Owner, twin: Owner, config: Config) -> bool:

@@ -123,6 +123,8 @@ def test_a_drain_of_one_address_is_uncertain_while_its_server_is_answered(run, g
 def test_without_the_field_a_drain_names_the_other_version(run, gtm):
     create(run, "www", "--mobile 127.1.1.1 --telecom 127.2.2.2")
     create(run, "www", "--type AAAA --mobile 2001:db8::1 --telecom 2001:db8::2")
+    for name in servers(gtm):
+        gtm.patch("address", name, {"server": None})
     done = run("drain", "127.1.1.1", "--reason", "disks", "--yes")
     assert "the answers for IPv6 are unchanged: www AAAA Mobile 1, www AAAA Telecom 1" in done.stdout
     assert "no longer in any answer" not in done.stdout

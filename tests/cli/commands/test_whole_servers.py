@@ -40,8 +40,8 @@ def create_database(run, gtm, primary, standby, *options):
         gtm.patch("address", body["name"], {"monitors": []})
 
 
-def answers(gtm):
-    return tuple(gtm.probe("db.example.com", record_type)[0].answer[0] for record_type in ("A", "AAAA"))
+def answers(gtm, name="db.example.com"):
+    return tuple(gtm.probe(name, record_type)[0].answer[0] for record_type in ("A", "AAAA"))
 
 
 def stored_since(gtm, record_type, revision):
@@ -69,11 +69,35 @@ def test_both_versions_of_a_database_move_together_and_return_on_purpose(run, gt
 def test_without_the_field_the_versions_move_apart_with_a_warning_until_it_is_set(run, gtm):
     create_database(run, gtm, PRIMARY[:1], STANDBY[:1])
     create_database(run, gtm, PRIMARY[1:], STANDBY[1:], "--type", "AAAA")
+    for body in gtm.list("address").body:
+        gtm.patch("address", body["name"], {"server": None})
     take_out_briefly(run, gtm, PRIMARY[0], expected=(STANDBY[0], PRIMARY[1]))
-    eventually(lambda: "IPv4 and IPv6 lead to different servers" in run("status").stdout)
+    eventually(lambda: "users are split between servers" in run("status").stdout)
     for body in gtm.list("address").body:
         gtm.patch("address", body["name"], {"server": "first" if body["endpoint"] in PRIMARY else "second"})
-    eventually(lambda: answers(gtm) == STANDBY and "different servers" not in run("status").stdout)
+    eventually(lambda: answers(gtm) == STANDBY and "split between servers" not in run("status").stdout)
+
+
+def test_a_second_name_begins_with_the_active_member_and_keeps_it_with_any_pools(run, gtm):
+    create_database(run, gtm, PRIMARY, STANDBY)
+    take_out_briefly(run, gtm, PRIMARY[0], expected=STANDBY)
+    succeed(run, "scenario", "custom", "sql.example.com", "--pools-of", "db.example.com", "--enable")
+    assert answers(gtm, "sql.example.com") == STANDBY
+    for command in ("unshare sql.example.com", "share --pools-of db.example.com"):
+        succeed(run, *command.split())
+        assert answers(gtm, "sql.example.com") == STANDBY
+    by_hand = gtm.get("access_domain", "db.example.com/A").body | {"name": "file.example.com"}
+    assert [change.after for change in gtm.plan({"access_domains": [by_hand]}).answers] == [STANDBY[:1]]
+
+
+def test_an_undo_of_sharing_after_a_failover_keeps_the_standby(run, gtm):
+    create_database(run, gtm, PRIMARY, STANDBY)
+    succeed(run, "scenario", "custom", "sql.example.com", "--pools-of", "db.example.com", "--enable")
+    gtm.unshare("sql.example.com")
+    shared = gtm.share("db.example.com")
+    take_out_briefly(run, gtm, PRIMARY[0], expected=STANDBY)
+    gtm.undo(shared.revision)
+    assert answers(gtm, "sql.example.com") == STANDBY
 
 
 @pytest.mark.usefixtures("site")

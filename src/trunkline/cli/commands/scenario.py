@@ -26,7 +26,7 @@ from trunkline.scenarios.scenario import Scenario, schema_of
 ABOUT = """Create all objects of a common set-up with one command.
 
 The result is ordinary objects, which can be changed like any others. Without a name and addresses, the command
-creates an example with loopback addresses.
+creates an example with loopback addresses. Further names share its pools and checks with --pools-of.
 """
 
 DryRun = Annotated[bool, typer.Option("--dry-run", help="Only print the objects, as YAML for `trunkline apply`.")]
@@ -70,7 +70,9 @@ def _option(name: str, schema: Mapping[str, Any]) -> inspect.Parameter:
     settings: dict[str, Any] = {"help": _sentence(schema["description"]), "show_default": _default(schema) or False}
     if name == "name":
         return _parameter(name, Annotated[str | None, typer.Argument(metavar="NAME", **settings)])
-    if name == "servers_of":
+    if name == "more_names":
+        return _parameter(name, Annotated[list[str] | None, typer.Argument(metavar="[MORE]…", **settings)])
+    if name in ("servers_of", "pools_of"):
         settings["metavar"] = "NAME"
     if schema["type"] == "array":
         settings["metavar"] = "ONE,TWO,…"

@@ -14,6 +14,7 @@ from trunkline.control.roles import Principal
 from trunkline.control.teams.handover import warn_of_handovers
 from trunkline.control.teams.losses import warn_of_losses
 from trunkline.control.teams.rights import authorise_team, refuse_foreign_secrets, refuse_former_keys
+from trunkline.documents.access_domain import AccessDomain
 from trunkline.documents.config import Config, Key
 from trunkline.documents.contact_group import ContactGroup
 from trunkline.documents.document import Document
@@ -24,6 +25,7 @@ from trunkline.documents.zones.serial import kept_serials, noted_deletions
 from trunkline.errors import DocumentError, Problem
 from trunkline.node.cluster import Cluster
 from trunkline.reasons.reason import Reason
+from trunkline.steering.memory import inherited_members
 
 
 @dataclass(frozen=True)
@@ -85,7 +87,22 @@ def prepare(
     warnings = [*draft.warnings, *warn_of_handovers(present, after, changed_keys)]
     if not (draft.is_renaming or change.revision_only):
         warnings += warn_of_losses(present, after, changed_keys, principal.teams)
-    return PreparedChange(present, after, replace(draft, warnings=tuple(warnings)), changed_keys)
+    return _with_active_members(PreparedChange(present, after, replace(draft, warnings=tuple(warnings)), changed_keys))
+
+
+def _with_active_members(prepared: PreparedChange) -> PreparedChange:
+    """Adds the active members of new lists to the same write, so that no node ever answers with another."""
+    if not prepared.before.active_members:
+        return prepared
+    domain_keys = (key for kind, key in prepared.changed_keys if kind == AccessDomain.kind)
+    members = inherited_members(prepared.before, prepared.after, domain_keys)
+    if not members:
+        return prepared
+    keys = set(map(key_of, members))
+    others = [document for document in prepared.draft.carried_over if key_of(document) not in keys]
+    deleted = [key for key in prepared.draft.deleted if key not in keys]
+    draft = replace(prepared.draft, carried_over=[*others, *members], deleted=deleted)
+    return replace(prepared, after=prepared.after.changed(members, (), prepared.after.revision), draft=draft)
 
 
 def with_serials(prepared: PreparedChange) -> PreparedChange:

@@ -12,8 +12,9 @@ from trunkline.control.delegation.check import addresses_in_zone
 from trunkline.control.documents.change import Change, Draft
 from trunkline.control.documents.prepare import key_of
 from trunkline.control.teams.assignment import with_teams
+from trunkline.documents.access_domain import AccessDomain
 from trunkline.documents.config import Config
-from trunkline.documents.dns_name import parse_name
+from trunkline.documents.dns_name import parse_name, with_parents
 from trunkline.documents.document import Document
 from trunkline.documents.monitors.host import host_for
 from trunkline.documents.monitors.monitor import Monitor
@@ -25,6 +26,7 @@ from trunkline.health.by_line import locations_by_line
 from trunkline.impact.gaps.name_servers import public_address
 from trunkline.reasons.reason import Reason
 from trunkline.results.nodes import Member
+from trunkline.scenarios.later_ipv6 import beside_ipv4
 from trunkline.scenarios.next_steps import next_steps, provider_records
 from trunkline.scenarios.notes import notes_on
 from trunkline.scenarios.scenario import Scenario, ServerScenario
@@ -74,17 +76,19 @@ def _has_name_servers(zone: Zone, scenario: Scenario) -> bool:
 def set_up(scenario: Scenario, teams: Sequence[str] = (), without: Collection[str] = ()) -> Change:
     """The change that creates the objects of the scenario.
 
-    A zone that already exists stays as it is. If any other object exists, the change is refused with DocumentError.
+    A zone that already exists stays as it is, and a name that has only IPv4 can get IPv6. If any other object exists,
+    the change is refused with DocumentError.
     `teams` are the caller's teams. The objects go to the team that owns the scenario's name, or else to the first team.
     The objects are created `without` these fields.
     """
 
     def derive(present: Config) -> Draft:
-        named = _with_server_names(scenario.documents(present.zones), present)
-        documents = [_without(document, without) for document in named]
-        if problems := list(_problems(present, scenario, documents)):
+        created, paired = beside_ipv4(scenario, scenario.documents(present.zones), present)
+        if problems := list(_problems(present, scenario, created)):
             raise DocumentError(problems)
-        new_documents = [document for document in documents if key_of(document) not in present.documents]
+        created = [document for document in created if key_of(document) not in present.documents]
+        documents = (_without(document, without) for document in _with_server_names([*created, *paired], present))
+        new_documents = [document for document in documents if document != present.documents.get(key_of(document))]
         name_owner = present.name_owners.team_of(scenario.name)
         new_teams = [name_owner] if name_owner and name_owner in teams else teams[:1]
         return Draft(put=with_teams(new_documents, present, new_teams))
@@ -110,7 +114,7 @@ def _with_server_names(documents: Sequence[Document], present: Config) -> Iterat
 
 
 def _without(document: Document, fields: Collection[str]) -> Document:
-    if not isinstance(document, Monitor | Address):
+    if not isinstance(document, Monitor | Address | AccessDomain):
         return document
     model_fields = type(document).model_fields
     return document.model_copy(update={name: model_fields[name].default for name in fields if name in model_fields})
@@ -155,40 +159,39 @@ def _zone(config: Config, scenario: Scenario, created: Sequence[Document]) -> tu
     return hosted.name if hosted else "", False
 
 
-def notes(config: Config, created: Sequence[Document]) -> tuple[str, ...]:
+def notes(config: Config, scenario: Scenario, created: Sequence[Document]) -> tuple[str, ...]:
     """What the operator should know about the created objects of a scenario, which `config` may contain already."""
-    new = Config.of(created)
-    others = (address for name, address in config.addresses.items() if name not in new.addresses)
-    return tuple(map(str, notes_on(new, others)))
+    reasons = list(notes_on(Config.of(created), config.changed(created, (), config.revision)))
+    if scenario.pools_of:
+        reasons.append(Reason("shares_checks", name=scenario.pools_of))
+    return tuple(map(str, reasons))
 
 
-def _zone_remedy(scenario: Scenario) -> Reason:
+def _zone_remedy(given: str, scenario: Scenario) -> Reason:
     """How to get a zone for the name, without taking its domain from the present provider."""
-    if is_whole_domain(scenario.name):
-        return Reason("move_domain", name=scenario.name)
-    zone = small_zone(scenario.name)
-    name = name_in_zone(scenario.name, zone)
-    if name == scenario.name:
+    if is_whole_domain(given):
+        return Reason("move_domain", name=given)
+    zone = small_zone(given)
+    name = name_in_zone(given, zone)
+    if name == given:
         return Reason("create_zone", name=zone)
     is_web = isinstance(scenario, ServerScenario) and scenario.protocol in ("http", "https")
-    host = host_for(scenario.name) if is_web else None
-    return Reason("use_small_zone", name=name, zone=zone, host=host)
+    return Reason("use_small_zone", name=name, zone=zone, host=host_for(given) if is_web else None)
 
 
 def _problems(config: Config, scenario: Scenario, documents: Sequence[Document]) -> Iterator[Problem]:
-    source = f"scenario {scenario.command()}"
-    if not (scenario.zone or config.zone_of(scenario.name)):
-        remedy = _zone_remedy(scenario)
-        yield Problem(source, "zone", Reason("no_zone", name=scenario.name, remedy=remedy))
+    for name in scenario.names:
+        if not (scenario.zone in with_parents(name) or config.zone_of(name)):
+            yield scenario.problem("zone", Reason("no_zone", name=name, remedy=_zone_remedy(name, scenario)))
     own_pool_names = scenario.pool_names if isinstance(scenario, ServerScenario) else ()
-    for document in documents:
-        if key_of(document) not in config.documents or isinstance(document, Zone):
-            continue
+    taken = [new for new in documents if key_of(new) in config.documents and not isinstance(new, Zone)]
+    taken_domains: list[Document] = [document for document in taken if isinstance(document, AccessDomain)]
+    for document in taken_domains or taken:  # no other prefix helps if the name exists
         name_taken = Reason("name_taken", noun=document.kind.replace("_", " "), name=document.key)
-        if document.key in scenario.keys:
+        if isinstance(document, AccessDomain):
             remedy = Reason("change_or_delete", kind=document.kind, name=document.key)
-            yield Problem(source, "name", name_taken.with_remedy(remedy))
+            yield scenario.problem("name", name_taken.with_remedy(remedy))
         elif document.kind == Pool.kind and document.name in own_pool_names:
-            yield Problem(source, "pool_names", name_taken.with_remedy(Reason("choose_pool_name")))
+            yield scenario.problem("pool_names", name_taken.with_remedy(Reason("choose_pool_name")))
         else:
-            yield Problem(source, "prefix", name_taken.with_remedy(Reason("choose_prefix")))
+            yield scenario.problem("prefix", name_taken.with_remedy(Reason("choose_prefix")))

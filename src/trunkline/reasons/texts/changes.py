@@ -18,6 +18,8 @@ TEXTS = {
     "change_renamed": Text("rename {kind} {name} to {new_name}", "将{kind} {name} 改名为 {new_name}"),
     "change_rolled_back": Text("rollback to revision {revision}", "回滚到配置版本 {revision}"),
     "change_scenario": Text("scenario {name}", "场景 {name}"),
+    "change_shared": Text("share the pools of {name}", "共用 {name} 的地址池"),
+    "change_unshared": Text("own checks for {name}", "为 {name} 设置独立检查"),
     "change_undone": Text("undo of revision {revision}", "撤销配置版本 {revision}"),
     "change_move_progress": Text("progress of a move", "迁移进度"),
     "change_zone_transferred": Text("serial {serial} from {server}", "来自 {server} 的序列号 {serial}"),

@@ -276,12 +276,12 @@ TEXTS = {
         "{cause}；其余节点继续按之前的配置应答：请修复该节点、更正配置或回滚，下一个配置版本将重新开始尝试",
     ),
     "active_members_apart": Text(
-        "IPv4 and IPv6 lead to different servers: {owners: and } stay with {members: and }[. So do {more} more pairs "
-        "of lists] | drain the server that users should leave, and undrain it. The lists move together if both "
+        "users are split between servers: {owners: and } stay with {members: and }[. So do {more} more pairs "
+        "of lists] | drain the server that users should leave, and undrain it. A and AAAA move together if both "
         "addresses of each machine work, and have the same name in the field `server`",
-        "IPv4 和 IPv6 解析到不同的服务器：{owners: 和 } 分别停留在 {members: 和 }[。另有 {more} 对列表也是如此] | "
+        "用户被分到不同的服务器：{owners: 和 } 分别停留在 {members: 和 }[。另有 {more} 对列表也是如此] | "
         "请摘除不应再使用的服务器，然后将其恢复。如果每台机器的两个地址都正常，且 `server` 字段的值相同，"
-        "两个列表就会一起切换",
+        "A 和 AAAA 就会一起切换",
     ),
     "active_members_differed": Text(
         "while nodes were apart, they answered with both {members: and } for {owner}[; now {active} is active]"

@@ -67,17 +67,18 @@ TEXTS = {
         "或只填写一种 IP 版本",
     ),
     "servers_of_non_preemptive": Text(
-        "{name} is non_preemptive, and a new name would not follow its active member | type the addresses",
-        "{name} 使用 non_preemptive，新域名不会跟随其当前成员 | 请直接填写地址",
+        "{name} is non_preemptive, and a new name would not follow its active member | use --pools-of",
+        "{name} 使用 non_preemptive，新域名不会跟随其当前成员 | 请改用 --pools-of",
     ),
     "servers_of_out_of_service": Text(
         "an operator has taken {names:, } out, and the new name would answer with that server | put it back first, or "
-        "type the addresses",
-        "{names:、} 已被操作员下线，而新域名会解析到该服务器 | 请先将其恢复，或直接填写地址",
+        "use --pools-of",
+        "{names:、} 已被操作员下线，而新域名会解析到该服务器 | 请先将其恢复，或改用 --pools-of",
     ),
     "checks_ask_for": Text(
-        "checks ask for {host} | if users type another name, make it the host of the monitor {monitor}",
-        "检查请求的域名是 {host} | 如果用户访问的是其他域名，请将其设为监控 {monitor} 的 host",
+        "checks ask for {host}[, with the path {path}] | if users type another name, make it the host of the "
+        "monitor {monitor}",
+        "检查请求的域名是 {host}[，路径是 {path}] | 如果用户访问的是其他域名，请将其设为监控 {monitor} 的 host",
     ),
     "use_small_zone": Text(
         "leave the domain at its provider: give the name {name} with --zone {zone}[ --host {host}], and add the "
