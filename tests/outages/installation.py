@@ -6,6 +6,7 @@ import subprocess
 import sys
 import time
 from contextlib import suppress
+from copy import deepcopy
 from dataclasses import dataclass
 from functools import cache
 from ipaddress import ip_network
@@ -24,6 +25,7 @@ from tests.outages.world import (
     AGENTS,
     NODES,
     PATIENCE,
+    SHARING,
     SHOP,
     SILENT_NETWORK,
     STEERED_NAME,
@@ -46,8 +48,8 @@ INVITATION = re.compile(r"trunkline join (\S+)")
 
 @dataclass(frozen=True)
 class Layout:
-    """What an installation consists of. It has two names with HTTPS, IPv4 and IPv6. If it `is_plain`, it has one name
-    with HTTP and IPv4, which other name servers and older releases can have too."""
+    """What an installation consists of. It has twenty names with HTTPS, IPv4 and IPv6. If it `is_plain`, it has one
+    name with HTTP and IPv4, which other name servers and older releases can have too."""
 
     is_plain: bool = False
     node_count: int = 2
@@ -89,7 +91,7 @@ class Installation:
         self._world = world
         self._layout = layout
         self._programs = programs
-        self._address_count = len(SERVERS) * len(world.names) * len(world.record_types)
+        self._address_count = len(SERVERS) * len(world.names - SHARING.keys()) * len(world.record_types)
         self._carriers = list(AGENTS) if layout.has_agents else []
         can_join = all(map(_can_join, (programs.primary, programs.replica, programs.agents)))
         if can_join:
@@ -263,6 +265,12 @@ class Installation:
         for name, options in ((NAME, [*zone, *servers]), (SHOP, ["--servers-of", NAME])):
             checks = ["--host", name, "--protocol", "https", "--within", f"{within}s"]
             self.command("ns1", "scenario", "multi-isp", STEERED_NAMES[name], *options, *checks, "--enable")
+        if _scenario_has("--pools-of", self._programs.primary):
+            self.command("ns1", "scenario", "multi-isp", *SHARING, "--pools-of", NAME, "--enable")
+        else:
+            first = [self._get("ns1", f"/v1/access_domains/{STEERED_NAME}/{kind}") for kind in ("A", "AAAA")]
+            domains = [deepcopy(domain) | {"name": name} for name in SHARING.values() for domain in first]
+            self._apply({"access_domains": domains})
 
     def _give_own_monitor(self, carrier):
         """The carrier's server gets a copy of the monitor that the others share."""

@@ -326,7 +326,7 @@ ROWS = {
     "refuses": Row("a server refuses connections", (Step(stop("server-mobile"), MOBILE_MOVES),), PLAIN),
     "hangs": Row("a server hangs", (Step(hang("server-mobile"), MOBILE_MOVES),)),
     "off": Row("a server is powered off", (Step(power_off("server-mobile"), MOBILE_MOVES),), PLAIN),
-    "off-both": of_going_live("the same, with two names and IPv6", Step(power_off("server-mobile"), MOBILE_MOVES)),
+    "off-both": of_going_live("the same, with twenty names and IPv6", Step(power_off("server-mobile"), MOBILE_MOVES)),
     "ipv6": of_going_live(
         "a server loses only its IPv6",
         Step(lose_ipv6("server-mobile"), MOBILE_MOVES, hit=prefers_ipv6, ends_on_ipv6=True),
@@ -346,7 +346,7 @@ ROWS = {
         Step(drop_ipv6_of_agent, None, counts_moves=True, hit=prefers_ipv6, ends_on_ipv6=True),
     ),
     "502-shop": of_going_live(
-        "a server answers 502 for one of two names",
+        "a server answers 502 for the name with own checks",
         Step(break_shop, MOBILE_MOVES, hit=lambda habit: habit.name == SHOP),
     ),
     "502": Row("a server answers 502 for the users' name", (Step(answer_502, MOBILE_MOVES),)),

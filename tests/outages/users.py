@@ -17,7 +17,7 @@ import dns.message
 from network import NAME, USERS
 
 from tests.outages.cdn import server_at
-from tests.outages.world import SHOP, wait_until
+from tests.outages.world import OTHER_DOMAIN, SHOP, wait_until
 
 USERS_PER_CARRIER = 6
 """Each has a resolver of their own, because all users of one resolver get a new answer at the same moment."""
@@ -39,7 +39,10 @@ RECORDS = {
 }
 """Type, class, TTL, length and address. Searching is much faster than parsing."""
 
-REQUESTS = {name: f"GET / HTTP/1.0\r\nHost: {name}\r\n\r\n".encode() for name in (NAME, SHOP)}
+PREFERS_IPV6 = {NAME: True, OTHER_DOMAIN: False, "tenant.example.com": True}
+"""The visited names on shared pools. The last is answered by the wildcard."""
+
+REQUESTS = {name: f"GET / HTTP/1.0\r\nHost: {name}\r\n\r\n".encode() for name in (*PREFERS_IPV6, SHOP)}
 
 TLS = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
 TLS.check_hostname = False
@@ -53,7 +56,7 @@ class Habit:
     uses_https: bool = False
 
 
-HABITS = [Habit(name, prefers_ipv6, uses_https=True) for prefers_ipv6 in (True, False, True) for name in (NAME, SHOP)]
+HABITS = [Habit(name, PREFERS_IPV6[shared], uses_https=True) for shared in PREFERS_IPV6 for name in (shared, SHOP)]
 """The habits of the six users of each carrier, unless the world is plain."""
 
 

@@ -31,7 +31,17 @@ STEERED_NAME = f"www.{ZONE}"
 """The users' name stays in the parent zone, with a CNAME record that leads here."""
 
 SHOP = "shop.example.com"
-STEERED_NAMES = {NAME: STEERED_NAME, SHOP: f"shop.{ZONE}"}
+"""The only further name with checks of its own."""
+
+OTHER_DOMAIN = "www.example.cn"
+SHARING = {
+    "*.example.com": f"*.{ZONE}",
+    OTHER_DOMAIN: f"{OTHER_DOMAIN}.{ZONE}",
+    **{f"app{number}.example.com": f"app{number}.{ZONE}" for number in range(16)},
+}
+"""The names that share the pools of the first."""
+
+STEERED_NAMES = {NAME: STEERED_NAME, SHOP: f"shop.{ZONE}", **SHARING}
 
 NODE_CARRIERS = {"ns1": "mobile", "ns2": "telecom", "ns3": "unicom"}
 NODES = {node: USERS[carrier].rpartition(".")[0] + ".53" for node, carrier in NODE_CARRIERS.items()}
@@ -52,7 +62,7 @@ NGINX = """\
 daemon off; master_process off; user root; pid {folder}/pid; error_log stderr crit;
 events {{ worker_connections 2048; }}
 http {{
-  access_log off;
+  access_log off; server_names_hash_bucket_size 128;
   client_body_temp_path {folder}; proxy_temp_path {folder}; fastcgi_temp_path {folder};
   uwsgi_temp_path {folder}; scgi_temp_path {folder};
   upstream back_ends {{ server 127.0.0.1:8081 max_fails=0; server 127.0.0.1:8082 max_fails=0; }}
@@ -187,7 +197,7 @@ class Webhook(BaseHTTPRequestHandler):
 class World:
     """It moves this process to a new network. `programs` has what runs on each machine, by the machine's name.
 
-    It has two names and both IP versions, or only one name and IPv4 if it `is_plain`. All servers have the site over
+    It has twenty names and both IP versions, or only one name and IPv4 if it `is_plain`. All servers have the site over
     HTTP and HTTPS. With `has_redirect`, Mobile's server redirects the one to the other.
     With `has_rate_limit`, the servers of Mobile and Telecom answer 503 to a client that exceeds RATE_LIMIT.
     """
@@ -309,8 +319,8 @@ class World:
             program.start()
 
     def steers_all_users_home(self):
-        """Whether each node answers each carrier with only that carrier's server, for all names and types."""
-        cases = product(USERS, self.nodes, self.names, self.record_types)
+        """Whether each node answers each carrier with only that carrier's server, for the names that users visit."""
+        cases = product(USERS, self.nodes, self.names[:4], self.record_types)
         return all(self._servers_for(carrier, *question) == {carrier} for carrier, *question in cases)
 
     def ttl(self):
@@ -372,7 +382,7 @@ class World:
     def _start_parent(self):
         """The root zone delegates the zone to the nodes."""
         start_of_authority = ". 86400 SOA root. hostmaster. 1 3600 600 86400 60\n"
-        way_in = "".join(f"{name}. 600 CNAME {STEERED_NAMES[name]}.\n" for name in self.names)
+        way_in = "".join(f"{name}. 600 CNAME {STEERED_NAMES[name].replace('*', 'any')}.\n" for name in self.names)
         (self.folder / "root.hints").write_text(ROOT_HINTS)
         (self.folder / "root.zone").write_text(start_of_authority + ROOT_HINTS + self.name_server_records() + way_in)
         configuration = self.folder / "parent.conf"
