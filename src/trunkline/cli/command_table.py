@@ -52,7 +52,6 @@ COMMANDS: Groups = {
     },
     "Configure": {
         "scenario": Entry("Create the objects of a common set-up", "trunkline.cli.commands.scenario:scenario"),
-        "share": Entry("Let names share pools and checks; unshare ends that", "trunkline.cli.commands.sharing:share"),
         "plan": Entry("Show what apply would change", "trunkline.cli.commands.apply:plan"),
         "apply": Entry("Create or replace objects from files", "trunkline.cli.commands.apply:apply"),
         "set": Entry(
@@ -86,6 +85,7 @@ COMMANDS: Groups = {
     "Run on this machine": {},
     UNLISTED: {
         "add-server": Entry("Add a server to the pools of another", "trunkline.cli.commands.add_server:add_server"),
+        "share": Entry("Let names share pools and checks", "trunkline.cli.commands.sharing:share"),
         "unshare": Entry("Give a name its own checks", "trunkline.cli.commands.sharing:unshare"),
         "unsilence": Entry("End a silence", "trunkline.cli.commands.silence:unsilence"),
         "logout": Entry("End the sign-in of this terminal", "trunkline.cli.commands.login:logout"),

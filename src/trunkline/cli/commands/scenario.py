@@ -27,6 +27,7 @@ ABOUT = """Create all objects of a common set-up with one command.
 
 The result is ordinary objects, which can be changed like any others. Without a name and addresses, the command
 creates an example with loopback addresses. Further names share its pools and checks with --pools-of.
+`trunkline unshare` gives a name its own checks later, and `trunkline share` reverses that.
 """
 
 DryRun = Annotated[bool, typer.Option("--dry-run", help="Only print the objects, as YAML for `trunkline apply`.")]
