@@ -34,6 +34,7 @@ from trunkline.health.events import (
 )
 from trunkline.health.status import Health
 from trunkline.health.utilisation import Overload
+from trunkline.impact.checked_pages import only_checked
 from trunkline.impact.history.news import IncidentNews, UserNews
 from trunkline.impact.history.parts import Parts, Readers
 from trunkline.impact.moved_load import MovedLoad
@@ -210,6 +211,10 @@ def _alert(change: StatusChange, users: Users, impacts: _Impacts, config: Config
     if doubtful := impacts.doubtful_replacements(change):
         doubt = Reason("replacement_in_doubt", names=doubtful)
         message = replace(message, body=Reason("message", sentences=(doubt, message.body)))
+    is_outage = event in BAD and kind == "address" and impact.without_server
+    if is_outage and (note := only_checked({key: change.status.reason}, config)):
+        sentences = message.body, Reason("note_on_outage", note=note)
+        message = replace(message, body=Reason("message", sentences=sentences))
     if news and event in BAD and news.incident.revision and news.incident.cause_reason:
         cause = Reason("cause_is", cause=news.incident.cause_reason)
         message = replace(message, body=Reason("message", sentences=(message.body, cause)))

@@ -13,6 +13,7 @@ from typing import NamedTuple, TypeVar
 from trunkline.documents.config import Config, Key
 from trunkline.documents.servers import Title
 from trunkline.health.by_line import main_lines
+from trunkline.impact.checked_pages import only_checked
 from trunkline.impact.incidents import MAX_EXAMPLES, MAX_IN_SENTENCE
 from trunkline.impact.name_counts import is_ipv6, names_of
 from trunkline.impact.outages import Outage, only_version
@@ -143,6 +144,9 @@ class _Rows:
             lines=None if outage.keys else _first_lines(outage.lines),
             causes=(*self._states(incidents), *self._flaps(_addresses(incidents))) or None,
         )
+        failures = {incident.name: incident.reason for incident in incidents if incident.kind == "address"}
+        if note := only_checked(failures, self._config):
+            summary = several([summary, note])
         subject = incidents[0].name if incidents else examples[0]
         return self._problem(kinds.OUTAGE, subject, summary, incidents, extent)
 

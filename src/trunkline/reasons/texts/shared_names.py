@@ -17,6 +17,11 @@ TEXTS = {
     "shared_names_answer": Text("{names} answer {status} on {servers}", "{names} 在 {servers} 上均返回 {status}"),
     "shared_name_fails_on": Text("{names} fails on {servers}: {cause}", "{names} 在 {servers} 上访问失败：{cause}"),
     "shared_names_fail_on": Text("{names} fail on {servers}: {cause}", "{names} 在 {servers} 上均访问失败：{cause}"),
+    "only_page_checked": Text(
+        "the checks ask only for {pages}, so the other names are not known to be down",
+        "健康检查只请求 {pages}，因此尚不能确定其他域名是否不可用",
+    ),
+    "note_on_outage": Text("Note: {note}.", "注意：{note}。"),
     "certificate_of_names": Text("{servers}, for {names}: {cause}", "{servers} 上的 {names}：{cause}"),
     "certificate_for_another_name": Text("it was issued for another name", "证书是为其他域名签发的"),
     "install_certificate_of_name": Text(
