@@ -142,6 +142,7 @@ PARAMETERS: Mapping[str, dict[str, str]] = {
     "/explain": {"name": "www.example.com", "from": "192.0.2.1"},
     "/probe": {"name": "www.example.com"},
     "/availability": {"name": "www.example.org"},
+    "/price": {"address": "a"},
     "/checks": {"address": "a"},
     "/series": {"kind": "line_queries"},
     "/simulate": {"address": "a"},

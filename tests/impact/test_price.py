@@ -54,6 +54,14 @@ def test_the_price_counts_all_locations_addresses_and_names(
     assert [part for part in parts if part not in notes] == []
 
 
+def test_sharing_is_not_advised_for_names_whose_checks_differ() -> None:
+    config = company(copies=4)
+    monitors = [monitor.model_copy(update={"path": f"/{name}"}) for name, monitor in config.monitors.items()]
+    config = config.changed(monitors, (), 2)
+    (gap,) = examine(Installation(config, 0, "ns1", "", (), check_costs=costs_of(config, PAGE)), ["costly_checks"]).gaps
+    assert (gap.remedy_reason.code, gap.commands) == ("close_by_small_page", ())
+
+
 @pytest.mark.parametrize(
     ("size", "cost", "remedy"),
     [

@@ -25,6 +25,7 @@ from trunkline.control.documents.scenario import (
     with_name_servers,
 )
 from trunkline.control.documents.scenario_names import fitted
+from trunkline.control.price import price_of_change
 from trunkline.control.roles import VIEWERS
 from trunkline.documents.config import Config
 from trunkline.documents.document import Document
@@ -76,37 +77,39 @@ def _add_scenario(code: str, model: type[Scenario]) -> None:
         scenario, zone_notes = with_name_servers(scenario, given, node.stored, members_of(request.http).present())
         with advising_on_within(scenario):
             try:
-                created, result = await _create(request, scenario, dry_run=dry_run)
+                created, after, result = await _create(request, scenario, dry_run=dry_run)
             except DocumentError as error:
                 refused = fields_too_new(error) & EXTRAS
                 if not refused:
                     raise
-                created, result = await _create(request, scenario, refused, dry_run=dry_run)
+                created, after, result = await _create(request, scenario, refused, dry_run=dry_run)
                 zone_notes += tuple(map(str, notes_on_left_out(refused)))
-        return _respond(node.stored, scenario, created, zone_notes, result)
+        price = await price_of_change(node, after, map(key_of, created), request.caller)
+        return _respond(node.stored, scenario, created, (*map(str, price), *zone_notes), result)
 
 
 async def _create(
     request: Writing, scenario: Scenario, without: Collection[str] = (), *, dry_run: bool
-) -> tuple[Sequence[Document], ApplyResult | None]:
+) -> tuple[Sequence[Document], Config, ApplyResult | None]:
+    """The objects of the scenario, the configuration with them, and the result of the write."""
     node = request.node
     change = set_up(scenario, request.caller.teams, without)
     if dry_run:
         prepared = await asyncio.to_thread(prepare, node.cluster, change, request.caller, node.stored)
-        return prepared.draft.put, None
+        return prepared.draft.put, prepared.after, None
     result = await request.submit(change)
     order = {key_of(new): position for position, new in enumerate(scenario.documents(node.stored.zones))}
     written = [(change.kind, change.key) for change in result.documents if change.kind in SECTION_OF]
     written.sort(key=lambda key: order.get(key, len(order)))
     stored = node.stored.documents  # the stored objects have their team
-    return [stored[key] for key in written if key in stored], result
+    return [stored[key] for key in written if key in stored], node.stored, result
 
 
 def _respond(
     config: Config,
     scenario: Scenario,
     documents: Sequence[Document],
-    zone_notes: Sequence[str],
+    further_notes: Sequence[str],
     result: ApplyResult | None,
 ) -> Response:
     sections: dict[str, Any] = defaultdict(tuple)
@@ -116,7 +119,7 @@ def _respond(
         documents=Documents.model_construct(**sections),
         applied=result,
         next_steps=remaining_steps(config, scenario, documents),
-        notes=(*notes(config, scenario, documents), *zone_notes),
+        notes=(*notes(config, scenario, documents), *further_notes),
         records=records_to_add(config, scenario, documents),
     )
     return respond(body, etag=result.revision if result else None)

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import asyncio
+from dataclasses import replace
 from typing import Any
 
 from fastapi import Request, Response
@@ -13,12 +14,15 @@ from trunkline.api.change_request import Writing
 from trunkline.api.router import JSON, V1Router
 from trunkline.control.documents.change import Change
 from trunkline.control.documents.plan import plan
+from trunkline.control.documents.prepare import prepare
 from trunkline.control.documents.sharing import failing_addresses, share, unshare
+from trunkline.control.price import price_of_change
 from trunkline.control.roles import OPERATORS, VIEWERS
 from trunkline.documents.reading.read import read_document
 from trunkline.documents.sharing import Share, Unshare
 from trunkline.node.node import Node
 from trunkline.results.documents import ApplyResult, Plan
+from trunkline.results.traffic import Price
 
 router = V1Router("scenarios")
 
@@ -64,8 +68,11 @@ async def unshare_pools(request: Writing) -> Response:
 @router.add("POST /plan/unshare", VIEWERS, "Plan giving a name its own checks", response_model=Plan, body=_unshare_body)
 async def plan_unshare(request: Request, node: ThisNode, caller: Caller) -> Response:
     """Nothing is written. The ETag is the revision that the plan was compared with."""
-    result = await plan(node, await _read_change(Unshare, request, node), caller)
-    return await respond_in_parts(result, etag=result.revision)
+    change = await _read_change(Unshare, request, node)
+    result = await plan(node, change, caller)
+    prepared = await asyncio.to_thread(prepare, node.cluster, change, caller, node.stored, is_plan=True)
+    price = Price.of(await price_of_change(node, prepared.after, prepared.changed_keys, caller))
+    return await respond_in_parts(replace(result, price=price), etag=result.revision)
 
 
 async def _read_change(model: type[Share | Unshare], request: Request, node: Node) -> Change:

@@ -29,7 +29,7 @@ SWITCHING_PROTOCOLS = 101
 TCP_BYTES = 250
 """About what a server sends to open and close a connection, with the headers of its first packets."""
 
-UNREAD_BYTES = 16_000
+UNREAD_BYTES = 20_000
 """About how much more of a long body is under way when a check closes the connection."""
 
 UNREAD_BYTES_OF_SEARCH = 64_000

@@ -106,6 +106,7 @@ def render_plan(plan: Plan, locate: Locate = list, *, list_all: bool = False) ->
     """
     yield from _document_changes(plan.documents)
     yield from _warnings(plan.warnings, locate)
+    yield from render_price(plan)
     yield from changed_answers(plan.answers, list_all=list_all)
     yield from render_loads(plan.traffic)
     if plan.answers_when_up:
@@ -127,6 +128,11 @@ def render_plan(plan: Plan, locate: Locate = list, *, list_all: bool = False) ->
     if plan.answers_after_rollout:
         summary += f", {len(plan.answers_after_rollout):,} when the rollout continues"
     yield Text(summary)
+
+
+def render_price(plan: Plan) -> Output:
+    """What checks cost the servers after a change, if its plan says so."""
+    return [Text(f"note: {note}") for note in plan.price.reasons]
 
 
 def render_moves(plan: Plan) -> Output:

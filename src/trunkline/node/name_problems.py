@@ -43,7 +43,7 @@ def describe_faults(
     return NameProblem(causes, min(faults).name, domains={check.domain for check in faults})
 
 
-def _sentence(problem_type: ProblemType, cause: int | Reason, names: Sequence[str], servers: Reason) -> Reason:
+def _sentence(problem_type: ProblemType, cause: int | Reason, names: Sequence[str], servers: Reason | None) -> Reason:
     listed = named_servers(names)
     if problem_type is not SHARED_NAME_FAILS:
         return Reason("certificate_of_names", names=listed, servers=servers, cause=cause)

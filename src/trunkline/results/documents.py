@@ -12,7 +12,7 @@ from trunkline.errors import Problem
 from trunkline.reasons.reason import Reason
 from trunkline.results.answers import AnswerChange
 from trunkline.results.harm import Harm
-from trunkline.results.traffic import Loads
+from trunkline.results.traffic import Loads, Price
 
 
 class ChangeKind(StrEnum):
@@ -104,6 +104,8 @@ class Plan:
     `answers_after_rollout` then has the other answers that the change leads to when the rollout continues, and `harm`
     covers both.
 
+    `price` says what checks would cost the servers. Only the plan of giving a name its own checks has it.
+
     `warnings` report valid but unusual settings in the changed objects. `warning_reasons` has these warnings as data.
     """
 
@@ -117,6 +119,7 @@ class Plan:
     servers: Mapping[str, str] = field(default_factory=dict)
     harm: Harm | None = None
     answers_after_rollout: tuple[AnswerChange, ...] = ()
+    price: Price = field(default_factory=Price)
     warning_reasons: tuple[Reason, ...] = field(default=(), init=False)
 
     def __post_init__(self) -> None:

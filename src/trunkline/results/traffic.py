@@ -215,13 +215,25 @@ def rate_text(rate: float) -> str:
 
 
 @dataclass(frozen=True)
-class Price:
-    """What checks cost servers, as sentences and as data. Both are empty for servers without checks."""
+class PriceNote:
+    """One sentence of a price, as text and as data."""
 
-    notes: tuple[str, ...] = ()
-    reasons: tuple[Reason, ...] = ()
+    because: str
+    reason: Reason
+
+
+@dataclass(frozen=True)
+class Price:
+    """What checks cost servers. There are no notes for servers without checks."""
+
+    notes: tuple[PriceNote, ...] = ()
 
     @classmethod
     def of(cls, reasons: tuple[Reason, ...]) -> Price:
         """The price with these reasons."""
-        return cls(tuple(map(str, reasons)), reasons)
+        return cls(tuple(PriceNote(str(reason), reason) for reason in reasons))
+
+    @property
+    def reasons(self) -> tuple[Reason, ...]:
+        """The notes as data."""
+        return tuple(note.reason for note in self.notes)

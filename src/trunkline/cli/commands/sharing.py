@@ -2,12 +2,13 @@
 
 from __future__ import annotations
 
+from itertools import chain
 from typing import TYPE_CHECKING, Annotated
 
 import typer
 from rich.text import Text
 
-from trunkline.cli.change_output import effect_of, print_change, print_plan
+from trunkline.cli.change_output import effect_of, print_change, print_plan, render_applied, render_price
 from trunkline.cli.harm import print_harm
 from trunkline.cli.options import DryRun, Reason
 from trunkline.cli.output import Output, count
@@ -70,7 +71,9 @@ def unshare(
 
     For example: trunkline unshare pay.example.com --path /health
     """
+    plan = session.client.plan_unshare(name, path=path)
     if dry_run:
-        print_plan(session, session.client.plan_unshare(name, path=path))
-    else:
-        print_change(session, session.client.unshare(name, path=path, why=reason), False)
+        print_plan(session, plan)
+        return
+    result = session.client.unshare(name, path=path, why=reason)
+    print_change(session, result, False, lambda written: chain(render_price(plan), render_applied(written)))

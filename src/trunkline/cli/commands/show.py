@@ -24,7 +24,7 @@ from trunkline.cli.watch import Watch, watch
 from trunkline.client import Client, Fetched, Json, StatusPage
 from trunkline.documents.kind_names import SECTION_OF
 from trunkline.errors import NotFound, NotReady
-from trunkline.reasons.reason import Reason
+from trunkline.reasons.reason import Reason, several
 from trunkline.results.status import (
     AddressStatus,
     DomainStatus,
@@ -241,11 +241,10 @@ def _read_one(client: Client, kind: str, key: str) -> tuple[Json, Output]:
     loads = _loads(client, kind, key) if status and kind in ("address", "pool") else None
     if loads:
         result["traffic"] = loads
-    price = _price(client, key) if kind == "address" else ()
+    price = _price(client, key) if kind == "address" else None
     if price:
         result["price"] = price
-    price_lines: Sequence[str | Text] = ["", *(Text(str(note)) for note in price)] if price else []
-    return result, chain(_render_one(kind, fetched, status, failover), price_lines, render_loads(loads or Loads()))
+    return result, chain(_render_one(kind, fetched, status, failover, price), render_loads(loads or Loads()))
 
 
 def _failover_time(client: Client, monitor: Json) -> Reason:
@@ -259,12 +258,13 @@ def _failover_time(client: Client, monitor: Json) -> Reason:
     return monitor_failover(Monitor.model_validate(monitor))
 
 
-def _price(client: Client, address: str) -> tuple[Reason, ...]:
-    """What checks cost the server; empty if the node is too old to say it."""
+def _price(client: Client, address: str) -> Reason | None:
+    """What checks cost the server; None if it has none, or the node is too old to say it."""
     try:
-        return client.price(address).reasons
+        reasons = client.price(address).reasons
     except NotFound:
-        return ()
+        return None
+    return several(reasons) if reasons else None
 
 
 def _loads(client: Client, kind: str, key: str) -> Loads | None:
@@ -297,7 +297,9 @@ def _delegation_text(result: WatchedDelegation | None) -> Text:
     return Text.assemble(f"delegation at {format_time(result.checked)}: ", verdict, f": {result.because}")
 
 
-def _render_one(kind: str, fetched: Fetched[Json], status: Status | None, failover: Reason | None) -> Output:
+def _render_one(
+    kind: str, fetched: Fetched[Json], status: Status | None, failover: Reason | None, price: Reason | None
+) -> Output:
     from trunkline.cli.commands.export import body_to_yaml  # slow to import
 
     yield body_to_yaml(fetched.body).rstrip()
@@ -320,6 +322,9 @@ def _render_one(kind: str, fetched: Fetched[Json], status: Status | None, failov
         yield ""
         yield resolved_hosts(status)
         yield from (Text(host.because, "dim") for host in status.hosts if host.reason.codes & NOTABLE_LOOKUPS)
+    if price:
+        yield ""
+        yield Text(str(price))
     if isinstance(status, AddressStatus) and status.tasks:
         yield ""
         yield results_by_location(status)

@@ -2,11 +2,13 @@
 
 from __future__ import annotations
 
-from collections import Counter
+from itertools import islice
 
+from trunkline.documents.access_domain import AccessDomain
 from trunkline.documents.config import Config
+from trunkline.documents.copies import CopyComparison
 from trunkline.impact.gaps.installation import Finding, Findings, Installation
-from trunkline.impact.price import CheckLoad, ServerPrice, price_notes, server_prices, tasks_by_server
+from trunkline.impact.price import ServerPrice, price_notes, server_prices, tasks_by_server
 from trunkline.impact.typed_names import typed_name
 from trunkline.reasons.reason import Reason, several
 from trunkline.reasons.shell import shell_arguments
@@ -19,6 +21,9 @@ MAX_WEB_REQUESTS = 10
 
 MIN_COPIES = 3
 """From this number of names with checks of their own, sharing saves more than a smaller page."""
+
+MAX_CANDIDATES = 10
+"""The most access domains of a server that are compared with all others."""
 
 
 def costly_checks(installation: Installation) -> Findings:
@@ -51,18 +56,20 @@ def _cheapest_remedy(price: ServerPrice, config: Config) -> Reason:
 
 
 def _name_to_share(price: ServerPrice, config: Config) -> str | None:
-    """If names have copies of the server: the name that its most used, or else its oldest, address is checked for."""
-    names_of = {load.task.address: _names_using(load, config) for load in price.web_loads}
-    addresses = [config.addresses[name] for name, names in names_of.items() if names]
-    copies = Counter(endpoint for endpoint, _ in {(address.endpoint, names_of[address.name]) for address in addresses})
-    if max(copies.values(), default=0) < MIN_COPIES:
-        return None
-    first = min(names_of, key=lambda name: (-len(names_of[name]), config.revisions.get(("address", name), 0), name))
-    hosts = {getattr(load.monitor, "host", None) for load in price.web_loads if load.task.address == first}
-    typed = {typed_name(name, config) for name in names_of[first]}
-    return min(typed & hosts or typed)
+    """A name of whose pools enough others have equal copies. It prefers the most used pools, and then the oldest."""
+    pools = {pool for load in price.web_loads for pool in config.pools_of_address.get(load.task.address, ())}
+    users: dict[frozenset[str], list[AccessDomain]] = {}
+    for key in {key for pool in pools for key in config.domains_of_pool.get(pool, ())}:
+        domain = config.access_domains[key]
+        users.setdefault(frozenset(domain.settings.pool_names), []).append(domain)
 
+    def age(domain: AccessDomain) -> tuple[int, str]:
+        return config.revisions.get((domain.kind, domain.key), 0), domain.key
 
-def _names_using(load: CheckLoad, config: Config) -> frozenset[str]:
-    pools = config.pools_of_address.get(load.task.address, ())
-    return frozenset(config.access_domains[key].name for pool in pools for key in config.domains_of_pool.get(pool, ()))
+    groups = sorted(users.values(), key=lambda group: (-len(group), min(map(age, group))))
+    domains = [min(group, key=age) for group in groups]
+    for original in domains[:MAX_CANDIDATES]:
+        copies = (domain for domain in domains if not any(CopyComparison(config, ()).differences(domain, original)))
+        if len(list(islice(copies, MIN_COPIES))) == MIN_COPIES:
+            return typed_name(original.name, config)
+    return None
