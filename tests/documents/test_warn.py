@@ -150,6 +150,8 @@ CASES: list[tuple[str, list[Document], str]] = [
      "*.example.com/A does not match shop.example.com, which exists because of a.shop.example.com"),
     ("an access domain below such a name", [HOME, ALL, domain("a.b.shop.example.com", ["P"])],
      "a.b.shop.example.com/A: name: *.example.com/A does not match shop.example.com, which exists because of a.b."),
+    ("a record at the CNAME target of a wildcard", [zone("example.com", records("any", "TXT", "x")),
+     domain("*.example.com", ["P"], public_names=["*.example.net"])], "*.example.com/A does not match any.example.com"),
     ("a wildcard below a wildcard", [HOME, ALL, domain("*.shop.example.com", ["P"])],
      "*.example.com/A does not match shop.example.com, which exists because of *.shop.example.com"),
 ]  # fmt: skip
@@ -171,6 +173,8 @@ def test_only_the_first_names_that_a_wildcard_misses_are_listed() -> None:
 
 CORRECT: list[tuple[str, list[Document]]] = [
     ("default among the lines", [HOME, domain(pools=[{"pool": "P", "lines": ["default"]}], policy="source_nearest")]),
+    ("a name below a wildcard that users reach by CNAME", [HOME, domain("shop.example.cn.example.com", ["P"]),
+     domain("*.example.com", ["P"], public_names=["*.example.net"])]),
     ("weights without effect", [HOME, domain(pools=[{"pool": "P", "weight": 9, "serial": 3}])]),
     ("the same names for A and AAAA", [HOME, domain(pools=["N"]), domain(pools=["N"], type="AAAA")]),
     ("alerts of its own", [HOME, OPS, domain(pools=["P"], alert_mode="instance_config", alert_groups=["ops"])]),

@@ -17,6 +17,7 @@ from trunkline.documents.access_domain import ANSWERS_WITH, AccessDomain
 from trunkline.documents.config import Config
 from trunkline.documents.dns_name import parse_name, to_text, with_parents
 from trunkline.documents.field_problem import FieldProblem, FieldProblems
+from trunkline.documents.monitors.host import host_for
 from trunkline.documents.zones.zone import Zone
 from trunkline.reasons.reason import Reason
 
@@ -70,16 +71,23 @@ def gap_problems(domain: AccessDomain, zone: Zone, config: Config) -> FieldProbl
     """Warns if an access domain causes a gap at one of its ancestors. For a wildcard access domain, also warns about
     the names that it does not answer."""
     gap = gap_at(domain.name, config)
-    if gap and gap.name != domain.name:
+    if gap and gap.name != domain.name and _is_queried(gap, config.access_domains[gap.wildcard]):
         yield FieldProblem("name", gap.reason)
     if not domain.name.startswith("*."):
         return
     parent = domain.name.removeprefix("*.")
     gaps = [Gap(name, cause, wildcard=domain.key) for name, cause in _gaps_below(parent, zone, config)]
+    gaps = [gap for gap in gaps if _is_queried(gap, domain)]
     yield from (FieldProblem("name", gap.reason) for gap in gaps[:MAX_LISTED_GAPS])
     unlisted_count = len(gaps) - MAX_LISTED_GAPS
     if unlisted_count > 0:
         yield FieldProblem("name", Reason("more_wildcard_gaps", wildcard=domain.key, count=unlisted_count))
+
+
+def _is_queried(gap: Gap, wildcard: AccessDomain) -> bool:
+    """If users type other names than those of the wildcard, resolvers ask only for the target of the CNAME record."""
+    is_typed = not wildcard.public_names or wildcard.name in wildcard.public_names
+    return is_typed or gap.name == host_for(wildcard.name)
 
 
 def _gaps_below(parent: str, zone: Zone, config: Config) -> Iterator[tuple[str, str]]:
