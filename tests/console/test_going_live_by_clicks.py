@@ -1,4 +1,4 @@
-"""From an empty node to two nodes, three agents and alerts, in Chinese, by following the steps on Home."""
+"""From an empty node to twenty names, two nodes, three agents and alerts, in Chinese, by the steps on Home."""
 
 import socket
 from contextlib import ExitStack, contextmanager
@@ -9,9 +9,10 @@ from threading import Thread
 from playwright.sync_api import expect
 
 from tests.console.accessibility import findings_in_both_themes
+from tests.console.company import FURTHER_NAMES
 from tests.console.console_server import READY, Console, running_console
 from tests.console.steps import COUNT_CLICKS, untranslated
-from tests.console.translated_steps import agree, button, choose_scenario, create, field
+from tests.console.translated_steps import agree, button, choose_scenario, create, field, preview
 from tests.support.forked import ForkedProcess
 from tests.support.joining import inviting_node, run_join
 from tests.support.ports import free_port
@@ -79,7 +80,28 @@ def create_the_name(page, port):
     create(page, t)
     button(page, t("Enable {name}", name=NAME)).click()
     expect(field(page, "CNAME")).to_be_visible()
+
+
+def add_further_names(page, client):
+    follow(page, page.get_by_role("link", name=t("Add further names")), f"/domains/new?pools_of={NAME}")
+    field(page, t("New names")).fill("，".join(FURTHER_NAMES))
+    expect(page.locator(".new-names tbody th")).to_have_text(FURTHER_NAMES)
+    assert untranslated(page) == []
+    button(page, t("Create and enable")).click()
+    records = field(page, "CNAME").input_value().splitlines()
+    assert [record.partition(". CNAME ")[0] for record in records] == [*FURTHER_NAMES]
+    assert len(client.history("access_domain", limit=1)[0].changes) == 2 * len(FURTHER_NAMES)
     follow(page, page.get_by_role("link", name=t("Steps before going live")), "/")
+    return [record.split()[-1] for record in records]
+
+
+def give_own_checks(page):
+    expect(page.locator(".sharing")).to_contain_text(t("{count} names share these pools and their checks.", count=20))
+    button(page, t("Own checks …")).click()
+    button(page, t("Preview")).click()
+    expect(preview(page, t).locator(".price")).to_be_in_viewport()
+    agree(page, t)
+    expect(page.locator(".sharing")).to_contain_text(t("The checks ask for {names}.", names="pay.example.com"))
 
 
 def follow(page, link, path):
@@ -110,6 +132,8 @@ def test_a_site_goes_live_with_commands_only_on_the_machines_that_join(browser, 
         page = context.new_page()
         Console(url).log_in(page, "/", (ns1.state / "token").read_text().strip())
         create_the_name(page, port)
+        with ns1.client() as client:
+            targets = add_further_names(page, client)
 
         steps = page.locator(".steps .gaps > li")
         expect(steps.last).to_contain_text("DNS 服务商")
@@ -142,9 +166,13 @@ def test_a_site_goes_live_with_commands_only_on_the_machines_that_join(browser, 
         with ns1.client() as client:
             codes = [gap.code for gap in client.doctor(full=False).gaps]
         assert codes == ["weak_point", "no_backup"]  # the weak point is the only IPv6 server
-        assert ns1.ask(CLIENTS["unicom"], NAME) == {UNICOM}
+        for name in (NAME, *targets):
+            assert ns1.ask(CLIENTS["unicom"], name) == {UNICOM}
         assert 0 < int(page.evaluate("sessionStorage.clicks")) <= MAX_CLICKS
         assert 0 < int(page.evaluate("sessionStorage.fields")) <= MAX_FIELDS
+
+        Console(url).go(page, "/domains/pay.gtm.example.com/A")
+        give_own_checks(page)
 
         ns2.close()
         for path, text in (("/nodes", t("Unreachable")), ("/", "ns2"), ("/events", "ns2")):

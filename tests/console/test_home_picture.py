@@ -9,6 +9,7 @@ from types import SimpleNamespace
 import pytest
 from playwright.sync_api import expect
 
+from tests.console.company import FURTHER_NAMES
 from tests.console.conftest import Open
 from tests.console.console_server import TutorialConsole
 from tests.console.steps import EVERY_CHANGE, IS_AS_WIDE_AS_THE_WINDOW, PHONE
@@ -81,7 +82,7 @@ def test_a_dead_server_is_a_column_and_can_be_drained(open_page: Open, console: 
 
 
 @in_both_languages
-def test_a_dead_machine_with_two_names_and_both_versions_is_one_column(
+def test_a_dead_machine_with_twenty_names_and_both_versions_is_one_column(
     open_page: Open, console: TutorialConsole, t: Translator
 ) -> None:
     """Loopback has only one IPv6 address, so those of the other servers are not checked."""
@@ -95,12 +96,15 @@ def test_a_dead_machine_with_two_names_and_both_versions_is_one_column(
     with socket.create_server(("::1", port), family=socket.AF_INET6, backlog=1000):
         with console.tutorial.node.client() as client:
             client.apply([given.zone(), monitor, *documents, EVERY_CHANGE], prune=True)
+            first, *others = (name for name in FURTHER_NAMES if name != "shop.example.com")
+            sharing = {"name": first, "more_names": others, "pools_of": "www.example.com", "enable": True}
+            client.set_up("custom", sharing)
         page = open_page("/", locale=t.language, viewport=PHONE)
         console.tutorial.servers["unicom"].kill()
     card = page.locator(".problem-list > li")
     expect(card.locator(".cause")).to_contain_text(t("Cause: {text}", text="unicom-1 "))
     expect(card.get_by_role("columnheader")).to_have_text([t("Users"), "unicom-1", "telecom-1", "mobile-1"])
-    expect(card.locator("h3 + a")).to_have_text(re.compile(r"^\w+\.example\.com \D+ 1 "))
+    expect(card.locator("h3 + a")).to_have_text(re.compile(r"^\S+\.example\.\w+ \D+ 19 "))
     row = card.get_by_role("row").filter(has_text=UNICOM[t.language])
     expect(row.get_by_role("rowheader")).to_contain_text(t("Answer:") + " telecom-1")
     assert page.evaluate(IS_AS_WIDE_AS_THE_WINDOW)

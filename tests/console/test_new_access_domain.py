@@ -22,10 +22,10 @@ from tests.support.processes import CLIENTS, MOBILE, TELECOM, UNICOM, running_no
 from tests.support.virtual_hosts import virtual_hosts
 from tests.support.waiting import eventually
 from trunkline.console.i18n import CHINESE, Translator
-from trunkline.console.new_domain.existing_servers import EXPLANATIONS
 from trunkline.console.new_domain.going_live import dig_command
 from trunkline.console.new_domain.name_inputs import WAYS, public_address
 from trunkline.console.new_domain.scenario_inputs import MAIN_FIELDS, MORE_FIELDS, TEXTS
+from trunkline.console.pages.new_access_domain import KINDS
 from trunkline.replication.remote_node import MEMBER
 from trunkline.results.nodes import DnsListener, Member, NodeRole
 from trunkline.scenarios.presets import SCENARIOS
@@ -45,7 +45,7 @@ def test_the_texts_of_scenarios_are_translated() -> None:
     labels = [(field.label, field.hint) for field in (*MAIN_FIELDS, *MORE_FIELDS)]
     assert [
         text
-        for texts in (*TEXTS.values(), *WAYS.values(), *labels, EXPLANATIONS.values())
+        for texts in (*TEXTS.values(), *WAYS.values(), *labels, *KINDS.values())
         for text in texts
         if text and text not in CHINESE
     ] == []
@@ -204,7 +204,7 @@ def test_a_server_with_both_ip_versions_is_created_enabled_and_drained_as_one(
 def test_a_second_name_takes_the_servers_of_the_first(open_page: Open, console: TutorialConsole) -> None:
     t = Translator()
     with console.tutorial.node.client() as client:
-        client.set_up("multi_isp", {"name": "first.example.com", "mobile": ["127.0.1.1", "::1"]})
+        client.set_up("multi_isp", {"name": "first.example.com", "path": "/health", "mobile": ["127.0.1.1", "::1"]})
         page = open_page("/domains/new")
         choose_scenario(page, t, "Routing by carrier")
         field(page, "Domain name").fill("second.example.com")
@@ -213,7 +213,8 @@ def test_a_second_name_takes_the_servers_of_the_first(open_page: Open, console: 
         expect(page.locator(".q-field--error")).to_contain_text("no access domain with servers")
         field(page, "Or the servers of this name").fill("first.example.com")
         expect(page.locator("td.answer")).to_have_text(["127.0.1.1", "127.0.1.1", "::1", "::1"])
-        expect(page.locator(".existing-servers").get_by_role("checkbox")).to_have_count(0)
+        expect(field(page, "Path")).to_have_value("/health")
+        expect(page.locator(".price")).to_contain_text("requests/s")
         create(page, t)
         address = client.get("address", "second AAAA Mobile 1").body
     assert (address["server"], address["monitors"][0]["monitor"]) == ("mobile-1", "second check")
@@ -322,41 +323,6 @@ def test_checks_ask_for_the_typed_name_and_a_404_is_questioned_before_enabling(
         expect(page.locator("main tbody").first).to_contain_text("502")
         expect(page.locator(".check-warning")).to_have_count(0)
         assert not client.get("access_domain", "shop.example.com/A").body["enabled"]
-
-
-@in_both_languages
-def test_existing_servers_are_offered(open_page: Open, console: TutorialConsole, t: Translator) -> None:
-    with console.tutorial.node.client() as client:
-        servers = {"primary": ["127.0.1.1"], "standby": ["127.0.1.2"], "within": 30}
-        client.set_up("active_standby", {"name": "one.example.com", **servers})
-        page = open_page("/domains/new", locale=t.language)
-        choose_scenario(page, t, "Active-standby failover")
-        field(page, t("Domain name")).fill("two.example.com")
-        field(page, t("Primary addresses")).fill("127.0.1.1")
-        field(page, t("Standby addresses")).fill("127.0.1.2")
-        offers = page.locator(".existing-servers").get_by_role("checkbox")
-        expect(offers).to_have_count(2)
-        expect(offers.first).not_to_be_checked()  # its check asks for one.example.com
-        offers.first.click()
-        expect(page.locator(".new-objects")).not_to_contain_text("one Primary-DC 1")
-        expect(page.locator(".new-objects")).to_contain_text("one Backup-DC 1")
-        assert serious(page) == []
-        create(page, t)
-        assert client.get("pool", "two Primary-DC").body["addresses"][0]["address"] == "one Primary-DC 1"
-        monitors = client.get("address", "one Primary-DC 1").body["monitors"]
-        assert [reference["monitor"] for reference in monitors] == ["one check", "two check"]
-
-        console.go(page, "/domains/new")
-        choose_scenario(page, t, "Routing by carrier")
-        field(page, t("Domain name")).fill("three.example.com")
-        host = field(page, t("Name that users type"))
-        expect(host).to_have_value("three.example.com")  # a later suggestion would replace the typed name
-        host.fill("one.example.com")
-        field(page, t("China Mobile addresses")).fill("127.0.1.2")
-        expect(offers).to_be_checked()
-        create(page, t)
-        assert client.get("pool", "three Mobile").body["addresses"][0]["address"] == "one Backup-DC 1"
-        assert "three check" not in [monitor["name"] for monitor in client.list("monitor").body]
 
 
 @in_both_languages

@@ -48,6 +48,9 @@ def agree(page: Page, t: Translator, confirmation: str = "") -> None:
 
 
 def choose_scenario(page: Page, t: Translator, title: str) -> None:
+    own_checks = page.get_by_text(t("Own checks, or other servers"))
+    if own_checks.count():  # there is no such choice for the first name
+        own_checks.click()
     page.get_by_text(t(title), exact=True).click()
     expect(field(page, t("Domain name"))).to_be_focused()
 

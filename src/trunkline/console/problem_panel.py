@@ -264,5 +264,5 @@ def _details(t: Translator, problem: ListedProblem) -> list[Markup]:
         rows.append(item(html_tag("a", {"href": object_path("address", name)}, name), " · ", events))
     rows += [item(html_tag("a", {"href": object_path("access_domain", key)}, key)) for key in problem.examples]
     if left_out := problem.access_domains - len(problem.examples):
-        rows.append(item(t("and {count} more access domains", count=left_out), classes="quiet"))
+        rows.append(item(t("… and {count} more", count=left_out), classes="quiet"))
     return rows

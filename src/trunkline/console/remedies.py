@@ -13,6 +13,7 @@ from trunkline.console.page import PageContext
 from trunkline.console.parts.formatting import object_path
 from trunkline.console.parts.widgets import on_page
 from trunkline.console.previews.confirm import confirm_write
+from trunkline.console.shared_pools import without_traffic
 from trunkline.errors import Conflict, NotFound
 from trunkline.reasons.reason import Reason
 from trunkline.results.doctor import FieldChange, Gap, NeededMember
@@ -50,7 +51,14 @@ def needs_commands(ctx: PageContext, gap: Gap) -> bool:
 
 def _may_apply(ctx: PageContext, gap: Gap) -> bool:
     """Gaps belong to the whole installation, so teams get no prepared changes."""
-    return bool(gap.changes) and ctx.acts_for(None) and all(ctx.may_change(change.kind) for change in gap.changes)
+    kinds = ["access_domain"] if _name_to_share(gap) else [change.kind for change in gap.changes]
+    return bool(kinds) and ctx.acts_for(None) and all(map(ctx.may_change, kinds))
+
+
+def _name_to_share(gap: Gap) -> str:
+    """The name whose pools should replace their copies; empty for any other remedy."""
+    remedy = gap.remedy_reason
+    return str(dict(remedy.parameters)["name"]) if remedy.code == "close_by_sharing" else ""
 
 
 def draw_remedy(ctx: PageContext, gap: Gap, examined: Callable[[], int], done: Callable[[], None]) -> None:
@@ -66,6 +74,9 @@ def draw_remedy(ctx: PageContext, gap: Gap, examined: Callable[[], int], done: C
 
     async def apply() -> None:
         revision = examined()
+        if name := _name_to_share(gap):
+            plan = without_traffic(await ctx.call(ctx.client.plan_share, name))
+            await confirm_write(ctx, plan, ctx.client.share, name)
         for change in gap.changes:
             if not await _review_and_apply(ctx, change, revision):
                 break

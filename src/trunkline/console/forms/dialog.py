@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import asyncio
 from collections.abc import Awaitable, Callable, Iterator
+from contextlib import suppress
 from dataclasses import dataclass
 from functools import partial
 
@@ -11,7 +12,7 @@ from nicegui import ui
 
 from trunkline.client import Json
 from trunkline.console.console_state import ConsoleState, DocumentId, stored_document
-from trunkline.console.drafts.draft import Change, Draft, parse_document, values_of
+from trunkline.console.drafts.draft import USER_KINDS, Change, Draft, parse_document, values_of
 from trunkline.console.drafts.session import apply_draft
 from trunkline.console.drafts.storage import StoredDraft
 from trunkline.console.forms.controls import Controls
@@ -24,6 +25,7 @@ from trunkline.console.parts.refresh import RefreshTask
 from trunkline.console.parts.widgets import Text, dialog_result, titled_dialog
 from trunkline.console.previews.confirm import draw_answers, draw_consequences, draw_later_answers
 from trunkline.console.previews.harm import as_previewed, confirm_harm, draw_harm
+from trunkline.console.shared_pools import names_using
 from trunkline.documents.access_domain import AccessDomain
 from trunkline.documents.document import Document
 from trunkline.documents.kinds import KINDS
@@ -124,12 +126,19 @@ class FormDialog:
         elif self._kind == "monitor" and self._key is None:
             await self._withdraw_refused_fields()
         await self._related.read_missing(self._ctx, references(self._kind, self._values))
+        users = None
+        if self._original and self._kind in USER_KINDS:
+            with suppress(TrunklineError):  # a draft can be edited while the node does not respond
+                users = await names_using(self._ctx, DocumentId.of(self._original))
         # The title of a new document is the label of its button, without the ellipsis.
         title = self._t("Edit {name}", name=self._key) if self._key else self._t(NEW_LABELS[self._kind]).rstrip(" …")
         with titled_dialog(title, "form-dialog kept") as self._dialog:
             self._dialog.props("persistent")
             if last_input is not None:
                 Text("p", self._t("Your input from last time was restored."), "quiet").props("role=status")
+            if users and users.total > 1:
+                text = self._t("A change applies to {count} names: {names}", count=users.total, names=users.examples)
+                Text("p", text, "shared-object")
             create = partial(create_related, self._ctx, self._state, self._related, self._values)
             form = FormContent(self._ctx, self._kind, self._values, self._related, self._changed, create)
             self._controls = Controls(form, new=self._key is None)

@@ -11,6 +11,7 @@ from trunkline.console.i18n import Translator
 from trunkline.console.parts.fields import Fields, read_number
 from trunkline.console.parts.widgets import Text, named
 from trunkline.documents.monitors.host import host_for
+from trunkline.documents.monitors.monitor import Monitor
 from trunkline.scenarios.extras import AVOID_UNSTEADY, OWN_REDIRECTS
 from trunkline.scenarios.notes import price
 from trunkline.scenarios.within import TIMINGS, USUAL_CHOICE, Timing
@@ -39,6 +40,7 @@ class CheckInputs:
                 Text("h2", title)
                 with named(ui.element("div"), title).classes("presets").props("role=group"):
                     self._buttons = {seconds: self._draw_choice(seconds) for seconds in TIMINGS}
+        self._suggested_request = [self._protocol.value, self._port.value, self._path.value]
         self._mark_choice()
         for control in (self._protocol, self._port, self._path, self._host):
             control.on_value_change(changed)
@@ -85,6 +87,16 @@ class CheckInputs:
         self._suggested_host = host_for(domain_name.strip()) or ""
         if is_untouched:
             self._host.set_value(self._suggested_host)
+
+    def suggest_request(self, monitor: Monitor) -> None:
+        """Fills in the protocol, port and path of another name's check, unless the user has changed one of them."""
+        controls = self._protocol, self._port, self._path
+        is_untouched = [control.value for control in controls] == self._suggested_request
+        fields = monitor.model_dump(mode="json")
+        if is_untouched and fields["protocol"] in PROTOCOLS:
+            self._suggested_request = [fields["protocol"], str(fields.get("port") or ""), fields.get("path", "/")]
+            for control, value in zip(controls, self._suggested_request, strict=True):
+                control.set_value(value)
 
     def show_applicable(self, *, has_failover: bool) -> None:
         """Shows the inputs that the protocol has. `has_failover` says whether failed checks change answers."""

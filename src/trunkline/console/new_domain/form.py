@@ -13,8 +13,8 @@ from trunkline.console.console_state import ConsoleState, DocumentId
 from trunkline.console.drafts.draft import Draft, members
 from trunkline.console.drafts.session import apply_draft
 from trunkline.console.forms.dialog import PREVIEW_DELAY
+from trunkline.console.i18n import Translator
 from trunkline.console.new_domain.check_inputs import CheckInputs
-from trunkline.console.new_domain.existing_servers import ExistingServers
 from trunkline.console.new_domain.name_inputs import NameInputs
 from trunkline.console.new_domain.own_pools import OwnPools
 from trunkline.console.new_domain.pictures import picture_of
@@ -28,6 +28,7 @@ from trunkline.console.parts.price import draw_price
 from trunkline.console.parts.refresh import RefreshTask
 from trunkline.console.parts.widgets import Text, named, panel
 from trunkline.console.previews.confirm import confirm_action, draw_warning
+from trunkline.console.shared_pools import find_name, read_monitors
 from trunkline.console.unsaved_input import leave_page
 from trunkline.documents.access_domain import AccessDomain
 from trunkline.documents.config import Config
@@ -59,6 +60,7 @@ class NewDomainForm:
         self._created = created
         self._scenario = ""
         self._has_input = False
+        self._keeps_check = False  # IPv6 that is added to a name gets the check of its IPv4
         self._shows_errors = False  # errors appear only after an attempt to create
         self._creating = asyncio.Lock()
         self._refresh = RefreshTask(self._update_after_pause)
@@ -72,10 +74,9 @@ class NewDomainForm:
             self._own_pools = OwnPools(ctx, self._changed)
             self._check = CheckInputs(t, self._fields, self._changed)
             self._names.name.on_value_change(lambda: self._check.suggest_host(self._names.users_name))
-            self._existing = ExistingServers(ctx, self._changed)
             self._summary = ui.element("div").classes("new-objects").props("aria-live=polite")
             with ui.element("div").classes("actions"):
-                ui.button(t("Cancel"), on_click=self._cancel).props("flat")
+                ui.button(t("Cancel"), on_click=lambda: cancel_form(t, has_input=self._has_input)).props("flat")
                 ui.button(t("Create"), on_click=self._create)
 
     def _draw_scenario(self, code: str) -> ui.element:
@@ -94,7 +95,6 @@ class NewDomainForm:
         self._scenario_inputs.choose(SCENARIOS[scenario])
         self._scenario_inputs.box.set_visibility(not is_empty)
         self._own_pools.box.set_visibility(is_empty)
-        self._existing.box.set_visibility(not is_empty)
         self._check.allow_none(is_empty)
         self._panel.set_visibility(True)
         self._show_applicable()
@@ -106,7 +106,8 @@ class NewDomainForm:
 
     def _show_applicable(self) -> None:
         self._own_pools.values["type"] = self._names.type.value
-        self._check.box.set_visibility(self._scenario != EMPTY or bool(self._own_pools.unmonitored_addresses()))
+        needs_check = self._own_pools.unmonitored_addresses() if self._scenario == EMPTY else not self._keeps_check
+        self._check.box.set_visibility(bool(needs_check))
         self._check.show_applicable(has_failover=self._scenario != ALERTS_ONLY)
         self._own_pools.suggest(self._check.timing.ttl, self._check.host)
         self._refresh.request()
@@ -121,6 +122,7 @@ class NewDomainForm:
 
         While a node of an earlier release is in the cluster, the monitor gets no fields that this node refuses.
         """
+        await self._suggest_check()
         check = self._check.monitor_fields()
         try:
             draft = await self._draft(check)
@@ -134,6 +136,12 @@ class NewDomainForm:
             await self._ctx.call(self._ctx.client.plan, draft.documents())
         return draft
 
+    async def _suggest_check(self) -> None:
+        name = self._scenario_inputs.servers_of
+        model = await find_name(self._ctx, name) if name else None
+        if model and (monitors := await read_monitors(self._ctx, model)):
+            self._check.suggest_request(monitors[0])
+
     async def _draft(self, check: dict[str, Json]) -> Draft:
         """All objects to create. `check` holds the fields of the monitor. Raises TrunklineError."""
         placement = await self._names.placement()
@@ -141,9 +149,20 @@ class NewDomainForm:
         domain = {"name": placement.name, "type": self._names.type.value, "zone": placement.zone}
         if self._scenario == EMPTY:
             return await self._own_pools.draft(domain, check) | new_zone
+        domain["name"] = placement.name_for_scenario
+        if placement.lacks_ipv6 and self._scenario_inputs.has_ipv6:
+            domain["type"] = "AAAA"
+            draft = await self._scenario_inputs.draft(domain, check={})
+            if not any(id.kind == "monitor" for id in draft.changes):
+                self._set_keeps_check(True)
+                return draft
+        self._set_keeps_check(False)
         ttl = {"ttl": self._check.timing.ttl} if self._check.has_choice else {}
-        draft = await self._scenario_inputs.draft(ttl | domain, check)
-        return await self._existing.shared(draft) | new_zone
+        return await self._scenario_inputs.draft(ttl | domain, check) | new_zone
+
+    def _set_keeps_check(self, keeps_check: bool) -> None:
+        self._keeps_check = keeps_check
+        self._check.box.set_visibility(not keeps_check)
 
     async def _preview(self) -> tuple[Draft, ConsoleState] | None:
         """Shows what would be created, or the errors. Returns the draft and the existing objects that it uses."""
@@ -188,7 +207,7 @@ class NewDomainForm:
         self._draw_promise(domain, Config.of(planned.documents.values()))
         draw_price(self._ctx, partial(self._ctx.client.plan_price, draft.documents())).request()
         if self._scenario != EMPTY:
-            for note in (*self._scenario_inputs.notes, *self._existing.notes):
+            for note in self._scenario_inputs.notes:
                 Text("p", t.reason(note), "quiet")
         if others := [document_title(t, *id) for id in draft.changes if id.kind in ("zone", "monitor")]:
             Text("p", t("Also new: {objects}", objects=t(", ").join(others)))
@@ -202,20 +221,14 @@ class NewDomainForm:
             draw_warning(t.reason(Reason("within_missed", within=self._check.within)))
 
     async def _create(self) -> None:
-        """Writes all objects, unless there are existing servers that the user has not been offered yet. A second click
-        is ignored while the write runs."""
+        """Writes all objects. A second click is ignored while the write runs."""
         if self._creating.locked():
             return
         async with self._creating:
             self._shows_errors = True
             if self._scenario == EMPTY and not await self._own_pools.controls.finish():
                 return
-            offered_count = self._existing.drawn_count
-            previewed = await self._preview()
-            if previewed and self._existing.drawn_count != offered_count:
-                with self._summary:
-                    draw_warning(self._t("Some of these servers exist already. Choose above, then click Create again."))
-            elif previewed:
+            if previewed := await self._preview():
                 draft, state = previewed
                 try:
                     await apply_draft(self._ctx, draft, state, self._t("new access domain, created in the console"))
@@ -226,11 +239,12 @@ class NewDomainForm:
                     return
             ui.run_javascript(SHOW_FIRST_ERROR)
 
-    async def _cancel(self) -> None:
-        t = self._t
-        warning = t("Nothing has been created yet.")
-        if not self._has_input or await confirm_action(t, t("Discard your input?"), warning, t("Discard")):
-            leave_page("/domains")
+
+async def cancel_form(t: Translator, *, has_input: bool) -> None:
+    """Leaves the page, but asks before input is lost."""
+    warning = t("Nothing has been created yet.")
+    if not has_input or await confirm_action(t, t("Discard your input?"), warning, t("Discard")):
+        leave_page("/domains")
 
 
 OWN_POOLS_FIELDS = AccessDomain.model_fields.keys() - {"name", "type"}

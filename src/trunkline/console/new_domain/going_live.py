@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import shlex
 from collections.abc import Sequence
+from functools import partial
 
 from nicegui import ui
 
@@ -11,21 +12,25 @@ from trunkline.console.console_state import ConsoleState, DocumentId
 from trunkline.console.diagnostics.query_form import page_url
 from trunkline.console.drafts.draft import Change, Draft
 from trunkline.console.drafts.session import apply_draft
+from trunkline.console.i18n import Translator
 from trunkline.console.new_domain.hosted_zone import hosted_zone, name_servers
 from trunkline.console.page import PageContext
 from trunkline.console.parts.data_table import Cell, TableRows, draw_table
-from trunkline.console.parts.formatting import object_path
+from trunkline.console.parts.formatting import NEW_DOMAIN_PATH, object_path
 from trunkline.console.parts.refresh import DocumentUpdates, RefreshTask
 from trunkline.console.parts.state import UNKNOWN, chip, state_of
 from trunkline.console.parts.widgets import Text, copy_button, panel
 from trunkline.console.previews.confirm import confirm_action, confirm_plan, draw_warning
 from trunkline.console.previews.harm import as_previewed
+from trunkline.console.shared_pools import names_without_ipv6
 from trunkline.documents.access_domain import AccessDomain
 from trunkline.documents.dns_name import with_parents
 from trunkline.reasons.reason import Reason
 from trunkline.results.diagnostics import ProbeRow
 from trunkline.results.status import AddressStatus
 from trunkline.scenarios.way_in import alias_of, cname_record, delegation_records, is_whole_domain, parent_of
+
+MAX_VISIBLE_LINES = 25
 
 
 class GoingLive:
@@ -54,9 +59,11 @@ class GoingLive:
         with self._live, panel(t("Check the answers")):
             titles = t("Line"), t("Client"), t("Answer")
             self._answers = TableRows[str, ProbeRow](draw_table(titles), self._answer_cells)
-            self._dig = self._draw_copyable(t("Run on the node's machine")).props("autogrow")
+            self._dig = draw_copyable(t, t("Run on the node's machine")).props("autogrow")
         with ui.element("p").classes("row related-links"):
             ui.link(t("Steps before going live"), "/")
+            if domain.pools:
+                ui.link(t("Add further names"), page_url(NEW_DOMAIN_PATH, {"pools_of": domain.name}))
             ui.link(t("Open {name}", name=domain.name), object_path(*self._ids[0]))
             ui.link(t("Probe"), page_url("/probe", {"name": self._queried_name, "type": domain.type}))
 
@@ -69,7 +76,11 @@ class GoingLive:
         servers, glue = await name_servers(self._ctx, zone)
         with self._live, panel(self._t("Send users to it")):
             self._draw_delegation(zone, servers, glue)
-            self._draw_cname(alias_of(self._domain.name, zone, host))
+            self._draw_cname(alias_of(self._domain.name, zone, next(iter(self._domain.public_names), host)))
+            if self._domain.type == "AAAA" and (names := await names_without_ipv6(self._ctx, self._domain.name)):
+                label = self._t("Add IPv6 to the other names on these pools ({count})", count=len(names))
+                with ui.element("p"):
+                    ui.link(label, page_url(NEW_DOMAIN_PATH, {"pools_of": self._domain.name, "type": "AAAA"}))
         await DocumentUpdates(self._ctx, lambda: self._ids, self._show).follow(self._ctx)
 
     def _draw_delegation(self, zone: str, servers: list[str], glue: list[tuple[str, str]]) -> None:
@@ -79,7 +90,7 @@ class GoingLive:
         else:
             step = "Unless {zone} is delegated already, add these records at the DNS provider of {parent}."
             Text("p", t(step, zone=zone, parent=parent_of(zone)))
-            self._draw_copyable(t("Delegation"), *delegation_records(zone, servers, glue)).props("wrap=off")
+            draw_copyable(t, t("Delegation"), *delegation_records(zone, servers, glue)).props("wrap=off")
             if outside := tuple(server for server in servers if zone not in with_parents(server)):
                 Text("p", t.reason(Reason("nameservers_outside", names=outside, zone=zone)), "quiet")
         for server in servers:
@@ -94,13 +105,7 @@ class GoingLive:
             draw_warning(t.reason(Reason("apex_without_cname", name=alias)))
         else:
             Text("p", t("Last, replace the records of {name} with this one. That moves its users.", name=alias))
-            self._draw_copyable("CNAME", cname_record(alias, self._domain.name)).props("wrap=off")
-
-    def _draw_copyable(self, label: str, *lines: str) -> ui.textarea:
-        with ui.element("div").classes("copyable"):
-            field = ui.textarea(label, value="\n".join(lines)).props(f"readonly rows={len(lines) or 1}").classes("mono")
-            copy_button(self._t, field, Text("span").props("role=status"))
-        return field
+            draw_copyable(t, "CNAME", cname_record(alias, self._domain.name)).props("wrap=off")
 
     def _show(self, state: ConsoleState) -> None:
         self._addresses.show({row.name: row for row in state.addresses})
@@ -133,8 +138,7 @@ class GoingLive:
         return Cell(self._t.line(row.line), tag="th"), Cell(row.asker, "mono"), Cell(answer, "answer")
 
     async def _enable(self) -> None:
-        """Enables the access domain. If this causes warnings or replaces records of the zone, shows a preview first.
-        If a check is doubtful, asks before that."""
+        """Enables the access domain. If a check is doubtful, asks before that."""
         ctx = self._ctx
         t = self._t
         state = await ctx.read_documents(self._ids)
@@ -144,13 +148,7 @@ class GoingLive:
                 return
         stored = {id: state.documents[id] for id in self._ids if id in state.documents}
         draft = Draft({id: Change(old, old.model_copy(update={"enabled": True})) for id, old in stored.items()})
-        plan = await ctx.call(ctx.client.plan, draft.documents())
-        reason = t("new access domain, created in the console")
-        if plan.warnings or any(row.before for row in plan.answers):
-            await confirm_plan(t, plan, lambda typed: apply_draft(ctx, draft, state, typed), reason)
-        else:
-            with as_previewed(plan.harm):
-                await apply_draft(ctx, draft, state, reason)
+        await put_into_service(ctx, draft, state)
 
     async def _read_answers(self) -> None:
         domain = self._domain
@@ -164,6 +162,28 @@ class GoingLive:
         if status and status.dns and rows_by_line:
             first_row = next(iter(rows_by_line.values()))
             self._dig.set_value(dig_command(status.dns[0], self._queried_name, domain.type, first_row.asker))
+
+
+async def put_into_service(ctx: PageContext, draft: Draft, state: ConsoleState) -> bool:
+    """Writes a draft with enabled access domains. If this causes warnings or replaces answers, shows a preview first.
+    Returns whether it was written. Raises TrunklineError."""
+    plan = await ctx.call(ctx.client.plan, draft.documents())
+    reason = ctx.t("new access domain, created in the console")
+    write = partial(apply_draft, ctx, draft, state)
+    if plan.harm or plan.warnings or any(row.before and row.before != row.after for row in plan.answers):
+        return await confirm_plan(ctx.t, plan, write, reason) is not None
+    with as_previewed(None):
+        await write(reason)
+    return True
+
+
+def draw_copyable(t: Translator, label: str, *lines: str) -> ui.textarea:
+    """Draws lines of text with a button that copies them."""
+    rows = min(len(lines), MAX_VISIBLE_LINES) or 1
+    with ui.element("div").classes("copyable"):
+        field = ui.textarea(label, value="\n".join(lines)).props(f"readonly rows={rows}").classes("mono")
+        copy_button(t, field, Text("span").props("role=status"))
+    return field
 
 
 def dig_command(listening_at: str, name: str, type_: str, client: str) -> str:

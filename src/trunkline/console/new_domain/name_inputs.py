@@ -9,6 +9,7 @@ from ipaddress import ip_address
 
 from nicegui import ui
 
+from trunkline.console.console_state import DocumentId
 from trunkline.console.drafts.draft import Change, Draft
 from trunkline.console.labels.layout import RECORD_TYPES
 from trunkline.console.new_domain.hosted_zone import hosted_zone
@@ -39,11 +40,19 @@ WAYS = {
 
 @dataclass(frozen=True, slots=True)
 class Placement:
-    """The name of the access domain, its zone, and a draft with that zone if it is new."""
+    """The name of the access domain, its zone, and a draft with that zone if it is new. `typed` is the user's input.
+    `lacks_ipv6` says that the name exists with A, but without AAAA."""
 
     name: str
     zone: str
     new_zone: Draft
+    typed: str
+    lacks_ipv6: bool
+
+    @property
+    def name_for_scenario(self) -> str:
+        """In the usual small zone, the node derives the name itself, and so learns what users type."""
+        return self.typed if self.zone == small_zone(self.typed) else self.name
 
 
 class NameInputs:
@@ -122,10 +131,17 @@ class NameInputs:
         is_new = not hosted and await hosted_zone(self._ctx, zone) != zone
         for control in (self._name_server.server, self._name_server.address):
             control.set_visibility(is_new)
+        ipv4, ipv6 = (DocumentId("access_domain", f"{name}/{record_type}") for record_type in ("A", "AAAA"))
+        existing = (await self._ctx.read_documents([ipv4, ipv6])).documents
+        lacks_ipv6 = ipv4 in existing and ipv6 not in existing
         with self._notes.clear():
-            self._draw_notes(typed, name, zone, is_new=is_new)
+            if lacks_ipv6:
+                hint = "This name has only IPv4. To add IPv6, enter its servers' IPv6 addresses in the same order."
+                Text("p", self._ctx.t(hint))
+            else:
+                self._draw_notes(typed, name, zone, is_new=is_new)
         new_zone = Draft().with_change(Change(None, self._name_server.zone(zone))) if is_new else Draft()
-        return Placement(name, zone, new_zone)
+        return Placement(name, zone, new_zone, typed, lacks_ipv6)
 
     def _draw_notes(self, typed: str, name: str, zone: str, *, is_new: bool) -> None:
         t = self._ctx.t

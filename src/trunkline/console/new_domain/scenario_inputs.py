@@ -2,21 +2,24 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Mapping
+from collections.abc import Callable, Mapping, Sequence
 
 from nicegui import ui
 
 from trunkline.client import Json
-from trunkline.console.console_state import stored_documents
+from trunkline.console.console_state import DocumentId, stored_documents
 from trunkline.console.drafts.draft import Change, Draft
+from trunkline.console.forms.related import addresses_with
 from trunkline.console.labels.layout import SEQUENCE_MODE, Field
 from trunkline.console.page import PageContext
 from trunkline.console.parts.fields import Fields, Schema, field_error
 from trunkline.console.parts.widgets import Text
+from trunkline.documents.pool import Address
 from trunkline.documents.words import items_of, plain_punctuation
-from trunkline.errors import DocumentError
 from trunkline.reasons.reason import Reason
+from trunkline.results.documents import ScenarioSetUp
 from trunkline.scenarios.extras import notes_on_left_out
+from trunkline.scenarios.notes import second_addresses
 from trunkline.scenarios.scenario import Scenario, schema_of
 
 TEXTS = {
@@ -83,7 +86,7 @@ class ScenarioInputs:
         self._fields = fields
         self._inputs: dict[str, ui.input | ui.select] = {}
         self.notes: list[Reason] = []
-        """What the node has left out of the last draft."""
+        """What the node has left out of the last draft, and which of its servers have addresses already."""
         with ui.element("div").classes("form-fields") as self.box:
             self._hint = Text("p", classes="quiet whole-row")
             for field in MAIN_FIELDS:
@@ -116,6 +119,16 @@ class ScenarioInputs:
         else:
             self._hint.set_text(t("IP addresses or domain names, separated by commas. IPv4 and IPv6 go in pairs."))
 
+    @property
+    def servers_of(self) -> str:
+        """The name whose servers are copied, as far as it is typed."""
+        return str(self._inputs["servers_of"].value).strip().lower()
+
+    @property
+    def has_ipv6(self) -> bool:
+        """Whether an IPv6 address is among the servers."""
+        return any(":" in self._inputs[name].value for name in self._scenario.servers)
+
     def reveal_errors(self) -> None:
         """Opens "More" if an input in it shows an error."""
         if self._fields.has_error(*(field.name for field in MORE_FIELDS)):
@@ -133,22 +146,35 @@ class ScenarioInputs:
             raise field_error(missing[0], self._ctx.t("Enter at least one address."))
         check_parameters = {name: value for name, value in check.items() if name in self._scenario.model_fields}
         parameters = {**domain, **check_parameters, **parameters}
-        try:
-            return await self._dry_run(parameters)
-        except DocumentError as error:
-            if not any(problem.field == "prefix" for problem in error.problems):
-                raise
-        # The default prefix is the first label of the domain name. It is taken, because a name in another zone has the
-        # same first label. So try again with the whole name and the type as the prefix.
-        return await self._dry_run({"prefix": f"{domain['name']} {domain['type']}", **parameters})
+        return await self._dry_run(parameters)
 
     def _visible_names(self) -> list[str]:
         return [name for name in self._inputs if name in self._schemas]
 
     async def _dry_run(self, parameters: Mapping[str, Json]) -> Draft:
         result = await self._ctx.call(self._ctx.client.set_up, self._scenario.code, parameters, dry_run=True)
-        self.notes = [note for note in notes_on_left_out({"server"}) if str(note) in result.notes]
-        return Draft({id: Change(None, document) for id, document in stored_documents(result.documents).items()})
+        documents = stored_documents(result.documents)
+        addresses = [document for document in documents.values() if isinstance(document, Address)]
+        existing = await self._addresses_with_endpoints_of(addresses)
+        self.notes = [*left_out_notes(result), *second_addresses(addresses, existing.values())]
+        draft = Draft({id: Change(None, document) for id, document in documents.items()})
+        for address in addresses:
+            if before := existing.get(address.name):  # an IPv4 address that is paired with a new IPv6 address
+                draft = draft.with_change(Change(before, before.model_copy(update={"server": address.server})))
+        return draft
+
+    async def _addresses_with_endpoints_of(self, addresses: Sequence[Address]) -> dict[str, Address]:
+        names = {address.name for address in addresses}
+        for address in addresses:
+            if not address.server:
+                names.update(await addresses_with(self._ctx, address.endpoint))
+        state = await self._ctx.read_documents(DocumentId(Address.kind, name) for name in names)
+        return state.of_kind(Address)
+
+
+def left_out_notes(result: ScenarioSetUp) -> list[Reason]:
+    """The notes on fields that a scenario has left out for an older node, in a form that can be translated."""
+    return [note for note in notes_on_left_out({"server", "public_names"}) if str(note) in result.notes]
 
 
 def parse_input(schema: Schema, text: str) -> Json:

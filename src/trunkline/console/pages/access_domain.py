@@ -11,6 +11,7 @@ from nicegui import ui
 from trunkline.console.canvas.drawing import Drawing
 from trunkline.console.canvas.graph import EMPTY, Card, Graph, build_graph
 from trunkline.console.canvas.operations import FormButtons, OperationButtons
+from trunkline.console.canvas.sharing import SharingLine
 from trunkline.console.console_state import ConsoleState, DocumentId
 from trunkline.console.diagnostics.explanation import explanation_url
 from trunkline.console.diagnostics.query_form import page_url
@@ -40,8 +41,9 @@ async def build(ctx: PageContext) -> None:
         name_facts = MarkupElement("div", classes="row name-of-domain")
         edit = ui.button(ctx.t("Edit"), icon="edit").props("outline").set_visibility(_may_change(ctx))
     draw_owner_note(ctx, ctx.state.name_owners.team_of(ctx.path["name"]))
+    sharing = SharingLine(ctx, ctx.path["name"])
     with ui.element("div").classes("canvas-page") as element:
-        canvas = Canvas(ctx, element, name_facts)
+        canvas = Canvas(ctx, element, name_facts, sharing)
     draw_queries_of(ctx, f"{ctx.path['name']}/{ctx.path['type']}")
     AvailabilityPanel(ctx, ctx.path["name"])
     edit.on_click(partial(canvas.forms.open, canvas.id))
@@ -75,9 +77,10 @@ def _name_facts(t: Translator, state: ConsoleState, id: DocumentId) -> Iterator[
 class Canvas:
     """The graph of an access domain and the panel for the selected card. It draws itself into the current element."""
 
-    def __init__(self, ctx: PageContext, element: ui.element, name_facts: MarkupElement) -> None:
+    def __init__(self, ctx: PageContext, element: ui.element, name_facts: MarkupElement, sharing: SharingLine) -> None:
         self._ctx = ctx
         self._name_facts = name_facts
+        self._sharing = sharing
         self._element = element
         self._graph = Graph((), ())
         self.id = DocumentId("access_domain", f"{ctx.path['name']}/{ctx.path['type']}")
@@ -107,6 +110,7 @@ class Canvas:
     def _redraw(self) -> None:
         state = self.session.state
         self._name_facts.show(*_name_facts(self._ctx.t, state, self.id))
+        self._sharing.show(state, self.id)
         graph = build_graph(self._ctx.t, state, self.id, self.session.draft)
         self._not_found.set_visibility(graph is None)
         if graph is None:

@@ -104,14 +104,28 @@ def domain_list(t: Translator, names: Sequence[str], suffix: str = "", count: in
     names, pass the total number as `count`.
     """
     count = count or len(names)
+    total = t("{count} access domains", count=count)
+    if count == len(names) > len(merged := _with_merged_types(names)):
+        names = merged
+        count = len(merged)
+        total = t("{count} names", count=count)
     if count == 1:
         return span(names[0] + suffix)
-    title = html_tag("summary", {}, t("{count} access domains", count=count) + suffix)
+    title = html_tag("summary", {}, total + suffix)
     items = [item(name) for name in names[:MAX_NAMES]]
     if left_out := count - len(items):
-        items.append(item(t("and {count} more access domains", count=left_out), classes="quiet"))
+        items.append(item(t("… and {count} more", count=left_out), classes="quiet"))
     # The list can scroll, so tabindex makes it reachable by keyboard.
     return html_tag("details", {"class": "domain-list"}, title, html_tag("ul", {"tabindex": "0"}, *items))
+
+
+def _with_merged_types(keys: Sequence[str]) -> list[str]:
+    """One entry for each name, such as `www.example.com (A, AAAA)`."""
+    types_by_name: dict[str, list[str]] = {}
+    for key in keys:
+        name, _, record_type = key.rpartition("/")
+        types_by_name.setdefault(name or key, []).append(record_type)
+    return [f"{name} ({', '.join(types)})" for name, types in types_by_name.items()]
 
 
 ACRONYMS = ("ttl", "ip", "tls", "rcode")

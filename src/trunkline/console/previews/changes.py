@@ -4,6 +4,8 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
+from nicegui import ui
+
 from trunkline.console.i18n import Translator
 from trunkline.console.labels.field_names import change_line, field_title
 from trunkline.console.parts.formatting import document_title, domain_list
@@ -14,6 +16,18 @@ from trunkline.results.documents import ChangeKind, DocumentChange, Plan, Record
 
 MAX_ZONES = 20
 """The maximum number of zones whose records are listed."""
+
+MAX_OPEN_GROUPS = 8
+"""A longer list of changes is folded, so that the changed answers and the warnings stay in view."""
+
+COUNT_TEXTS = {
+    ChangeKind.DELETED: "{count} deleted",
+    ChangeKind.CREATED: "{count} added",
+    ChangeKind.CHANGED: "{count} changed",
+}
+
+Groups = dict[tuple[str, str, ChangeKind, Reason | None, tuple[str, ...]], list[str]]
+"""The keys of the documents that change in the same way."""
 
 
 def draw_records(t: Translator, zones: Sequence[ZoneChange]) -> None:
@@ -82,7 +96,7 @@ def _record(t: Translator, change: RecordChange) -> Markup:
 
 def draw_documents(t: Translator, plan: Plan) -> None:
     """The changed documents with their fields. Access domains that change in the same way are one entry."""
-    groups: dict[tuple[str, str, ChangeKind, Reason | None, tuple[str, ...]], list[str]] = {}
+    groups: Groups = {}
     zones_with_records = {zone.zone for zone in plan.zones[:MAX_ZONES] if zone.records}
     for change in plan.documents:
         if change.what != ChangeKind.UNCHANGED:
@@ -93,6 +107,32 @@ def draw_documents(t: Translator, plan: Plan) -> None:
             groups.setdefault(group_key, []).append(change.key)
     if not groups:
         Text("p", t("Nothing changes: the node already has this configuration."))
+    elif len(groups) <= MAX_OPEN_GROUPS:
+        _draw_groups(t, groups)
+    else:
+        _draw_totals(t, plan)
+        with ui.element("details").classes("all-changes"):
+            Text("summary", t("All changes"))
+            _draw_groups(t, groups)
+
+
+def _draw_totals(t: Translator, plan: Plan) -> None:
+    """The names that change, and the numbers of other objects."""
+    counts = []
+    for change_kind, count_text in COUNT_TEXTS.items():
+        changes = [change for change in plan.documents if change.what == change_kind]
+        keys = [change.key for change in changes if change.kind == "access_domain"]
+        if keys:
+            MarkupElement("div", domain_list(t, keys, f" · {t(change_kind)}"), classes="plan-group")
+        if count := len(changes) - len(keys):
+            counts.append(t(count_text, count=count))
+    if counts:
+        Text("p", t("Objects: {counts}", counts=t(", ").join(counts)))
+    for timing in dict.fromkeys(change.timing for change in plan.documents if change.timing):
+        Text("p", t.reason(timing), "quiet")
+
+
+def _draw_groups(t: Translator, groups: Groups) -> None:
     for (kind, _, change_kind, timing, lines), keys in groups.items():
         if len(keys) == 1:
             Text("h3", f"{document_title(t, kind, keys[0])} · {t(change_kind)}")

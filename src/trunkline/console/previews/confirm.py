@@ -21,7 +21,7 @@ from trunkline.console.traffic import draw_changed_loads
 from trunkline.console.unsaved_input import SHOWN_WARNINGS
 from trunkline.documents.access_domain import AccessDomain
 from trunkline.errors import Problem
-from trunkline.reasons.reason import Reason
+from trunkline.reasons.reason import Reason, several
 from trunkline.results.answers import AnswerChange
 from trunkline.results.documents import ChangeKind, Plan
 
@@ -157,6 +157,8 @@ def draw_plan(t: Translator, plan: Plan) -> None:
 def _draw_changes(t: Translator, plan: Plan) -> None:
     draw_records(t, plan.zones)
     draw_documents(t, plan)
+    if plan.price.reasons:
+        Text("p", t.reason(several(plan.price.reasons)), "price")
     if plan.answers or not plan.zones:
         draw_answers(t, plan.answers, servers=plan.servers)
     draw_consequences(t, plan)
