@@ -1,5 +1,5 @@
-"""Makes the tutorial a usual site: two names on servers with IPv4 and IPv6, and an agent on each carrier. The servers
-can fail for single carriers.
+"""Replaces the tutorial with a usual site: twenty names on three servers with IPv4 and IPv6, and an agent on each
+carrier. The servers can fail for single carriers.
 
 All agents connect from this machine, so each sends its carrier in a header.
 """
@@ -21,17 +21,24 @@ from trunkline.client import Client
 from trunkline.demo.processes import CARRIERS, ExampleSetup
 from trunkline.demo.server import Server
 from trunkline.documents.monitors.monitor import Location
-from trunkline.documents.reading.read import read_data
 from trunkline.documents.settings import AlertSettings, Settings
 
 VARIABLE = "TRUNKLINE_HEADER_CARRIER"
 
 IPV6 = {carrier: f"2001:db8::{number}" for number, carrier in enumerate(CARRIERS, start=1)}
 
+LABELS = ("www", "shop", "api", "pay", "app", "img", "static", "login", "help", "news", "blog", "jobs", "m", "video")
+
+NAMES = (
+    *(f"{label}.example.com" for label in (*LABELS, "docs", "*")),
+    *(f"{label}.example.cn" for label in ("www", "shop", "api", "m")),
+)
+"""The names that users type, the busiest first."""
+
 IN_NAMESPACE = "TRUNKLINE_PICTURES_IN_NAMESPACE"
 
 HANG_SECONDS = 2.0
-"""Longer than the timeout of the tutorial's monitor."""
+"""Longer than the timeout of the monitor."""
 
 Fault = Mapping[tuple[str, str], float]
 """For the carrier of a user and that of a server, or its IPv6 address: the share of requests that fail."""
@@ -60,27 +67,16 @@ def enter_namespace() -> None:
         subprocess.run(["ip", "address", "add", address, "dev", "lo", "nodad"], check=True)
 
 
-def add_names(client: Client, servers: Mapping[str, str]) -> None:
-    """Gives the tutorial's name IPv6, and adds a shop with its own addresses. `servers` has a name for each carrier."""
-    for carrier in CARRIERS:
-        client.patch("address", f"server-{carrier}", {"server": servers[carrier]})
-    gtm = client.get("access_domain", "gtm.example.com/A").body
-    tutorial_pools = client.list("pool").body
-    for name, record_type in (("gtm", "AAAA"), ("shop", "A"), ("shop", "AAAA")):
-        prefix = f"{name} {record_type} "
-        endpoints, version = (CARRIERS, "IPv4") if record_type == "A" else (IPV6, "IPv6")
-        addresses = [
-            {"name": f"{prefix}server-{carrier}", "endpoint": endpoint, "server": servers[carrier], "monitors": ["web"]}
-            for carrier, endpoint in endpoints.items()
-        ]
-        pools = []
-        for pool in tutorial_pools:
-            members = [member | {"address": prefix + member["address"]} for member in pool["addresses"]]
-            pools.append(pool | {"name": prefix + pool["name"], "type": version, "addresses": members})
-        members = [member | {"pool": prefix + member["pool"]} for member in gtm["pools"]]
-        domain = gtm | {"name": f"{name}.example.com", "type": record_type, "pools": members}
-        parsed = read_data({"addresses": addresses, "pools": pools, "access_domains": [domain]})
-        client.apply([entry.document for entry in parsed])
+def add_names(client: Client, port: int) -> None:
+    """All names share the pools of the first, except pay.example.com, which has its own checks."""
+    first, second, *others = NAMES
+    servers = {carrier: [address, IPV6[carrier]] for carrier, address in CARRIERS.items()}
+    zone = {"zone": "gtm.example.com", "nameserver_addresses": ["127.0.0.1"]}
+    check = {"port": port, "path": "/health", "host": first, "within": 10}
+    client.set_up("multi_isp", {"name": first, "enable": True, **servers, **zone, **check})
+    client.patch("monitor", "www check", {"places": [*CARRIERS], "header_env": {"Carrier": VARIABLE}})
+    client.set_up("custom", {"name": second, "more_names": others, "pools_of": first, "enable": True})
+    client.unshare("pay.example.com")
 
 
 class Site:
@@ -112,12 +108,10 @@ class Site:
 
 @contextmanager
 def site_with_agents(setup: ExampleSetup, client: Client) -> Iterator[Site]:
-    """Replaces the tutorial's servers, and starts the agents."""
+    """Replaces the tutorial's objects and servers, and starts the agents."""
     site = Site()
     locations = [Location(name=carrier, lines=(carrier,)) for carrier in CARRIERS]
-    client.apply([*locations, Settings(by_line=True, alerts=AlertSettings(flapping_seconds=0))])
-    checks = {"places": [*CARRIERS], "header_env": {"Carrier": VARIABLE}, "avoid_unsteady": True}
-    client.patch("monitor", "web", checks)
+    client.apply([*locations, Settings(by_line=True, alerts=AlertSettings(flapping_seconds=0))], prune=True)
     with ExitStack() as stack:
         for carrier, address in CARRIERS.items():
             setup.signal_server(carrier, signal.SIGKILL)
@@ -131,4 +125,5 @@ def site_with_agents(setup: ExampleSetup, client: Client) -> Iterator[Site]:
             environment = {**os.environ, VARIABLE: carrier}
             agent = stack.enter_context(subprocess.Popen(command, env=environment, stderr=subprocess.DEVNULL))
             stack.callback(agent.terminate)
+        add_names(client, setup.server_port)
         yield site

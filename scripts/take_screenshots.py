@@ -17,8 +17,8 @@ import sys
 import tempfile
 import threading
 import time
-from collections.abc import Iterator, Mapping
-from contextlib import ExitStack, contextmanager
+from collections.abc import Iterator
+from contextlib import contextmanager
 from functools import partial
 from pathlib import Path
 from urllib.parse import quote
@@ -31,14 +31,14 @@ ROOT = Path(__file__).parent.parent
 sys.path[:0] = [str(ROOT / "bench")]
 
 from chromium import MISSING, find_chromium  # noqa: E402
-from picture_site import FAULTS, add_names, enter_namespace, site_with_agents  # noqa: E402
+from picture_site import FAULTS, NAMES, Site, enter_namespace, site_with_agents  # noqa: E402
 
 from trunkline.client import Client  # noqa: E402
 from trunkline.console.doctor_card import WAY_IN  # noqa: E402
 from trunkline.console.i18n import Translator  # noqa: E402
 from trunkline.console.pages import all_pages  # noqa: E402
-from trunkline.demo.processes import CARRIERS, ExampleSetup, free_ports, running, taken_ports  # noqa: E402
-from trunkline.documents.reading.read import read_data  # noqa: E402
+from trunkline.demo.processes import ExampleSetup, free_ports, running, taken_ports  # noqa: E402
+from trunkline.results.status import DomainStatus  # noqa: E402
 
 ALL_PAGES_FOLDER = ROOT / "build" / "screenshots"
 DOCS_FOLDER = ROOT / "docs" / "pictures"
@@ -48,16 +48,16 @@ SIZES: dict[str, ViewportSize] = {
 }
 THEMES = ("light", "dark")
 LANGUAGES = {"en": "en-US", "zh": "zh-CN"}
-CANVAS = "/domains/gtm.example.com/A"
+CANVAS = "/domains/api.gtm.example.com/A"
 EXAMPLE_PATHS = {
     "/domains/{name:path}/{type}": CANVAS,
-    "/zones/{name:path}": "/zones/example.com",
-    "/pools/{name}": "/pools/Global",
-    "/addresses/{name}": "/addresses/server-mobile",
-    "/monitors/{name}": "/monitors/web",
+    "/zones/{name:path}": "/zones/gtm.example.com",
+    "/pools/{name}": "/pools/www Global",
+    "/addresses/{name}": "/addresses/www Mobile 1",
+    "/monitors/{name}": "/monitors/www check",
 }
 VIEWS = (
-    "/probe?view=explain&name=gtm.example.com&from=221.130.33.52",
+    "/probe?view=explain&name=www.example.com&from=221.130.33.52",
     "/weak-points?view=simulate&line=mobile",
     "/settings?part=general",
 )
@@ -73,15 +73,6 @@ WAIT_UNTIL_DRAWN = """async () => {
 CLIENTS = {"202.96.128.0": 9, "221.130.33.0": 7, "123.123.123.0": 5, "8.8.8.0": 1}
 """Networks of China Telecom, Mobile and Unicom and one abroad, with their shares of the queries."""
 
-NAMES = {"gtm": 6, "shop": 3, "api": 2, "img": 1}
-"""Access domains with their shares."""
-
-CHINESE_NAMES = {
-    "address": {"server-mobile": "上海移动机房", "server-telecom": "广州电信机房", "server-unicom": "北京联通机房"},
-    "pool": {"Mobile": "移动入口", "Telecom": "电信入口", "Unicom": "联通入口", "Global": "全网备用"},
-    "monitor": {"web": "网站首页"},
-}
-
 WARM_UP_SECONDS = 20
 """Seconds of queries before the first picture."""
 
@@ -93,7 +84,7 @@ FAULT_SECONDS = 45
 
 
 def main() -> None:
-    """Runs the tutorial with its console, and takes all screenshots."""
+    """Runs a node with its console, and takes all screenshots."""
     options = argparse.ArgumentParser(description=__doc__)
     options.add_argument("--docs", action="store_true", help="only the pictures of the docs")
     options.add_argument("--failures", nargs="+", choices=FAULTS, default=[], help="only Home during these faults")
@@ -120,11 +111,7 @@ def main() -> None:
 def _take_failure(browser: Browser, name: str) -> None:
     """Home during a fault, as far as it is visible without scrolling. Each fault has a new node, because a server that
     fails again is unsteady."""
-    with _tutorial() as (url, token, setup), ExitStack() as stack:
-        client = stack.enter_context(Client(f"http://127.0.0.1:{setup.http_port}", token))
-        site = stack.enter_context(site_with_agents(setup, client))
-        _add_objects(client, {})
-        stack.enter_context(_queries(setup.dns_port))
+    with _company() as (url, token, site):
         time.sleep(WARM_UP_SECONDS)
         site.fault = FAULTS[name]
         time.sleep(FAULT_SECONDS if site.fault else 0)
@@ -135,7 +122,7 @@ def _take_failure(browser: Browser, name: str) -> None:
 
 
 def _take_all_pages(browser: Browser) -> None:
-    with _tutorial() as (url, token, _):
+    with _company() as (url, token, _):
         for size, theme, language in itertools.product(SIZES, THEMES, LANGUAGES):
             with _logged_in(browser, url, token, size, theme, language) as page:
                 for path in _paths():
@@ -149,19 +136,13 @@ def _take_pictures_of_docs(browser: Browser, language: str) -> None:
     t = Translator(language)
     is_chinese = language == "zh"
     suffix = "-zh" if is_chinese else ""
-    drained = CHINESE_NAMES["address"]["server-telecom"] if is_chinese else "server-telecom"
-    with (
-        _tutorial() as (url, token, setup),
-        Client(f"http://127.0.0.1:{setup.http_port}", token) as client,
-        site_with_agents(setup, client) as site,
-    ):
-        _add_objects(client, CHINESE_NAMES if is_chinese else {})
+    with _company() as (url, token, site):
         visit = partial(_logged_in, browser, url, token, language=language, scale=2)
-        with _queries(setup.dns_port), visit("laptop", "light") as page:
+        with visit("laptop", "light") as page:
             time.sleep(WARM_UP_SECONDS)
-            page.set_viewport_size({"width": 1280, "height": 1100})
+            page.set_viewport_size({"width": 1280, "height": 1300})
             _open(page, url, "/addresses")
-            page.get_by_role("button", name=t("Drain {name}", name=drained)).click()
+            page.get_by_role("button", name=t("Drain {name}", name="www Telecom 1")).click()
             page.get_by_role("dialog").get_by_role("textbox").fill("更换硬盘" if is_chinese else "new disks")
             _save(page.locator(".dialog").screenshot(animations="disabled"), f"preview{suffix}")
             site.fault = FAULTS["carrier-fault"]
@@ -179,31 +160,29 @@ def _take_pictures_of_docs(browser: Browser, language: str) -> None:
             _save(_down_to(page, ".chart-panel"), "canvas-zh-dark" if is_chinese else "canvas")
 
 
-def _add_objects(client: Client, new_names: Mapping[str, Mapping[str, str]]) -> None:
-    gtm = client.get("access_domain", "gtm.example.com/A").body
-    weighted = {"policy": "weight", "pools": [{"pool": "Telecom", "weight": 2}, {"pool": "Unicom"}]}
-    images = {"policy": "sequence", "pools": [{"pool": "Mobile"}, {"pool": "Unicom"}]}
-    others = {"api": weighted, "img": images}
-    domains = [gtm | fields | {"name": f"{name}.example.com"} for name, fields in others.items()]
-    client.apply([parsed.document for parsed in read_data({"access_domains": domains})])
-    chinese = new_names.get("address", {})
-    add_names(client, {carrier: chinese.get(f"server-{carrier}", f"{carrier}-1") for carrier in CARRIERS})
-    client.patch("address", "server-mobile", {"capacity": 1000})
-    for code in WAY_IN:  # Home would show the steps before going live
-        client.accept_gap(code, why="an example")
-    for kind, names in new_names.items():
-        for old, new in names.items():
-            client.rename(kind, old, new)
+@contextmanager
+def _company() -> Iterator[tuple[str, str, Site]]:
+    """The console's URL, a token, and the site, whose names get queries."""
+    with (
+        _tutorial() as (url, token, setup),
+        Client(f"http://127.0.0.1:{setup.http_port}", token) as client,
+        site_with_agents(setup, client) as site,
+    ):
+        for code in WAY_IN:  # Home would show the steps before going live
+            client.accept_gap(code, why="an example")
+        with _queries(client, setup.dns_port):
+            yield url, token, site
 
 
 @contextmanager
-def _queries(port: int) -> Iterator[None]:
+def _queries(client: Client, port: int) -> Iterator[None]:
     """Sends about 1,300 queries per second to the node."""
-    queries = [
-        make_query(f"{name}.example.com", "A", options=[ECSOption(network, 24)]).to_wire()
-        for (name, times), (network, share) in itertools.product(NAMES.items(), CLIENTS.items())
-        for _ in range(times * share)
-    ]
+    queries = []
+    for row, (network, share) in itertools.product(client.statuses(DomainStatus), CLIENTS.items()):
+        query = make_query(row.name.replace("*", "any"), row.type, options=[ECSOption(network, 24)])
+        rank = NAMES.index(row.typed_names[0]) + 1
+        popularity = len(NAMES) // rank * (2 if row.type == "A" else 1)
+        queries += [query.to_wire()] * popularity * share
     ended = threading.Event()
 
     def send() -> None:
