@@ -15,7 +15,8 @@ from math import inf
 from statistics import fmean
 
 from trunkline.checks.check_queue import Tick
-from trunkline.checks.scheduler import quick_pause, rules_of
+from trunkline.checks.scheduler import rules_of
+from trunkline.checks.spacing import next_quick_check
 from trunkline.documents.monitors.monitor import Monitor
 from trunkline.health.counting import Deadlines
 from trunkline.health.observation import Observation, Report, Task
@@ -110,8 +111,10 @@ def _changes(monitor: Monitor, path: _Path, chance: random.Random) -> Iterator[T
         tick = Tick(due, due)
         observation = LOST
         ended = due
+        starts = [due - monitor.interval]
         while due < DAY:
             began = max(ended, tick.begins)
+            starts.append(began)
             ended = began + (0.0 if observation.ok else monitor.timeout)
             before = tally
             tally = tally.add(observation, rules, ended)
@@ -123,7 +126,7 @@ def _changes(monitor: Monitor, path: _Path, chance: random.Random) -> Iterator[T
             if tally.state is TaskState.OK and not observation.ok and monitor.retry_interval:
                 tick = tick.no_later_than(ended + monitor.retry_interval)
             if tally.steadiness.is_in_doubt:
-                tick = tick.no_later_than(began + quick_pause(monitor))
+                tick = tick.no_later_than(next_quick_check(monitor, starts))
             observation = LOST if path.loses(max(ended, tick.begins)) else PASSED
         due = tick.due
 

@@ -200,3 +200,22 @@ async def test_a_redirect_puts_no_default_port_into_the_host_header(
     monitor = Monitor.model_validate({"name": "web", "protocol": "http", "host": host, "follow_redirects": True})
     await NetworkProber().check(monitor, "127.0.0.1", 8080)
     assert hops == [(host, 8080), (next_host, port)]
+
+
+@pytest.mark.parametrize(
+    ("fields", "sent"),
+    [
+        ({}, "gzip"),
+        ({"body_text": "well"}, "gzip"),
+        ({"headers": SECRET}, "gzip"),
+        ({"headers": {"accept-encoding": "identity"}}, "identity"),
+        ({"headers": {"Range": "bytes=100-199"}}, "identity"),
+        ({"pattern": "Content-Length: 2"}, "identity"),
+        ({"absent_pattern": "Content-Length: 0"}, "identity"),
+    ],
+)
+async def test_gzip_is_requested_unless_it_could_change_the_result(fields: dict[str, Any], sent: str) -> None:
+    server = Recorder()
+    async with serve(server) as port:
+        await NetworkProber().check(web(**fields), "127.0.0.1", port)
+    assert server.header("accept-encoding") == sent

@@ -112,11 +112,12 @@ async def connect(
     alpn: str,
     source: str | None = None,
     seconds: float = inf,
+    window: int | None = None,
 ) -> Connection:
     """Connects to an IP address. The caller has to close the connection.
 
     `name` is the TLS server name; `tls.name` takes precedence over it. `alpn` is the application protocol (RFC 7301),
-    or empty. For `source` and `seconds`, see open_socket.
+    or empty. For `source`, `seconds` and `window`, see open_socket.
     """
     context = None
     server = None
@@ -127,7 +128,7 @@ async def connect(
         name = tls.name or name
         server = name if tls.sni and _is_valid_sni(name) else _NO_NAME
     loop = asyncio.get_running_loop()
-    tcp = await open_socket(address, port, seconds, source)
+    tcp = await open_socket(address, port, seconds, source, window)
     try:
         _, connection = await loop.create_connection(Connection, sock=tcp, ssl=context, server_hostname=server)
     except ConnectionError as error:

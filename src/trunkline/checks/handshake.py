@@ -25,12 +25,15 @@ AMPLE_TIMEOUT = 2.0
 """A timeout of this many seconds leaves time for the SYN that the kernel repeats."""
 
 
-async def open_socket(address: str, port: int, seconds: float, source: str | None = None) -> socket.socket:
+async def open_socket(
+    address: str, port: int, seconds: float, source: str | None = None, window: int | None = None
+) -> socket.socket:
     """A connected socket, which the caller has to close. Raises OSError if the first attempt that ends has failed.
 
     `seconds` is the time limit that the caller applies. `source` is the local address; None lets the system select it.
+    `window` is the size of the receive buffer in bytes; None lets the system adapt it.
     """
-    attempts = _Attempts(address, port, source)
+    attempts = _Attempts(address, port, source, window)
     timer = None
     connected = None
     try:
@@ -52,11 +55,12 @@ async def open_socket(address: str, port: int, seconds: float, source: str | Non
 class _Attempts:
     """The attempts to open one connection. They need no tasks, because thousands of checks may hang at once."""
 
-    def __init__(self, address: str, port: int, source: str | None) -> None:
+    def __init__(self, address: str, port: int, source: str | None, window: int | None) -> None:
         self._loop = asyncio.get_running_loop()
         self._address = address
         self._port = port
         self._source = source
+        self._window = window
         self._sockets: list[socket.socket] = []
         self.first_ended: asyncio.Future[socket.socket] = self._loop.create_future()
 
@@ -64,6 +68,8 @@ class _Attempts:
         tcp = socket.socket(family_of(self._address), socket.SOCK_STREAM | socket.SOCK_NONBLOCK)
         try:
             require_unreserved(tcp.fileno())
+            if self._window:
+                tcp.setsockopt(socket.SOL_SOCKET, socket.SO_RCVBUF, self._window)
             if self._source:
                 tcp.bind((self._source, 0))
             error = tcp.connect_ex((self._address, self._port))

@@ -32,6 +32,10 @@ from trunkline.runtime.browser_view import ServerCertificate, server_certificate
 DEFAULT_PORT = {"http": 80, "https": 443}
 DEFAULT_HEADERS = {"User-Agent": "trunkline", "Accept": "*/*", "Accept-Encoding": "identity", "Connection": "close"}
 
+SMALL_WINDOW = 18 * 1024
+"""The receive buffer of a check that does not search the body. It keeps the server from sending much more than the
+check waits for. A whole TLS record of 16 KiB fits into it: with less, a check would need a further round trip."""
+
 CONNECT_DELAY = 0.25
 """If a redirect leads to a host with several addresses, the next address is tried in parallel after this many seconds,
 as RFC 8305 section 5 recommends."""
@@ -147,7 +151,7 @@ async def _send(
             headers = [(":scheme", hop.scheme), (":authority", hop.host), *request.headers.items()]
             reply = await http2.exchange(connection, request, headers, began)
         else:
-            fields = _with_defaults(request.headers, decode=request.read > 0)
+            fields = _with_defaults(request)
             headers = [("Host", hop.host), *fields.items()]
             reply = await http1.exchange(connection, request, headers, began)
         return _with_certificate(reply, certificate), certificate
@@ -185,12 +189,17 @@ def _with_certificate(reply: HttpReply, certificate: ServerCertificate | None) -
 async def _connect(hop: _Hop, target: Target, alpn: str) -> Connection:
     """The connection to the first address of the host that accepts one."""
     addresses = [hop.address] if hop.address else await target.addresses_of(hop.name)
+    window = None if hop.request.read else SMALL_WINDOW
+
+    async def connect_to(address: str) -> Connection:
+        return await connect(address, hop.port, hop.request.tls, hop.name, alpn, seconds=target.timeout, window=window)
+
     if len(addresses) == 1:
-        return await connect(addresses[0], hop.port, hop.request.tls, hop.name, alpn, seconds=target.timeout)
+        return await connect_to(addresses[0])
 
     async def attempt(address: str, waited: float) -> Connection | Exception:
         try:
-            return await connect(address, hop.port, hop.request.tls, hop.name, alpn, seconds=target.timeout)
+            return await connect_to(address)
         except Exception as error:
             return error
 
@@ -211,17 +220,17 @@ def _close(result: Connection | Exception) -> None:
         result.close()
 
 
-def _with_defaults(headers: Mapping[str, str], decode: bool) -> Mapping[str, str]:
+def _with_defaults(request: HttpRequest) -> Mapping[str, str]:
     """The monitor's headers, and the default headers that the monitor does not set.
 
-    With `decode`, Accept-Encoding lists only encodings that the module http1 can decode.
+    If the body is read, Accept-Encoding lists only encodings that the module http1 can decode.
     """
-    if not headers:
-        return DEFAULT_HEADERS
-    overridden = {name.lower() for name in headers}
+    overridden = {name.lower() for name in request.headers}
     combined = {name: value for name, value in DEFAULT_HEADERS.items() if name.lower() not in overridden}
-    for name, value in headers.items():
-        if decode and name.lower() == "accept-encoding":
+    if request.compressed and not overridden & {"accept-encoding", "range"}:  # a part of gzip data cannot be decoded
+        combined["Accept-Encoding"] = "gzip"
+    for name, value in request.headers.items():
+        if request.read and name.lower() == "accept-encoding":
             value = only_decoded(value)
         combined[name] = value
     return combined

@@ -18,6 +18,7 @@ from trunkline.checks.check_state import CheckState
 from trunkline.checks.local_cause import descriptor_limit
 from trunkline.checks.prober import Prober
 from trunkline.checks.searches import search_lateness
+from trunkline.checks.spacing import COUNTED_CHECKS, first_delays, next_quick_check
 from trunkline.documents.failover_time import lasts
 from trunkline.documents.monitors.monitor import Monitor
 from trunkline.documents.monitors.requests import CheckCost
@@ -47,9 +48,6 @@ SECONDS_PER_EXTRA_START = 0.0005
 """Each iteration of the event loop starts one check, plus one more for each period of this length that the iteration
 took. This keeps checks on time while other threads compute, which makes an iteration take milliseconds."""
 
-MIN_QUICK_PAUSE = 1.0
-"""Seconds from a check to the next at least, while a server in doubt is checked twice as often."""
-
 MAX_STARTED = 64
 """The maximum number of checks that are started in one iteration of the event loop."""
 
@@ -75,6 +73,8 @@ class _Check:
     """The check that is running now, if any."""
     removed: bool = False
     pace: Pace = Pace.UNKNOWN
+    starts: tuple[float, ...] = ()
+    """When the last checks began, if the monitor has `avoid_unsteady`."""
 
     @property
     def lane(self) -> Lane:
@@ -197,11 +197,12 @@ class CheckScheduler:
             self._states = {key: state for key, state in self._states.items() if key in needed}
         now = time.monotonic()  # one time for all tasks, so that each is checked once before any is checked again
         turn = Turn.REPEATS if in_place_of is None else Turn.NEW
+        delays = first_delays({task: assignments[task] for task in assignments if task not in self._assigned})
         for task, assignment in assignments.items():
             if check := self._assigned.get(task):
                 check.assignment = assignment  # its lines may differ
             else:
-                self._add(task, assignment, now, turn)
+                self._add(task, assignment, now, turn, delays.get(task, 0.0))
 
     @contextmanager
     def without_new_tasks(self) -> Iterator[None]:
@@ -261,13 +262,14 @@ class CheckScheduler:
                 check.running.add_done_callback(self._last_checks.discard)
         self._remove(changed)
 
-    def _add(self, task: Task, assignment: Assignment, now: float, turn: Turn) -> None:
+    def _add(self, task: Task, assignment: Assignment, now: float, turn: Turn, delay: float) -> None:
         monitor = assignment.monitor
         gap = monitor.interval * phase(task, self._location)  # spreads the second checks of new tasks over the interval
         state = self._state_of(task, assignment.endpoint)
         if state.is_inherited and state.is_unconfirmed:
             turn = Turn.CONFIRMS
-        check = _Check(task, assignment, state, rules_of(monitor), Tick(now, now), gap, turn)
+        begins = now if state.is_unconfirmed else now + delay  # a failover may be waiting for this check
+        check = _Check(task, assignment, state, rules_of(monitor), Tick(begins, begins), gap, turn)
         self._assigned[task] = check
         self._enqueue(check, now)
 
@@ -358,8 +360,10 @@ class CheckScheduler:
         if monitor.retry_interval is not None and check.turn is Turn.CONFIRMS and not state.is_unable:
             failed_at = min(now, began + monitor.timeout)  # a later test of the references is part of the pause
             check.tick = check.tick.no_later_than(failed_at + monitor.retry_interval)
-        if monitor.avoid_unsteady and state.steadiness.is_in_doubt and not state.is_unable:
-            check.tick = check.tick.no_later_than(began + quick_pause(monitor))
+        if monitor.avoid_unsteady:
+            check.starts = (*check.starts, began)[-COUNTED_CHECKS:]
+            if state.steadiness.is_in_doubt and not state.is_unable:
+                check.tick = check.tick.no_later_than(next_quick_check(monitor, check.starts))
         check.gap = monitor.interval
         self._enqueue(check, now)
 
@@ -432,8 +436,3 @@ def rules_of(monitor: Monitor, waited: float = 0.0) -> Rules:
     """
     max_gap = lasts(monitor) + waited
     return Rules(monitor.evaluation_count, monitor.recovery_count, monitor.fail_back_delay, max_gap)
-
-
-def quick_pause(monitor: Monitor) -> float:
-    """Seconds between the checks of a server in doubt. Quicker checks would trip rate limits, and fail for that."""
-    return max(MIN_QUICK_PAUSE, monitor.interval / 2)

@@ -154,6 +154,7 @@ class WebMonitor(PatternMonitor):
             pattern_size=self.pattern_size,
             awaited=AWAITED_BYTES,
             same_host=self.same_host_only,
+            compressed=not (self.pattern or self.absent_pattern),  # patterns see the headers, which gzip changes
         )
 
     def problems(self) -> FieldProblems:

@@ -175,6 +175,7 @@ class HttpRequest(Request[HttpReply]):
     host          the Host header, and by default the name in the TLS handshake; None: the endpoint
     read          the number of body bytes to read
     awaited       the number of body bytes to wait for if none are read
+    compressed    asks for gzip, unless `headers` has Accept-Encoding or Range
     same_host     follows no redirect to another host, but returns that response
     enough        returns whether the reply so far decides the check, so that reading can stop
     http2         uses HTTP/2 without an upgrade from HTTP/1.1 (RFC 9113 section 3.3)
@@ -195,6 +196,7 @@ class HttpRequest(Request[HttpReply]):
     pattern_size: int = 0
     awaited: int = 0
     same_host: bool = False
+    compressed: bool = False
 
 
 def round_milliseconds(seconds: float) -> float:
