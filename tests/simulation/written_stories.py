@@ -218,7 +218,7 @@ STORIES = {
     ),
     "a site with an agent loses its uplink and gets it back": story(
         Installation(TWO_NODES, (beside("unicom", "unicom"),), by_line=True, carriers=("mobile", "unicom")),
-        path_breaks("unicom", MOBILE, "ns1", "ns2").at(10, 30.5),
+        path_breaks("unicom", MOBILE, "ns1", "ns2").at(10, 27.5),
         users_get=("telecom", MOBILE, 1, 60),
     ),
     "the same, and a recovery takes three checks": story(
@@ -347,5 +347,6 @@ STORIES = {
         stops(MOBILE).at(80, 130),
         stops(TELECOM).at(80, 130),
         users_get=("mobile", UNICOM, 95, 210),
+        seed=1,
     ),
 }

@@ -43,14 +43,17 @@ from trunkline.client import Client, Json, plain_http_warning
 from trunkline.documents.host import Host
 from trunkline.errors import NotFound, NotReady, StoreUnreadable, TrunklineError, Unauthorized, Unreachable
 from trunkline.health.assignment import Assignment
+from trunkline.health.counting import Deadlines
 from trunkline.health.lookup import Lookup
 from trunkline.health.observation import Report, Task
+from trunkline.health.report_delay import allowed_delay
 from trunkline.reasons.reason import text
 from trunkline.results.checks import TaskState
 from trunkline.runtime.destinations import Destinations, shown_url
 from trunkline.runtime.logs import log, set_up_logs
 from trunkline.runtime.supervise import skipped_on_error
 from trunkline.runtime.threads import in_daemon_thread
+from trunkline.runtime.timed_event import TimedEvent
 from trunkline.runtime.trusted_authority import TrustedAuthority
 
 LONG_POLL_TIMEOUT = 25.0
@@ -60,7 +63,7 @@ REQUEST_TIMEOUT = 5.0
 """Seconds that the node may take for any other request."""
 
 REPORT_INTERVAL = 0.1
-"""Seconds between two messages with reports. All reports that arise in between are sent together."""
+"""Minimum seconds between two messages with reports. All reports that arise in between are sent together."""
 
 MIN_ASSIGNMENT_GAP = 0.5
 """Minimum seconds between two requests for assignments, if the agent looks up host names. The IP addresses of the hosts
@@ -346,11 +349,12 @@ def _without_ips(tasks: Iterable[Task]) -> set[Task]:
 class Outbox:
     """The latest report on each assigned task, and the latest lookup of each assigned host, for one node.
 
-    `due` is set while there are unsent reports. `with_reasons` says that the node accepts reasons in reports.
+    `due` is set while an unsent report may wait no longer. `with_reasons` says that the node accepts reasons in
+    reports.
     """
 
     def __init__(self) -> None:
-        self.due = asyncio.Event()
+        self.due = TimedEvent()
         self.with_reasons = False
         self._assignments: Mapping[Task, Assignment] = {}
         self._latest: dict[Task, Report] = {}
@@ -383,9 +387,11 @@ class Outbox:
         """
         has_result = report.unable or report.state is not TaskState.NO_DATA
         if report.task in self._assignments and has_result:
+            deadlines = Deadlines.of(self._assignments[report.task].monitor)
+            delay = allowed_delay(report, self._latest.get(report.task), deadlines, time.time())
             self._latest[report.task] = report
             self._unsent.add(report.task)
-            self.due.set()
+            self.due.set_within(delay)
 
     def put_lookup(self, lookup: Lookup) -> None:
         """Replaces the previous lookup of the host."""

@@ -10,7 +10,8 @@ from fastapi import Depends, Query, Request, Response
 
 from trunkline.api.access import Caller, ThisNode
 from trunkline.api.activity import Wait, until_shutdown
-from trunkline.api.bodies import UNCHANGED, encode, json_response, matches_etag, not_modified, read_json
+from trunkline.api.bodies import UNCHANGED, encode, json_response, matches_etag, not_modified, parse_json, read_parsed
+from trunkline.api.compression import accept_gzip
 from trunkline.api.errors import client_address
 from trunkline.api.nodes import members_of
 from trunkline.api.pagination import Page, list_of, page
@@ -85,12 +86,12 @@ async def _json(assignments: Assignments) -> bytes:
 
 
 @router.add("POST /reports", AGENTS | REPLICAS, "Send the results of a location", body=_body, audit=None)
-async def take_reports(request: Request, node: ThisNode, caller: Caller) -> AcceptedReports:
+async def take_reports(request: Request, response: Response, node: ThisNode, caller: Caller) -> AcceptedReports:
     """Each report replaces the previous one on the same check. Reports on checks that the location does not run are
-    counted and ignored."""
-    body = await read_json(request)
+    counted and ignored. The body may be compressed with gzip."""
+    await accept_gzip(request, response)
     try:
-        reports = await asyncio.to_thread(read_document, Reports, body, lambda path: "reports")
+        reports = await read_parsed(request, _parse_reports)
     except DocumentError as error:
         raise DocumentError(error.problems[:MAX_REPORTED_PROBLEMS]) from None
     require_location(caller, reports.place)
@@ -98,6 +99,10 @@ async def take_reports(request: Request, node: ThisNode, caller: Caller) -> Acce
     members_of(request).note_agent(reports.place)
     node.location_lines.note(reports.place, client_address(request))
     return accepted
+
+
+def _parse_reports(body: bytes) -> Reports:
+    return read_document(Reports, parse_json(body), lambda path: "reports")
 
 
 @router.add("GET /status/places", VIEWERS, "The status of every location", **list_of(LocationStatus))

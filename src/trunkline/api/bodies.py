@@ -4,13 +4,13 @@ from __future__ import annotations
 
 import asyncio
 import json
-from collections.abc import Mapping
+from collections.abc import Callable, Mapping
 from dataclasses import fields
 from functools import cache
 from http import HTTPStatus
 from itertools import groupby, islice
 from types import GenericAlias
-from typing import Any
+from typing import Any, TypeVar
 
 from fastapi import Request, Response
 from pydantic import TypeAdapter
@@ -25,6 +25,8 @@ from trunkline.documents.zones.zone_file import keep_fields, read_zone_file
 from trunkline.errors import BadRequest, Problem
 from trunkline.node.store_session import StoreSession
 from trunkline.reasons.reason import Reason
+
+T = TypeVar("T")
 
 MAX_BYTES_IN_LOOP = 8192
 """A body of up to this size is parsed in the event loop, because handing it to a thread would take longer."""
@@ -52,13 +54,13 @@ async def read_limited(request: Request, limit: int) -> bytes:
     """Reads the whole body. A body of more than `limit` bytes gets status 413."""
     declared_length = request.headers.get("content-length", "")
     if declared_length.isdecimal() and int(declared_length) > limit:
-        raise _too_large(limit)
+        raise too_large(limit)
     chunks: list[bytes] = []
     size = 0
     async for chunk in request.stream():
         size += len(chunk)
         if size > limit:
-            raise _too_large(limit)
+            raise too_large(limit)
         chunks.append(chunk)
     return b"".join(chunks)
 
@@ -79,7 +81,8 @@ class BodyTooLarge(HTTPException):
         self.reason = reason
 
 
-def _too_large(limit: int) -> BodyTooLarge:
+def too_large(limit: int) -> BodyTooLarge:
+    """The error for a body of more than `limit` bytes."""
     if limit < MAX_BODY:
         return BodyTooLarge(Reason("body_over_limit", size=limit))
     return BodyTooLarge(Reason("body_too_large", size=MAX_BODY, mib=MAX_BODY >> 20))
@@ -87,8 +90,13 @@ def _too_large(limit: int) -> BodyTooLarge:
 
 async def read_json(request: Request) -> Any:
     """The body as JSON, parsed in a thread if it is large; BadRequest names the line and column of an error."""
+    return await read_parsed(request, parse_json)
+
+
+async def read_parsed(request: Request, parse: Callable[[bytes], T]) -> T:
+    """What `parse` makes of the body. It runs in a thread if the body is large."""
     body = await read_bytes(request)
-    return parse_json(body) if len(body) <= MAX_BYTES_IN_LOOP else await asyncio.to_thread(parse_json, body)
+    return parse(body) if len(body) <= MAX_BYTES_IN_LOOP else await asyncio.to_thread(parse, body)
 
 
 def is_zone_file(request: Request) -> bool:

@@ -13,7 +13,8 @@ from pydantic import TypeAdapter, ValidationError
 from trunkline.api.access import ThisNode
 from trunkline.api.activity import MAX_WAIT, until_shutdown
 from trunkline.api.audit import audit_secrets
-from trunkline.api.bodies import read_bytes, respond
+from trunkline.api.bodies import read_bytes, read_parsed, respond
+from trunkline.api.compression import accept_gzip, compressed_response
 from trunkline.api.errors import client_address
 from trunkline.api.nodes import members_of
 from trunkline.api.router import V1Router
@@ -51,12 +52,20 @@ from trunkline.replication.history import (
 from trunkline.replication.members import StatusOrigin
 from trunkline.replication.membership import join_with_replica
 from trunkline.replication.promote import roles_of
-from trunkline.replication.remote_node import DIFFS_HEADER, MEMBER, PROMOTION, RELAYED, SINCE_HEADER, TAKE_OVER_HEADER
+from trunkline.replication.remote_node import (
+    DIFFS_HEADER,
+    MEMBER,
+    PROMOTION,
+    RELAYED,
+    REPORTS,
+    SINCE_HEADER,
+    TAKE_OVER_HEADER,
+)
 from trunkline.replication.schema import ACTIVE_MEMBERS
 from trunkline.replication.source import SENT_REQUEST, Copy, DiffRequest, SentWrite, Writes
 from trunkline.replication.unwritten_messages import changes_to_send, take_changes
 from trunkline.results.nodes import Member, NodeRole
-from trunkline.runtime.threads import is_set_within
+from trunkline.runtime.threads import is_set_within, off_loop
 from trunkline.store.contract import Edit, IdempotencyKey, Revision, Write
 from trunkline.store.document_codec import document_of
 from trunkline.store.edits import require_distinct
@@ -224,14 +233,20 @@ async def read_reports(
         members.requeue(name)
     if not queue.due.is_set():
         await until_shutdown(request, is_set_within(queue.due, wait))
-    return await asyncio.to_thread(respond, queue.take(node.allowed, node.place), shape=tuple[Reports, ...])
+    messages = queue.take(node.allowed, node.place)
+    count = sum(len(message.reports) + len(message.lookups) for message in messages)
+    return await off_loop(lambda: compressed_response(request, REPORTS.dump_json(messages)), count)
 
 
 @router.add("POST /replication/reports", REPLICAS, "Send reports to a node that cannot fetch them", audit=None)
 async def take_relayed_reports(
-    request: Request, node: ThisNode, name: Annotated[str, Query(description="the name of the sending node")]
+    request: Request,
+    response: Response,
+    node: ThisNode,
+    name: Annotated[str, Query(description="the name of the sending node")],
 ) -> None:
     """The body has one message for each location. This node passes on the reports that are new to it."""
+    await accept_gzip(request, response)
     accept_relayed(node, await _read(request, RELAYED), name)
 
 
@@ -331,6 +346,6 @@ def _refuse_unreadable(edits: Sequence[Edit], config: Config) -> None:
 
 async def _read(request: Request, shape: TypeAdapter[T]) -> T:
     try:
-        return await asyncio.to_thread(shape.validate_json, await read_bytes(request))
+        return await read_parsed(request, shape.validate_json)
     except ValidationError as error:
         raise BadRequest(Reason("replica_message_invalid", error=str(error))) from None

@@ -7,6 +7,7 @@ from dataclasses import dataclass
 from typing import Any, Generic, TypeVar, overload
 
 import httpx
+from pydantic_core import to_json
 
 from trunkline import results
 from trunkline.client.decode import rows_of
@@ -425,7 +426,8 @@ class Client(DocumentClient, SignInClient, DoctorClient):
         body = {"place": location, "reports": [*reports]}
         if lookups:  # a node that assigns no hosts may not know this field
             body["lookups"] = [*lookups]
-        return self.read(results.checks.AcceptedReports, "POST", "/v1/reports", json=body)
+        response = self.post_compressed("/v1/reports", to_json(body))
+        return self.decode(response, results.checks.AcceptedReports)
 
 
 def _status_type(kind: type[Any] | str) -> type[Any]:

@@ -2,8 +2,10 @@
 
 from __future__ import annotations
 
+import gzip
 import ssl
 import time
+import zlib
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from contextlib import suppress
 from email.utils import parsedate_to_datetime
@@ -90,6 +92,7 @@ class HttpConnection:
         if keeps_json:
             register_with_yaml()
         self._clock_ahead = 0.0  # seconds by which the node's clock is ahead of this machine's
+        self._paths_with_gzip: set[str] = set()
         self._base = url.rstrip("/")
         self.url = shown_url(self._base)
         # For plain HTTP no certificates are loaded, which would take longer than a request.
@@ -196,6 +199,23 @@ class HttpConnection:
             return self._request(method, path, **options)
         query = httpx.QueryParams(options.pop("params", None))
         return send_guarded(lambda guard: self._request(method, path, params=query.merge(guard) or None, **options))
+
+    def post_compressed(self, path: str, body: bytes, **options: Any) -> httpx.Response:
+        """Posts JSON that is safe to send twice. It is compressed if the route's last response has offered gzip."""
+        headers = {"Content-Type": "application/json"}
+        post = partial(self.request, "POST", path, **options)
+        if path in self._paths_with_gzip:
+            compressed = gzip.compress(body, zlib.Z_DEFAULT_COMPRESSION)
+            try:
+                return post(content=compressed, headers={**headers, "Content-Encoding": "gzip"})
+            except Unreachable:
+                raise
+            except TrunklineError:  # the node may have gone back to an earlier release
+                self._paths_with_gzip.discard(path)
+        response = post(content=body, headers=headers)
+        if response.headers.get("Accept-Encoding") == "gzip":
+            self._paths_with_gzip.add(path)
+        return response
 
     def _request(self, method: str, path: str, **options: Any) -> httpx.Response:
         try:

@@ -84,11 +84,13 @@ def accept_relayed(node: Node, messages: Iterable[Reports], sender: str) -> None
             continue
         now = node.checks.now()
         reports = [report for report in _reports(node, message, now) if _is_new(node, report)]
+        delay = node.health.relay_delay(reports, now)
         node.checks.take(reports, pass_on=False)
         host_news = node.hosts.take(filter(node.hosts.is_new, _host_news(node, message, now)), pass_on=False)
         # A report that this node has not stored would be new each time, and could circle among the nodes.
         stored_reports = [report for report in reports if not _is_new(node, report)]
-        node.checks.pass_on([*stored_reports, *host_news], sender)
+        node.checks.pass_on(stored_reports, sender, delay)
+        node.checks.pass_on(host_news, sender)
 
 
 def _is_new(node: Node, report: Report) -> bool:

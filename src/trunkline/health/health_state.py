@@ -15,6 +15,7 @@ from trunkline.health.arrivals import Arrivals
 from trunkline.health.counting import next_review, with_lost_ups_expired
 from trunkline.health.observation import Report, Task, predecessors
 from trunkline.health.recent import Recent
+from trunkline.health.report_delay import allowed_delay
 from trunkline.health.succession import Known, Succession, Trouble
 from trunkline.health.verdict import UNKNOWN, Verdict, Voting
 from trunkline.reasons.reason import Reason
@@ -156,6 +157,15 @@ class HealthState:
         arrive because nodes pass on the reports of other locations, even after a node was suspended.
         """
         return {report.task.address for report in reports if self._add(report, now)}
+
+    def relay_delay(self, reports: Iterable[Report], now: float) -> float:
+        """The seconds for which these reports may wait until other nodes get them. Call it before they are added."""
+        delays = []
+        for report in reports:
+            expected = self._expected.get(report.task)
+            previous = self.reports.get(report.task, {}).get(report.place)
+            delays.append(allowed_delay(report, previous, expected.voting.deadlines, now) if expected else 0.0)
+        return min(delays, default=0.0)
 
     def review(self, now: float) -> set[str]:
         """Judges the tasks again on which an "up" has stopped counting. Returns the addresses with a new verdict."""

@@ -83,7 +83,7 @@ class HealthChecks:
         self.changed: set[str] = set()
         """The names of the addresses whose verdicts have changed since the last publication."""
         self.scheduler = CheckScheduler(prober, location, self._take_own, at_once=max_concurrent_checks)
-        self.listeners: list[Callable[[Collection[News], str], None]] = []
+        self.listeners: list[Callable[[Collection[News], str, float], None]] = []
         """The functions that receive the reports and lookup results that this node passes on; see `pass_on`."""
         self._sequence_numbers = sequence_numbers()
         self._on_report = on_report
@@ -166,16 +166,18 @@ class HealthChecks:
     def take(self, reports: Iterable[Report], *, pass_on: bool = True) -> None:
         """Adds reports of any location."""
         reports = tuple(reports)
-        self.changed |= self.health.add_reports(reports, self.now())
+        now = self.now()
         if pass_on:
-            self.pass_on(reports)
+            self.pass_on(reports, delay=self.health.relay_delay(reports, now))
+        self.changed |= self.health.add_reports(reports, now)
         self._plan_review()
         self._on_report()
 
-    def pass_on(self, news: Collection[News], sender: str = "") -> None:
-        """Gives news to all `listeners`. `sender` is the node that has relayed them, and so does not need them."""
+    def pass_on(self, news: Collection[News], sender: str = "", delay: float = 0.0) -> None:
+        """Gives news to all `listeners`. `sender` is the node that has relayed them, and so does not need them.
+        They may wait `delay` seconds for other news."""
         for listener in self.listeners:
-            listener(news, sender)
+            listener(news, sender, delay)
 
     def now(self) -> float:
         """The time in seconds since the epoch. If the clock has jumped, the times in all reports are shifted first."""

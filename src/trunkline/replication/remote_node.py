@@ -260,8 +260,8 @@ class RemoteNode:
         count = sum(len(message.reports) + len(message.lookups) for message in messages)
         content = await off_loop(partial(REPORTS.dump_json, tuple(messages)), count)
         timeout = 2 * LONG_POLL_SECONDS + count * SECONDS_PER_REPORT
-        options = {"content": content, "params": {"name": name}, "headers": JSON_CONTENT, "timeout": timeout}
-        await in_daemon_thread(partial(self._http.request, "POST", "/v1/replication/reports", **options))
+        path = "/v1/replication/reports"
+        await in_daemon_thread(self._http.post_compressed, path, content, params={"name": name}, timeout=timeout)
 
     async def reports(self, name: str, *, anew: bool) -> tuple[Reports, ...]:
         """New check results of all locations except `name`; waits for some time if there are none yet.

@@ -23,7 +23,7 @@ from trunkline.replication.schema import RELAYED_REPORTS
 from trunkline.runtime.threads import is_set_within
 
 REPORT_INTERVAL = 0.05
-"""Seconds between two messages with reports. Reports that arrive in between are sent together."""
+"""Minimum seconds between two messages with reports. Reports that arrive in between are sent together."""
 
 STANDBY_INTERVAL = 0.25
 """Seconds between checks whether the other node still fetches the reports itself."""
@@ -53,9 +53,9 @@ class ReportExchange:
         finally:
             self._node.checks.listeners.remove(self._collect)
 
-    def _collect(self, news: Collection[News], sender: str) -> None:
+    def _collect(self, news: Collection[News], sender: str, delay: float) -> None:
         if self._is_sending and not (sender and sender == self.name):
-            self._queue.put(news)
+            self._queue.put(news, delay=delay)
 
     async def send(self, restarted: bool) -> None:
         """Sends the next reports, and all current reports if the other node may have missed some."""

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import asyncio
 import time
 from collections import defaultdict
 from collections.abc import Collection, Mapping
@@ -19,25 +18,26 @@ from trunkline.node.health_checks import HealthChecks, News
 from trunkline.node.host_lookups import HostLookups
 from trunkline.results.checks import TaskState
 from trunkline.runtime.supervise import skipped_on_error
+from trunkline.runtime.timed_event import TimedEvent
 
 
 class ReportQueue:
-    """The newest unsent report of each location and task. `due` is set while there are any.
+    """The newest unsent report of each location and task. `due` is set while one of them may wait no longer.
 
     `receiver` is the name of the node that gets them. That node needs neither its own reports nor those it has sent.
     """
 
     def __init__(self, receiver: str = "") -> None:
-        self.due = asyncio.Event()
+        self.due = TimedEvent()
         self._receiver = receiver
         self._reports: dict[tuple[str, Task], Report] = {}
         self._lookups: dict[tuple[str, Host, str], Lookup] = {}
         self._serial_offsets: dict[str, int] = {}
 
-    def put(self, news: Collection[News], sender: str = "") -> None:
+    def put(self, news: Collection[News], sender: str = "", delay: float = 0.0) -> None:
         """Adds reports, lookups and serial offsets, which the node `sender` has relayed. A new item replaces the queued
-        item about the same subject."""
-        if sender and sender == self._receiver:
+        item about the same subject. They may wait `delay` seconds for others."""
+        if not news or (sender and sender == self._receiver):
             return
         for item in news:
             match item:
@@ -49,7 +49,7 @@ class ReportQueue:
                 case SerialOffset():
                     self._serial_offsets[item.zone] = item.offset
         if self._reports or self._lookups or self._serial_offsets:
-            self.due.set()
+            self.due.set_within(delay)
 
     def take(self, config: Config, sender: str = "") -> tuple[Reports, ...]:
         """Empties the queue, and returns its contents as one message for each location. The offsets of serials go into

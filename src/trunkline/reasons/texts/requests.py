@@ -141,6 +141,10 @@ TEXTS = {
     ),
     "body_too_deep": Text("broken JSON: it is nested too deeply", "JSON 有误：嵌套层数过多"),
     "body_invalid_json": Text("broken JSON: {error}", "JSON 有误：{error}"),
+    "body_invalid_gzip": Text(
+        "the body is not one complete gzip stream: compress it with gzip, or leave out Content-Encoding",
+        "请求正文不是一个完整的 gzip 数据流：请用 gzip 压缩，或去掉 Content-Encoding",
+    ),
     "body_over_limit": Text("the body has more than {size:,} bytes", "请求正文超过 {size:,} 字节"),
     "body_too_large": Text(
         "the body has more than {size:,} bytes ({mib} MiB): send it in parts",

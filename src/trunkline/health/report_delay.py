@@ -1,0 +1,40 @@
+"""How long a report may wait for others, so that they travel in one message.
+
+A message costs a node far more than a report in it, and nearly all reports only say that a server is still well.
+"""
+
+from __future__ import annotations
+
+from trunkline.health.counting import DELIVERY_TIME, Deadlines
+from trunkline.health.observation import Report
+from trunkline.health.report_order import sequence_gap
+from trunkline.results.checks import TaskState
+
+MAX_DELAY = 1.0
+"""Seconds for which an agent or a node holds a report at most."""
+
+
+def allowed_delay(report: Report, previous: Report | None, deadlines: Deadlines, now: float) -> float:
+    """The seconds for which a report may wait. `previous` is the last report of the same location and task.
+
+    Only a pass after a pass waits. All that hold it on its way share one deadline: it must arrive before its location
+    seems lost. They use only time that a slow check might have needed, and leave half of the timeout for a bad path.
+    """
+    if previous is None or not _repeats_pass(report, previous):
+        return 0.0
+    reserve = deadlines.timeout / 2
+    latest = deadlines.overdue_at(previous) - DELIVERY_TIME - reserve
+    return max(0.0, min(MAX_DELAY, latest - now))
+
+
+def _repeats_pass(report: Report, previous: Report) -> bool:
+    is_same_process = sequence_gap(report, previous) is not None
+    says_the_same = report.load == previous.load and report.reason.codes == previous.reason.codes
+    return is_same_process and says_the_same and _is_plain_pass(report) and _is_plain_pass(previous)
+
+
+def _is_plain_pass(report: Report) -> bool:
+    """The state alone does not tell, because it is still "ok" after the first failed checks."""
+    steadiness = report.steadiness
+    has_passed = report.state is TaskState.OK and steadiness.checks > 0 and not steadiness.has_failed_lately
+    return has_passed and not (report.unable or report.late or steadiness.strikes or steadiness.calm_since)

@@ -1,0 +1,55 @@
+"""Reports are compressed for the nodes that accept it."""
+
+import gzip
+
+import httpx
+import pytest
+
+from trunkline.client import Client
+from trunkline.documents.monitors.monitor import Location
+from trunkline.documents.reading.text_length import MAX_BODY
+from trunkline.errors import TrunklineError
+
+REPORTS = b'{"place": "beijing", "reports": []}'
+GZIP = {"Content-Encoding": "gzip"}
+
+
+@pytest.mark.parametrize(("path", "body"), [("/v1/reports", REPORTS), ("/v1/replication/reports?name=ns2", b"[]")])
+def test_a_node_offers_and_accepts_gzip(gtm, path, body):
+    gtm.apply([Location(name="beijing")])
+    requests = [gtm.post_compressed(path, body).request for _ in range(2)]
+    assert [request.headers.get("content-encoding") for request in requests] == [None, "gzip"]
+
+
+@pytest.mark.parametrize(("accepted", "used"), [("gzip, deflate", "gzip"), ("identity", None), ("gzip;q=0", None)])
+def test_fetched_reports_are_compressed_on_request(gtm, accepted, used):
+    response = gtm.request("GET", "/v1/replication/reports?name=ns2", headers={"Accept-Encoding": accepted})
+    assert response.headers.get("content-encoding") == used
+    assert isinstance(response.json(), list)
+
+
+def test_damaged_gzip_is_refused(gtm):
+    compressed = gzip.compress(REPORTS)
+    for body in (REPORTS, compressed[:-4], compressed * 2):
+        with pytest.raises(TrunklineError, match="not one complete gzip stream"):
+            gtm.request("POST", "/v1/reports", content=body, headers=GZIP)
+
+
+def test_the_size_limit_applies_to_the_decompressed_body(gtm):
+    body = gzip.compress(b" " * MAX_BODY + REPORTS, compresslevel=1)
+    with pytest.raises(TrunklineError, match="the body has more than"):
+        gtm.request("POST", "/v1/reports", content=body, headers=GZIP)
+
+
+def test_no_report_is_lost_when_a_node_goes_back_to_a_release_without_gzip():
+    encodings = []
+
+    def respond(request):
+        offer = {} if encodings else {"Accept-Encoding": "gzip"}
+        encodings.append(request.headers.get("content-encoding"))
+        return httpx.Response(400 if encodings[-1] else 200, json={"taken": 0, "ignored": 0}, headers=offer)
+
+    with Client(transport=httpx.MockTransport(respond)) as client:
+        for _ in range(3):
+            client.report("beijing", [])
+    assert encodings == [None, "gzip", None, None]
