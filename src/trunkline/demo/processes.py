@@ -132,7 +132,7 @@ def _print_log(lines: Iterable[bytes]) -> None:
     audit_mark = f'"logger": "{AUDIT}"'.encode()
     for line in lines:
         if audit_mark not in line:
-            print(line.decode(errors="replace"), end="", file=sys.stderr, flush=True)
+            print(line.decode(sys.stderr.encoding, "replace"), end="", file=sys.stderr, flush=True)
 
 
 @contextmanager
