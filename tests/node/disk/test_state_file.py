@@ -81,6 +81,7 @@ async def test_few_health_changes_wait_for_a_hanging_disk(tmp_path: Path, monkey
         await state_file.record(HealthChange((), snapshot, snapshot), {}, ())
     goes_on.set()
     assert await asyncio.to_thread(lambda: all(recorded.acquire(timeout=30) for _ in range(saved.MAX_WAITING_RECORDS)))
+    await asyncio.sleep(0)  # the loop learns of them: on Python 3.14, it does not run for a thread that ends at once
     monkeypatch.setattr(saved, "RECORD_TIMEOUT", 30)
     await state_file.record(HealthChange((), snapshot, snapshot), {}, ())  # the last one, after all that waited
     assert len(written) == saved.MAX_WAITING_RECORDS + 1
