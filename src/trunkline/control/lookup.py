@@ -12,6 +12,7 @@ from trunkline.documents.config import Config, Key
 from trunkline.documents.dns_name import normalize_name, with_parents
 from trunkline.documents.endpoint import normalize_endpoint
 from trunkline.documents.pool import Address, Pool
+from trunkline.documents.servers import Server
 from trunkline.errors import DocumentError, NotFound, Problem
 from trunkline.impact.typed_names import name_behind
 from trunkline.lines.catalogue import canonical, catalogue, published_codes
@@ -36,7 +37,7 @@ def find_key(config: Config, kind: str, text: str, teams: Collection[str] = ()) 
 
     Returns the text itself if nothing matches; raises DocumentError if several objects match.
     """
-    matches = find_keys(config, kind, text)
+    matches = find_keys(config, kind, text, teams)
     if len(matches) > 1:
         matches = [key for key in matches if config.team_of(config.documents[kind, key]) in teams] or matches
     if len(matches) > 1:
@@ -44,17 +45,29 @@ def find_key(config: Config, kind: str, text: str, teams: Collection[str] = ()) 
     return matches[0]
 
 
-def find_keys(config: Config, kind: str, text: str) -> list[str]:
+def find_keys(config: Config, kind: str, text: str, teams: Collection[str] = ()) -> list[str]:
     """The keys of all objects that the text may mean, such as the addresses that share an endpoint.
 
-    If nothing matches, the text itself is the only key.
+    If nothing matches, the text itself is the only key. Raises the error of `labelled_server`.
     """
     if (kind, text) in config.documents:
         return [text]
+    if kind == Address.kind and (server := labelled_server(config, text, teams)):
+        return [address.name for address in server.addresses]
     try:
         return _matching_keys(config, kind, text) or [text]
     except ValueError:  # not a valid domain name
         return [text]
+
+
+def labelled_server(config: Config, text: str, teams: Collection[str] = ()) -> Server | None:
+    """The server with this label, preferably one of the `teams`. Raises DocumentError if there are several."""
+    servers = config.servers.named(text)
+    servers = [server for server in servers if any(address.team in teams for address in server.addresses)] or servers
+    if len(servers) > 1:
+        names = tuple(server.name for server in servers)
+        raise DocumentError([Problem("", "", Reason("ambiguous_server", given=text, names=names))])
+    return servers[0] if servers else None
 
 
 def _matching_keys(config: Config, kind: str, text: str) -> list[str]:
@@ -65,8 +78,6 @@ def _matching_keys(config: Config, kind: str, text: str) -> list[str]:
         case "access_domain":
             return [key for key in _possible_domain_keys(config, text) if key in config.access_domains]
         case "address":
-            if endpoints := {address.endpoint for address in config.addresses.values() if address.server == text}:
-                return [name for name, address in config.addresses.items() if address.endpoint in endpoints]
             endpoint = normalize_endpoint(text)
             return [name for name, address in config.addresses.items() if address.endpoint == endpoint]
     return []

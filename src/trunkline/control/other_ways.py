@@ -28,12 +28,9 @@ class OtherWays:
         self._config = config
         self._resolutions = resolutions
         self._addresses: Mapping[str, list[str]] = defaultdict(list)
-        self._by_server: Mapping[str, list[Address]] = defaultdict(list)
         for address in config.addresses.values():
             for target in self._targets(address):
                 self._addresses[target].append(address.name)
-            if address.server:
-                self._by_server[address.server].append(address)
         self._gaps: dict[str, tuple[DrainGap, ...]] = {}
 
     def is_for(self, config: Config, resolutions: Resolutions) -> bool:
@@ -48,31 +45,21 @@ class OtherWays:
 
     def sharing(self, name: str) -> set[str]:
         """The other addresses that lead to the server of this one."""
-        targets = self._targets_of_server(name)
+        addresses = self._config.servers.of(name).addresses
+        targets = {target for address in addresses for target in self._targets(address)}
         return {other for target in targets for other in self._addresses[target]} - {name}
-
-    def _server_of(self, name: str) -> str | None:
-        """The `server` of the address, or else that of another address with its endpoint."""
-        address = self._config.addresses[name]
-        others = (self._config.addresses[other] for other in self._addresses[address.endpoint])
-        return address.server or min((other.server for other in others if other.server), default=None)
-
-    def _targets_of_server(self, name: str) -> set[str]:
-        server = self._server_of(name)
-        addresses = [self._config.addresses[name], *(self._by_server[server] if server else ())]
-        return {target for address in addresses for target in self._targets(address)}
 
     def _find_gaps(self, name: str) -> Iterator[DrainGap]:
         address = self._config.addresses[name]
         targets = self._targets(address)
-        server = self._server_of(name)
+        server = self._config.servers.of(name)
         if in_use := tuple(sorted(filter(self._is_in_use, self.sharing(name)))):
             command = f"trunkline drain --reason '…' {shell_arguments(*in_use)}"
             reason = Reason("drain_same_endpoint", endpoint=address.endpoint, names=in_use, command=command)
-            if server:
-                reason = Reason("drain_same_server", server=server, names=in_use, command=command)
+            if server.is_named:
+                reason = Reason("drain_same_server", server=server.name, names=in_use, command=command)
             yield DrainGap.of(GapKind.UNCERTAIN, reason)
-        if not server and (untouched := self._of_other_version(address)):
+        if untouched := self._of_other_version(address):
             named = tuple(untouched[:MAX_NAMED_RECORDS])
             more = len(untouched) - len(named) or None
             version = self._config.addresses[named[0]].type
@@ -92,16 +79,19 @@ class OtherWays:
             yield DrainGap.of(GapKind.RECORDS, reason)
 
     def _of_other_version(self, address: Address) -> list[str]:
-        """The addresses with which the same names answer for the other IP version. Empty if one of them is taken out
-        too, because the operator has then thought of it."""
+        """The addresses with which the same names answer for the other IP version, and which may be the same machine
+        because no label pairs them. Empty if one of them is taken out too: the operator has then thought of it."""
         config = self._config
         if address.type not in _OTHER_VERSION:
             return []
         version, record_type = _OTHER_VERSION[address.type]
+        if version in config.servers.of(address.name).types.values():
+            return []
         twins = (config.access_domains.get(f"{domain.name}/{record_type}") for domain in self._domains_of(address.name))
         pools = {ref.pool for twin in twins if twin and twin.enabled for ref in twin.pools}
         members = (config.addresses[ref.address] for pool in pools for ref in config.pools[pool].addresses)
         names = sorted({member.name for member in members if member.enabled and member.type == version})
+        names = [name for name in names if address.type not in config.servers.of(name).types.values()]
         return [] if any(map(self._is_taken_out, names)) else names
 
     def _targets(self, address: Address) -> set[str]:

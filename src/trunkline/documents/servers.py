@@ -1,13 +1,20 @@
-"""Groups addresses by their server, and names them in texts.
+"""The one definition of a server: which addresses are one machine, and how texts name them.
 
-Addresses are one server if they have the same endpoint, or the same name in the field `server`.
+An address has a *label*: its field `server`, or else that of another address with its endpoint. Addresses with the same
+label are one server, and so are those without any that have the same endpoint.
+
+Two teams may give different machines the same label. So their addresses are one server only if they have an endpoint
+in common, or if a shared address has that label too.
 """
 
 from __future__ import annotations
 
+import re
 from collections import defaultdict
 from collections.abc import Collection, Container, Iterable, Mapping, Sequence
 from dataclasses import dataclass
+from functools import cached_property
+from unicodedata import normalize
 
 from trunkline.documents.index import Referrers
 from trunkline.documents.pool import Address
@@ -19,12 +26,15 @@ Title = str | Reason
 
 @dataclass(frozen=True, eq=False)
 class Server:
-    """`name` is the field `server` if it `is_named`, or else the shared endpoint, or the name of the only address."""
+    """`name` is the label if it `is_named`, or else the shared endpoint, or the name of the only address. If several
+    servers have one label, their names begin with a team: shop/db-1."""
 
     name: str
     is_named: bool
     types: Mapping[str, str]
     """For each of its addresses that is in use: IPv4, IPv6 or domain."""
+    addresses: Sequence[Address] = ()
+    """All its addresses, also those that are not in use."""
 
     def titles(self, addresses: Collection[str], among: Container[str] | None = None) -> Sequence[Title]:
         """The server if these are all its addresses, an IP version if they are all of that, or else the addresses.
@@ -48,11 +58,16 @@ class Servers:
         self._addresses = addresses
         self._pools_of_address = pools_of_address
         self._used_pools = used_pools
-        named = sorted((address.server, address.endpoint) for address in addresses.values() if address.server)
-        self._name_of_endpoint = {endpoint: name for name, endpoint in reversed(named)}
+        labelled = [address for address in addresses.values() if address.server]
+        self._labelled_at: dict[str, list[Address]] = {}
+        by_label: defaultdict[str, list[Address]] = defaultdict(list)
+        for address in sorted(labelled, key=lambda address: (address.server, address.name)):
+            self._labelled_at.setdefault(address.endpoint, []).append(address)
+            by_label[address.server or ""].append(address)
+        self._names = {label: _names_by_team(label, members) for label, members in by_label.items()}
         self._members: defaultdict[str, list[Address]] = defaultdict(list)
         for address in addresses.values():
-            self._members[self._name_of_endpoint.get(address.endpoint, address.endpoint)].append(address)
+            self._members[self._key_of(address)].append(address)
         self._servers: dict[str, Server] = {}
 
     def of(self, name: str) -> Server:
@@ -60,18 +75,57 @@ class Servers:
         address = self._addresses.get(name)
         if address is None:
             return Server(name, is_named=False, types={})
-        key = self._name_of_endpoint.get(address.endpoint, address.endpoint)
+        key = self._key_of(address)
         if key not in self._servers:
             members = self._members[key]
-            is_named = address.endpoint in self._name_of_endpoint
+            is_named = address.endpoint in self._labelled_at
             types = {member.name: member.type for member in members if self._is_in_use(member)}
-            self._servers.setdefault(key, Server(key if is_named or len(members) > 1 else name, is_named, types))
+            self._servers.setdefault(
+                key, Server(key if is_named or len(members) > 1 else name, is_named, types, members)
+            )
         return self._servers[key]
 
-    def at(self, endpoint: str) -> Server | None:
-        """The server that has this endpoint."""
-        members = self._members.get(self._name_of_endpoint.get(endpoint, endpoint))
-        return self.of(members[0].name) if members else None
+    def named(self, text: str) -> list[Server]:
+        """The servers with this label, or with this team and label."""
+        team, _, label = text.rpartition("/")
+        keys = {key for owner, key in self._names.get(label, {}).items() if team in ("", owner)}
+        return [self.of(self._members[key][0].name) for key in sorted(keys)]
+
+    def label_of(self, address: Address) -> str | None:
+        """The label of an address, which need not be stored yet."""
+        return self._label_source(address).server
+
+    def own_label_of(self, address: Address) -> str | None:
+        """The label, unless it comes from another team. Only this one may affect answers."""
+        source = self._label_source(address)
+        return source.server if source.team in (address.team, None) else None
+
+    def conflict_of(self, address: Address) -> Address | None:
+        """An address with the same endpoint and another value in `server`."""
+        others = self._labelled_at.get(address.endpoint, ())
+        return next((other for other in others if other.server != address.server), None)
+
+    def similar_label(self, label: str) -> str | None:
+        """Another label that differs only in case, width, spaces or the kind of dash."""
+        return next((other for other in self._by_spelling.get(_plain(label), ()) if other != label), None)
+
+    @cached_property
+    def _by_spelling(self) -> Mapping[str, list[str]]:
+        labels = defaultdict(list)
+        for label in self._names:
+            labels[_plain(label)].append(label)
+        return labels
+
+    def _label_source(self, address: Address) -> Address:
+        """The address's own label wins, then that of its team, then that of a shared address."""
+        if address.server or address.endpoint not in self._labelled_at:
+            return address
+        others = self._labelled_at[address.endpoint]
+        return min(others, key=lambda other: (other.team != address.team, other.team is not None))
+
+    def _key_of(self, address: Address) -> str:
+        source = self._label_source(address)
+        return self._names[source.server][source.team] if source.server else address.endpoint
 
     def grouped(self, addresses: Iterable[str]) -> dict[Server, list[str]]:
         """These addresses by their server, in their order."""
@@ -100,3 +154,22 @@ class Servers:
     def _is_in_use(self, address: Address) -> bool:
         pools = self._pools_of_address.get(address.name, ())
         return address.enabled and any(pool in self._used_pools for pool in pools)
+
+
+def _names_by_team(label: str, addresses: Sequence[Address]) -> dict[str | None, str]:
+    """The name of the server that each owner of these addresses means by their label."""
+    machines = {address.team: {address.team} for address in addresses}
+    first_owners: dict[str, str | None] = {}
+    for address in addresses if len(machines) > 1 else ():
+        other = None if None in machines else first_owners.setdefault(address.endpoint, address.team)
+        together = machines[address.team] | machines[other]
+        machines |= dict.fromkeys(together, together)
+    return {
+        team: label if len(owners) == len(machines) else f"{min(filter(None, owners))}/{label}"
+        for team, owners in machines.items()
+    }
+
+
+def _plain(label: str) -> str:
+    """Separators between digits count, because rack-1-11 is not rack-11-1."""
+    return " ".join(re.findall(r"\d+|[^\W\d_]", normalize("NFKC", label).casefold()))

@@ -34,8 +34,13 @@ def warn(config: Config, changed: Iterable[Key] | None = None) -> list[Problem]:
     once_per_settings = OncePerSettings()
     host_warnings = HostWarnings(config)
     warnings = []
+    of_servers: set[Reason] = set()
     for document in _affected(config, changed):
         for warning in run_rule(_warnings_of_document, document, config, once_per_settings, host_warnings):
+            if warning.field == "server":  # it would be repeated for each address of the server
+                if warning.reason in of_servers:
+                    continue
+                of_servers.add(warning.reason)
             warnings.append(warning.at(f"{document.kind} {document.key}"))
     return warnings
 
@@ -76,7 +81,7 @@ def _warnings_of_document(
 ) -> Iterable[FieldProblem]:
     match document:
         case Address():
-            return _warnings_of_address(document)
+            return _warnings_of_address(document, config)
         case Monitor():
             return _warnings_of_monitor(document, config)
         case Pool():
@@ -90,10 +95,15 @@ def _warnings_of_document(
     return ()
 
 
-def _warnings_of_address(address: Address) -> Sequence[FieldProblem]:
+def _warnings_of_address(address: Address, config: Config) -> FieldProblems:
     if address.mode == "auto" and address.manual_status == "unavailable":
-        return [FieldProblem("manual_status", Reason("manual_status_ignored"))]
-    return ()
+        yield FieldProblem("manual_status", Reason("manual_status_ignored"))
+    if not address.server:
+        return
+    if other := config.servers.conflict_of(address):
+        yield FieldProblem("server", Reason("two_labels", name=other.name, endpoint=other.endpoint, other=other.server))
+    elif similar := config.servers.similar_label(address.server):
+        yield FieldProblem("server", Reason("similar_label", name=address.server, other=similar))
 
 
 def _warnings_of_monitor(monitor: Monitor, config: Config) -> FieldProblems:

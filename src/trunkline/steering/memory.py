@@ -2,25 +2,40 @@
 
 An active member is the pool or address that a list with the policy `sequence` currently answers with. It is stored if
 it should stay active when an earlier member recovers. The lists for A and AAAA of a name move together if their members
-are the same servers.
+are the same servers, and if they have one owner: nothing that a team writes may move the users of another.
 """
 
 from __future__ import annotations
 
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from itertools import pairwise
+from typing import NamedTuple
 
 from trunkline.documents.access_domain import AccessDomain
 from trunkline.documents.config import Config, Key
 from trunkline.documents.document import Document
 from trunkline.documents.node_documents import ActiveMember, LastGood, list_name
-from trunkline.documents.pool import Pool
-from trunkline.documents.servers import Server
+from trunkline.documents.pool import Address, Pool
 from trunkline.health.availability import Availability, can_serve, is_non_preemptive
 from trunkline.policies.policy import Member
 from trunkline.steering.candidates import Owner, active_member, address_members, pool_members
 
 _OTHER_TYPE = {"A": "AAAA", "AAAA": "A"}
+
+_Users = dict[tuple[str, str | None], AccessDomain]
+"""One access domain for each active member and team."""
+
+
+class _Machine(NamedTuple):
+    """A server as the owner of an address knows it: by its label if it `is_named`, or else by its endpoint."""
+
+    name: str
+    is_named: bool
+
+
+def _machine_of(address: Address, config: Config) -> _Machine:
+    label = config.servers.own_label_of(address)
+    return _Machine(label or address.endpoint, is_named=bool(label))
 
 
 def documents_to_store(
@@ -64,7 +79,7 @@ def inherited_members(before: Config, after: Config, keys: Iterable[str]) -> lis
     """The active members with which these access domains begin if they have none, or have got other pools. Without
     them, they would lead to the former primary.
 
-    They follow a name with the same pools, or else stay with the servers that their own name has used.
+    They follow a name with the same pools and no other team, or else stay with the servers of their own name.
     """
     domains = (after.access_domains[key] for key in keys if key in after.access_domains)
     beginning = [
@@ -74,7 +89,10 @@ def inherited_members(before: Config, after: Config, keys: Iterable[str]) -> lis
     inherited = []
     for domain in beginning:
         pools = _pools(domain)
-        members = by_pools.get(pools) or _on_former_servers(domain, before, after)
+        owners = after.team_of(domain), None
+        members = [member for member, team in by_pools.get(pools, ()) if team in owners] or _on_former_servers(
+            domain, before, after
+        )
         if position := max(map(pools.index, members), default=0):
             inherited.append(_as_active(domain, pools[position]))
     return inherited
@@ -84,13 +102,13 @@ def _pools(domain: AccessDomain) -> tuple[str, ...]:
     return tuple(name for _, name in sorted((ref.serial, ref.pool) for ref in domain.pools))
 
 
-def _active_by_pools(config: Config) -> dict[tuple[str, ...], dict[str, AccessDomain]]:
-    """For each non-preemptive list of pools: its active members, each with one access domain that uses it."""
-    by_pools: dict[tuple[str, ...], dict[str, AccessDomain]] = {}
+def _active_by_pools(config: Config) -> dict[tuple[str, ...], _Users]:
+    """The access domains of each non-preemptive list of pools."""
+    by_pools: dict[tuple[str, ...], _Users] = {}
     for name, active in sorted(config.active_members.items()):
         domain = config.access_domains.get(name.partition(" ")[2])
         if domain and _keeps_active(domain) and active.member in _pools(domain):
-            by_pools.setdefault(_pools(domain), {}).setdefault(active.member, domain)
+            by_pools.setdefault(_pools(domain), {}).setdefault((active.member, config.team_of(domain)), domain)
     return by_pools
 
 
@@ -98,8 +116,7 @@ def _on_former_servers(domain: AccessDomain, before: Config, after: Config) -> I
     """The pools of the access domain whose servers were active for its name, with any record type."""
     for former in before.domains_named(domain.name):
         if active := before.pools.get(active_member(former, before) or ""):
-            endpoints = {before.addresses[ref.address].endpoint for ref in active.addresses}
-            servers = {after.servers.at(endpoint) for endpoint in endpoints}
+            servers = {_machine_of(before.addresses[ref.address], after) for ref in active.addresses}
             yield from (name for name, of_pool in _servers_by_member(domain, after).items() if of_pool <= servers)
 
 
@@ -122,8 +139,17 @@ def lists_apart(config: Config) -> list[tuple[Owner, Owner]]:
     pairs = ((owner, twin) for owner in owners if isinstance(owner, Owner) for twin in _twins(owner, config))
     apart = [(owner, twin) for owner, twin in pairs if owner.key < twin.key and _are_apart(owner, twin, config)]
     for users in _active_by_pools(config).values():
-        apart += pairwise(users.values())
+        by_member = {member: domain for (member, _), domain in users.items()}
+        apart += pairwise(by_member.values())
     return apart
+
+
+def untied_pools(domain: AccessDomain, config: Config) -> Iterator[tuple[Pool, Owner]]:
+    """The pools of an access domain, each with a twin that would move together with it if both had one owner."""
+    for pool in filter(_keeps_active, config.pools_of([domain])):
+        tied = _moving_with(pool, config)
+        twins = (twin for twin in _twins(pool, config) if twin not in tied)
+        yield from ((pool, twin) for twin in twins if _have_same_servers(pool, twin, config))
 
 
 def _are_apart(owner: Owner, twin: Owner, config: Config) -> bool:
@@ -149,18 +175,23 @@ def _keeps_active(owner: Owner) -> bool:
     return owner.enabled and is_non_preemptive(owner)
 
 
-def _twins(owner: Owner, config: Config) -> Iterator[Owner]:
+def _twins(owner: Owner, config: Config, *, of_one_team: bool = False) -> Iterator[Owner]:
     """The non-preemptive lists with which the same names answer for the other IP version. The twin of a pool is at the
-    same position in its access domain."""
+    same position in its access domain. With `of_one_team`, both lists and the name must have the same team, or none."""
+    team = config.team_of(owner)
+
+    def counts(other: Owner) -> bool:
+        return other.enabled and (not of_one_team or config.team_of(other) == team)
+
     keys = config.domains_of_pool.get(owner.name, ()) if isinstance(owner, Pool) else [owner.key]
     twins: dict[str, Owner] = {}
     for domain in map(config.access_domains.__getitem__, keys):
         other = config.access_domains.get(f"{domain.name}/{_OTHER_TYPE.get(domain.type)}")
-        if other and other.enabled and domain.enabled:
+        if other and other.enabled and counts(domain):
             pairs = zip(domain.pools, other.pools, strict=False)
             pools = {theirs.pool: config.pools[theirs.pool] for ours, theirs in pairs if ours.pool == owner.name}
             twins |= pools if isinstance(owner, Pool) else {other.key: other}
-    return filter(_keeps_active, twins.values())
+    return filter(_keeps_active, filter(counts, twins.values()))
 
 
 def _moving_with(owner: Owner, config: Config) -> Sequence[Owner]:
@@ -168,7 +199,7 @@ def _moving_with(owner: Owner, config: Config) -> Sequence[Owner]:
     lists = [owner]
     seen = {owner.key}
     for known in lists:
-        for twin in _twins(known, config):
+        for twin in _twins(known, config, of_one_team=True):
             if twin.key not in seen and _have_same_servers(owner, twin, config):
                 lists.append(twin)
             seen.add(twin.key)
@@ -181,11 +212,11 @@ def _have_same_servers(owner: Owner, twin: Owner, config: Config) -> bool:
     return is_named and ours == set(_servers_by_member(twin, config).values())
 
 
-def _servers_by_member(owner: Owner, config: Config) -> dict[str, frozenset[Server]]:
+def _servers_by_member(owner: Owner, config: Config) -> dict[str, frozenset[_Machine]]:
     """The enabled members in their order, each with its servers."""
     if isinstance(owner, Pool):
-        names = (name for _, name in sorted((ref.serial, ref.address) for ref in owner.addresses))
-        return {name: frozenset({config.servers.of(name)}) for name in names if config.addresses[name].enabled}
+        addresses = (config.addresses[name] for _, name in sorted((ref.serial, ref.address) for ref in owner.addresses))
+        return {address.name: frozenset({_machine_of(address, config)}) for address in addresses if address.enabled}
     pools = (config.pools[name] for _, name in sorted((ref.serial, ref.pool) for ref in owner.pools))
     usable = (pool for pool in pools if can_serve(pool, config))
     return {pool.name: frozenset().union(*_servers_by_member(pool, config).values()) for pool in usable}
@@ -201,7 +232,7 @@ def _next_for_all(lists: Sequence[Owner], config: Config, availability: Availabi
     for owner in lists:
         servers = _servers_by_member(owner, config)
         current = active_member(owner, config) or ""
-        members: dict[frozenset[Server], str] = {}
+        members: dict[frozenset[_Machine], str] = {}
         for name in _available_members(owner, config, availability):
             if name == current or servers[name] not in members:
                 members[servers[name]] = name

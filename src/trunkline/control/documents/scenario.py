@@ -98,10 +98,12 @@ def set_up(scenario: Scenario, teams: Sequence[str] = (), without: Collection[st
 
 def _with_server_names(documents: Sequence[Document], present: Config) -> Iterator[Document]:
     """A machine keeps the name that other addresses give it. A new machine gets a name that nothing else has."""
-    known = {address.endpoint: address.server for address in present.addresses.values() if address.server}
-    taken = {*known.values(), *present.addresses}
-    addresses = [document for document in documents if isinstance(document, Address) and document.server]
-    names = {address.server: known[address.endpoint] for address in addresses if address.endpoint in known}
+    taken = {*(address.server for address in present.addresses.values()), *present.addresses}
+    names = {}
+    for address in (document for document in documents if isinstance(document, Address) and document.server):
+        stored = present.addresses.get(address.name) or address.model_copy(update={"server": None})
+        if known := present.servers.label_of(stored):
+            names[address.server] = known
     for document in documents:
         if not (isinstance(document, Address) and document.server):
             yield document

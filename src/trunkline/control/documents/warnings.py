@@ -25,6 +25,7 @@ from trunkline.lines.unmatched import warn_of_unmatched
 from trunkline.policies import find_policy
 from trunkline.reasons.reason import Reason
 from trunkline.results.documents import DocumentChange
+from trunkline.steering.memory import untied_pools
 
 
 def find_warnings(config: Config, table: LineTable, changes: Collection[DocumentChange]) -> tuple[Problem, ...]:
@@ -38,7 +39,19 @@ def find_warnings(config: Config, table: LineTable, changes: Collection[Document
         *warn_of_unmatched(config, table.unmatched, changed_keys),
         *_warn_of_unknown_asns(config, table, changed_keys),
         *_warn_of_lines_without_ipv6(config, changed_keys),
+        *_warn_of_untied_pools(config, changed_keys),
     )
+
+
+def _warn_of_untied_pools(config: Config, changed_keys: Iterable[Key]) -> Iterator[Problem]:
+    keys = config.dependent_names(changed_keys).get(AccessDomain.kind, ()) if config.teams else ()
+    domains = (config.access_domains[key] for key in keys if key in config.access_domains)
+    distinct = {domain.settings: domain for domain in domains}.values()
+    pairs = {
+        tuple(sorted((pool.name, twin.name))) for domain in distinct for pool, twin in untied_pools(domain, config)
+    }
+    for name, other in sorted(pairs):
+        yield Problem(f"{Pool.kind} {name}", "team", Reason("pools_not_tied", other=other))
 
 
 def _warn_of_lines_without_ipv6(config: Config, changed_keys: Iterable[Key]) -> Iterator[Problem]:

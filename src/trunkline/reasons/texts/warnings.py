@@ -9,6 +9,25 @@ TEXTS = {
         "enable one, or disable the access domain",
         "没有任何已启用的地址池含有已启用的地址，因此返回区域自身的记录 | 请启用一个地址池，或停用接入域名",
     ),
+    "two_labels": Text(
+        "{name} has the same endpoint, {endpoint}, but the server {other}, so a drain of one server leaves the other "
+        "in the answers | give both the same name",
+        "{name} 的地址同为 {endpoint}，但服务器名称是 {other}，因此摘除其中一台后，另一台仍在解析结果中 | "
+        "请使用相同的服务器名称",
+    ),
+    "similar_label": Text(
+        "{name} and {other} count as two servers | if they are one machine, spell the name in one way",
+        "{name} 和 {other} 会被视为两台服务器 | 如果是同一台机器，请统一名称的写法",
+    ),
+    "pools_not_tied": Text(
+        "it does not fail over together with {other}, so A and AAAA may stay on different servers | give both pools "
+        "and their name the same team",
+        "该地址池不会与 {other} 一起切换，因此 A 和 AAAA 可能停留在不同的服务器 | 请让两个地址池及其域名属于同一团队",
+    ),
+    "ambiguous_server": Text(
+        "teams use the name {given} for different servers | write {names: or }",
+        "多个团队用 {given} 指代不同的服务器 | 请写成 {names: 或 }",
+    ),
     "wider_line_skipped": Text(
         "when nothing on {line} is available, its clients get the line default and skip {name} on their wider line | "
         "set parent_lines: true in the access domain",
