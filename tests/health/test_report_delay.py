@@ -1,6 +1,5 @@
 """Only a pass after a pass waits for other reports, and never so long that its location seems lost."""
 
-import asyncio
 import time
 from dataclasses import replace
 

@@ -140,21 +140,34 @@ class DocumentClient(HttpConnection):
         planned: bool = False,
         series: bool = False,
         tag: str | None = None,
+        untagged: bool = False,
         why: str = "",
     ) -> results.documents.ApplyResult:
         """Atomically ends the overrides of these addresses. Raises NotFound if there is nothing to end.
 
         With `planned`, it cancels their next planned maintenance instead. With `series`, it cancels all occurrences of
-        their planned maintenance. With `tag`, it ends only the drains that have this tag.
+        their planned maintenance. With `tag`, it ends only the drains that have this tag, and with `untagged` only
+        those without any.
         """
-        body = _undrain_body(addresses, tag, planned=planned, series=series)
+        body = _undrain_body(addresses, tag, planned=planned, series=series, untagged=untagged)
+        return self.write(results.documents.ApplyResult, "POST", "/v1/undrain", {"why": why}, json=body)
+
+    def unsilence(self, addresses: Sequence[str], *, why: str = "") -> results.documents.ApplyResult:
+        """Atomically ends the silences of these addresses. Raises NotFound if there is none."""
+        body = {"addresses": [*addresses], "silences": True}
         return self.write(results.documents.ApplyResult, "POST", "/v1/undrain", {"why": why}, json=body)
 
     def plan_undrain(
-        self, addresses: Sequence[str], *, planned: bool = False, series: bool = False, tag: str | None = None
+        self,
+        addresses: Sequence[str],
+        *,
+        planned: bool = False,
+        series: bool = False,
+        tag: str | None = None,
+        untagged: bool = False,
     ) -> results.documents.Plan:
         """What `undrain` would change, without a write."""
-        body = _undrain_body(addresses, tag, planned=planned, series=series)
+        body = _undrain_body(addresses, tag, planned=planned, series=series, untagged=untagged)
         return self.read(results.documents.Plan, "POST", "/v1/plan/undrain", json=body)
 
     def rename(
@@ -317,9 +330,14 @@ def sections_of(documents: Iterable[Document], *, is_part: bool = False) -> dict
     return {section: bodies for section, bodies in sections.items() if bodies}
 
 
-def _undrain_body(addresses: Sequence[str], tag: str | None, *, planned: bool, series: bool) -> Json:
-    body = {"addresses": [*addresses], "planned": planned, "series": series}
-    return body if tag is None else {**body, "tag": tag}  # older nodes refuse the field
+def _undrain_body(addresses: Sequence[str], tag: str | None, *, planned: bool, series: bool, untagged: bool) -> Json:
+    """Older nodes refuse the fields that they do not know, so those are sent only if they are used."""
+    body: dict[str, Json] = {"addresses": [*addresses], "planned": planned, "series": series}
+    if tag is not None:
+        body["tag"] = tag
+    if untagged:
+        body["untagged"] = True
+    return body
 
 
 def _json_content(documents: Documents, *, is_part: bool) -> dict[str, Any]:

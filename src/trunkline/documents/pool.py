@@ -171,19 +171,25 @@ class Override(Document):
 
     def beside(self, stored: Override | None, now: float) -> Override:
         """This override, together with the drains of the `stored` one that have other tags. `up` ends them all."""
-        alone = self.model_copy(update={"others": ()})
-        rest = stored.without(self.tag, now) if stored else None
-        if rest is None or self.state == "up":
-            return alone
-        since = rest.since if stored and stored.state == "drain" else self.since
-        return alone._with_drains([*rest.drains, *alone.drains], since)
+        if self.state == "up":
+            return self.model_copy(update={"others": ()})
+        # An export has the other drains too. They count only if nothing is stored, or ended ones would come back.
+        rest = (stored or self).without(self.tag, now)
+        if rest is None:
+            return self.model_copy(update={"others": ()})
+        first = stored if stored and stored.state == "drain" else self
+        return self.model_copy(update={"since": first.since}).with_drains([*rest.drains, self.drains[0]])
 
     def without(self, tag: str | None, now: float) -> Override | None:
         """The override after the drain with this tag has ended; None if no other drain lasts."""
         lasting = [drain for drain in self.drains if drain.tag != tag and drain.ends > max(now, self.since)]
-        return self._with_drains(lasting, self.since) if lasting else None
+        return self.with_drains(lasting) if lasting else None
 
-    def _with_drains(self, drains: Sequence[Drain], since: float) -> Override:
-        """The drain that lasts longest fills the fields, so that the override expires when the last reason ends."""
-        longest, *others = sorted(drains, key=lambda drain: (-drain.ends, drain.tag or ""))
-        return self.model_copy(update={**dict(longest), "state": "drain", "since": since, "others": tuple(others)})
+    def with_drains(self, drains: Sequence[Drain]) -> Override:
+        """The override for this list of drains, one for each tag. Only this derives the stored fields from the list.
+
+        The drain that lasts longest fills them, so that the override expires when the last reason ends.
+        """
+        by_tag = {drain.tag: drain for drain in drains}
+        longest, *others = sorted(by_tag.values(), key=lambda drain: (-drain.ends, drain.tag or ""))
+        return self.model_copy(update={**dict(longest), "state": "drain", "others": tuple(others)})

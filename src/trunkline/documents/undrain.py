@@ -11,7 +11,7 @@ from trunkline.reasons.reason import Reason
 
 
 class Undrain(Part):
-    """Ends the overrides of these addresses, or cancels their planned maintenance."""
+    """Ends the overrides of these addresses, or their silences, or cancels their planned maintenance."""
 
     addresses: Annotated[tuple[Name, ...], Field(min_length=1)] = Field(description="the names of the addresses")
     planned: StrictBool = Field(False, description="true: overrides stay, and the next maintenance is cancelled")
@@ -21,9 +21,13 @@ class Undrain(Part):
         "running occurrence ends",
     )
     tag: Name | None = Field(None, description="only the drains with this tag end; default: all overrides")
+    untagged: StrictBool = Field(False, description="true: only the drains without a tag end")
+    silences: StrictBool = Field(False, description="true: overrides stay, and silences end")
 
     @model_validator(mode="after")
-    def _maintenance_has_no_tag(self) -> Self:
+    def _ends_one_thing(self) -> Self:
         if self.tag and (self.planned or self.series):
             raise ValueError(Reason("tag_needs_drain"))
+        if sum(map(bool, (self.tag, self.untagged, self.silences, self.planned or self.series))) > 1:
+            raise ValueError(Reason("undrain_one_thing"))
         return self

@@ -8,6 +8,8 @@ from operator import attrgetter
 from trunkline.documents.access_domain import AccessDomain
 from trunkline.documents.config import Config
 from trunkline.documents.monitors.http import WebMonitor
+from trunkline.documents.pool import Override
+from trunkline.documents.server_orders import common_orders
 from trunkline.errors import DocumentError
 from trunkline.health.availability import is_non_preemptive
 from trunkline.reasons.reason import Reason
@@ -43,7 +45,11 @@ def model_domains(name: str, config: Config) -> list[AccessDomain]:
 
 
 def _taken_out(domain: AccessDomain, config: Config) -> Iterator[str]:
+    """The addresses that are out, and whose copies would not be. A copy takes over the drain of a whole server."""
     for address in config.addresses_of([domain]):
+        orders = common_orders([*config.servers.of(address.name).types], config)
+        if any(order.kind == Override.kind for order in orders):
+            continue
         override = config.overrides.get(address.name)
         is_unavailable = address.mode == "manual" and address.manual_status != "available"
         if address.enabled and (override.state != "up" if override else is_unavailable):

@@ -203,7 +203,7 @@ def test_a_second_name_gets_nothing_that_is_out_of_service(run, gtm):
     create(run, "www", CARRIERS)
     gtm.patch("access_domain", "www.example.com/AAAA", {"enabled": False})
     assert "AAAA" not in create(run, "shop", "--servers-of www.example.com --dry-run").stdout
-    assert run("drain", "mobile-1", "--reason", "disks", "--yes").exit_code == 0
+    assert run("drain", "www Mobile 1", "--reason", "disks", "--yes").exit_code == 0
     refused = run("scenario", "multi-isp", "shop.example.com", "--servers-of", "www.example.com")
     assert "has taken www Mobile 1 out" in " ".join(refused.output.split())
 

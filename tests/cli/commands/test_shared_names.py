@@ -202,6 +202,37 @@ def test_a_second_domain_and_a_wildcard_need_no_further_option(do, gtm):
     }
 
 
+@pytest.mark.usefixtures("www")
+@pytest.mark.parametrize("servers", ["--servers-of www.example.com", BOTH, IPV4])
+def test_what_was_ordered_for_a_server_holds_for_a_later_name(do, gtm, servers):
+    do("drain telecom-1 --reason patch --at 5h --for 1h --repeat weekly --yes")
+    do("silence telecom-1 --reason known --for 1h")
+    do("drain mobile-1 --reason disks --for 1h --tag ci --yes")
+    drained = gtm.documents().revision
+    output = do(f"scenario multi-isp jobs.example.com {servers} {CHECK}")
+    created = gtm.documents().revision
+    assert output.count("mobile-1 is drained, which holds for its new addresses too") == 1
+    assert {row.answer for row in gtm.probe("jobs.gtm.example.com", "A")} == {("203.0.113.2",)}
+    for kind, title in (("override", "Mobile 1"), ("maintenance", "Telecom 1"), ("silence", "Telecom 1")):
+        assert gtm.get(kind, f"jobs {title}").body == gtm.get(kind, f"www {title}").body | {"name": f"jobs {title}"}
+
+    gtm.undo(drained)
+    do("unsilence telecom-1")
+    assert not gtm.list("override").body
+    assert not gtm.list("silence").body
+    assert gtm.documents().revision == created + 2
+    do("undrain telecom-1 --planned --yes")
+    gtm.undo(created)
+    assert {body["name"] for body in gtm.list("maintenance").body} == {"www Telecom 1", "www AAAA Telecom 1"}
+
+
+@pytest.mark.usefixtures("www")
+def test_the_drain_of_one_address_is_not_that_of_its_server(do, gtm):
+    do("drain 'www Mobile 1' --reason alone --yes")
+    do(f"scenario multi-isp jobs.example.com {BOTH} {CHECK}")
+    assert [body["name"] for body in gtm.list("override").body] == ["www Mobile 1"]
+
+
 def test_beside_an_older_node_names_share_pools_and_what_is_missing_is_said(tmp_path):
     with running_node(tmp_path, *DENIED) as process, process.client() as client:
         announce_node_without(client, "access_domain/public_names")

@@ -21,6 +21,7 @@ from trunkline.cli.hints import hint
 from trunkline.cli.options import DURATION_EXAMPLES, Reason, read_duration
 from trunkline.cli.output import format_time
 from trunkline.cli.session import Session
+from trunkline.errors import DocumentError
 from trunkline.reasons.shell import shell_arguments
 
 
@@ -67,4 +68,8 @@ def unsilence(session: Session, addresses: Addresses = None, *, pools: Pools = N
     For example: trunkline unsilence server-mobile
     """
     names = chosen_addresses(session.client, addresses, pools)
-    print_change(session, delete_each(session.client, "silence", names, reason), wait=False)
+    try:
+        result = session.client.unsilence(names, why=reason)
+    except DocumentError:  # an older node ends only one silence at a time
+        result = delete_each(session.client, "silence", names, reason)
+    print_change(session, result, wait=False)

@@ -51,6 +51,7 @@ def undrain(
     tag: Annotated[
         str | None, typer.Option("--tag", metavar="NAME", parser=read_tag, help="End only the drain with this tag.")
     ] = None,
+    untagged: Annotated[bool, typer.Option("--untagged", help="End only the drain without a tag.")] = False,
     dry_run: DryRun = False,
     reason: ReasonOption = "",
     wait: AllNodes = False,
@@ -67,11 +68,11 @@ def undrain(
     names = chosen_addresses(client, addresses, pools)
     for name in names:
         require_address(client, name)
-    make_plan = partial(client.plan_undrain, names, planned=planned, series=series, tag=tag)
+    make_plan = partial(client.plan_undrain, names, planned=planned, series=series, tag=tag, untagged=untagged)
     try:
         plan = make_plan()
     except NotFound as error:
-        if refuse_harm or tag or not str(error).startswith(MISSING_ROUTE):
+        if refuse_harm or tag or untagged or not str(error).startswith(MISSING_ROUTE):
             raise
         kind = "maintenance" if planned or series else "override"
         _undrain_on_older_node(session, names, kind, reason, dry_run=dry_run, wait=wait)
@@ -91,7 +92,7 @@ def undrain(
         yield from _render_remaining(client, names, is_in_effect=result.published)
 
     with confirm_harm(make_plan, yes=yes, refuse=refuse_harm) as confirmed:
-        result = client.undrain(names, planned=planned, series=series, tag=tag, why=reason)
+        result = client.undrain(names, planned=planned, series=series, tag=tag, untagged=untagged, why=reason)
     print_change(session, result, wait, render, confirmed)
 
 

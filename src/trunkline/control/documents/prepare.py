@@ -18,9 +18,11 @@ from trunkline.documents.access_domain import AccessDomain
 from trunkline.documents.config import Config, Key
 from trunkline.documents.contact_group import ContactGroup
 from trunkline.documents.document import Document
-from trunkline.documents.pool import Override
+from trunkline.documents.kind_names import OPERATIONS
+from trunkline.documents.pool import Address, Override
 from trunkline.documents.role import Role
 from trunkline.documents.secrets import ignoring_new_secrets, without_secrets
+from trunkline.documents.server_orders import inherited_orders
 from trunkline.documents.zones.serial import kept_serials, noted_deletions
 from trunkline.errors import DocumentError, Problem
 from trunkline.node.cluster import Cluster
@@ -54,7 +56,7 @@ def prepare(
     """
     change.expected.require_of_store(present)
     draft = _with_authors(change.derive(present), present, principal)
-    draft = _with_apprise_urls(draft)
+    draft = _with_orders_of_servers(_with_apprise_urls(draft), present)
     if principal.role is Role.VIEWER:
         draft = _without_guesses(draft, present)
     changed = []
@@ -140,7 +142,23 @@ def _with_authors(draft: Draft, present: Config, principal: Principal) -> Draft:
 
 
 def _beside_other_drains(document: Document, present: Config, now: float) -> Document:
-    return document.beside(present.overrides.get(document.name), now) if type(document) is Override else document
+    if type(document) is not Override:
+        return document
+    signed = tuple(drain.model_copy(update={"by": document.by}) for drain in document.others)
+    return document.model_copy(update={"others": signed}).beside(present.overrides.get(document.name), now)
+
+
+def _with_orders_of_servers(draft: Draft, present: Config) -> Draft:
+    """Adds the drains, maintenance and silences that new addresses take over from their servers."""
+    has_orders = any(map(present.count, OPERATIONS))
+    addresses = [document for document in draft.written if type(document) is Address] if has_orders else []
+    if draft.is_renaming or not addresses:
+        return draft
+    after = present.changed(draft.written, draft.deleted, present.revision)
+    orders, warnings = inherited_orders(present, after, addresses)
+    deleted = set(draft.deleted)
+    carried_over = [*draft.carried_over, *(order for order in orders if key_of(order) not in deleted)]
+    return replace(draft, carried_over=carried_over, warnings=(*draft.warnings, *warnings))
 
 
 def _with_apprise_urls(draft: Draft) -> Draft:

@@ -14,12 +14,13 @@ from trunkline.control.documents.submit import wait_for_unknown_revision
 from trunkline.control.teams.former_owners import FormerOwners
 from trunkline.documents.config import Config, Key
 from trunkline.documents.document import Document
-from trunkline.documents.kind_names import SECTION_OF
+from trunkline.documents.kind_names import OPERATIONS, SECTION_OF
 from trunkline.documents.kinds import KINDS
 from trunkline.documents.maintenance import Maintenance
-from trunkline.documents.pool import Override
+from trunkline.documents.pool import Address, Drain, Override
 from trunkline.documents.reading.read import read_document
 from trunkline.documents.rename import RENAMABLE, RENAMED_ALONG
+from trunkline.documents.server_orders import later_copies
 from trunkline.documents.settings import DEFAULT_SETTINGS, Settings
 from trunkline.documents.silence import Silence
 from trunkline.documents.team import NameOwners, TeamObject
@@ -68,6 +69,8 @@ def _derive(write: Write, former_owners: NameOwners, present: Config) -> Draft:
     carried_over = _differing(internal_objects.values(), present)
     restored = configured_objects | internal_objects
     deleted = [key for key, document in restored.items() if document is None and key in present.documents]
+    ended = [(kind, name) for kind, name in deleted if (Address.kind, name) not in restored]
+    deleted = list(dict.fromkeys([*deleted, *later_copies(ended, present, write.revision)]))
     if not (put or carried_over or deleted):
         raise DocumentError([Problem("", "", Reason("nothing_to_undo", revision=write.revision))])
     return Draft(put=put, deleted=deleted, carried_over=carried_over, refusal=_refusal, former_owners=former_owners)
@@ -122,8 +125,14 @@ def _restore_configured_objects(write: Write, present: Config) -> Restored:
     """
     restored: Restored = {}
     problems: list[Problem] = []
+    created = {change.key for change in write.changes if change.kind == Address.kind and change.before is None}
+    created &= {change.key for change in write.changes if change.kind in OPERATIONS}
+    # What a new address has taken over from its server may have changed since, and still ends with the address. The
+    # operations of a renamed address return to its old name instead.
+    if not any(change.kind == Address.kind and change.after is None for change in write.changes):
+        restored = {(kind, name): None for kind in OPERATIONS for name in created & present.of_kind(kind).keys()}
     for change in write.changes:
-        if change.kind not in SECTION_OF:
+        if change.kind not in SECTION_OF or (change.kind, change.key) in restored:
             continue
         try:
             restored[change.kind, change.key] = _restore(change, write.at, present)
@@ -149,7 +158,37 @@ def _restore(change: StoredChange, written_at: float, present: Config) -> Docume
         return now
     if now == after:
         return before
+    if isinstance(now, Override) and any(_has_tags(version) for version in (before, after, now)):
+        return _merge_drains(_Versions(before, after, now), now, present)
     return _merge((change.kind, change.key), _Versions(before, after, now), present)
+
+
+def _drains_of(version: Document | None) -> dict[str | None, Drain]:
+    """The drains that have not ended, by tag, and without their authors."""
+    drains = version.drains if isinstance(version, Override) else ()
+    return {drain.tag: drain.model_copy(update={"by": ""}) for drain in drains if drain.ends > time.time()}
+
+
+def _has_tags(version: Document | None) -> bool:
+    return isinstance(version, Override) and any(drain.tag for drain in version.drains)
+
+
+def _merge_drains(versions: _Versions, override: Override, present: Config) -> Override | None:
+    """Reverts only the drains that the write changed. Raises DocumentError if a later write has changed them too."""
+    before, after, now = map(_drains_of, versions)
+    drains = {drain.tag: drain for drain in present.overrides[override.name].drains if drain.tag in now}
+    for tag in before.keys() | after.keys():
+        if before.get(tag) in (after.get(tag), now.get(tag)):
+            continue
+        if now.get(tag) != after.get(tag) or override.state == "up":
+            reason = Reason("changed_later", revision=present.revisions.get(key_of(override)))
+            raise DocumentError([Problem(f"{override.kind} {override.name}", "", reason)])
+        drains.pop(tag, None)
+        if tag in before:
+            drains[tag] = before[tag]
+    if override.state == "up":
+        return override
+    return override.with_drains([*drains.values()]).model_copy(update={"by": ""}) if drains else None
 
 
 def _merge(key: Key, versions: _Versions, present: Config) -> Document:

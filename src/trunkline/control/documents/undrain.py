@@ -11,6 +11,7 @@ from trunkline.control.roles import name_documents
 from trunkline.documents.config import Config, Key
 from trunkline.documents.maintenance import Maintenance
 from trunkline.documents.pool import Address, Override
+from trunkline.documents.silence import Silence
 from trunkline.documents.undrain import Undrain
 from trunkline.errors import NotFound
 from trunkline.reasons.reason import Reason
@@ -23,12 +24,15 @@ def undrain(request: Undrain) -> Change:
     drain just after it has expired would cancel the next planned drain by accident.
     """
     names = list(dict.fromkeys(request.addresses))
-    ends_overrides = not (request.planned or request.series)
+    ends_overrides = not (request.planned or request.series or request.silences)
+    ends_one_drain = bool(request.tag) or request.untagged
 
     def derive(present: Config) -> Draft:
         for name in names:
             require_document(present, (Address.kind, name))
-        if request.tag:
+        if request.silences:
+            draft = Draft(deleted=[(Silence.kind, name) for name in names if name in present.silences])
+        elif ends_one_drain:
             overrides = (present.overrides[name] for name in names if name in present.overrides)
             draft = _end_drains((override for override in overrides if override.drain_with(request.tag)), request.tag)
         elif ends_overrides:
@@ -39,7 +43,7 @@ def undrain(request: Undrain) -> Change:
             raise NotFound(_nothing_to_end(names, request, present))
         return draft
 
-    return Change(derive, overwrites=ends_overrides and not request.tag, is_urgent=ends_overrides)
+    return Change(derive, overwrites=ends_overrides and not ends_one_drain, is_urgent=ends_overrides)
 
 
 def _end_drains(overrides: Iterable[Override], tag: str | None) -> Draft:
@@ -73,6 +77,10 @@ def _nothing_to_end(names: list[str], request: Undrain, present: Config) -> Reas
     addresses = name_documents([(Address.kind, name) for name in names])
     if request.planned or request.series:
         return Reason("nothing_planned", documents=addresses)
+    if request.silences:
+        return Reason("not_found", kind=Silence.kind, name=names[0])
+    if request.untagged:
+        return Reason("no_drain_without_tag", documents=addresses)
     if request.tag:
         return Reason("no_drain_with_tag", documents=addresses, tag=request.tag)
     reason = Reason("nothing_to_undrain", documents=addresses)

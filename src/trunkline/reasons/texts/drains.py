@@ -69,6 +69,24 @@ TEXTS = {
         "only a drain that starts at once can have a tag | leave out the tag",
         "只有立即开始的摘除才能带标签 | 请去掉标签",
     ),
+    "order_inherited": Text(
+        "{name} {state}, which holds for its new addresses too", "{name} {state}，这同样适用于该服务器的新地址"
+    ),
+    "order_of_other_team": Text(
+        "for other teams, {name} {state}, but not for the new addresses | if that concerns the whole machine, order it "
+        "for them too",
+        "对其他团队而言，{name} {state}，但新地址不受影响 | 如果涉及整台机器，请对新地址执行相同的操作",
+    ),
+    "server_is_out": Text("is drained", "已被摘除"),
+    "server_has_maintenance": Text("has planned maintenance", "有计划维护"),
+    "server_is_silenced": Text("is silenced", "已静默"),
+    "undrain_one_thing": Text(
+        "these options end different things | give only one of them", "这些选项结束的对象不同 | 请只指定其中一个"
+    ),
+    "no_drain_without_tag": Text(
+        "there is no drain without a tag for {documents:, } | leave out --untagged to end all drains",
+        "{documents:、} 没有不带标签的摘除 | 如要结束所有摘除，请去掉 --untagged",
+    ),
     "no_drain_with_tag": Text(
         "no drain of {documents:, } has the tag {tag}: it may have ended | `trunkline show addresses` lists all drains",
         "{documents:、} 没有标签为 {tag} 的摘除：该摘除可能已经结束 | `trunkline show addresses` 会列出全部摘除",
