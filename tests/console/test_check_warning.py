@@ -22,6 +22,7 @@ def test_the_warning_follows_the_status(open_page: Open, console: TutorialConsol
 
         console.go(page, "/addresses/shop")
         expect(page.locator(".check-warning")).to_contain_text("status_codes")
+        expect(page.locator(".price")).to_contain_text("Mbit/s")
         assert serious(page) == []
         statuses["127.0.0.1"] = 200
         expect(page.locator(".check-warning")).to_be_hidden()

@@ -32,9 +32,6 @@ TCP_BYTES = 250
 UNREAD_BYTES = 20_000
 """About how much more of a long body is under way when a check closes the connection."""
 
-UNREAD_BYTES_OF_SEARCH = 64_000
-"""UNREAD_BYTES for a check that searches the body, and so has a larger receive window."""
-
 Decode = Callable[[bytes, int], bytes]
 """Decodes the next part of a body, into at most the given number of bytes."""
 
@@ -135,7 +132,7 @@ class _Reply:
         if self._body.is_whole:
             return 0
         rest = self._body_size if head.chunked or head.length is None else head.length - self._body_size
-        return min(rest, UNREAD_BYTES_OF_SEARCH if self._needed else UNREAD_BYTES)
+        return min(rest, max(UNREAD_BYTES, self._body_size))  # TCP doubles its rate with each round trip
 
     def take(self, data: bytes) -> None:
         """Adds data; empty data means the end of the connection. Raises BadReply."""
