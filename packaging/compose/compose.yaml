@@ -5,11 +5,13 @@ name: trunkline
 
 x-node: &node
   image: trunkline
+  pull_policy: never  # the image is in no registry
   restart: unless-stopped
   stop_grace_period: 15s
   read_only: true
   tmpfs: [/tmp]
   cap_drop: [ALL]
+  sysctls: {net.ipv4.ping_group_range: "5353 5353"}  # for ping monitors
   security_opt: ["no-new-privileges:true"]
   healthcheck:
     test: [CMD, trunkline-healthcheck]
@@ -38,6 +40,7 @@ services:
   # Creates the token of ns2 at the first start, and ends.
   token:
     image: trunkline
+    pull_policy: never
     entrypoint:
       - bash
       - -ec

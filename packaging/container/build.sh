@@ -34,4 +34,6 @@ cp -r packaging "$context"
     --build-arg PIP_NO_INDEX=1 --build-arg PIP_FIND_LINKS=/packages --build-arg REQUIREMENTS="$requirements" \
     --file "$context/packaging/container/Containerfile" --tag "$tag" "$context"
 rm -f "$archive"
-"${podman[@]}" save --quiet --format docker-archive --output "$archive" "$tag"
+# Podman and Docker expand a short name differently, so the archive has the name of each.
+"${podman[@]}" tag "localhost/$tag" "docker.io/library/$tag"
+"${podman[@]}" save --quiet --format docker-archive --output "$archive" "localhost/$tag" "docker.io/library/$tag"

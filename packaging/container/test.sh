@@ -22,18 +22,23 @@ fail() {
     exit 1
 }
 
-image=$("${podman[@]}" load --quiet --input "$archive" | sed 's/.*: //')
+image=$("${podman[@]}" load --quiet --input "$archive" | sed -n '$s|.*/||p')
+for name in "localhost/$image" "docker.io/library/$image"; do
+    "${podman[@]}" image exists "$name" || fail "the archive lacks the name $name"
+done
 size=$("${podman[@]}" image inspect --format '{{.Size}}' "$image")
 [ "$size" -lt $((megabytes * 1000000)) ] || fail "the image has $((size / 1000000)) MB, more than $megabytes"
 
 # The limits of processes and files are for machines where podman may not raise them.
 limits=(--ulimit nofile=4096:4096 --ulimit nproc=4096:4096)
-container=$("${podman[@]}" run --detach --network none "${limits[@]}" \
+container=$("${podman[@]}" run --detach --restart always --sysctl net.ipv4.ping_group_range='5353 5353' --network none "${limits[@]}" \
     --volume "$PWD/examples/carrier-failover:/example:ro" --volume "$PWD/packaging/container:/test:ro" "$image" \
     serve --location ns1 --https 127.0.0.1:8443 --advertise https://127.0.0.1:8443)
 "${podman[@]}" exec --env PYTHONPATH=/example --env PYTHONDONTWRITEBYTECODE=1 "$container" /opt/trunkline/bin/python /test/tutorial.py ||
     fail "the tutorial failed in the image"
 "${podman[@]}" healthcheck run "$container" || fail "the image has no health check, or it fails"
+"${podman[@]}" exec "$container" python3 -c 'from socket import *; socket(AF_INET, SOCK_DGRAM, IPPROTO_ICMP)' ||
+    fail "the node may not ping"
 
 invitation=$("${podman[@]}" exec "$container" trunkline invite agent beijing | grep --only-matching 'tl1\.[^ ]*')
 as_agent=(--network "container:$container" "${limits[@]}" --volume agent:/var/lib/trunkline "$image")

@@ -109,8 +109,11 @@ NOT_RUN = (
         (
             "make image",
             "podman load --input dist/trunkline-image.tar",
-            "podman run --detach --name ns1 --publish 192.0.2.53:53:5300/udp --publish 192.0.2.53:53:5300/tcp"
+            "podman run --detach --name ns1 --restart always --sysctl net.ipv4.ping_group_range='5353 5353'"
+            " --publish 192.0.2.53:53:5300/udp --publish 192.0.2.53:53:5300/tcp"
             " --volume ns1:/var/lib/trunkline trunkline",
+            "podman run --detach --name ns1 --restart always --network host --user 0 --volume ns1:/var/lib/trunkline"
+            " trunkline serve --dns 192.0.2.53:53 --user trunkline",
             "podman exec -i ns1 trunkline apply - < gtm.yaml",
             "podman run --rm --network host --volume agent:/var/lib/trunkline trunkline join tl1.…",
             "podman run --detach --name agent --restart always --network host --volume agent:/var/lib/trunkline"
