@@ -29,6 +29,7 @@ from trunkline.line_tables.folder import EMBEDDED, Folder
 from trunkline.line_tables.formats import formats, open_rows, sniff
 from trunkline.line_tables.formats.format import Format, ImportOptions
 from trunkline.line_tables.jobs import EXIT_NO_RESULT, REQUEST_JSON, RESULT_JSON, JobRequest, JobResult
+from trunkline.line_tables.memory_limit import MAX_MEMORY, job_memory_limit
 from trunkline.lines.compose import ASN, COUNTRY, SPECIAL, SUPERNETS, compose
 from trunkline.lines.custom_lines import apply_custom_lines
 from trunkline.lines.embedded import embedded, embedded_base, manifest, provinces
@@ -44,17 +45,15 @@ from trunkline.results.line_table import FETCHED_PROVINCES
 
 EMBEDDED_NAMES = COUNTRY, ASN, SUPERNETS, SPECIAL
 
+_HIGHEST_LIMITS = MAX_MEMORY, MAX_MEMORY
+
 EARLIEST_FILE_DATE = 946_684_800.0
 """The start of the year 2000, in seconds since the epoch. If a file gives an earlier date, that date is ignored."""
-
-MAX_MEMORY = 2 << 30
-"""The limit for the address space of this process, in bytes."""
 
 
 def main() -> None:
     """Runs the job. Errors in the request or its file are reported in `result.json`."""
     _exit_when_node_exits()
-    resource.setrlimit(resource.RLIMIT_AS, (MAX_MEMORY, MAX_MEMORY))
     os.nice(10)  # the health checks of the node have priority
     folder = Folder(Path(sys.argv[1]))
     job_folder = Path(sys.argv[2])
@@ -68,7 +67,9 @@ def main() -> None:
 
 
 def _run_catching_errors(request: JobRequest, folder: Folder, job_folder: Path) -> JobResult:
+    memory_limit = job_memory_limit()
     try:
+        resource.setrlimit(resource.RLIMIT_AS, (memory_limit, MAX_MEMORY))
         return run(request, folder, job_folder)
     except LineTableUnreadable as error:
         reason = Reason("job_table_damaged", cause=reason_of(error))
@@ -77,7 +78,10 @@ def _run_catching_errors(request: JobRequest, folder: Folder, job_folder: Path) 
     except OSError as error:
         reason = Reason("table_not_saved", error=str(error))
     except MemoryError:
+        resource.setrlimit(resource.RLIMIT_AS, _HIGHEST_LIMITS)  # reporting the error needs memory too
         reason = Reason("job_needs_memory", file=request.file, gib=MAX_MEMORY >> 30)
+        if memory_limit < MAX_MEMORY:
+            reason = Reason("job_exceeds_memory_limit", mib=memory_limit >> 20)
     return JobResult(error=str(reason), error_reason=reason.as_json())
 
 

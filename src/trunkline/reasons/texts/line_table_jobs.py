@@ -65,6 +65,12 @@ TEXTS = {
         "the process that read it ended ({detail}): it needed too much memory, or was killed",
         "读取该文件的进程已退出（{detail}）：进程所需内存过多，或被终止",
     ),
+    "job_exceeds_memory_limit": Text(
+        "the job needs more than the {mib} MiB that the node's memory limit leaves | "
+        "raise the limit of the container or service; in the Helm chart it is `resources.limits.memory`",
+        "节点的内存限制只给该任务留下 {mib} MiB，不够使用 | "
+        "请提高容器或服务的内存限制；在 Helm chart 中为 `resources.limits.memory`",
+    ),
     "job_needs_memory": Text("{file}: this needs more than {gib} GiB of memory", "{file}：所需内存超过 {gib} GiB"),
     "format_names_lines": Text(
         "a file of the format {format} names the lines itself | "
