@@ -63,6 +63,7 @@ from trunkline.node.loops.disk_space import DiskWatch
 from trunkline.node.loops.dnstap_watch import DnstapWatch
 from trunkline.node.loops.emptied_zones import EmptiedZones
 from trunkline.node.loops.expired_sign_ins import ExpiredSignIns
+from trunkline.node.loops.hidden_clients import HiddenClientWatch
 from trunkline.node.loops.host_problems import HostProblems
 from trunkline.node.loops.location_lines import LocationLines
 from trunkline.node.loops.loop import Loop, Trigger
@@ -260,7 +261,10 @@ class Node:
         )
         """Asks servers for the names that no monitor asks for."""
         self._disabled_names = DisabledNameWatch(lambda: self.answering)
-        self._sampling = QuerySampling(engine, lambda: self.answering, [self._disabled_names, self.overload.senders])
+        self.hidden_clients = HiddenClientWatch(engine.queries_by_line, self._engine_state)
+        """Finds out whether the node sees the addresses of resolvers."""
+        sample_readers = (self._disabled_names, self.overload.senders, self.hidden_clients)
+        self._sampling = QuerySampling(engine, lambda: self.answering, sample_readers)
         self._active_members = ActiveMembers(self.publisher, self.documents)
         self._serials = SerialCorrections(self.documents, lacks_writes=is_restored)
         writer = DerivedWriter(self.documents, self.staged, self.writing, self.write)
@@ -366,6 +370,7 @@ class Node:
             SpillWatch(self._engine_state, lambda: self.overload.main_senders),
             self.overload,
             self._disabled_names,
+            self.hidden_clients,
             self._sampling,
             LostQueryWatch(partial(lost_queries, self.engine)),
             ProxyDropWatch(self.engine.proxy_drops),

@@ -45,6 +45,9 @@ DNS_OVERLOAD = ProblemType("dns_overload", kinds.ANSWERING)
 DNS_PROXY = ProblemType("dns_proxy", kinds.ANSWERING)
 """Messages are dropped at the addresses for proxies."""
 
+CLIENTS_HIDDEN = ProblemType("clients_hidden", kinds.NOTICE)
+"""Queries come from a few private addresses, so their clients get the default line."""
+
 DISABLED_NAMES = ProblemType(
     "disabled_names", kinds.DISABLED_NAMES, advice=Reason("disabled_names_advice"), title="disabled_names_title"
 )

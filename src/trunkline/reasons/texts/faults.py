@@ -32,6 +32,7 @@ TEXTS = {
     "fault_checks_late": Text("health checks are late", "健康检查延迟"),
     "fault_hosts_unresolved": Text("flattened hosts cannot be resolved", "无法解析展平的主机名"),
     "fault_hosts_internal": Text("flattened hosts have internal addresses", "展平的主机名解析到内网地址"),
+    "fault_clients_hidden": Text("the node cannot see the addresses of resolvers", "节点看不到 Local DNS 的地址"),
     "fault_hosts_not_by_line": Text("flattened hosts are not resolved by line", "展平的主机名未按线路解析"),
     "fault_lookups_late": Text("lookups of flattened hosts are late", "展平主机名的解析延迟"),
     "fault_resolver": Text("the resolver does not answer", "Local DNS 无应答"),

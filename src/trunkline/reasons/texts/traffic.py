@@ -40,6 +40,15 @@ TEXTS = {
         "set a rate limit",
         "本节点上针对 {name} 的查询约有 {percent}% 来自 {sender}；如果该来源不是大型 Local DNS，请设置限速",
     ),
+    "clients_hidden": Text(
+        "most users get the default line, because queries without a client subnet come from private addresses: "
+        "{addresses:, }[ and {more} more] | keep the source addresses: use the host's network for a container, "
+        "`externalTrafficPolicy: Local` in Kubernetes, or --dns-proxy behind a proxy. "
+        "If these are your own resolvers, put them in a custom line",
+        "多数用户使用默认线路，因为不带客户端子网的查询来自私有地址：{addresses:、}[ 及另外 {more} 个] | "
+        "请保留源地址：容器使用主机网络，Kubernetes 使用 `externalTrafficPolicy: Local`，位于代理之后时使用 "
+        "--dns-proxy。如果这些地址是自己的 Local DNS，请将其加入自定义线路",
+    ),
     "dns_proxy": Text("messages to --dns-proxy are dropped: {causes:; }", "发往 --dns-proxy 的消息被丢弃：{causes:；}"),
     "proxy_untrusted": Text(
         "{sender} is not a trusted proxy | "
