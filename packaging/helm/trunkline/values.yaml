@@ -45,6 +45,9 @@ service:
   port: 53
   # Local: nodes see the addresses of clients, by which they choose the answers.
   externalTrafficPolicy: Local
+  # The IP addresses of the load balancer, once it has them. New zones get them as their name servers' addresses, and
+  # `trunkline doctor` compares the NS records with them.
+  publicAddresses: []
   annotations: {}
   # On Amazon EKS, UDP and TCP on one port need the AWS Load Balancer Controller, and:
   #  service.beta.kubernetes.io/aws-load-balancer-type: external
@@ -61,6 +64,11 @@ persistence:
   size: 1Gi
   storageClass: ""  # default: that of the cluster
 
+# Lets ping monitors work, with the sysctl net.ipv4.ping_group_range, which the restricted pod policy allows. Turn it off
+# if the cluster refuses all sysctls.
+allowPing: true
+
+# An import into the line table uses what the node leaves of the memory limit, and is refused if that is too little.
 resources:
   requests: {cpu: 100m, memory: 256Mi}
   limits: {memory: 1Gi}

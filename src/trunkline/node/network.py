@@ -29,6 +29,8 @@ class Network:
     """The URL at which users open the node's console; empty if it has none."""
     https_url: str = ""
     """The URL at which other machines reach the node's own HTTPS port; empty if they cannot."""
+    public_addresses: tuple[str, ...] = ()
+    """The addresses at which resolvers reach the node, if the operator has stated them."""
 
     @property
     def asked_at(self) -> tuple[str, int]:

@@ -227,6 +227,7 @@ class Members:
             revoked_tokens=tuple(change.token.name for change in node.documents.unwritten.revocations if change.token),
             drains=self.drains,
             dns=tuple(DnsListener(host, port) for host, port in node.network.dns),
+            public_addresses=node.network.public_addresses,
             problems=self._problems.describe(node.problem_sources),
             moved=self.moved,
             calm_since=node.incidents.calm_since if node.ready else None,

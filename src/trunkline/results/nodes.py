@@ -98,6 +98,7 @@ class Member:
     `revoked_tokens`  the tokens that it refuses although its store has no revocation of them
     `drains`         the drains that it has applied, by the name of the address
     `dns`            where it answers DNS queries
+    `public_addresses`  where resolvers reach it through NAT or a load balancer; empty unless it was told
     `problems`       its own worst problems; None if it cannot be reached, or runs an earlier release
     `moved`          the other nodes that it has found at a new address, each with the URL that it should advertise
     `calm_since`     since when it has seen all users served; None if they are not now, or for an earlier release
@@ -135,6 +136,7 @@ class Member:
     problems: tuple[MemberProblem, ...] | None = None
     moved: Mapping[str, str] = field(default_factory=dict)
     calm_since: float | None = None
+    public_addresses: tuple[str, ...] = ()
 
     @property
     def own_problems(self) -> tuple[MemberProblem, ...]:

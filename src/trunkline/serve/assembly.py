@@ -135,6 +135,7 @@ def _network(settings: Settings, engine: Engine, dns: tuple[tuple[str, int], ...
         resolvers=tuple(settings.resolvers),
         console_url=_console_url(settings),
         https_url=settings.https_url,
+        public_addresses=settings.public_addresses,
     )
 
 

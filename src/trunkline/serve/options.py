@@ -173,6 +173,21 @@ def _has_ipv6() -> bool:
     return False
 
 
+def read_public_addresses(texts: list[str] | None) -> tuple[str, ...]:
+    """The addresses of --public-address."""
+    addresses = []
+    for text in texts or ():
+        try:
+            address = ip_address(text)
+        except ValueError:
+            address = None
+        if address is None or address.is_unspecified or address.is_multicast:
+            message = f"{text!r} is not the IP address of a name server: give one without a port, such as 192.0.2.53"
+            raise typer.BadParameter(message, param_hint="--public-address")
+        addresses.append(str(address))
+    return tuple(addresses)
+
+
 def read_sources(texts: list[str] | None) -> tuple[str, ...]:
     """The addresses of --transfer-source; a usage error for any other text."""
     sources = []

@@ -49,6 +49,14 @@ class Settings:
                 "addresses; auto:PORT uses each address where the port is free.",
             ),
         ] = None,
+        public_address: Annotated[
+            list[str] | None,
+            typer.Option(
+                metavar="ADDRESS",
+                help="The IP address at which resolvers reach the node through NAT or a load balancer; repeatable. "
+                "`doctor` counts nodes with the same address as one site.",
+            ),
+        ] = None,
         dns_xdp: Annotated[
             list[str] | None,
             typer.Option(
@@ -183,6 +191,7 @@ class Settings:
         self.log_format = log_format.value
         self.insecure = insecure
         self.dns = options.read_dns(dns or [DEFAULT_DNS])
+        self.public_addresses = options.read_public_addresses(public_address)
         self.dns_proxy = read_proxy_options(dns_proxy or [], dns_proxy_from or [], self.dns)
         self.dnstap = read_dnstap(dnstap)
         self.http = options.read_http(http)

@@ -40,6 +40,10 @@ spec:
         fsGroup: 5353
         fsGroupChangePolicy: OnRootMismatch
         seccompProfile: {type: RuntimeDefault}
+        {{- /* After `helm upgrade --reuse-values`, the value may be missing. */}}
+        {{- if ne (toString .Values.allowPing) "false" }}
+        sysctls: [{name: net.ipv4.ping_group_range, value: "5353 5353"}]
+        {{- end }}
       {{- if not .Values.store }}
       # The first node starts with the admin token of the Secret; each other one creates its own token, a replica's, with it.
       initContainers:
@@ -118,6 +122,9 @@ spec:
             {{- end }}
             {{- with .Values.store }}
             - {{ print "--store=" . | quote }}
+            {{- end }}
+            {{- range .Values.service.publicAddresses }}
+            - {{ print "--public-address=" . | quote }}
             {{- end }}
             {{- range .Values.options }}
             - {{ . | quote }}

@@ -185,5 +185,7 @@ async def node_addresses(ctx: PageContext) -> list[str]:
 
 def public_address(member: Member) -> str:
     """The address at which resolvers reach a node; empty if the node cannot know it, as behind NAT."""
+    if member.public_addresses:
+        return member.public_addresses[0]
     hosts = (listener.host for listener in member.dns if listener.port == 53)
     return next((host for host in hosts if is_address(host) and ip_address(host).is_global), "")

@@ -92,6 +92,17 @@ class Installation:
         return self.config.locations | {self.location}
 
     @cached_property
+    def nodes_at_same_site(self) -> frozenset[str]:
+        """The nodes that add no site, because an earlier node has the same public address."""
+        seen: set[str] = set()
+        names = set()
+        for node in self.nodes:
+            if seen.intersection(node.public_addresses):
+                names.add(node.name)
+            seen.update(node.public_addresses)
+        return frozenset(names)
+
+    @cached_property
     def agents(self) -> list[str]:
         """The names of the locations that are not nodes."""
         return sorted(self.locations - {node.name for node in self.nodes})

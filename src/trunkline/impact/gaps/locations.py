@@ -65,12 +65,12 @@ def agent_without_ipv6(installation: Installation) -> Findings:
 
 
 def few_locations(installation: Installation) -> Findings:
-    """Fewer than three locations, although servers are checked."""
-    locations = installation.locations
+    """Fewer than three locations, although servers are checked. Nodes at one site count once."""
+    locations = installation.locations - installation.nodes_at_same_site
     if len(locations) < ENOUGH_LOCATIONS and any(address.monitors for address in installation.addresses):
-        taken = set(locations)
+        taken = set(installation.locations)
         agents = []
-        while len(taken) < ENOUGH_LOCATIONS:
+        for _ in range(ENOUGH_LOCATIONS - len(locations)):
             name = free_name("agent", taken)
             taken.add(name)
             agents.append(NeededMember("agent", name))

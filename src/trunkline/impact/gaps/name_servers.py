@@ -37,12 +37,14 @@ class _Machine(NamedTuple):
 
 
 def one_name_server(installation: Installation) -> Findings:
-    """A single node, unless other name servers have each of its zones too."""
+    """A single node or site, unless other name servers have each of its zones too."""
     zones = installation.config.zones.values()
     has_other_servers = bool(zones) and all(zone.secondaries or zone.primaries for zone in zones)
-    if len(installation.nodes) < 2 and not has_other_servers:
+    site_count = len(installation.nodes) - len(installation.nodes_at_same_site)
+    if site_count < 2 and not has_other_servers:
         node = NeededMember("node", free_name("ns", installation.locations))
-        yield Finding("", Reason("gap_one_name_server"), Reason("close_one_name_server"), [node])
+        summary = Reason("gap_one_site") if installation.nodes_at_same_site else Reason("gap_one_name_server")
+        yield Finding("", summary, Reason("close_one_name_server"), [node])
 
 
 def no_ipv4_name_server(installation: Installation) -> Findings:
@@ -65,13 +67,14 @@ def ns_records_differ(installation: Installation) -> Findings:
 
 def _compare_with_nodes(zone: Zone, installation: Installation) -> Finding | Unknown | None:
     machines = list(_machines(zone, installation))
-    nodes = [node for node in installation.nodes if not any(_is_at(node, machine) for machine in machines)]
+    sites = [node for node in installation.nodes if node.name not in installation.nodes_at_same_site]
+    nodes = [node for node in sites if not any(_is_at(node, machine) for machine in machines)]
     strangers = [machine for machine in machines if not any(_is_at(node, machine) for node in installation.nodes)]
     observation = installation.delegations.get(zone.name)
     assumed = _pair_by_number(nodes, strangers, has_faults=bool(observation and observation.faults))
     if zone.secondaries or zone.primaries or zone.move:  # other name servers are expected
         strangers = []
-    if zone.secondaries and len(nodes) == len(installation.nodes):  # a hidden primary
+    if zone.secondaries and len(nodes) == len(sites):  # a hidden primary
         return None
     if nodes or strangers:
         return _difference(zone, nodes, strangers, assumed, machines)
@@ -110,7 +113,9 @@ def _addresses_of(server: str, zone: Zone, installation: Installation) -> tuple[
 
 
 def _hosts_of(node: Member) -> list[str]:
-    """Where a node is known to be: the addresses at which it answers, then the host in its URL."""
+    """Where a node is known to be: its stated addresses, or else those at which it answers and its URL's host."""
+    if node.public_addresses:
+        return list(node.public_addresses)
     hosts = [listener.host for listener in node.dns if listener.host not in WILDCARDS]
     url_host = urlsplit(node.url).hostname
     has_wildcard = len(hosts) < len(node.dns)
@@ -128,6 +133,8 @@ def _is_at(node: Member, machine: _Machine) -> bool:
 
 def _may_be_at(node: Member, machine: _Machine) -> bool:
     """Whether the node may be that machine, although none of its known addresses says so."""
+    if node.public_addresses:
+        return not machine.addresses
     listeners = [listener.host for listener in node.dns]
     if not (listeners and machine.addresses) or any(host in WILDCARDS for host in listeners):
         return True
@@ -170,7 +177,10 @@ def _difference(
         node_count = len(machines) - len(strangers) + len(nodes)
         causes = [Reason("ns_numbers_differ", nodes=node_count, servers=len(machines))]
     summary = Reason("gap_ns_records_differ", zone=zone.name, cause=several(causes))
-    if assumed or zone.primaries or len(zone.records) > MAX_RECORDS_IN_COMMAND:
+    if assumed:
+        remedy = Reason("close_ns_numbers_differ", remedy=Reason("close_ns_records_differ"))
+        return Finding(zone.name, summary, remedy, ["trunkline show nodes"])
+    if zone.primaries or len(zone.records) > MAX_RECORDS_IN_COMMAND:
         return Finding(zone.name, summary, Reason("close_ns_records_differ"), ["trunkline show nodes"])
     records = _corrected_records(zone, nodes, strangers, machines)
     change = FieldChange(Zone.kind, zone.name, {"records": records})
@@ -257,7 +267,8 @@ def _is_broken(observation: Observation) -> bool:
 
 
 def _listens_on_other_ports(node: Member) -> bool:
-    return bool(node.dns) and all(listener.port != DNS_PORT for listener in node.dns)
+    is_direct = bool(node.dns) and not node.public_addresses
+    return is_direct and all(listener.port != DNS_PORT for listener in node.dns)
 
 
 def _delegation_finding(zone: Zone, observation: Observation, installation: Installation) -> Finding:

@@ -55,9 +55,10 @@ TEXTS = {
         "NS 服务器 {address} 忽略客户端子网，因此只检查了本节点所在的线路",
     ),
     "gap_one_name_server": Text("this node is the only name server", "本节点是唯一的 NS 服务器"),
+    "gap_one_site": Text("all nodes are at one site, behind the same address", "所有节点位于同一站点，共用同一个地址"),
     "because_of_one_name_server": Text(
         "if it fails, no name resolves, although your servers work",
-        "该节点一旦故障，即使服务器正常，所有域名也无法解析",
+        "一旦发生故障，即使服务器正常，所有域名也无法解析",
     ),
     "close_one_name_server": Text("add a node in another network", "请在另一个网络中添加节点"),
     "gap_no_ipv4_name_server": Text(
@@ -88,6 +89,12 @@ TEXTS = {
         "Before you move another node, wait for the longest TTL of these records in both zones",
         "请在区域中列出每个节点及其公网地址，再在父域做同样的修改。"
         "迁移下一个节点之前，请等待这些记录在两个区域中最长的 TTL 过期",
+    ),
+    "close_ns_numbers_differ": Text(
+        "if nodes share a load balancer, give them its address with --public-address "
+        "(Helm: `service.publicAddresses`). Otherwise {remedy}",
+        "如果多个节点共用一个负载均衡器，请用 --public-address（Helm：`service.publicAddresses`）指定其地址。"
+        "否则，{remedy}",
     ),
     "gap_no_alerts": Text("alerts have no recipient", "告警没有接收人"),
     "because_of_no_alerts": Text(
@@ -221,7 +228,8 @@ TEXTS = {
         "无法按多数判断是服务器故障，还是探测点自身的网络故障",
     ),
     "close_few_locations": Text(
-        "check from three networks; each node and each agent counts", "请从三个网络进行检查；节点和探针都计算在内"
+        "check from three networks; each node and each agent counts, but nodes behind one address count once",
+        "请从三个网络进行检查；节点和探针都计算在内，共用一个地址的节点只算一个",
     ),
     "gap_location_without_agent": Text(
         "no agent has reported for the location {name}", "探测点 {name} 从未收到探针的上报"
