@@ -223,6 +223,10 @@ dist: rust ## build the files of a release in dist/: source, wheels, Debian and 
 image: rust ## build the container image in dist/ (needs root, and Debian); VARIANT=node: without console and alerts
 	@$(MAKE) $(PACKAGING) image
 
+.PHONY: line-table test-kubernetes
+line-table: install ## build the built-in line table from the newest data, before a release; OPTIONS=--help: from downloaded files
+	@$(BIN)/python scripts/build_line_table.py $(OPTIONS)
+
 release: rust ## commit and tag VERSION with the notes from CHANGELOG.md, and build its files in dist/; uploads nothing
 	@MAKE=$(MAKE) ARCHITECTURES="$(or $(ARCHITECTURES),x86_64 aarch64)" $(PYTHON) packaging/release.py $(VERSION)
 
@@ -240,6 +244,14 @@ test-upgrade: install ## upgrade the wheel, the Debian and the RPM package of an
 
 test-systemd: install ## follow Going live with the Debian package under systemd in containers, with an upgrade, a reboot and a restore (needs root, and Debian)
 	@$(MAKE) $(PACKAGING) test-systemd FROM=$(or $(FROM),82ca4f9a)
+
+KUBERNETES := .cache/kubernetes
+test-kubernetes: install ## install the Helm chart, and upgrade that of FROM=, in a real control plane with the restricted pod policy (needs root, and micromamba)
+	@packaging/helm/install.sh
+	test -x $(KUBERNETES)/bin/kube-apiserver || micromamba create --yes --quiet --prefix $(abspath $(KUBERNETES)) \
+		--channel conda-forge kubernetes-server kubernetes-client etcd
+	@PATH="$(abspath $(KUBERNETES))/bin:$$PATH" unshare --net --pid --fork --kill-child --mount-proc \
+		$(BIN)/python -m tests.under_kubernetes $(or $(FROM),3b085823)
 
 test-rolling-upgrade: install ## upgrade three nodes of the program OLD= one at a time, under queries and writes, with a primary and over etcd
 	$(BIN)/python -m tests.rolling_upgrade $(OLD)

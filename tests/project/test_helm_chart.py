@@ -48,6 +48,7 @@ ALL_VALUES = {
         "envFrom": [{"secretRef": {"name": "alerts"}}],
     },
     "a token of one's own": {"tokenSecret": "gtm-token", "stopDelay": 0},
+    "public addresses, no ping": {"service": {"publicAddresses": ["192.0.2.53", "2001:db8::53"]}, "allowPing": False},
     "plain HTTP": {"tls": {"ownAuthority": False}},
     "without console": {"console": {"enabled": False}},
     "etcd": {"store": "etcd://etcd:2379/trunkline", "replicas": 3},
@@ -102,6 +103,13 @@ def pod(name: str) -> dict[str, Any]:
     documents = yaml.safe_load_all(rendered(ALL_VALUES[name]))
     found = next(document for document in documents if document["kind"] == "StatefulSet")["spec"]["template"]["spec"]
     return dict(found)
+
+
+def test_pods_may_ping_by_default_and_are_told_their_addresses() -> None:
+    assert pod("default")["securityContext"]["sysctls"] == [{"name": "net.ipv4.ping_group_range", "value": "5353 5353"}]
+    changed = pod("public addresses, no ping")
+    assert "sysctls" not in changed["securityContext"]
+    assert "--public-address=2001:db8::53" in changed["containers"][0]["args"]
 
 
 def environment(container: Mapping[str, Any], state: Path) -> dict[str, str]:
