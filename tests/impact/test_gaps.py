@@ -49,8 +49,8 @@ DOMAIN = f"www.{ZONE}/A"
 CARRIERS = ("mobile", "telecom", "unicom")
 SERVER = "www Mobile 1"
 MONITOR = "www check"
-NEWEST_LAYER = max(date.fromisoformat(source.date) for source in embedded_sources().values())
-NOW = float((NEWEST_LAYER - date(1970, 1, 1)).days + 200) * DAY
+OLDEST_LAYER = min(date.fromisoformat(source.date) for source in embedded_sources().values())
+NOW = float((OLDEST_LAYER - date(1970, 1, 1)).days + 200) * DAY
 DELEGATED = Observation(Reason("delegation_complete", names=("ns1", "ns2")))
 
 Plant = Callable[[Installation], Installation]
@@ -423,6 +423,17 @@ def test_addresses_without_any_monitor_get_a_new_one() -> None:
 def test_what_cannot_be_checked_is_said_and_is_no_gap(plants: tuple[Plant, ...], codes: list[str]) -> None:
     checkup = examined(planted(*plants))
     assert (checkup.gaps, [unchecked.code for unchecked in checkup.unchecked]) == ((), codes)
+
+
+def test_nodes_behind_one_address_are_one_site_with_one_ns_record() -> None:
+    listeners = (DnsListener("0.0.0.0", 5300),)
+    pods = facts(nodes=[replace(pod, dns=listeners, public_addresses=("192.0.2.53",)) for pod in (NS1, NS2)])
+    checkup = examined(planted(pods, name_servers("192.0.2.53")))
+    assert [gap.summary for gap in checkup.gaps] == ["all nodes are at one site, behind the same address"]
+    assert checkup.unchecked == ()
+    gaps = {gap.code: gap for gap in examined(planted(pods, NO_AGENTS, ALL_SERVERS, ONE_POOL)).gaps}
+    assert gaps["ns_records_differ"].commands[0].count("192.0.2.53") == 1
+    assert len(gaps["few_locations"].members) == 2
 
 
 def test_behind_nat_the_numbers_are_compared_and_no_record_is_guessed() -> None:
