@@ -180,7 +180,9 @@ async def node_addresses(ctx: PageContext) -> list[str]:
         members = await ctx.call(ctx.client.nodes)
     except TrunklineError:
         return []
-    return [public_address(member) for member in sorted(members, key=lambda member: member.name)]
+    by_name = sorted(members, key=lambda member: member.name)
+    sites = {member.public_addresses or member.name: member for member in by_name}
+    return [public_address(member) for member in sites.values()]
 
 
 def public_address(member: Member) -> str:

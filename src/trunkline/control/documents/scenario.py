@@ -53,12 +53,13 @@ def with_name_servers(
         return scenario, ()
     if is_given or scenario.nameserver_addresses:  # the example has its own
         return scenario, ()
-    addresses = tuple(map(public_address, nodes))
     if unknown := tuple(node.name for node in nodes if not public_address(node)):
         return scenario, (str(Reason("public_addresses_unknown", nodes=unknown)),) if len(nodes) > 1 else ()
-    labels = [node.name for node in nodes]
+    name_by_address = {public_address(node): node.name for node in nodes}  # nodes may share a load balancer
+    addresses = tuple(name_by_address)
+    labels = list(name_by_address.values())
     if len(labels) == 1 or not all(map(_LABEL.fullmatch, labels)):
-        labels = [f"ns{number}" for number in range(1, len(nodes) + 1)]
+        labels = [f"ns{number}" for number in range(1, len(labels) + 1)]
     servers = tuple(f"{label}.{scenario.zone}" for label in labels)
     lacks_ipv4 = all(address_type(address) == "AAAA" for address in addresses)
     gap = Reason("gap_no_ipv4_name_server", zone=scenario.zone).with_remedy(Reason("close_no_ipv4_name_server"))
