@@ -6,12 +6,13 @@ builds that follow. `python release.py --notes` prints the notes of the version 
 
 from __future__ import annotations
 
+import json
 import os
 import re
 import shutil
 import subprocess
 import sys
-from datetime import UTC, datetime
+from datetime import UTC, date, datetime
 
 from versions import ROOT, UNRELEASED, source_version, spelled, with_version
 
@@ -24,6 +25,10 @@ VERSION_FILES = {
 
 CHANGELOG = ROOT / "CHANGELOG.md"
 NEXT = "Unreleased"
+
+LINE_MANIFEST = ROOT / "src/trunkline/lines/data/manifest.json"
+MAX_LINE_DATA_DAYS = 90
+"""`trunkline doctor` calls line data old after a year, and a release is installed for many months."""
 
 
 def git(*arguments: str) -> str:
@@ -53,6 +58,9 @@ def check(version: str) -> None:
         raise SystemExit("there are changes that are not committed: see git status")
     if not notes(NEXT):
         raise SystemExit(f"CHANGELOG.md has no notes under '## {NEXT}'")
+    oldest = date.fromisoformat(json.loads(LINE_MANIFEST.read_text())["date"])
+    if (date.today() - oldest).days > MAX_LINE_DATA_DAYS:
+        raise SystemExit(f"the line table has data of {oldest}: run make line-table and the tests, and commit it")
 
 
 def _numbers(version: str) -> list[int]:

@@ -1,146 +1,122 @@
-"""Builds the line table of the package, and its manifest.
+"""Builds the line table of the package, with its manifest and the list of its sources in NOTICE.
 
-    python scripts/build_line_table.py                        download the latest sources with `npm pack`
-    python scripts/build_line_table.py --asn A.tgz --country C.tgz     use downloaded packages
-    python scripts/build_line_table.py --relabel              update the present table from the curated lists
-    python scripts/build_line_table.py --relabel --provinces dbip-city-lite.mmdb     newer provinces, from DB-IP
+    python scripts/build_line_table.py                                   download the newest sources
+    python scripts/build_line_table.py --asn ip2asn-combined.tsv.gz      carriers and clouds from iptoasn.com's file
+    python scripts/build_line_table.py --cities dbip-city-lite.mmdb.gz   countries and provinces from DB-IP's file
+    python scripts/build_line_table.py --relabel                         only apply the curated lists again
 
-The same sources always give the same bytes. Downloads are kept in the cache folder.
+With any of these options, nothing is downloaded, and layers without a file are kept. The same files always give the
+same bytes. A table that fails the safety checks of an import is not written without --force.
 """
 
 from __future__ import annotations
 
 import argparse
-import csv
 import hashlib
-import io
 import json
 import re
-import subprocess
-import tarfile
 from collections import Counter
-from collections.abc import Iterator
-from dataclasses import dataclass
-from datetime import UTC, datetime
+from collections.abc import Iterable
+from datetime import UTC, date, datetime
 from pathlib import Path
+from tempfile import TemporaryDirectory
 from typing import Any
 
+from trunkline.cli.downloads import download, unpacked
+from trunkline.errors import LayerRefused
+from trunkline.line_tables.formats import iptoasn, mmdb
 from trunkline.line_tables.formats.format import ImportOptions
-from trunkline.line_tables.formats.mmdb import FORMAT
+from trunkline.line_tables.sources import source_url
 from trunkline.lines.catalogue import Category, find_line
 from trunkline.lines.compose import ASN, COUNTRY, compose
-from trunkline.lines.embedded import embedded, embedded_layers, listed_networks, provinces, special, supernets
-from trunkline.lines.layer import Facts, Layer, Row, Source, build_layer, source_to_json
+from trunkline.lines.countries import rows_of_countries
+from trunkline.lines.embedded import embedded_layers, listed_networks, provinces, special, supernets, with_provinces
+from trunkline.lines.guards import LARGE_CARRIER_SHARE, MAX_NAMED_RESOLVERS, notices, violations
+from trunkline.lines.known_resolvers import misplaced_by, newly_wrong, without_provinces_at
+from trunkline.lines.layer import Layer, Row, Source, build_layer, source_to_json
 from trunkline.lines.provinces import PROVINCE, rows_of_provinces
 from trunkline.lines.ranges import Ranges
 from trunkline.lines.table import LineTable
+from trunkline.lines.table_diff import diff_tables
 from trunkline.lines.table_file import pack_layer, pack_table
 
 ROOT = Path(__file__).resolve().parent.parent
 DATA = ROOT / "src/trunkline/lines/data"
 CURATED = ("carriers_asn.csv", "clouds_asn.csv", "supernets.csv", "provinces.csv", "continents.csv", "lines.csv")
-SAME_LISTS = {"983693ae": "ddf1f3f2"}
-"""Lists that differ from earlier ones only in names of lines keep their label. With a new one, nodes would show
-different tables during an upgrade, and ask for a rebuild that changes nothing."""
 
-ATTRIBUTION = {
-    "asn": (
-        "RouteViews, https://www.routeviews.org",
-        "IP to ASN Lite by DB-IP, https://db-ip.com",
-        "NRO, https://www.nro.net",
-    ),
-    "geo-whois-asn-country": ("NRO, https://www.nro.net",),
+LICENCE_URLS = {
+    "CC BY 4.0": "https://creativecommons.org/licenses/by/4.0/",
+    "PDDL 1.0": "https://opendatacommons.org/licenses/pddl/1-0/",
 }
 
 
-@dataclass(frozen=True)
-class Package:
-    """A package of ip-location-db, downloaded by `npm pack`."""
-
-    name: str
-    path: Path
-
-    @property
-    def version(self) -> str:
-        with tarfile.open(self.path) as archive:
-            return str(json.load(_member(archive, "package.json"))["version"])
-
-    @property
-    def date(self) -> str:
-        """The date of the data, which is at the end of the version: 2.3.2026061719 → 2026-06-17."""
-        match = re.search(r"(\d{4})(\d\d)(\d\d)\d*$", self.version)
-        if not match:
-            raise SystemExit(f"{self.path}: no date in version {self.version}")
-        return "-".join(match.groups())
-
-    def rows(self) -> Iterator[tuple[int, int, int, str]]:
-        """(bits, first, last, AS number or country) of each row; addresses are numbers."""
-        with tarfile.open(self.path) as archive:
-            for bits, family in ((32, 4), (128, 6)):
-                text = io.TextIOWrapper(_member(archive, f"{self.name}-ipv{family}-num.csv"), encoding="utf-8")
-                for first, last, label, *_ in csv.reader(text):
-                    yield bits, int(first), int(last), label
-
-    @property
-    def source(self) -> Source:
-        name = f"@ip-location-db/{self.name} {self.version}"
-        digest = _sha256(self.path.read_bytes())
-        return Source("csv", name, digest, self.date, "CC BY 4.0", ATTRIBUTION[self.name])
-
-
-def networks(package: Package) -> Iterator[Row]:
-    """The networks of autonomous systems in the curated lists."""
+def asn_layer(path: Path | None) -> Layer:
+    """The networks of the autonomous systems in the curated lists. AS numbers that are new in the lists need a file."""
+    if path:
+        rows = iptoasn.FORMAT.read(path, ImportOptions(), _ignore_progress)
+        digest = _sha256(path.read_bytes())
+        attribution = ("IPtoASN, https://iptoasn.com",)
+        source = Source(iptoasn.FORMAT.name, "IPtoASN", digest, _day(path.stat().st_mtime), "PDDL 1.0", attribution)
+    else:
+        _, packaged, *_ = embedded_layers()
+        rows = packaged.rows()
+        source = packaged.source
     listed = listed_networks()
-    return ((bits, first, last, listed[asn]) for bits, first, last, asn in package.rows() if asn in listed)
+    listed_rows = ((bits, first, last, listed[facts.asn]) for bits, first, last, facts in rows if facts.asn in listed)
+    return build_layer(ASN, listed_rows, source)
 
 
-def countries(package: Package) -> Iterator[Row]:
-    """The country in which each network is registered."""
-    known: dict[str, Facts] = {}
-    for bits, first, last, country in package.rows():
-        yield bits, first, last, known.setdefault(country, Facts(country=country))
-
-
-def layers_of(asn: Package, country: Package) -> tuple[Layer, Layer]:
-    """The two layers from the packages."""
-    return build_layer(COUNTRY, countries(country), country.source), build_layer(ASN, networks(asn), asn.source)
-
-
-def updated_layers() -> tuple[Layer, Layer]:
-    """The layers of the present table, updated from the curated lists.
-
-    AS numbers that were added to the lists since need the packages, because the table lacks their networks.
-    """
-    country, asn, *_ = embedded_layers()
-    listed = listed_networks()
-    rows: list[Row] = []
-    for half in asn.halves:
-        for position, index in enumerate(half.classes):
-            number = asn.facts[index].asn
-            if number in listed:
-                rows.append((half.bits, half.first(position), half.last(position), listed[number]))
-    return country, build_layer(ASN, rows, asn.source)
-
-
-def build(country: Layer, asn: Layer) -> tuple[LineTable, dict[str, bytes]]:
-    """The table from these layers and the curated lists, and the files of both."""
-    sources = ", ".join(layer.source.file.removeprefix("@ip-location-db/") for layer in (asn, country))
-    lists = _sha256(b"".join(map(_curated, CURATED)))[:8]
-    version = f"{asn.source.date} (ip-location-db {sources}, lists {SAME_LISTS.get(lists, lists)})"
-    table = compose((country, asn, supernets(), special()), version)
-    files = {f"{layer.name}.xz": pack_layer(layer) for layer in (country, asn)}
-    files["table.zlib"] = pack_table(table)
-    return table, files
-
-
-def provinces_of(path: Path) -> Layer:
-    """The layer of provinces from DB-IP's database of cities."""
-    rows = FORMAT.read(path, ImportOptions(cities=True), lambda done, total: None)
-    date = f"{datetime.fromtimestamp(FORMAT.built_at(path), UTC):%Y-%m-%d}"
+def place_layers(path: Path | None, asn: Layer) -> tuple[Layer, Layer]:
+    """The layers of countries and of provinces, from DB-IP's database of cities."""
+    if not path:
+        return embedded_layers()[0], provinces()
+    rows: list[Row] = list(mmdb.FORMAT.read(path, ImportOptions(cities=True), _ignore_progress))
     digest = _sha256(path.read_bytes())
+    day = _day(mmdb.FORMAT.built_at(path))
     attribution = ("IP Geolocation by DB-IP, https://db-ip.com",)
-    source = Source(FORMAT.name, "DB-IP City Lite", digest, date, "CC BY 4.0", attribution)
-    return build_layer(PROVINCE, rows_of_provinces(rows, embedded()), source)
+    source = Source(mmdb.FORMAT.name, "DB-IP City Lite", digest, day, "CC BY 4.0", attribution)
+    country = build_layer(COUNTRY, rows_of_countries(rows, asn, supernets()), source)
+    carriers = compose((country, asn, supernets(), special()), version="")
+    province = build_layer(PROVINCE, rows_of_provinces(rows, carriers), source)
+    misplaced = misplaced_by(province, carriers)
+    if len(misplaced) <= MAX_NAMED_RESOLVERS:  # with more, `check` refuses the table
+        province = without_provinces_at(province, misplaced)
+    return country, province
+
+
+def build(asn: Layer, country: Layer, province: Layer) -> tuple[LineTable, dict[str, bytes]]:
+    """The table with provinces, and the content of all files by name. A version begins with its oldest date."""
+    lists = _sha256(b"".join(map(_curated, CURATED)))[:8]
+    oldest = min(asn.source.date, country.source.date)
+    version = f"{oldest} (asn {asn.source.date}, country {country.source.date}, lists {lists})"
+    table = compose((country, asn, supernets(), special()), version)
+    complete = compose((country, asn, supernets(), province, special()), f"{version}, provinces {province.source.date}")
+    files = {f"{layer.name}.xz": pack_layer(layer) for layer in (asn, country, province)}
+    files |= {"table.zlib": pack_table(table), "with_provinces.zlib": pack_table(complete)}
+    manifest = describe(table, files, (asn, country, province)) | {"unmatched_lines": complete.unmatched}
+    files["manifest.json"] = (json.dumps(manifest, indent=1) + "\n").encode()
+    return complete, files
+
+
+def check(table: LineTable) -> None:
+    """Exits if the table fails the safety checks against the package's table."""
+    packaged = with_provinces()
+    diff = diff_tables(packaged, table)
+    for notice in notices(diff, large=LARGE_CARRIER_SHARE):
+        print(notice)
+    if faults := violations(diff, newly_wrong(packaged, table), large=LARGE_CARRIER_SHARE):
+        raise SystemExit("\n".join([*faults, "nothing was written"]))
+
+
+def with_sources(notice: str, layers: Iterable[Layer]) -> str:
+    """The text of NOTICE, with the sources of these layers as its first list."""
+    lines = []
+    for layer in layers:
+        source = layer.source
+        lines.append(f"- {layer.name}.xz: {source.file}, of {source.date}\n")
+        lines.append(f"  {source.licence}, {LICENCE_URLS[source.licence]}\n")
+        lines += [f"  {credit}\n" for credit in source.attribution]
+    return re.sub(r"^- (.+\n)+", "".join(lines), notice, count=1, flags=re.M)
 
 
 def _curated(name: str) -> bytes:
@@ -153,7 +129,7 @@ def describe(table: LineTable, packed: dict[str, bytes], layers: tuple[Layer, ..
     files = {name: {"bytes": len(content), "sha256": _sha256(content)} for name, content in packed.items()}
     return {
         "version": table.version,
-        "date": layers[0].source.date,
+        "date": min(layer.source.date for layer in layers),
         "sources": [source_to_json(layer.source) for layer in layers],
         "curated": {name: _sha256(_curated(name)) for name in CURATED},
         "files": files,
@@ -182,51 +158,51 @@ def _is_top_level(code: str) -> bool:
     return line is not None and line.parent == "default" and line.category is not Category.DEFAULT
 
 
-def _member(archive: tarfile.TarFile, name: str) -> io.BufferedReader:
-    member = archive.extractfile(f"package/{name}")
-    if member is None:
-        raise SystemExit(f"{archive.name!r} has no {name}")
-    return member  # type: ignore[return-value]
-
-
 def _sha256(content: bytes) -> str:
     return hashlib.sha256(content).hexdigest()
 
 
-def _download(name: str, cache: Path) -> Path:
-    cache.mkdir(parents=True, exist_ok=True)
-    packed = subprocess.run(
-        ["npm", "pack", "--silent", f"@ip-location-db/{name}"], cwd=cache, check=True, capture_output=True, text=True
-    )
-    return cache / packed.stdout.split()[-1]
+def _day(timestamp: float) -> str:
+    return f"{datetime.fromtimestamp(timestamp, UTC):%Y-%m-%d}"
 
 
-def _packages(arguments: argparse.Namespace) -> tuple[Package, Package]:
-    asn = arguments.asn or _download("asn", arguments.cache)
-    country = arguments.country or _download("geo-whois-asn-country", arguments.cache)
-    return Package("asn", asn), Package("geo-whois-asn-country", country)
+def _ignore_progress(*_: object) -> None:
+    pass
+
+
+def _read_layers(arguments: argparse.Namespace, folder: Path) -> tuple[Layer, Layer, Layer]:
+    asn_file = arguments.asn
+    city_file = arguments.cities
+    if not (asn_file or city_file or arguments.relabel):
+        asn_file = download(source_url(ASN, date.today()), folder, _ignore_progress)
+        city_file = download(source_url(PROVINCE, date.today()), folder, _ignore_progress)
+    asn = asn_layer(asn_file)
+    return asn, *place_layers(city_file and unpacked(city_file, folder), asn)
 
 
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
-    parser.add_argument("--asn", type=Path, help="the package @ip-location-db/asn (.tgz)")
-    parser.add_argument("--country", type=Path, help="the package @ip-location-db/geo-whois-asn-country (.tgz)")
-    parser.add_argument("--cache", type=Path, default=ROOT / ".cache/line-table", help="folder for downloads")
-    parser.add_argument("--output", type=Path, default=DATA, help="the folder to write to")
-    parser.add_argument("--relabel", action="store_true", help="update the present table from the curated lists")
-    parser.add_argument("--provinces", type=Path, help="DB-IP's database of cities (.mmdb); default: keep the present")
+    parser.add_argument("--asn", type=Path, help="the table of iptoasn.com; the file's time is taken as its date")
+    parser.add_argument("--cities", type=Path, help="DB-IP's IP to City Lite (.mmdb or .mmdb.gz)")
+    parser.add_argument("--relabel", action="store_true", help="only apply the curated lists again")
+    parser.add_argument("--force", action="store_true", help="ignore the safety checks")
+    parser.add_argument("--output", type=Path, help="write all files to this folder instead")
     arguments = parser.parse_args()
 
-    country, asn = updated_layers() if arguments.relabel else layers_of(*_packages(arguments))
-    table, packed = build(country, asn)
-    layer = provinces_of(arguments.provinces) if arguments.provinces else provinces()
-    complete = compose((country, asn, supernets(), layer, special()), f"{table.version}, provinces {layer.source.date}")
-    packed |= {"province.xz": pack_layer(layer), "with_provinces.zlib": pack_table(complete)}
-    manifest = describe(table, packed, (asn, country)) | {"unmatched_lines": complete.unmatched}
-    for name, content in packed.items():
-        (arguments.output / name).write_bytes(content)
-    (arguments.output / "manifest.json").write_text(json.dumps(manifest, indent=1) + "\n", encoding="utf-8")
-    print(f"{sum(map(len, packed.values())):,} bytes, {json.dumps(manifest['counts'], indent=1)}")
+    print("Building the line table, which takes a few minutes.", flush=True)
+    try:
+        with TemporaryDirectory() as folder:
+            layers = _read_layers(arguments, Path(folder))
+    except (LayerRefused, OSError) as error:
+        raise SystemExit(f"{error}\nnothing was written; --asn and --cities take downloaded files") from None
+    table, files = build(*layers)
+    if not arguments.force:
+        check(table)
+    for name, content in files.items():
+        ((arguments.output or DATA) / name).write_bytes(content)
+    notice = with_sources((ROOT / "NOTICE").read_text(encoding="utf-8"), layers)
+    ((arguments.output or ROOT) / "NOTICE").write_text(notice, encoding="utf-8")
+    print(f"{table.version}: {sum(map(len, files.values())):,} bytes")
 
 
 if __name__ == "__main__":

@@ -36,7 +36,7 @@ def write_line_files(folder: Path) -> None:
     }
     records = {network: {"country_code": code} for network, code in countries.items()}
     write_mmdb(
-        folder / "geo-whois-asn-country.mmdb",
+        folder / "dbip-country-lite.mmdb",
         records
         | {
             "2000::/3": {"country_code": "US"},

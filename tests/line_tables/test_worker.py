@@ -14,6 +14,7 @@ from subprocess import PIPE
 
 import pytest
 
+from tests.support.generated_files import write_xdb
 from trunkline.documents.line import CustomLine
 from trunkline.errors import LayerRefused
 from trunkline.line_tables.folder import Folder, InUse
@@ -138,6 +139,26 @@ def test_an_import_may_change_a_small_carrier_with_a_notice(folder: Folder) -> N
 def test_a_resolver_that_was_wrong_before_does_not_block_an_import(folder: Folder) -> None:
     use(folder, import_list(folder, "202.96.128.86 unicom\n", force=True))
     assert import_list(folder, f"{GOOGLE} unicom\n", "another").violations == ()
+
+
+def test_a_list_that_moves_a_known_resolver_to_another_province_is_refused(folder: Folder) -> None:
+    result = import_list(folder, "240e:5b::/32 cn_telecom_beijing\n")
+    (violation,) = result.violations
+    assert all(word in violation for word in ("240e:5b::6666", "beijing", "jiangsu"))
+    assert result.generation is None
+
+
+def test_the_wrong_provinces_of_ip2region_are_left_out(folder: Folder, tmp_path: Path) -> None:
+    provinces = {"240e:5b": "北京市", "240e:212": "湖北省", "240e:3b0": "北京市", "240e:400": "湖南省"}
+    rows = [(f"{block}::", f"{block}:ffff::", f"中国|{name}|0|电信|CN") for block, name in provinces.items()]
+    write_xdb(tmp_path / "v6.xdb", rows, version=3, family=6)
+    result = run(JobRequest("import", "places", str(tmp_path / "v6.xdb"), only=("province",)), folder, tmp_path)
+    table = read_table(folder.of(1))
+    lines = [table.find(f"{block}::6666").lines[0] for block in provinces]
+    assert lines == ["cn_telecom_jiangsu", "cn_telecom_jilin", "telecom", "cn_telecom_hunan"]
+    of_beijing, of_resolver = result.notices
+    assert "Beijing is ignored" in of_beijing
+    assert "240e:212::6666" in of_resolver
 
 
 def test_removing_a_layer_restores_the_lines_below_it(folder: Folder) -> None:

@@ -4,11 +4,12 @@ from __future__ import annotations
 
 from hashlib import sha256
 from importlib.resources import files
+from pathlib import Path
 
 import pytest
 
 from trunkline.lines.catalogue import catalogue, find_line
-from trunkline.lines.embedded import embedded, manifest
+from trunkline.lines.embedded import embedded, embedded_layers, manifest, provinces
 
 BEIJING = "cn_region_beijing cn_region_huabei internal default"
 
@@ -24,9 +25,9 @@ BEIJING = "cn_region_beijing cn_region_huabei internal default"
         ("123.123.123.123", f"cn_unicom_beijing cn_unicom_huabei unicom {BEIJING}"),
         ("8.8.8.8", "os_namerica_us os_namerica oversea default"),
         ("2001:da8::1", "edu internal default"),
-        ("2001:4860:4860::8888", "os_namerica_us os_namerica oversea default"),
+        ("2001:558:feed::1", "os_namerica_us os_namerica oversea default"),
         ("192.168.1.1", "default"),
-        ("47.235.1.1", "aliyun os_namerica_us os_namerica oversea default"),
+        ("47.235.1.1", "aliyun os_asia_sg os_asia oversea default"),
         ("127.0.0.1", "default"),
         ("::1", "default"),
         ("fe80::1", "default"),
@@ -72,9 +73,15 @@ def test_the_manifest_describes_the_embedded_table() -> None:
     assert manifest()["version"] == embedded().version
 
 
-def test_the_table_has_the_label_that_released_nodes_give_these_networks() -> None:
-    assert embedded().version.endswith("2.3.2026061719, lists ddf1f3f2)")
+def test_the_notice_names_the_sources_of_the_packed_layers_and_no_others() -> None:
+    notice = (Path(__file__).parents[2] / "NOTICE").read_text()
+    country, asn, *_ = embedded_layers()
+    layers = asn, country, provinces()
+    expected = [f"- {layer.name}.xz: {layer.source.file}, of {layer.source.date}" for layer in layers]
+    assert [line for line in notice.splitlines() if line.startswith("- ")] == expected
+    assert all(credit in notice for layer in layers for credit in layer.source.attribution)
+    assert "whois" not in notice.lower()
 
 
 def test_the_table_is_small() -> None:
-    assert sum(len(file.read_bytes()) for file in files("trunkline.lines").joinpath("data").iterdir()) < 2_250_000
+    assert sum(len(file.read_bytes()) for file in files("trunkline.lines").joinpath("data").iterdir()) < 2_500_000

@@ -3,9 +3,9 @@
 from tests.support.line_table import table
 from trunkline.lines.catalogue import catalogue
 from trunkline.lines.embedded import embedded, provinces, with_provinces
-from trunkline.lines.known_resolvers import check_resolvers, known_resolvers
+from trunkline.lines.known_resolvers import newly_wrong
 from trunkline.lines.province_shares import known_shares
-from trunkline.lines.provinces import UNRELIABLE_CITIES, rows_of_provinces
+from trunkline.lines.provinces import UNRELIABLE_CITIES, rows_of_mobile_plan, rows_of_provinces
 
 
 def known_share(of):
@@ -35,12 +35,7 @@ def test_carriers_and_countries_are_the_same_with_provinces():
 
 
 def test_resolvers_that_are_right_stay_right():
-    for half, other in zip(
-        check_resolvers(embedded(), known_resolvers()),
-        check_resolvers(with_provinces(), known_resolvers()),
-        strict=True,
-    ):
-        assert other.right or not half.right
+    assert newly_wrong(embedded(), with_provinces()) == []
 
 
 def test_cities_with_the_seat_of_a_carrier_say_nothing():
@@ -65,3 +60,22 @@ def test_each_line_of_a_carrier_has_the_share_of_its_addresses_with_a_province()
     shares = known_shares(table(networks).matched)
     assert shares["cn_mobile_beijing"] == shares["cn_mobile_hubei"] == 0.25
     assert "cn_telecom_beijing" not in shares
+
+
+def test_the_codes_of_china_mobile_extend_to_all_services_and_between_equal_neighbours():
+    known = {
+        "8020": "jiangsu",
+        "8c22": "jiangsu",
+        "8028": "zhejiang",
+        "8030": "anhui",
+        "8130": "henan",
+        "8088": "henan",
+    }
+    carriers = table({f"2409:{block}:5::/48": [f"cn_mobile_{name}"] for block, name in known.items()})
+    blocks = {f"{first >> 96:x}": facts.province for _, first, _, facts in rows_of_mobile_plan(carriers)}
+    codes = {"20": "JS", "21": "JS", "22": "JS", "28": "ZJ"}
+    assert blocks == {f"24098{service:x}{code}": name for service in range(16) for code, name in codes.items()}
+
+
+def test_ipv6_subscribers_of_china_mobile_have_their_province():
+    assert with_provinces().find("2409:8a06::1").lines[0] == "cn_mobile_hebei"

@@ -64,7 +64,7 @@ async def test_the_problem_begins_and_ends_with_the_queries(later: Sequence[Samp
     assert watch.needs_samples
     watch.examine(queries(200, GATEWAY), 31)
     (finding,) = (await watch.step(Now(0, 60))).findings
-    assert f"private addresses: {GATEWAY};" in str(finding.reason)
+    assert f"private addresses: {GATEWAY} (" in str(finding.reason)
     watch.examine(later, 61)
     assert not (await watch.step(Now(0, at))).findings
     assert not watch.needs_samples

@@ -25,6 +25,7 @@ ROOT = Path(__file__).parents[2]
 CHART = "packaging/helm/trunkline/Chart.yaml"
 FILES = [".gitattributes", "pyproject.toml", "src/trunkline/__init__.py", CHART]
 FILES += ["packaging/commit.txt", "packaging/release.py", "packaging/versions.py"]
+MANIFEST = "src/trunkline/lines/data/manifest.json"
 CHANGELOG = "# Changelog\n\n## Unreleased\n\n- Something new.\n\n## 0.1.0 (2026-01-01)\n\n- Something old.\n"
 ENVIRONMENT = {
     "PATH": os.environ["PATH"],
@@ -63,6 +64,8 @@ def make_clone(folder: Path) -> Path:
         (folder / name).write_text((folder / name).read_text().replace(f'"{__version__}"', '"0.2.0.dev0"', 1))
     (folder / "packaging" / "commit.txt").write_text("$Format:%ct %H$\n")
     (folder / "CHANGELOG.md").write_text(CHANGELOG)
+    (folder / MANIFEST).parent.mkdir(parents=True)
+    (folder / MANIFEST).write_text('{"date": "2999-01-01"}')
     output(folder, "sh", "-c", "git init && git add . && git commit --message Begin")
     return folder
 
@@ -196,6 +199,7 @@ def test_long_notes_are_released_with_their_subheadings(clone: Path) -> None:
         ("0.2.0", "git tag v0.2.0", "the tag v0.2.0 exists"),
         ("0.2.0", "echo >> CHANGELOG.md", "not committed"),
         ("0.2.0", "sed -i /new/d CHANGELOG.md && git commit -am Empty", "has no notes"),
+        ("0.2.0", f"sed -i s/2999/2020/ {MANIFEST} && git commit -am Old", "run make line-table"),
         ("0.2.0", "", "the build failed"),
     ],
 )

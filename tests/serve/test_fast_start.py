@@ -20,6 +20,8 @@ from tests.support import given
 from tests.support.ports import free_port
 from trunkline.engine import Engine
 from trunkline.health.availability import Availability
+from trunkline.lines.embedded import read_data
+from trunkline.node.disk.former_table import COPY
 from trunkline.node.disk.journal import Journal
 from trunkline.node.disk.saved_state import SavedState
 from trunkline.node.disk.state_file import STATE, SnapshotFile, save
@@ -53,6 +55,7 @@ async def save_state(state: Path) -> None:
     config = given.config(given.zone("example.com"))
     snapshot = Compiler(given.carriers()).compile(config, Availability.of(config, {})).snapshot
     save(SnapshotFile(state / "snapshot.bin"), Journal(state / STATE), snapshot, SavedState(revision, {}))
+    (state / COPY).write_bytes(read_data("table.zlib"))
 
 
 def answers(engine: Engine) -> bool:
@@ -131,9 +134,11 @@ def starting(state: Path, program: Sequence[str] = ("-m", "trunkline")) -> Itera
         while not answer and process.poll() is None:
             with suppress(dns.exception.Timeout, OSError):
                 answer = dns.query.udp(query, "127.0.0.1", timeout=0.1, port=port)
-        yield process
-        process.terminate()
-        process.communicate()
+        try:
+            yield process
+        finally:
+            process.terminate()
+            process.communicate()
 
 
 def test_sigterm_while_loading_exits_with_code_0(tmp_path: Path) -> None:

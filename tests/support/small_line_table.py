@@ -1,6 +1,6 @@
 """Reduces the embedded line table for the processes that tests start.
 
-Nodes and line table jobs handle 650,000 ranges in about a second each time, and most of these ranges are countries of
+Nodes and line table jobs handle 730,000 ranges in about a second each time, and most of these ranges are countries of
 small networks, which no test of a process asks for. Carriers stay complete. Tests of the embedded table itself, and
 those that start `trunkline` as users do, use all of it.
 """
@@ -10,14 +10,18 @@ from __future__ import annotations
 from array import array
 from dataclasses import replace
 from functools import cache
+from ipaddress import ip_address
 from itertools import compress
 from operator import sub
 
 from trunkline.lines import embedded
-from trunkline.lines.compose import COUNTRY, compose
-from trunkline.lines.layer import Layer
+from trunkline.lines.compose import COUNTRY, compose, merge_layers
+from trunkline.lines.layer import Layer, build_layer
 from trunkline.lines.ranges import Ranges
 from trunkline.lines.table import LineTable
+
+CLIENTS = ("8.8.8.8", "2001:da8::1")
+"""Addresses in small ranges whose countries tests ask for."""
 
 _unpack_complete = embedded.unpack_layer
 
@@ -33,12 +37,15 @@ def _unpack_small(packed: bytes) -> Layer:
     layer = _unpack_complete(packed)
     if layer.name != COUNTRY:
         return layer
-    return replace(layer, v4=_large(layer.v4, 1 << 16), v6=_large(layer.v6, 1 << 35))
+    large = replace(layer, v4=_large(layer.v4, 1 << 16), v6=_large(layer.v6, 1 << 35))
+    clients = [layer.find(ip_address(client)) for client in CLIENTS]
+    rows = [(entry.first.max_prefixlen, int(entry.first), int(entry.last), entry.facts) for entry in clients]
+    return replace(merge_layers((large, build_layer(COUNTRY, rows))), name=COUNTRY, source=layer.source)
 
 
 def _compose_small(packed: bytes) -> LineTable:
     """The table of these layers, in place of the one in the package."""
-    return _table(with_provinces=packed == embedded._read("with_provinces.zlib"))
+    return _table(with_provinces=packed == embedded.read_data("with_provinces.zlib"))
 
 
 @cache

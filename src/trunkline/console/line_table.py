@@ -26,6 +26,7 @@ from trunkline.console.parts.markup import MarkupElement, html_tag, item, with_n
 from trunkline.console.parts.relative_time import format_time
 from trunkline.console.previews.confirm import draw_left_out_count, draw_warning
 from trunkline.errors import TrunklineError
+from trunkline.reasons.reason import Reason
 from trunkline.results.line_table import DomainImpact, JobStatus, LayerStatus, LineImpact, TableInfo, TableStatus, Used
 
 MAX_FILE_SIZE = 1 << 30
@@ -72,6 +73,8 @@ class LineTablePanel:
             widgets.Text("p", table.version)
             if table.made:
                 widgets.Text("p", created_text(t, table.made), "quiet")
+            if table.needs_rebuild:
+                widgets.Text("p", t.reason(Reason("table_needs_rebuild")))
             titles = t("Layer"), t("Contents"), t("Source"), t("Age"), t("Ranges")
             button_column = [""] if self._can_remove else []
             with draw_table((*titles, *button_column), name=t("Line table"), numbers=[t("Ranges")]):

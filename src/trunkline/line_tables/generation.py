@@ -22,7 +22,7 @@ from pydantic import TypeAdapter, ValidationError
 from trunkline.errors import LineTableUnreadable
 from trunkline.lines.compose import SPECIAL
 from trunkline.lines.embedded import embedded_layers, embedded_sources, manifest
-from trunkline.lines.layer import Layer
+from trunkline.lines.layer import Layer, Source
 from trunkline.lines.provinces import PROVINCE
 from trunkline.lines.table import LineTable, separate_private
 from trunkline.lines.table_file import layer_from_bytes, layer_to_bytes, table_from_bytes, table_to_bytes
@@ -56,8 +56,17 @@ def read_table(folder: Path) -> LineTable:
     table = separate_private(_read(folder / "table", table_from_bytes))
     imported = read_layers(folder)
     sources = dict(embedded_sources())
+    info = read_info(folder)
+    if has_other_base(info):
+        date, _, _ = info.embedded.partition(" ")
+        sources = dict.fromkeys(sources, Source(date=date))
     sources.update((layer.name, layer.source) for layer in imported)
     return replace(table, sources=sources, read_layers=partial(stack, imported))
+
+
+def has_other_base(info: TableInfo) -> bool:
+    """Whether a generation was made from the embedded layers of another release."""
+    return info.embedded != str(manifest()["version"])
 
 
 def read_layers(folder: Path) -> tuple[Layer, ...]:

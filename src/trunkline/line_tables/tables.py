@@ -14,13 +14,21 @@ import time
 from asyncio.subprocess import PIPE, create_subprocess_exec
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from pathlib import Path
 from tempfile import mkdtemp
 
 from trunkline.errors import Conflict, LayerRefused, LineTableUnreadable
 from trunkline.line_tables.folder import EMBEDDED, Folder, InUse, WaitingTable
-from trunkline.line_tables.generation import new_info, pack_table, read_info, read_table, unpack_table, write_generation
+from trunkline.line_tables.generation import (
+    has_other_base,
+    new_info,
+    pack_table,
+    read_info,
+    read_table,
+    unpack_table,
+    write_generation,
+)
 from trunkline.line_tables.jobs import EXIT_NO_RESULT, REQUEST_JSON, RESULT_JSON, JobRequest, JobResult, Jobs
 from trunkline.lines.embedded import manifest, provinces, read_embedded, with_provinces
 from trunkline.lines.layer import Layer
@@ -51,6 +59,11 @@ class LoadedTable:
     def layers(self) -> tuple[Layer, ...]:
         """The layers of the table, the lowest first."""
         return self.table.layers
+
+    @property
+    def needs_rebuild(self) -> bool:
+        """Whether the table was made from the embedded layers of another release. `layers` has this release's."""
+        return self.info is not None and has_other_base(self.info)
 
 
 class LineTables:
@@ -196,6 +209,26 @@ class LineTables:
         except OSError as error:
             log.warning(f"provinces are not known yet: {error}; `trunkline lines rebuild` adds them")
 
+    @property
+    def has_chosen_embedded(self) -> bool:
+        """Whether the embedded table is in use, and not because a stored table is damaged."""
+        return self._in_use.current == EMBEDDED and not self._in_use.kept
+
+    def keep(self, former: LineTable) -> None:
+        """Stores and uses the embedded table of an earlier release; raises OSError.
+
+        It counts as chosen a moment after the embedded one, so that it reaches new nodes, and replaces no later choice.
+        """
+        self._save_in_use()
+        number = self._folder.next_number()
+        info = TableInfo("upgrade", "trunkline", "", time.time(), former.version, former.version, layers=())
+        write_generation(self._folder.of(number), info, former, layers=(), before=None)
+        self.current = self._load(number)
+        self._in_use = replace(self._in_use, current=number)
+        self._since = round(self._since + 0.001, 3)
+        self._save_in_use()
+        _warn_if_outdated(self.current)
+
     def delete_unused(self) -> None:
         """Deletes tables that a job wrote and that are not in use."""
         self._folder.delete_unused()
@@ -251,7 +284,7 @@ class LineTables:
 def _warn_if_outdated(loaded: LoadedTable) -> None:
     info = loaded.info
     version = str(manifest()["version"])
-    if info and info.embedded != version:
+    if info and has_other_base(info):
         log.warning(
             f"the line table is based on the built-in table of {info.embedded}; "
             f"this version has the table of {version}: `trunkline lines rebuild` builds a new one"

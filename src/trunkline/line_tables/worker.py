@@ -31,11 +31,12 @@ from trunkline.line_tables.formats.format import Format, ImportOptions
 from trunkline.line_tables.jobs import EXIT_NO_RESULT, REQUEST_JSON, RESULT_JSON, JobRequest, JobResult
 from trunkline.line_tables.memory_limit import MAX_MEMORY, job_memory_limit
 from trunkline.lines.compose import ASN, COUNTRY, SPECIAL, SUPERNETS, compose
+from trunkline.lines.countries import rows_of_countries
 from trunkline.lines.custom_lines import apply_custom_lines
-from trunkline.lines.embedded import embedded, embedded_base, manifest, provinces
+from trunkline.lines.embedded import embedded, embedded_base, embedded_layers, provinces
 from trunkline.lines.file_comparison import compare_layer
-from trunkline.lines.guards import LARGE_CARRIER_SHARE, notices, violations
-from trunkline.lines.known_resolvers import Result, check_resolvers, known_resolvers
+from trunkline.lines.guards import LARGE_CARRIER_SHARE, MAX_NAMED_RESOLVERS, notices, violations
+from trunkline.lines.known_resolvers import misplaced_by, newly_wrong, without_provinces_at
 from trunkline.lines.layer import Layer, Row, Source, build_layer, keep_fields
 from trunkline.lines.provinces import PROVINCE, rows_of_provinces
 from trunkline.lines.table import LineTable, separate_private
@@ -110,9 +111,13 @@ def run(request: JobRequest, folder: Folder, job_folder: Path) -> JobResult:
         _report("comparing")
         comparison = compare_layer(generation.stack(imported), layer)
         return JobResult(format=format_name, rows=row_count, comparison=comparison)
+    if _has_other_base(folder) and any(layer.name == PROVINCE for layer in imported):
+        imported = _with_newest_provinces(imported)  # the new table has this release's other layers too
     if request.kind == "import":
         options = ImportOptions(line=request.line)
         layer, format_name, row_count = _read_layer(request, options)
+        if format_name != "cidr" and not request.force:  # an operator's own list is used whole, or not at all
+            layer = _spare_known_resolvers(layer, _named_table("current", folder), options)
         result = _build_table(request, folder, generation.with_layer(imported, layer))
         return replace(result, format=format_name, rows=row_count, notices=(*options.notices, *result.notices))
     if request.kind == "remove":
@@ -127,7 +132,8 @@ def _with_newest_provinces(imported: tuple[Layer, ...]) -> tuple[Layer, ...]:
     if existing is None:
         return (newest, *imported)
     is_older = existing.source.format == newest.source.format and existing.source.date < newest.source.date
-    return generation.with_layer(imported, newest) if is_older else imported
+    has_same_file = existing.source.sha256 == newest.source.sha256  # this release may derive more from it
+    return generation.with_layer(imported, newest) if is_older or has_same_file else imported
 
 
 def _build_table(request: JobRequest, folder: Folder, imported: Sequence[Layer]) -> JobResult:
@@ -150,10 +156,12 @@ def _build_table(request: JobRequest, folder: Folder, imported: Sequence[Layer])
     large_share = LARGE_CARRIER_SHARE if is_additional else 0.0  # with 0, every carrier counts as large
     result = JobResult(
         version=version,
-        violations=violations(diff_without_custom, _newly_wrong(current, table), large=large_share),
+        violations=violations(diff_without_custom, newly_wrong(current, table), large=large_share),
         notices=notices(diff_without_custom, large=large_share),
         diff=_limit_to_used_lines(request, diff),
     )
+    if request.kind != "compose" and _has_other_base(folder):
+        result = replace(result, notices=(*result.notices, "the changes include the built-in data of this version"))
     is_refused = result.violations and not request.force
     if request.dry_run or is_refused or _is_unchanged(table, imported, current, folder):
         return result
@@ -173,11 +181,12 @@ def _is_unchanged(table: LineTable, imported: Sequence[Layer], current: LineTabl
     """
     if separate_private(table) != current or tuple(imported) != _imported_layers(folder):
         return False
+    return not _has_other_base(folder)
+
+
+def _has_other_base(folder: Folder) -> bool:
     number = folder.in_use().current
-    if number == EMBEDDED:
-        return True
-    info = generation.read_info(folder.of(number))
-    return info.embedded == str(manifest()["version"])
+    return number != EMBEDDED and generation.has_other_base(generation.read_info(folder.of(number)))
 
 
 def _limit_to_used_lines(request: JobRequest, diff: LineTableDiff) -> LineTableDiff:
@@ -185,11 +194,17 @@ def _limit_to_used_lines(request: JobRequest, diff: LineTableDiff) -> LineTableD
     return limited_to(diff, frozenset(request.used_lines))
 
 
-def _newly_wrong(current: LineTable, table: LineTable) -> list[Result]:
-    """Known resolvers that are on the right line in the current table, and on a wrong one in the new table."""
-    old_results = check_resolvers(current, known_resolvers())
-    new_results = check_resolvers(table, known_resolvers())
-    return [new for old, new in zip(old_results, new_results, strict=True) if old.right and not new.right]
+def _spare_known_resolvers(layer: Layer, current: LineTable, options: ImportOptions) -> Layer:
+    """Leaves out the provinces that a database has wrong for a few known resolvers. With more, the guards refuse it."""
+    misplaced = misplaced_by(layer, current)
+    if not 0 < len(misplaced) <= MAX_NAMED_RESOLVERS:
+        return layer
+    for resolver in misplaced:
+        options.notices.append(
+            f"the range with the known resolver {resolver.address} ({resolver.name}) has another province in the "
+            "file, which is left out; --force uses it"
+        )
+    return without_provinces_at(layer, misplaced)
 
 
 def _read_layer(request: JobRequest, options: ImportOptions) -> tuple[Layer, str, int]:
@@ -210,6 +225,9 @@ def _read_layer(request: JobRequest, options: ImportOptions) -> tuple[Layer, str
     rows = counted_rows()
     if is_province:
         rows = rows_of_provinces(rows, embedded())
+    elif request.name == COUNTRY and format_.name == "mmdb" and request.only == ("country",):
+        _, asn, supernets, _ = embedded_layers()
+        rows = rows_of_countries(rows, asn, supernets)
     layer = build_layer(request.name, rows)
     date = _date(format_.built_at(path), request.at)  # after reading the rows, which has shown that the file is valid
     layer = replace(layer, source=Source(format_.name, request.file, request.sha256, date))

@@ -7,7 +7,7 @@ facts, the highest layer that has a value decides. The layers are, from the high
     imported    files of the operator, the newest on top
     supernets   address blocks of carriers: used where lower layers have no carrier or province
     asn         the network that announces the address
-    country     the country in which the address is registered
+    country     the country in which the address is used
 
 Custom lines take precedence over all layers. They are added when the table is used (`LineTable.with_custom_lines`).
 """

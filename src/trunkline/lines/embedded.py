@@ -27,14 +27,14 @@ def embedded() -> LineTable:
 
 
 def read_embedded() -> LineTable:
-    """Reads the embedded table without caching it, so that its 8 MB are freed when the node uses another table."""
-    table = separate_private(unpack_table(_read("table.zlib")))
+    """Reads the embedded table without caching it, so that its 9 MB are freed when the node uses another table."""
+    table = separate_private(unpack_table(read_data("table.zlib")))
     return replace(table, sources=embedded_sources(), read_layers=embedded_layers)
 
 
 def embedded_sources() -> Mapping[str, Source]:
     """The sources of the embedded layers, without reading the table."""
-    asn, country = manifest()["sources"]
+    asn, country, _province = manifest()["sources"]
     return {ASN: source_from_json(asn), COUNTRY: source_from_json(country)}
 
 
@@ -45,12 +45,12 @@ def provinces() -> Layer:
     It is treated like an imported layer, because adding it moves clients to other servers. A new installation uses it
     from the start; an existing installation gets it with `trunkline lines rebuild`.
     """
-    return unpack_layer(_read("province.xz"))
+    return unpack_layer(read_data("province.xz"))
 
 
 def with_provinces() -> LineTable:
     """The embedded table with the layer of provinces."""
-    return unpack_table(_read("with_provinces.zlib"))
+    return unpack_table(read_data("with_provinces.zlib"))
 
 
 @cache
@@ -63,15 +63,15 @@ def embedded_base() -> BaseTable:
 @cache
 def embedded_layers() -> tuple[Layer, ...]:
     """The embedded layers, the lowest first: country, asn, supernets, special."""
-    country = unpack_layer(_read(f"{COUNTRY}.xz"))
-    asn = unpack_layer(_read(f"{ASN}.xz"))
+    country = unpack_layer(read_data(f"{COUNTRY}.xz"))
+    asn = unpack_layer(read_data(f"{ASN}.xz"))
     return country, asn, supernets(), special()
 
 
 @cache
 def manifest() -> Mapping[str, Any]:
     """The manifest of the embedded table: sources, versions, licences, date, counts and SHA-256."""
-    manifest: Mapping[str, Any] = json.loads(_read("manifest.json"))
+    manifest: Mapping[str, Any] = json.loads(read_data("manifest.json"))
     return manifest
 
 
@@ -109,5 +109,6 @@ def special() -> Layer:
     return build_layer(SPECIAL, rows)
 
 
-def _read(name: str) -> bytes:
+def read_data(name: str) -> bytes:
+    """The content of a data file in the package."""
     return files(__package__).joinpath("data", name).read_bytes()

@@ -5,12 +5,14 @@ from __future__ import annotations
 from collections.abc import Sequence
 from csv import DictReader
 from csv import Error as CsvError
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from functools import cache
 from importlib.resources import files
 
 from trunkline.errors import DocumentError, Problem
-from trunkline.lines.catalogue import Category, canonical, find_line
+from trunkline.lines.catalogue import Category, canonical, find_line, province_code, read_rows
+from trunkline.lines.embedded import supernets
+from trunkline.lines.layer import Layer, build_layer
 from trunkline.lines.networks import parse_address
 from trunkline.lines.table import LineTable
 from trunkline.reasons.reason import Reason, reason_of
@@ -66,6 +68,62 @@ def read_resolvers(text: str, file_name: str) -> tuple[KnownResolver, ...]:
 def check_resolvers(table: LineTable, resolvers: Sequence[KnownResolver]) -> tuple[Result, ...]:
     """The result for each resolver, in the same order."""
     return tuple(_result(resolver, table.find(resolver.address).lines) for resolver in resolvers)
+
+
+def newly_wrong(current: LineTable, new: LineTable) -> list[Result]:
+    """The known resolvers whose carrier or province is right in the current table, and wrong in the new one."""
+    pairs = zip(check_resolvers(current, known_resolvers()), check_resolvers(new, known_resolvers()), strict=True)
+    results = {after.resolver: after for before, after in pairs if before.right and not after.right}
+    for result in _in_other_provinces(current, new):
+        results.setdefault(result.resolver, result)
+    return list(results.values())
+
+
+def _in_other_provinces(current: LineTable, new: LineTable) -> list[Result]:
+    """The known resolvers that have their province in the current table, and another one in the new table."""
+    region_lines = {_region_line(row["iso"]) for row in read_rows("provinces.csv")}
+    results = []
+    for resolver, province in _placed_rightly(current).items():
+        expected = _region_line(province)
+        lines = new.find(resolver.address).lines
+        for other in region_lines.intersection(lines) - {expected}:
+            reason = Reason("on_other_line", carrier=other, line=expected)
+            results.append(Result(resolver, lines, right=False, reason=reason))
+    return results
+
+
+def misplaced_by(layer: Layer, current: LineTable) -> list[KnownResolver]:
+    """The known resolvers that have their province in the current table, and another one in this layer."""
+    return [
+        resolver
+        for resolver, province in _placed_rightly(current).items()
+        if layer.find(parse_address(resolver.address)).facts.province not in ("", province)
+    ]
+
+
+def without_provinces_at(layer: Layer, resolvers: Sequence[KnownResolver]) -> Layer:
+    """The layer without the provinces of the ranges that contain these resolvers."""
+    ranges = [layer.find(parse_address(resolver.address)) for resolver in resolvers]
+    starts = {(entry.first.max_prefixlen, int(entry.first)) for entry in ranges}
+    rows = (
+        (bits, first, last, replace(facts, province="") if (bits, first) in starts else facts)
+        for bits, first, last, facts in layer.rows()
+    )
+    return build_layer(layer.name, rows, layer.source)
+
+
+def _placed_rightly(table: LineTable) -> dict[KnownResolver, str]:
+    """The province of each known resolver for which the table agrees with the curated supernets."""
+    provinces = {}
+    for resolver in known_resolvers():
+        province = supernets().find(parse_address(resolver.address)).facts.province
+        if province and _region_line(province) in table.find(resolver.address).lines:
+            provinces[resolver] = province
+    return provinces
+
+
+def _region_line(province: str) -> str:
+    return f"cn_region_{province_code(province)}"
 
 
 def _rows(text: str, file_name: str) -> list[tuple[int, dict[str, str | None]]]:

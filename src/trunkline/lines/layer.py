@@ -94,6 +94,13 @@ class Layer:
         """The IPv4 ranges and the IPv6 ranges."""
         return self.v4, self.v6
 
+    def rows(self) -> Iterator[Row]:
+        """The ranges that have facts, in ascending order."""
+        for ranges in self.halves:
+            for first, end, index in zip(ranges.numbers(), ranges.ends(), ranges.classes, strict=True):
+                if index:
+                    yield ranges.bits, first, end - 1, self.facts[index]
+
     def find(self, address: IPAddress) -> LayerRange:
         """The range that contains an address, with its facts: NO_FACTS if the source lacks the address."""
         ranges = self.v4 if address.version == 4 else self.v6

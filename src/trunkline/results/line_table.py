@@ -39,7 +39,8 @@ class ClientLines:
     """The lines of a client, the most specific first. All addresses from `first` to `last` have the same lines.
 
     `known` has the value of each field after all layers are combined. `layers` has the values of every layer, the top
-    layer first.
+    layer first. With `needs_rebuild`, the table has the built-in data of another release, so both may differ from
+    `lines`.
     """
 
     address: str
@@ -48,6 +49,7 @@ class ClientLines:
     last: str
     known: Mapping[str, str]
     layers: tuple[LayerValue, ...]
+    needs_rebuild: bool = False
 
 
 @dataclass(frozen=True)
@@ -166,6 +168,8 @@ class TableStatus:
     layers: tuple[LayerStatus, ...]
     made: TableInfo | None
     previous: bool
+    needs_rebuild: bool = False
+    """Whether the table was made from the built-in data of another release."""
 
 
 @dataclass(frozen=True)

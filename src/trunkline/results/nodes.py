@@ -98,7 +98,7 @@ class Member:
     `revoked_tokens`  the tokens that it refuses although its store has no revocation of them
     `drains`         the drains that it has applied, by the name of the address
     `dns`            where it answers DNS queries
-    `public_addresses`  where resolvers reach it through NAT or a load balancer; empty unless it was told
+    `public_addresses`  where resolvers reach it through NAT or a load balancer; the values of --public-address
     `problems`       its own worst problems; None if it cannot be reached, or runs an earlier release
     `moved`          the other nodes that it has found at a new address, each with the URL that it should advertise
     `calm_since`     since when it has seen all users served; None if they are not now, or for an earlier release

@@ -32,6 +32,7 @@ from trunkline.documents.ip_text import join_host_port
 from trunkline.engine import Engine
 from trunkline.line_tables.tables import LineTables
 from trunkline.node.disk.backup import take_lines_of_backup
+from trunkline.node.disk.former_table import keep_former_table
 from trunkline.node.disk.state_file import is_backup
 from trunkline.node.folder_token import FolderToken
 from trunkline.node.loops.authority import AuthorityUpkeep
@@ -148,6 +149,7 @@ def _create_node(settings: Settings, engine: Engine, network: Network, *, takes_
     is_alone = not (settings.follow or settings.store)  # a node that joins other nodes gets their line table
     if is_alone and not (settings.state / STORE).exists() and not (settings.state / "lines").exists():
         tables.begin_with_provinces()
+    keep_former_table(tables, settings.state / SNAPSHOT)
     prober = NetworkProber(settings.references, settings.destinations)
     folder_token = FolderToken()
     node = Node(

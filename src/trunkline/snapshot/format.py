@@ -1,11 +1,12 @@
 """Writes snapshots and changes in the format of the engine.
 
-`engine/src/snapshot/format/mod.rs`, the only reader, describes the format. Entries are sorted, so the same change
+`engine/src/snapshot/format/mod.rs`, which reads them, describes the format. Entries are sorted, so the same change
 always gives the same bytes.
 """
 
 from __future__ import annotations
 
+import io
 import struct
 import sys
 from array import array
@@ -15,7 +16,7 @@ from zlib import crc32
 from trunkline.documents.large_sort import sorted_in_steps
 from trunkline.errors import SnapshotUnreadable
 from trunkline.lines.catalogue import DEFAULT
-from trunkline.lines.ranges import ClientClasses
+from trunkline.lines.ranges import ClientClasses, Ranges
 from trunkline.snapshot.snapshot import (
     Answer,
     Change,
@@ -129,6 +130,30 @@ def split_frames(encoded: bytes) -> list[bytes]:
             break
         frames.append(change)
     return frames
+
+
+def read_client_classes(encoded: bytes) -> ClientClasses | None:
+    """The classes of clients, with which a saved snapshot begins; None for any other bytes."""
+    file = io.BytesIO(encoded)
+    try:
+        magic, version, _, _ = _HEAD.unpack(file.read(_HEAD.size))
+        if (magic, version, file.read(1)) != (MAGIC, VERSION, _Step.CLASSES):
+            return None
+        count, v4_count, v6_count = _CLASSES.unpack(file.read(_CLASSES.size))
+        v4 = Ranges(32, _read_array(file, "I", v4_count), _read_array(file, "H", v4_count))
+        v6 = Ranges(128, _read_array(file, "Q", 2 * v6_count), _read_array(file, "H", v6_count))
+        private = _read_array(file, "H", 1)[0] if file.read(1) == _Step.PRIVATE else None
+    except (struct.error, EOFError, ValueError):
+        return None
+    return ClientClasses(count, v4, v6, private)
+
+
+def _read_array(file: io.BytesIO, typecode: str, length: int) -> array[int]:
+    numbers: array[int] = array(typecode)
+    numbers.fromfile(file, length)
+    if sys.byteorder != "little":
+        numbers.byteswap()
+    return numbers
 
 
 def _steps(change: Change) -> Iterable[bytes | memoryview]:

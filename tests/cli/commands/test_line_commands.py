@@ -7,9 +7,11 @@ from pathlib import Path
 import pytest
 
 from tests.cli.conftest import Run
+from trunkline.cli.commands.line_table import _layer_values
 from trunkline.cli.errors import TEST_FAILED
 from trunkline.client import Client
 from trunkline.documents.line import CustomLine
+from trunkline.results.line_table import LayerValue
 
 LAB = CustomLine(name="lab", networks=("202.96.128.0/24",))
 
@@ -31,8 +33,9 @@ def test_an_address_is_shown_with_its_lines_and_their_layers(run: Run, gtm: Clie
 def test_overruled_values_are_marked(run: Run) -> None:
     assert "no carrier, whatever lower layers have" in run("lines", "show", "192.168.1.1").stdout
     shown = run("lines", "show", "2001:da8::1").stdout
-    assert "carrier edu (too), country CN" in shown
-    assert "country AU (overruled)" in shown
+    assert "carrier edu (too)" in shown
+    lower = LayerValue("country", "", {"country": "AU"}, (), "2001:da8::", "2001:da8::1")
+    assert _layer_values(lower, {"country": "CN"}).plain == "country AU (overruled)"
 
 
 def test_an_address_without_data_is_shown_as_such(run: Run) -> None:

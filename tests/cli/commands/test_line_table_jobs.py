@@ -149,4 +149,3 @@ def test_a_failed_download_has_a_remedy(run: Run, web: str) -> None:
     assert ended.exit_code == 3
     assert "the download failed" in ended.stderr
     assert "--from-file" in ended.stderr
-    assert run("lines", "update", "--what", "country").exit_code == 2

@@ -115,6 +115,8 @@ def _render_address(result: ClientLines) -> Output:
     address_range = f"{result.first} to {result.last}"
     yield grid([("address", Text(result.address, "bold")), ("lines", lines), ("same lines", address_range)])
     yield Text("")
+    if result.needs_rebuild:
+        yield Text(str(Reason("table_needs_rebuild")), "yellow")
     if not result.layers:
         yield Text("no layer has data about this address", "dim")
         return
@@ -183,6 +185,8 @@ def _render_layers(result: TableStatus) -> Output:
     if change := result.made:
         reason = f": {change.why}" if change.why else ""
         yield Text(f"{change.act} by {change.by} at {format_time(change.at)}{reason}", "dim")
+    if result.needs_rebuild:
+        yield Text(str(Reason("table_needs_rebuild")), "yellow")
     if result.previous:
         yield "to use the previous table again: " + hint("trunkline lines rollback")
 

@@ -20,14 +20,8 @@ from trunkline.cli.output import MAX_ROWS, Output, count, more, table
 from trunkline.cli.progress import progress_bar
 from trunkline.cli.session import Command, Session
 from trunkline.client import Json, line_table
+from trunkline.line_tables.sources import source_url
 from trunkline.results.line_table import Difference, JobStatus, TableImpact, Used
-
-AS_NUMBERS_URL = "https://iptoasn.com/data/ip2asn-combined.tsv.gz"
-"""Data on which autonomous system announces each network; in the public domain (PDDL 1.0)."""
-
-
-PROVINCES_URL = "https://download.db-ip.com/free/dbip-city-lite-{:%Y-%m}.mmdb.gz"
-"""Data on the city of each network (CC BY 4.0). A new file appears each month; the URL is formatted with a date."""
 
 
 class Embedded(StrEnum):
@@ -94,7 +88,7 @@ def update(
     ] = None,
     from_url: Annotated[
         str,
-        typer.Option(help="The URL to download; default for --what asn: iptoasn.com, for --what province: db-ip.com."),
+        typer.Option(help="The URL to download; default for --what asn: iptoasn.com, otherwise db-ip.com."),
     ] = "",
     dry_run: DryRun = False,
     force: Force = False,
@@ -104,12 +98,9 @@ def update(
 
     For example: trunkline lines update --from-file ip2asn-combined.tsv.gz
     """
-    default_urls = {Embedded.ASN: AS_NUMBERS_URL, Embedded.PROVINCE: PROVINCES_URL.format(date.today())}
     if from_file:
         warn_of_unused("with --from-file", {"--from-url": from_url})
-    url = from_url or default_urls.get(layer, "")
-    if not from_file and not url:
-        raise typer.BadParameter(f"--what {layer} needs --from-file or --from-url")
+    url = from_url or source_url(layer, date.today())
     query = {"name": layer.value, "only": FIELDS_BY_LAYER[layer], **change_options(dry_run, force, reason)}
     with TemporaryDirectory() as folder:
         with progress_bar() as progress:

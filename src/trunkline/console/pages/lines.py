@@ -24,6 +24,7 @@ from trunkline.documents.line import CustomLine
 from trunkline.documents.line_names import names_of_line
 from trunkline.documents.words import has_words, items_of
 from trunkline.errors import DocumentError, TrunklineError
+from trunkline.reasons.reason import Reason
 from trunkline.results.line_table import ClientLines, LineCoverage, TableCoverage, TableStatus
 
 
@@ -115,6 +116,8 @@ def draw_client_lines(t: Translator, client: ClientLines) -> None:
     Text("h3", t("Lines of {address}, the most specific first", address=client.address))
     MarkupElement("ol", *(item(line_title(t, line)) for line in client.lines), classes="lines-found")
     Text("p", t("The same lines apply from {first} to {last}.", first=client.first, last=client.last), "quiet")
+    if client.needs_rebuild:
+        Text("p", t.reason(Reason("table_needs_rebuild")))
     if not client.layers:
         Text("p", t("No layer contains this address."), "quiet")
         return

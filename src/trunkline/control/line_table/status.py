@@ -5,6 +5,7 @@ from __future__ import annotations
 
 from collections import Counter
 from collections.abc import Iterator, Mapping, Sequence
+from dataclasses import replace
 from datetime import date
 
 from trunkline.control.lookup import line_code, read_parameter
@@ -39,7 +40,10 @@ def table_status(state: EngineState, tables: LineTables, today: date) -> TableSt
     table = state.compiler.table
     current = tables.current
     imported = current.info.layers if current.info else ()
-    layers = [_layer_status(layer, layer.name in imported, today) for layer in reversed(current.layers)]
+    layers = []
+    for layer in reversed(current.layers):
+        source = current.table.sources.get(layer.name, layer.source)
+        layers.append(_layer_status(replace(layer, source=source), layer.name in imported, today))
     if custom_layer := _custom_layer_status(current.layers, state.compiled.config):
         layers.insert(0, custom_layer)
     clients = table.client_classes
@@ -51,6 +55,7 @@ def table_status(state: EngineState, tables: LineTables, today: date) -> TableSt
         layers=tuple(layers),
         made=current.info,
         previous=tables.previous is not None,
+        needs_rebuild=current.needs_rebuild,
     )
 
 
@@ -105,7 +110,15 @@ def find_client_lines(state: EngineState, tables: LineTables, address: str) -> C
         *_custom_lines_by_asn(config, layers, client),
         *(_layer_value(layer_match, resulting_fields) for layer_match in layer_matches),
     )
-    return ClientLines(str(client), match.lines, str(match.first), str(match.last), resulting_fields, values)
+    return ClientLines(
+        str(client),
+        match.lines,
+        str(match.first),
+        str(match.last),
+        resulting_fields,
+        values,
+        tables.current.needs_rebuild,
+    )
 
 
 def compare_resolvers(state: EngineState, resolvers: Sequence[KnownResolver]) -> tuple[TestedResolver, ...]:

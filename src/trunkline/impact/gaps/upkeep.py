@@ -155,8 +155,7 @@ def _update_command(layer: TableLayer) -> str:
         return "trunkline lines fetch-provinces"
     if layer.is_imported:
         return f"trunkline lines import FILE --name={shell_word(layer.name)}"
-    source = " --from-file FILE" if layer.name == "country" else ""  # that layer has no download
-    return f"trunkline lines update --what {layer.name}{source}"
+    return f"trunkline lines update --what {layer.name}"
 
 
 def unused_pools(installation: Installation) -> Findings:

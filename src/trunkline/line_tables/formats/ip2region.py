@@ -20,6 +20,7 @@ more fields at the end.
 from __future__ import annotations
 
 from collections.abc import Iterator
+from dataclasses import replace
 from functools import lru_cache, partial
 from mmap import ACCESS_READ, mmap
 from pathlib import Path
@@ -43,10 +44,22 @@ def read_xdb(path: Path, options: ImportOptions, progress: Progress) -> Iterator
         raise LayerRefused(path.name, Reason("import_empty"))
     try:
         with path.open("rb") as file, mmap(file.fileno(), 0, access=ACCESS_READ) as content:
-            yield from merge_adjacent(_rows(content, progress))
+            yield from merge_adjacent(_without_ipv6_beijing(_rows(content, progress), options))
             progress(len(content), len(content))
     except ValueError as error:
         raise LayerRefused(path.name, Reason("xdb_damaged", cause=reason_of(error))) from error
+
+
+def _without_ipv6_beijing(rows: Iterator[Row], options: ImportOptions) -> Iterator[Row]:
+    """For IPv6, ip2region names Beijing where it does not know the province, as for most of China Telecom's users."""
+    has_beijing = False
+    for bits, first, last, facts in rows:
+        if bits == 128 and facts.province == "BJ":
+            facts = replace(facts, province="")
+            has_beijing = True
+        yield bits, first, last, facts
+    if has_beijing:
+        options.notices.append("Beijing is ignored for IPv6, because ip2region names it where it knows no province")
 
 
 def looks_like_xdb(head: bytes, tail: bytes) -> bool:

@@ -65,6 +65,12 @@ TEXTS = {
         "the process that read it ended ({detail}): it needed too much memory, or was killed",
         "读取该文件的进程已退出（{detail}）：进程所需内存过多，或被终止",
     ),
+    "table_needs_rebuild": Text(
+        "the line table in use has the built-in data of another version, so it may differ from these layers | "
+        "`trunkline lines rebuild` uses this version's data, and --dry-run shows who would move",
+        "当前线路表使用其他版本的内置数据，可能与这些数据层不一致 | "
+        "`trunkline lines rebuild` 可改用本版本的数据，--dry-run 可预览哪些用户会变动",
+    ),
     "job_exceeds_memory_limit": Text(
         "the job needs more than the {mib} MiB that the node's memory limit leaves | "
         "raise the limit of the container or service; in the Helm chart it is `resources.limits.memory`",
