@@ -99,6 +99,15 @@ REFUSED: dict[str, tuple[str, Any]] = {
     "POST /plan/undrain": ("/plan/undrain", {"addresses": ["b2"]}),
     **{f"POST {path}": (path, SHARING_OF_B) for path in ("/share", "/plan/share")},
     **{f"POST {path}": (path, {"name": "www.example.org"}) for path in ("/unshare", "/plan/unshare")},
+    **{
+        f"POST {prefix}/servers/{verb}": (f"{prefix}/servers/{verb}", body)
+        for prefix in ("", "/plan")
+        for verb, body in {
+            "add": {"name": "new", "endpoints": ["127.9.9.9"], "beside": ["b2"]},
+            "change": {"name": "b2", "endpoints": ["127.9.9.9"]},
+            "remove": {"name": "b2"},
+        }.items()
+    },
     "DELETE /dynamic_records": ("/dynamic_records?name=_acme.shop.example.com", None),
     "POST /contact_groups/test": ("/contact_groups/test", {"name": "new", "channels": [{"url_env": "HOME"}]}),
     "POST /contact_groups/{name}/test": ("/contact_groups/b/test", None),

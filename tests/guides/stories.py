@@ -9,6 +9,7 @@ import shutil
 import sys
 from collections.abc import Callable
 from pathlib import Path
+from typing import Any
 
 import pytest
 import trustme
@@ -298,26 +299,37 @@ def names(reader: Reader) -> None:
 
 
 @story
-def server_recipes(reader: Reader) -> None:
-    """After each recipe, the users of China Mobile get these servers, for both names and both IP versions."""
+def everyday_tasks(reader: Reader) -> None:
+    """After each task, users get these servers for both IP versions, and `doctor` has no new gap."""
 
-    def require_shares(shares: dict[int, float]) -> None:
-        for name in ("www", "shop"):
-            for record_type, network in (("A", "203.0.113."), ("AAAA", "2001:db8::")):
-                question = f"{name}.gtm.example.com --type {record_type} --from {CLIENTS['mobile']}"
-                records = json.loads(reader.run(f"trunkline explain {question} --json").output)["records"]
-                actual = {record["data"]: record["probability"] for record in records}
-                assert actual == pytest.approx({f"{network}{number}": share for number, share in shares.items()})
+    def read(command: str) -> Any:
+        return json.loads(reader.run(f"trunkline {command} --json").output)
+
+    def require_shares(shares: dict[int, float], client: str = CLIENTS["mobile"]) -> None:
+        for record_type, network in (("A", "203.0.113."), ("AAAA", "2001:db8::")):
+            records = read(f"explain shop.gtm.example.com --type {record_type} --from {client}")["records"]
+            actual = {record["data"]: record["probability"] for record in records}
+            assert actual == pytest.approx({f"{network}{number}": share for number, share in shares.items()})
+
+    def gaps() -> set[str]:
+        checkup = json.loads(reader.run("trunkline doctor --json || test $? = 11").output)
+        return {gap["code"] for gap in checkup["gaps"]}
 
     create_live_names(reader)
+    known_gaps = gaps()
     reader.paste("trunkline drain")
     require_shares({2: 1})
-    reader.paste("trunkline add-server")
-    require_shares({1: 1, 4: 1})
-    reader.paste("trunkline explain")
-    require_shares({1: 0.9, 4: 0.1})
+    for shares in ({1: 0.9, 4: 0.1}, {1: 0.7, 4: 0.3}, {1: 0.7, 5: 0.3}, {1: 1}, {1: 1}):
+        assert "warning" not in reader.paste("trunkline server").output
+        require_shares(shares)
+        assert gaps() <= known_gaps
+    require_shares({4: 1}, client="8.8.8.8")
     reader.paste_rest()
-    require_shares({1: 0.9, 5: 0.1})
+    assert gaps() <= known_gaps
+    assert {(row["name"].partition(".")[0], row["ttl"]) for row in read("show domains")} == {("www", 4), ("shop", 4)}
+    assert "no changes" in reader.run("trunkline plan gtm.yaml").output
+    reader.run("trunkline drain unicom-1 --reason test")
+    require_shares({2: 1}, client=CLIENTS["unicom"])
 
 
 @story

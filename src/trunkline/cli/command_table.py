@@ -52,13 +52,15 @@ COMMANDS: Groups = {
     },
     "Configure": {
         "scenario": Entry("Create the objects of a common set-up", "trunkline.cli.commands.scenario:scenario"),
+        "server": Entry("List, add, change and remove servers", "trunkline.cli.commands.server:commands"),
         "plan": Entry("Show what apply would change", "trunkline.cli.commands.apply:plan"),
         "apply": Entry("Create or replace objects from files", "trunkline.cli.commands.apply:apply"),
         "set": Entry(
             "Change single fields of an object or the settings", "trunkline.cli.commands.set_fields:set_fields"
         ),
-        "enable": Entry("Enable an access domain, a pool or an address", "trunkline.cli.commands.edit:enable"),
-        "disable": Entry("Disable an access domain, a pool or an address", "trunkline.cli.commands.edit:disable"),
+        "disable": Entry(
+            "Disable a name, pool, address or server; enable ends that", "trunkline.cli.commands.edit:disable"
+        ),
         "rename": Entry("Rename an object, and all references to it", "trunkline.cli.commands.edit:rename"),
         "delete": Entry("Delete an object", "trunkline.cli.commands.edit:delete"),
         "undo": Entry("Undo one revision, and keep the later ones", "trunkline.cli.commands.edit:undo"),
@@ -84,7 +86,7 @@ COMMANDS: Groups = {
     },
     "Run on this machine": {},
     UNLISTED: {
-        "add-server": Entry("Add a server to the pools of another", "trunkline.cli.commands.add_server:add_server"),
+        "enable": Entry("Enable a name, pool, address or server", "trunkline.cli.commands.edit:enable"),
         "share": Entry("Let names share pools and checks", "trunkline.cli.commands.sharing:share"),
         "unshare": Entry("Give a name its own checks", "trunkline.cli.commands.sharing:unshare"),
         "unsilence": Entry("End a silence", "trunkline.cli.commands.silence:unsilence"),
@@ -98,6 +100,7 @@ COMMANDS: Groups = {
         "version": Entry("Show the version", "trunkline.cli.app:version"),
     },
     OLD_NAMES: {
+        "add-server": Entry("Add a server to the pools of another", "trunkline.cli.commands.server:add"),
         "summary": Entry("Show the numbers of objects and health checks", "trunkline.cli.commands.status:summary"),
         "references": Entry("Show which objects depend on an object", "trunkline.cli.commands.references:references"),
         "history": Entry("Show who changed what, when and why", "trunkline.cli.commands.log:history"),

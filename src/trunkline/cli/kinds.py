@@ -42,6 +42,9 @@ _SPELLINGS = {
 _WORD_OF = {kind: kind for kind in SECTION_OF} | {"place": "location"}
 """The spelling of each kind that messages and completions use."""
 
+SERVERS = "server", "servers"
+"""These words are typed like a kind, although a server is not an object."""
+
 LIKE_ENDPOINT = re.compile("[.:]")
 """Matches text that may be an endpoint instead of an address's name. Every endpoint contains a dot or a colon."""
 
@@ -61,6 +64,8 @@ def read_kind(text: str) -> str:
     spelling = _spelling(text)
     if spelling in _SPELLINGS:
         return _SPELLINGS[spelling]
+    if spelling in SERVERS:
+        raise typer.BadParameter("servers have their own commands: trunkline server list, add, set and remove")
     similar = similar_kind(text)
     remedy = f"did you mean {similar}?" if similar else f"kinds are {', '.join(_WORD_OF.values())}"
     raise typer.BadParameter(f"there is no kind {text!r}: {remedy}")

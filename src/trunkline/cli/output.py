@@ -30,6 +30,7 @@ STYLES = {
     "changed": "yellow",
     "degraded": "yellow",
     "drain": "yellow",
+    "drained": "yellow",
     "flapping": "yellow",
     "unsteady": "red",
     "no data": "yellow",

@@ -16,6 +16,7 @@ from trunkline.client.documents import DocumentClient, path_of, segment
 from trunkline.client.http import NOT_MODIFIED, Json, body_of, idempotency_key
 from trunkline.client.json_results import ResultList
 from trunkline.client.keywords import also_named
+from trunkline.client.servers import ServerClient
 from trunkline.client.sign_in import SignInClient
 from trunkline.documents.kind_names import SECTION_OF
 from trunkline.documents.role import Role
@@ -41,7 +42,7 @@ class StatusPage(Generic[T]):
     count: int
 
 
-class Client(DocumentClient, SignInClient, DoctorClient):
+class Client(DocumentClient, ServerClient, SignInClient, DoctorClient):
     """The API of one node. Raises Unreachable if there is no response, and the node's own errors."""
 
     @also_named(asker="client")

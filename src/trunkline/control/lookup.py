@@ -70,6 +70,18 @@ def labelled_server(config: Config, text: str, teams: Collection[str] = ()) -> S
     return servers[0] if servers else None
 
 
+def find_server(config: Config, text: str, teams: Collection[str] = ()) -> Server:
+    """The server with this label, endpoint or address. Raises NotFound, or DocumentError if there are several."""
+    if server := labelled_server(config, text, teams):
+        return server
+    addresses = [name for name in find_keys(config, Address.kind, text, teams) if name in config.addresses]
+    if not addresses:
+        raise NotFound(Reason("server_not_found", name=text))
+    if len(names := config.servers.names(addresses)) > 1:
+        raise DocumentError([Problem("", "", Reason("ambiguous", given=text, names=tuple(names)))])
+    return config.servers.of(addresses[0])
+
+
 def _matching_keys(config: Config, kind: str, text: str) -> list[str]:
     match kind:
         case "zone":

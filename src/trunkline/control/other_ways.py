@@ -66,7 +66,7 @@ class OtherWays:
             yield DrainGap.of(GapKind.RECORDS, Reason("drain_one_version", version=version, names=named, more=more))
         if zones := self._copied_zones(name):
             yield DrainGap.of(GapKind.UNCERTAIN, Reason("drain_not_in_copies", zones=zones, name=name))
-        records = [record for zone in self._config.zones.values() for record in _records_with(zone, targets)]
+        records = [record for zone in self._config.zones.values() for record in records_with(zone, targets)]
         if records:
             named = tuple(records[:MAX_NAMED_RECORDS])
             more = len(records) - len(named) or None
@@ -134,7 +134,7 @@ def other_ways(config: Config, resolutions: Resolutions) -> OtherWays:
     return ways
 
 
-def _records_with(zone: Zone, targets: set[str]) -> Iterator[str]:
+def records_with(zone: Zone, targets: set[str]) -> Iterator[str]:
     """The names of the zone's records that have one of the targets. Large zones would take too long to search."""
     if zone.is_large:
         return

@@ -84,13 +84,13 @@ async def _fetch_costs(node: Node, config: Config, tasks: Iterable[Task]) -> Cos
     fetches = (
         fetch(task, assignment)
         for task, assignment in assignments
-        if assignment and _is_plain_request(assignment.monitor) and _is_real_ip(assignment.endpoint)
+        if assignment and is_plain_request(assignment.monitor) and _is_real_ip(assignment.endpoint)
     )
     await asyncio.gather(*islice(fetches, MAX_FETCHES))
     return costs
 
 
-def _is_plain_request(monitor: Monitor) -> bool:
+def is_plain_request(monitor: Monitor) -> bool:
     """A server that was only typed into a preview gets no credentials, and no request that changes something."""
     if not isinstance(monitor, WebMonitor) or monitor.method not in ("GET", "HEAD"):
         return False

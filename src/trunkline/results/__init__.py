@@ -21,6 +21,7 @@ if TYPE_CHECKING:
     from trunkline.results import nodes as nodes
     from trunkline.results import problems as problems
     from trunkline.results import security as security
+    from trunkline.results import servers as servers
     from trunkline.results import shares as shares
     from trunkline.results import sign_in as sign_in
     from trunkline.results import status as status

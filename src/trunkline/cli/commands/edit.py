@@ -22,6 +22,7 @@ from trunkline.cli.addresses import (
     put_overrides,
 )
 from trunkline.cli.change_output import effect_of, print_change, print_plan, print_warnings, render_applied
+from trunkline.cli.commands.server import carry_out
 from trunkline.cli.errors import print_error, warn_of_unused
 from trunkline.cli.harm import RefuseHarm, Yes, agrees, confirm_harm, is_interactive
 from trunkline.cli.hints import hint
@@ -40,9 +41,10 @@ from trunkline.cli.last_change import suggest_undo
 from trunkline.cli.node_client import NodeClient
 from trunkline.cli.options import AllNodes, DryRun, IfRevision, Reason
 from trunkline.cli.output import Output, count, document_title, state_text
+from trunkline.cli.servers import server_meant, single_key
 from trunkline.cli.session import Session
 from trunkline.documents.kind_names import SECTION_OF
-from trunkline.errors import NotFound, TrunklineError
+from trunkline.errors import DocumentError, NotFound, TrunklineError
 from trunkline.reasons.shell import shell_arguments
 
 if TYPE_CHECKING:
@@ -52,7 +54,7 @@ KindAndName = Annotated[
     list[str],
     typer.Argument(
         metavar="[KIND] NAME",
-        help="An access domain, pool or address. The kind is needed only if several of them have this name.",
+        help="An access domain, pool, address or server. The kind is needed only if several have this name.",
         autocompletion=enable_arguments,
     ),
 ]
@@ -96,6 +98,8 @@ def disable(
     refuse_harm: RefuseHarm = False,
 ) -> None:
     """Disable an access domain, a pool or an address. Without its access domain, a name has the records of its zone.
+
+    `trunkline enable` ends that.
 
     A disabled pool has no lines: with source_nearest, its clients get the pool on their next wider line.
     If a pool is drained or down instead, they get the pool on the line default. `trunkline explain` shows both cases.
@@ -159,7 +163,7 @@ def delete(
     """
     client = session.client
     kind = read_kind(kind)
-    key = full_key(client, kind, key)
+    key = single_key(client, kind, key, "remove")
     unused = _used_only_by(client, key) if kind == "access_domain" and not with_unused else ""
     if unused and is_interactive() and not (yes or refuse_harm):
         with_unused = agrees(f"Only {key} uses {unused}. Delete them too?")
@@ -188,7 +192,15 @@ def _used_only_by(client: NodeClient, key: str) -> str:
 def _set_enabled(
     session: Session, arguments: list[str], *, enabled: bool, reason: str, wait: bool, yes: bool, refuse: bool
 ) -> None:
-    kind, key = _find_document(session, arguments)
+    try:
+        kind, key = _find_document(session, arguments)
+    except DocumentError as error:
+        name = server_meant(session.client, error).name
+        preview = partial(session.client.plan_change_server, name, enabled=enabled)
+        write = partial(session.client.change_server, name, enabled=enabled, why=reason)
+        heading = f"~ server {name}: {'enabled' if enabled else 'disabled'}"
+        carry_out(session, heading, preview, write, wait=wait, yes=yes, refuse=refuse)
+        return
 
     def make_plan() -> Plan:
         bodies = [session.client.get(kind, member).body for member in full_keys(session.client, kind, key)]

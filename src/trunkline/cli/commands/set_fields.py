@@ -4,15 +4,18 @@ from __future__ import annotations
 
 import json
 from collections.abc import Sequence
+from functools import partial
 from typing import Annotated, Any
 
 import typer
 
 from trunkline.cli.change_output import print_change, print_plan
 from trunkline.cli.harm import RefuseHarm, Yes, confirm_harm
-from trunkline.cli.kinds import full_key, kinds_only, name_after_kind, read_kind
+from trunkline.cli.kinds import full_keys, key_of, kinds_only, name_after_kind, read_kind
 from trunkline.cli.options import AllNodes, DryRun, Reason
+from trunkline.cli.servers import single_key
 from trunkline.cli.session import Session
+from trunkline.client import Client
 from trunkline.errors import DocumentError
 
 YAML_STARTS = ("[", "{", '"', "'")
@@ -32,6 +35,9 @@ def set_fields(
             help="Such as ttl=30, dns.nsid=true or 'alert_groups=[ops, night watch]'. null restores the default.",
         ),
     ],
+    with_shared: Annotated[
+        bool, typer.Option("--with-shared", help="Set a name's ttl also for all names that share one of its pools.")
+    ] = False,
     dry_run: DryRun = False,
     reason: Reason = "",
     wait: AllNodes = False,
@@ -40,8 +46,8 @@ def set_fields(
 ) -> None:
     """Change single fields of an object. All other fields stay as they are.
 
-    Values are written as in YAML. A dot leads to a nested field. A list is replaced as a whole. To add a server
-    to all its pools, use `trunkline add-server`.
+    Values are written as in YAML. A dot leads to a nested field. A list is replaced as a whole. To change a server
+    for all its names, use `trunkline server`.
 
     For example: trunkline set settings global by_line=true --dry-run
     """
@@ -50,13 +56,30 @@ def set_fields(
     if "=" in name and kind == "settings":
         raise typer.BadParameter("the name is missing: write trunkline set settings global FIELD=VALUE")
     patch = read_assignments(assignments)
-    key = full_key(client, kind, name)
+    if with_shared:
+        if kind != "access_domain" or patch.keys() != {"ttl"} or patch["ttl"] is None:
+            raise typer.BadParameter("--with-shared sets only a TTL: trunkline set domain NAME ttl=30 --with-shared")
+        edit = {"keys": _sharing_pools(client, name), **patch}
+        make_plan = partial(client.plan_edit, edit)
+        write = partial(client.edit_many, edit)
+    else:
+        key = single_key(client, kind, name, "set")
+        make_plan = partial(client.plan_patch, kind, key, patch)
+        write = partial(client.patch, kind, key, patch)
     if dry_run:
-        print_plan(session, client.plan_patch(kind, key, patch))
+        print_plan(session, make_plan())
         return
-    with confirm_harm(lambda: client.plan_patch(kind, key, patch), yes=yes, refuse=refuse_harm) as confirmed:
-        result = client.patch(kind, key, patch, why=reason)
+    with confirm_harm(make_plan, yes=yes, refuse=refuse_harm) as confirmed:
+        result = write(why=reason)
     print_change(session, result, wait, confirmed=confirmed)
+
+
+def _sharing_pools(client: Client, name: str) -> list[str]:
+    """The keys of a name's access domains, and of all others with one of their pools."""
+    keys = full_keys(client, "access_domain", name)
+    pools = {ref["pool"] for key in keys for ref in client.get("access_domain", key).body["pools"]}
+    bodies = (body for pool in pools for body in client.list("access_domain", pool=pool).body)
+    return sorted({*keys, *(key_of("access_domain", body) for body in bodies)})
 
 
 def read_assignments(assignments: Sequence[str]) -> dict[str, Any]:

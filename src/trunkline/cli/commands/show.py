@@ -17,13 +17,14 @@ from trunkline.cli.commands.references import references
 from trunkline.cli.commands.status import document_counts, readiness, summary
 from trunkline.cli.hints import hint
 from trunkline.cli.output import MAX_ROWS, Output, format_time, grid, state_text
+from trunkline.cli.servers import server_meant, show_server, show_servers
 from trunkline.cli.session import Session
 from trunkline.cli.tables import TABLES, health_filter, resolved_hosts, results_by_location
 from trunkline.cli.traffic import render_loads
 from trunkline.cli.watch import Watch, watch
 from trunkline.client import Client, Fetched, Json, StatusPage
 from trunkline.documents.kind_names import SECTION_OF
-from trunkline.errors import NotFound, NotReady
+from trunkline.errors import DocumentError, NotFound, NotReady
 from trunkline.reasons.reason import Reason, several
 from trunkline.results.status import (
     AddressStatus,
@@ -56,7 +57,7 @@ def show(
     kind: Annotated[
         str | None,
         typer.Argument(
-            help="Only this kind: pools, addresses, zones … Not needed before a name.",
+            help="Only this kind: servers, pools, addresses, zones … Not needed before a name.",
             autocompletion=kinds.kind_or_name,
         ),
     ] = None,
@@ -127,6 +128,18 @@ def _named_object(client: Client, kind: str | None, key: str | None, filters: Fi
 
 
 def _show(session: Session, kind: str | None, key: str | None, filters: Filters) -> None:
+    if kind in kinds.SERVERS and key is not None:
+        show_server(session, session.client.server(key))
+    elif kind == "servers" and not filters:
+        show_servers(session)
+    else:
+        try:
+            _show_objects(session, kind, key, filters)
+        except DocumentError as error:
+            show_server(session, server_meant(session.client, error))
+
+
+def _show_objects(session: Session, kind: str | None, key: str | None, filters: Filters) -> None:
     if kind is None:
         _show_all(session)
     elif key is not None:

@@ -2,6 +2,7 @@
 check with a mistyped port takes working servers out.
 
 The test sends no request, so the monitor's credentials do not reach a server that was only typed into a preview.
+Only the changes of a whole server run the checks themselves, and only those without credentials.
 """
 
 from __future__ import annotations
@@ -13,6 +14,7 @@ from typing import NamedTuple
 
 from trunkline.checks.prober import Prober
 from trunkline.control.documents.prepare import PreparedChange
+from trunkline.control.price import is_plain_request
 from trunkline.documents.config import Config
 from trunkline.documents.monitors.monitor import Monitor
 from trunkline.documents.monitors.requests import PingRequest, UdpRequest
@@ -51,12 +53,56 @@ class _Trial(NamedTuple):
 
 async def warn_of_changed_endpoints(prober: Prober, location: str, prepared: PreparedChange) -> list[Problem]:
     """A warning for each changed endpoint or check that the node at this `location` does not reach."""
+    if prepared.draft.tries_checks:
+        return await _try_checks(prober, location, prepared)
     trials = _trials(prepared, location)
     tests = [_test(prober, location, trial) for trial in islice(trials, MAX_TESTED)]
     warnings = [warning for warning in await asyncio.gather(*tests) if warning]
     if next(trials, None):
         warnings.append(Problem("", "", Reason("endpoints_not_tested", count=MAX_TESTED)))
     return warnings
+
+
+async def _try_checks(prober: Prober, location: str, prepared: PreparedChange) -> list[Problem]:
+    """One warning for each new endpoint that is not known to work, however many addresses have it."""
+    trials: dict[tuple[str, _Target], _Trial] = {}
+    untested = set()
+    for address in _with_new_endpoint(prepared):
+        if not address.monitors:
+            untested.add(address.endpoint)
+        for reference in address.monitors:
+            monitor = prepared.after.monitors[reference.monitor]
+            is_tried = runs_at(monitor, location) and not reference.endpoint and len(trials) < MAX_TESTED
+            whole = _without_credentials(monitor)
+            if not (is_tried and whole):
+                untested.add(address.endpoint)
+            if is_tried and (test := whole or _without_request(monitor)):
+                target = _Target(address.endpoint, monitor.port_for(reference.port), monitor.ip_version)
+                trials[monitor.name, target] = _Trial(address, test, target, is_new_endpoint=True)
+    causes = await asyncio.gather(*(_failure(prober, trial) for trial in trials.values()))
+    reasons = {endpoint: Reason("new_endpoint_untested", endpoint=endpoint, place=location) for endpoint in untested}
+    for (name, (endpoint, _, _)), cause in zip(trials, causes, strict=True):
+        if cause:
+            reasons[endpoint] = Reason(
+                "new_endpoint_fails", endpoint=endpoint, monitor=name, place=location, cause=cause
+            )
+    return [Problem("", "", reasons[endpoint]) for endpoint in sorted(reasons)]
+
+
+def _with_new_endpoint(prepared: PreparedChange) -> Iterator[Address]:
+    for name in _addresses_concerned(prepared):
+        old = prepared.before.addresses.get(name)
+        new = prepared.after.addresses.get(name)
+        if new and new.enabled and (old is None or old.endpoint != new.endpoint):
+            yield new
+
+
+def _without_credentials(monitor: Monitor) -> Monitor | None:
+    """The whole check, if it is known to send no credentials and to change nothing."""
+    if is_plain_request(monitor):
+        return monitor.model_copy(update={"same_host_only": True})
+    only_connects = isinstance(monitor, TcpMonitor) and not (monitor.send or monitor.quit or monitor.client_certificate)
+    return monitor if only_connects or isinstance(monitor.request(0), PingRequest) else None
 
 
 def _trials(prepared: PreparedChange, location: str) -> Iterator[_Trial]:
@@ -116,19 +162,23 @@ def _without_request(monitor: Monitor) -> Monitor | None:
     return TcpMonitor(name=monitor.name, protocol="tcp", timeout=TEST_TIMEOUT, ip_version=monitor.ip_version)
 
 
-async def _test(prober: Prober, location: str, trial: _Trial) -> Problem | None:
+async def _failure(prober: Prober, trial: _Trial) -> Reason | None:
     endpoint, port, _ = trial.target
     try:
         async with asyncio.timeout(MAX_DELAY):
             observation = await prober.check(trial.monitor, endpoint, port)
     except TimeoutError:
-        cause = Reason("no_answer", seconds=TEST_TIMEOUT)
+        return Reason("no_answer", seconds=TEST_TIMEOUT)
     except CannotProbe as error:
-        cause = reason_of(error)
-    else:
-        if observation.ok:
-            return None
-        cause = observation.reason
+        return reason_of(error)
+    return None if observation.ok else observation.reason
+
+
+async def _test(prober: Prober, location: str, trial: _Trial) -> Problem | None:
+    endpoint, port, _ = trial.target
+    cause = await _failure(prober, trial)
+    if cause is None:
+        return None
     place = f"{Address.kind} {trial.address.name}"
     if trial.is_new_endpoint:
         return Problem(

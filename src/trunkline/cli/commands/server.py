@@ -1,0 +1,176 @@
+"""The commands `trunkline server …`, which change a server for all its names and both IP versions."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterable
+from functools import partial
+from itertools import filterfalse
+from typing import TYPE_CHECKING, Annotated
+
+import typer
+from rich.text import Text
+
+from trunkline.cli.change_output import effect_of, print_change, print_warnings, render_moves
+from trunkline.cli.errors import NOT_CONFIRMED, print_error
+from trunkline.cli.harm import RefuseHarm, Yes, agrees, confirm_harm, is_interactive, print_harm
+from trunkline.cli.options import AllNodes, DryRun, Reason
+from trunkline.cli.output import Output, count
+from trunkline.cli.servers import show_servers
+from trunkline.cli.session import Session, create_group
+from trunkline.documents.ip_text import is_address
+from trunkline.documents.words import items_of
+
+if TYPE_CHECKING:
+    from trunkline.results.documents import ApplyResult, Plan
+
+DOUBTS = frozenset({"new_endpoint_fails", "new_endpoint_untested"})
+"""The codes of the warnings that a new IP address is not known to work."""
+
+Server = Annotated[str, typer.Argument(metavar="SERVER", help="Its name, or one of its IP addresses.")]
+Share = Annotated[
+    int | None, typer.Option(min=1, max=99, metavar="PERCENT", help="Its per cent of the users of its pools.")
+]
+
+
+def list_servers(session: Session) -> None:
+    """List the servers, as `trunkline show servers` does. `trunkline show NAME` shows one.
+
+    For example: trunkline server list
+    """
+    show_servers(session)
+
+
+def add(
+    session: Session,
+    name: Annotated[str, typer.Argument(help="A name for the new server, such as mobile-2.")],
+    endpoints: Annotated[list[str], typer.Argument(metavar="IP…", help="Its IPv4 address, its IPv6 address, or both.")],
+    beside: Annotated[list[str], typer.Option(metavar="SERVER", help="It gets this server's pools; can be repeated.")],
+    share: Share = None,
+    weight: Annotated[int | None, typer.Option(help="Its weight; in pools without weights, its per cent.")] = None,
+    lines: Annotated[
+        list[str] | None, typer.Option("--line", help="Give it a new pool for this line instead; can be repeated.")
+    ] = None,
+    dry_run: DryRun = False,
+    reason: Reason = "",
+    wait: AllNodes = False,
+    yes: Yes = False,
+    refuse_harm: RefuseHarm = False,
+) -> None:
+    """Add a server to the end of all pools that another server is in, with the same monitors.
+
+    The node tries its checks first. Unless they pass, a terminal asks, and --refuse-harm changes nothing.
+
+    For example: trunkline server add mobile-2 203.0.113.4 2001:db8::4 --beside mobile-1 --share 10
+    """
+    client = session.client
+    ips = _read_ips(endpoints)
+    make_plan = partial(client.plan_add_server, name, ips, beside, share=share, weight=weight, lines=lines or ())
+    write = partial(client.add_server, name, ips, beside, share=share, weight=weight, lines=lines or (), why=reason)
+    title = f"+ server {name}: {_values(ips, share)}"
+    carry_out(session, title, make_plan, None if dry_run else write, wait=wait, yes=yes, refuse=refuse_harm)
+
+
+def change(
+    session: Session,
+    name: Server,
+    endpoints: Annotated[
+        list[str] | None, typer.Argument(metavar="[IP]…", help="Its new IPv4 address, IPv6 address, or both.")
+    ] = None,
+    share: Share = None,
+    dry_run: DryRun = False,
+    reason: Reason = "",
+    wait: AllNodes = False,
+    yes: Yes = False,
+    refuse_harm: RefuseHarm = False,
+) -> None:
+    """Change the IP addresses or the share of a server.
+
+    The node tries the checks of new addresses first. Unless they pass, a terminal asks, and --refuse-harm changes
+    nothing.
+
+    For example: trunkline server set mobile-2 203.0.113.5 2001:db8::5
+    """
+    ips = _read_ips(endpoints or ())
+    if not (ips or share):
+        raise typer.BadParameter("nothing to change: give new IP addresses, or --share")
+    make_plan = partial(session.client.plan_change_server, name, ips, share=share)
+    write = partial(session.client.change_server, name, ips, share=share, why=reason)
+    title = f"~ server {session.client.server(name).name}: {_values(ips, share)}"
+    carry_out(session, title, make_plan, None if dry_run else write, wait=wait, yes=yes, refuse=refuse_harm)
+
+
+def remove(
+    session: Session,
+    name: Server,
+    dry_run: DryRun = False,
+    reason: Reason = "",
+    wait: AllNodes = False,
+    yes: Yes = False,
+    refuse_harm: RefuseHarm = False,
+) -> None:
+    """Remove a server from all names, with its drains and the pools that had no other server.
+
+    For example: trunkline server remove mobile-2 --dry-run
+    """
+    server = session.client.server(name)
+    make_plan = partial(session.client.plan_remove_server, name)
+    write = partial(session.client.remove_server, name, why=reason)
+    title = f"- server {server.name}: {', '.join(server.endpoints)} ({count(server.name_count, 'name')})"
+    carry_out(session, title, make_plan, None if dry_run else write, wait=wait, yes=yes, refuse=refuse_harm)
+
+
+def carry_out(
+    session: Session,
+    title: str,
+    make_plan: Callable[[], Plan],
+    write: Callable[[], ApplyResult] | None,
+    *,
+    wait: bool,
+    yes: bool,
+    refuse: bool,
+) -> None:
+    """Prints the preview of a change of a server, and then writes it. Without `write`, it is a dry run."""
+    plan = make_plan()
+    preview = [Text(title), *render_moves(plan)] if plan.documents else []
+    if write is None:
+        print_harm(plan.harm)
+        summary = f"compared with revision {plan.revision}: {count(len(plan.documents), 'object')} would change"
+        session.print(plan, [*preview, summary])
+        return
+    if not session.as_json:
+        session.print(plan, preview)
+    _confirm_doubts(plan, yes=yes, refuse=refuse)
+    unused_plans = [plan]
+    with confirm_harm(lambda: unused_plans.pop() if unused_plans else make_plan(), yes=yes, refuse=refuse) as confirmed:
+        result = write()
+    print_warnings(result, shown=plan.warnings)
+    print_change(session, result, wait, _render_result, confirmed)
+
+
+def _confirm_doubts(plan: Plan, *, yes: bool, refuse: bool) -> None:
+    if not any(warning.reason.code in DOUBTS for warning in plan.warnings):
+        return
+    if refuse or (not yes and is_interactive() and not agrees("The server is not known to work. Send users to it?")):
+        print_error("the server is not known to work: nothing was changed")
+        raise typer.Exit(NOT_CONFIRMED)
+
+
+def _render_result(result: ApplyResult) -> Output:
+    yield f"revision {result.revision}: {effect_of(result) if result.documents else 'no changes'}"
+
+
+def _read_ips(texts: Iterable[str]) -> list[str]:
+    ips = [ip for text in texts for ip in items_of(text)]
+    if typo := next(filterfalse(is_address, ips), None):
+        raise typer.BadParameter(f"{typo} is not an IPv4 or IPv6 address")
+    return ips
+
+
+def _values(ips: list[str], share: int | None) -> str:
+    return ", ".join([*ips, f"{share} % of the users of its pools"] if share else ips)
+
+
+commands = create_group(
+    "List, add, change and remove servers, each for all its names.",
+    {"list": list_servers, "add": add, "set": change, "remove": remove},
+)

@@ -1,0 +1,98 @@
+"""Prints servers, and recognises the name of one in commands that expect a single object."""
+
+from __future__ import annotations
+
+from contextlib import suppress
+from typing import TYPE_CHECKING
+
+from rich.text import Text
+
+from trunkline.cli.kinds import full_key
+from trunkline.cli.output import first_names, format_time, grid, state_text, table
+from trunkline.cli.session import Session
+from trunkline.client import Client
+from trunkline.documents.ip_text import is_address
+from trunkline.errors import DocumentError, NotFound, NotReady, Problem
+from trunkline.reasons.reason import Reason
+from trunkline.reasons.shell import shell_arguments
+
+if TYPE_CHECKING:
+    from trunkline.results.servers import ServerOrder, ServerStatus
+
+MAX_NAMED = 20
+MAX_NAMED_ADDRESSES = 4
+
+ORDER_TITLES = {"up": "forced up", "down": "forced down"}
+
+
+def show_servers(session: Session) -> None:
+    """Prints one row for each server."""
+    from trunkline.results.traffic import rate_text  # slow to import
+
+    servers = session.client.servers()
+    rows = table("server", "IP addresses", "state", "names", "queries/s", "notes")
+    for server in servers:
+        notes = [] if server.state in ("up", server.because) else [server.because]
+        notes += [f"share {_shares(server)}"] if server.shares else []
+        notes += [order.kind for order in server.orders if order.kind in ("maintenance", "silence")]
+        figures = f"{server.name_count:,}", rate_text(server.rate)
+        endpoints = Text(", ".join(server.endpoints))
+        rows.add_row(Text(server.name), endpoints, state_text(server.state), *figures, Text("; ".join(notes)))
+    session.print(servers, [rows if servers else "no servers"])
+
+
+def show_server(session: Session, server: ServerStatus) -> None:
+    """Prints a server with the price of its checks."""
+    from trunkline.results.traffic import rate_text  # slow to import
+
+    price = session.client.price(server.addresses[0])
+    left_out = server.name_count - MAX_NAMED
+    rows = [
+        ("server", server.name),
+        ("IP addresses", ", ".join(server.endpoints)),
+        ("state", server.state if server.state == server.because else f"{server.state}: {server.because}"),
+        *((ORDER_TITLES.get(order.kind, order.kind), _order_text(order, server)) for order in server.orders),
+        ("names", ", ".join(server.names[:MAX_NAMED]) + (f" and {left_out:,} more" if left_out > 0 else "")),
+        ("share", _shares(server)),
+        ("queries/s", rate_text(server.rate)),
+        ("teams", ", ".join(server.teams)),
+        ("addresses", first_names(server.addresses, MAX_NAMED_ADDRESSES)),
+        *(("price", note.because) for note in price.notes),
+    ]
+    session.print({"status": server, "price": price}, [grid((title, Text(text)) for title, text in rows if text)])
+
+
+def _shares(server: ServerStatus) -> str:
+    return ", ".join(f"{share} %" for share in server.shares)
+
+
+def _order_text(order: ServerOrder, server: ServerStatus) -> str:
+    parts = [order.why, f"by {order.by}", f"from {format_time(order.starts)}"]
+    if order.ends:
+        parts.append(f"until {format_time(order.ends)}")
+    if order.tag:
+        parts.append(f"tag {order.tag}")
+    if len(order.addresses) < len(server.addresses):
+        parts.append(f"only {first_names(order.addresses, MAX_NAMED_ADDRESSES)}")
+    return ", ".join(parts)
+
+
+def server_meant(client: Client, error: DocumentError) -> ServerStatus:
+    """The server whose name was taken for that of a single address. Raises the error again if it has another cause."""
+    reason = error.problems[0].reason
+    given = dict(reason.parameters).get("given", "")
+    if reason.code == "ambiguous" and not is_address(given):
+        with suppress(NotFound, NotReady):  # as from a node of an earlier release
+            return client.server(given)
+    raise error
+
+
+def single_key(client: Client, kind: str, name: str, verb: str) -> str:
+    """Like `full_key`. For the name of a server, the error names the command `trunkline server VERB`."""
+    try:
+        return full_key(client, kind, name)
+    except DocumentError as error:
+        server = server_meant(client, error)
+    command = f"trunkline server {verb} {shell_arguments(server.name)}"
+    reason = Reason("server_is_no_address", name=server.name, count=len(server.addresses), command=command)
+    raise DocumentError([Problem("", "", reason)])

@@ -1,0 +1,95 @@
+"""The routes of the HTTP API about servers."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+
+from trunkline import results
+from trunkline.client.http import HttpConnection
+
+
+class ServerClient(HttpConnection):
+    """The part of `Client` for servers. A server is given by its name, an IP address, or the name of an address."""
+
+    def servers(self) -> Sequence[results.servers.ServerStatus]:
+        """All servers, by name."""
+        return self.read(tuple[results.servers.ServerStatus, ...], "GET", "/v1/servers")
+
+    def server(self, name: str) -> results.servers.ServerStatus:
+        """One server; raises NotFound."""
+        response = self.request("GET", "/v1/servers", params={"name": name})
+        return self.decode(response, tuple[results.servers.ServerStatus, ...])[0]
+
+    def add_server(
+        self,
+        name: str,
+        endpoints: Sequence[str],
+        beside: Sequence[str],
+        *,
+        share: int | None = None,
+        weight: int | None = None,
+        lines: Sequence[str] = (),
+        why: str = "",
+    ) -> results.documents.ApplyResult:
+        """Adds a server to all pools of the servers `beside`, with `share` per cent of their answers. With `lines`,
+        their names get a new pool for these lines instead."""
+        body = {
+            "name": name,
+            "endpoints": endpoints,
+            "beside": beside,
+            "share": share,
+            "weight": weight,
+            "lines": lines,
+        }
+        return self.write(results.documents.ApplyResult, "POST", "/v1/servers/add", {"why": why}, json=body)
+
+    def plan_add_server(
+        self,
+        name: str,
+        endpoints: Sequence[str],
+        beside: Sequence[str],
+        *,
+        share: int | None = None,
+        weight: int | None = None,
+        lines: Sequence[str] = (),
+    ) -> results.documents.Plan:
+        """What `add_server` would change, without a write."""
+        body = {
+            "name": name,
+            "endpoints": endpoints,
+            "beside": beside,
+            "share": share,
+            "weight": weight,
+            "lines": lines,
+        }
+        return self.read(results.documents.Plan, "POST", "/v1/plan/servers/add", json=body)
+
+    def change_server(
+        self,
+        name: str,
+        endpoints: Sequence[str] = (),
+        *,
+        share: int | None = None,
+        enabled: bool | None = None,
+        why: str = "",
+    ) -> results.documents.ApplyResult:
+        """Changes a server for all its names. Each new endpoint replaces the one of its IP version."""
+        body = {"name": name, "endpoints": endpoints, "share": share, "enabled": enabled}
+        return self.write(results.documents.ApplyResult, "POST", "/v1/servers/change", {"why": why}, json=body)
+
+    def plan_change_server(
+        self, name: str, endpoints: Sequence[str] = (), *, share: int | None = None, enabled: bool | None = None
+    ) -> results.documents.Plan:
+        """What `change_server` would change, without a write."""
+        body = {"name": name, "endpoints": endpoints, "share": share, "enabled": enabled}
+        return self.read(results.documents.Plan, "POST", "/v1/plan/servers/change", json=body)
+
+    def remove_server(self, name: str, *, why: str = "") -> results.documents.ApplyResult:
+        """Deletes a server's addresses with their drains, and the pools and monitors that are then empty or unused."""
+        return self.write(
+            results.documents.ApplyResult, "POST", "/v1/servers/remove", {"why": why}, json={"name": name}
+        )
+
+    def plan_remove_server(self, name: str) -> results.documents.Plan:
+        """What `remove_server` would change, without a write."""
+        return self.read(results.documents.Plan, "POST", "/v1/plan/servers/remove", json={"name": name})

@@ -1,0 +1,142 @@
+"""The changes of an existing server: its IP addresses, its share, and its removal. Each covers all its names."""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Iterable, Iterator, Mapping
+
+from trunkline.control.documents.change import Change, Draft
+from trunkline.control.lookup import find_server
+from trunkline.control.other_ways import MAX_NAMED_RECORDS, records_with
+from trunkline.documents.access_domain import AccessDomain
+from trunkline.documents.config import Config, Key
+from trunkline.documents.document import Document
+from trunkline.documents.endpoint import endpoint_type
+from trunkline.documents.kind_names import OPERATIONS
+from trunkline.documents.node_documents import ActiveMember, Ranking, list_name
+from trunkline.documents.per_cent import pool_with_share, with_share
+from trunkline.documents.pool import Address, Pool
+from trunkline.documents.server_requests import ChangeServer, RemoveServer
+from trunkline.documents.servers import Server
+from trunkline.documents.unused import left_unused
+from trunkline.errors import DocumentError, Problem
+from trunkline.policies import find_policy
+from trunkline.reasons.reason import Reason
+
+
+def change_server(request: ChangeServer, teams: Collection[str]) -> Change:
+    """The addresses keep their names, and so their drains and maintenance."""
+
+    def derive(present: Config) -> Draft:
+        server = find_server(present, request.name, teams)
+        moves = _new_endpoints(request, server, present)
+        changed: list[Document] = [_changed(address, moves, enabled=request.enabled) for address in server.addresses]
+        if request.share:
+            lists = list(_lists_with_share(server, request.share, present))
+            if not lists:
+                raise refusal(Reason("server_takes_no_share", name=server.name))
+            changed += lists
+        return Draft(carried_over=changed, warnings=tuple(_warn_of_records(moves, present)), tries_checks=True)
+
+    return Change(derive, reason=str(Reason("change_server_changed", name=request.name)), covers_all=True)
+
+
+def _new_endpoints(request: ChangeServer, server: Server, config: Config) -> dict[str, str]:
+    """The new endpoint for each that is replaced."""
+    owners = {address.endpoint: address.name for address in config.addresses.values()}
+    present = {address.endpoint for address in server.addresses}
+    moves: dict[str, str] = {}
+    for new in sorted(set(request.endpoints) - present):
+        if new in owners:
+            raise refusal(Reason("endpoint_of_other_server", endpoint=new, name=config.servers.of(owners[new]).name))
+        replaceable = present - {*request.endpoints, *moves}
+        candidates = sorted(old for old in replaceable if endpoint_type(old) == endpoint_type(new))
+        if not candidates:
+            raise refusal(Reason("no_endpoint_to_replace", name=server.name, endpoint=new))
+        if len(candidates) > 1:
+            raise refusal(Reason("several_endpoints_to_replace", endpoint=new, names=tuple(candidates)))
+        moves[candidates[0]] = new
+    return moves
+
+
+def _changed(address: Address, moves: Mapping[str, str], *, enabled: bool | None) -> Address:
+    monitors = tuple(
+        ref.model_copy(update={"endpoint": moves[ref.endpoint]}) if ref.endpoint in moves else ref
+        for ref in address.monitors
+    )
+    endpoint = moves.get(address.endpoint, address.endpoint)
+    is_enabled = address.enabled if enabled is None else enabled
+    return address.model_copy(update={"endpoint": endpoint, "monitors": monitors, "enabled": is_enabled})
+
+
+def _lists_with_share(server: Server, per_cent: int, config: Config) -> Iterator[Document]:
+    """The pools that the server shares with others, and the access domains that weigh pools with only this server."""
+    names = {address.name for address in server.addresses}
+    pools = pools_using(names, config)
+    yield from filter(None, (pool_with_share(pool, names, per_cent, config) for pool in pools))
+    own_pools = {pool.name for pool in pools if all(ref.address in names for ref in pool.addresses)}
+    enabled = {name for name, pool in config.pools.items() if pool.enabled}
+    for domain in domains_using(own_pools, config):
+        if find_policy(domain.policy).by_weight and (members := with_share(domain.pools, own_pools, enabled, per_cent)):
+            yield domain.model_copy(update={"pools": members})
+
+
+def remove_server(request: RemoveServer, teams: Collection[str]) -> Change:
+    """A pool that becomes empty is deleted too. The change is refused if an access domain would have no pool left."""
+
+    def derive(present: Config) -> Draft:
+        server = find_server(present, request.name, teams)
+        names = {address.name for address in server.addresses}
+        pools = [
+            pool.model_copy(update={"addresses": tuple(ref for ref in pool.addresses if ref.address not in names)})
+            for pool in pools_using(names, present)
+        ]
+        emptied = {pool.name for pool in pools if not pool.addresses}
+        domains = [
+            domain.model_copy(update={"pools": tuple(ref for ref in domain.pools if ref.pool not in emptied)})
+            for domain in domains_using(emptied, present)
+        ]
+        if keys := [domain.key for domain in domains if not domain.pools]:
+            raise refusal(Reason("last_server", name=server.name, domain=keys[0], more=len(keys) - 1 or None))
+        changed: list[Document] = [*(pool for pool in pools if pool.addresses), *domains]
+        deleted = sorted(key for key in _with_states(names, emptied) if key in present.documents)
+        deleted += left_unused(present, changed, deleted)
+        warnings = _warn_of_records({address.endpoint for address in server.addresses}, present)
+        return Draft(carried_over=changed, deleted=deleted, warnings=tuple(warnings))
+
+    return Change(derive, reason=str(Reason("change_server_removed", name=request.name)), covers_all=True)
+
+
+def _warn_of_records(endpoints: Iterable[str], config: Config) -> Iterator[Problem]:
+    """Names the static records and the fallbacks that keep these endpoints."""
+    for endpoint in sorted(endpoints):
+        names = [name for zone in config.zones.values() for name in records_with(zone, {endpoint})]
+        names += [key for key, domain in config.access_domains.items() if endpoint in domain.all_down_records]
+        if names:
+            named = tuple(names[:MAX_NAMED_RECORDS])
+            more = len(names) - len(named) or None
+            yield Problem("", "", Reason("records_keep_endpoint", endpoint=endpoint, names=named, more=more))
+
+
+def _with_states(addresses: Iterable[str], pools: Iterable[str]) -> Iterator[Key]:
+    for name in addresses:
+        yield from ((kind, name) for kind in (Address.kind, *OPERATIONS))
+    for name in pools:
+        yield Pool.kind, name
+        yield from ((model.kind, list_name(Pool.kind, name)) for model in (ActiveMember, Ranking))
+
+
+def pools_using(addresses: Iterable[str], config: Config) -> list[Pool]:
+    """The pools with any of these addresses, by name."""
+    names = {pool for address in addresses for pool in config.pools_of_address.get(address, ())}
+    return [config.pools[name] for name in sorted(names)]
+
+
+def domains_using(pools: Iterable[str], config: Config) -> list[AccessDomain]:
+    """The access domains with any of these pools, by key."""
+    keys = {key for pool in pools for key in config.domains_of_pool.get(pool, ())}
+    return [config.access_domains[key] for key in sorted(keys)]
+
+
+def refusal(reason: Reason) -> DocumentError:
+    """The error for a request that does not suit the configuration."""
+    return DocumentError([Problem("", "", reason)])

@@ -1,0 +1,118 @@
+"""The current status of servers, each summed up from its addresses."""
+
+from __future__ import annotations
+
+import time
+from collections import defaultdict
+from collections.abc import Iterable, Iterator, Sequence, Set
+from dataclasses import replace
+from functools import cache
+
+from trunkline.control.documents.servers import domains_using, pools_using
+from trunkline.documents.config import Config
+from trunkline.documents.pool import Pool
+from trunkline.documents.servers import Server
+from trunkline.health.status import Health
+from trunkline.impact.analyses import dead_ends_of
+from trunkline.impact.typed_names import typed_name
+from trunkline.policies import find_policy
+from trunkline.reasons.reason import Reason
+from trunkline.results.servers import ServerOrder, ServerStatus
+from trunkline.results.traffic import Loads
+from trunkline.snapshot.state import EngineState
+
+MAX_NAMES = 100
+MAX_NAMED_PARTS = 3
+
+
+def server_statuses(servers: Iterable[Server], published: EngineState, loads: Loads) -> tuple[ServerStatus, ...]:
+    """The status of these servers of the published configuration, by name. Call it in a thread."""
+    config = published.compiled.config
+    rates = {load.name: load.summed.now for load in loads.addresses}
+
+    @cache
+    def names_using(pools: tuple[str, ...]) -> tuple[tuple[str, ...], int]:
+        names = sorted({domain.name for domain in domains_using(pools, config)})
+        return tuple(typed_name(name, config) for name in names[:MAX_NAMES]), len(names)
+
+    def status_of(server: Server) -> ServerStatus:
+        addresses = sorted(address.name for address in server.addresses)
+        pools = pools_using(addresses, config)
+        names, name_count = names_using(tuple(pool.name for pool in pools))
+        state, reason = _state(server, published)
+        endpoints = sorted({(address.type, address.endpoint) for address in server.addresses})
+        return ServerStatus(
+            name=server.name,
+            endpoints=tuple(endpoint for _, endpoint in endpoints),
+            state=state,
+            because=str(reason),
+            reason=reason,
+            addresses=tuple(addresses),
+            names=names,
+            name_count=name_count,
+            rate=round(sum(rates.get(name, 0.0) for name in addresses), 3),
+            shares=tuple(sorted(set(_shares(set(addresses), pools, config)))),
+            orders=_orders(addresses, config),
+            teams=tuple(sorted({address.team for address in server.addresses if address.team})),
+        )
+
+    return tuple(map(status_of, sorted(servers, key=lambda server: server.name)))
+
+
+def _state(server: Server, published: EngineState) -> tuple[str, Reason]:
+    """Only addresses in use count. Their health is as checked, also while the brake keeps them in answers."""
+    if not any(address.enabled for address in server.addresses):
+        return "disabled", published.availability.addresses[server.addresses[0].name].reason
+    if not server.types:
+        return "unused", Reason("server_unused")
+    overrides = published.compiled.config.overrides
+    dead_ends = dead_ends_of(published).addresses
+    statuses = {
+        name: dead_ends.get(name) or published.current.addresses.get(name) or published.availability.addresses[name]
+        for name in sorted(server.types, key=lambda name: (server.types[name], name))
+    }
+    first = next(iter(statuses.values()))
+    if all(name in overrides and overrides[name].state == "drain" for name in statuses):
+        return "drained", first.reason
+    if all(status.health is Health.EXCEPTIONAL or not status.anywhere.available for status in statuses.values()):
+        return "down", first.reason
+    faults = Health.OK_ALERT, Health.EXCEPTIONAL
+    impaired = [name for name, status in statuses.items() if status.health in faults or not status.available]
+    if impaired:
+        parts = server.titles(impaired)
+        more = len(parts[MAX_NAMED_PARTS:]) or None
+        cause = statuses[impaired[0]].reason
+        return "degraded", Reason("server_impaired", names=tuple(parts[:MAX_NAMED_PARTS]), more=more, cause=cause)
+    checked = next((status for status in statuses.values() if status.health is Health.OK), None)
+    return ("up", checked.reason) if checked else ("not monitored", first.reason)
+
+
+def _shares(addresses: Set[str], pools: Iterable[Pool], config: Config) -> Iterator[int]:
+    for pool in (pool for pool in pools if find_policy(pool.policy).by_weight):
+        members = [ref for ref in pool.addresses if config.addresses[ref.address].enabled]
+        total = sum(ref.weight for ref in members)
+        own = sum(ref.weight for ref in members if ref.address in addresses)
+        if 0 < own < total:
+            yield round(100 * own / total)
+
+
+def _orders(addresses: Sequence[str], config: Config) -> tuple[ServerOrder, ...]:
+    """Orders that differ only in when they were written are one."""
+    now = time.time()
+    alike: defaultdict[ServerOrder, dict[str, ServerOrder]] = defaultdict(dict)
+    for name in addresses:
+        for order in _orders_of_address(name, config):
+            if order.ends is None or order.ends > now:
+                alike[order if order.kind == "maintenance" else replace(order, starts=None)][name] = order
+    return tuple(replace(orders[min(orders)], addresses=tuple(orders)) for orders in alike.values())
+
+
+def _orders_of_address(name: str, config: Config) -> Iterator[ServerOrder]:
+    if override := config.overrides.get(name):
+        yield ServerOrder(override.state, override.reason, override.by, override.since, override.expires, override.tag)
+        for drain in override.others:
+            yield ServerOrder("drain", drain.reason, drain.by, override.since, drain.expires, drain.tag)
+    if planned := config.maintenance.get(name):
+        yield ServerOrder("maintenance", planned.reason, planned.by, *planned.upcoming)
+    if silence := config.silences.get(name):
+        yield ServerOrder("silence", silence.reason, silence.by, silence.since, silence.expires)

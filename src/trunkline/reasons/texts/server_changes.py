@@ -1,0 +1,98 @@
+"""Listing, adding, changing and removing servers."""
+
+from trunkline.reasons.texts import Text
+
+TEXTS = {
+    "server_not_found": Text(
+        "there is no server {name} | `trunkline show servers` lists them",
+        "没有服务器 {name} | 可用 `trunkline show servers` 列出",
+    ),
+    "server_unused": Text("no name uses it", "没有域名使用该服务器"),
+    "server_impaired": Text("{names:, }[ and {more} more]: {cause}", "{names:、}[ 及另外 {more} 个]：{cause}"),
+    "server_is_no_address": Text(
+        "{name} is a server with {count} addresses | use `{command}`, or write the name of one address",
+        "{name} 是一台服务器，共有 {count} 个地址 | 请使用 `{command}`，或填写其中一个地址的名称",
+    ),
+    "server_exists": Text(
+        "{name} already exists | choose another name, or change that server",
+        "{name} 已存在 | 请使用其他名称，或修改该服务器",
+    ),
+    "server_name_is_ip": Text(
+        "{name} is no name | begin with one for the new server, such as mobile-2",
+        "{name} 不是名称 | 请先填写新服务器的名称，例如 mobile-2",
+    ),
+    "share_weight_or_lines": Text(
+        "a share, a weight and lines exclude each other | give only one of them",
+        "比例、权重和线路不能同时指定 | 请只填写其中一项",
+    ),
+    "no_pool_suits": Text(
+        "no pool suits {endpoint} | give one address of each IP version that the other server has",
+        "没有适合 {endpoint} 的地址池 | 请按参照服务器已有的 IP 版本，各填写一个地址",
+    ),
+    "server_lacks_version": Text(
+        "{name} gets no users over {version} | give both IP versions",
+        "{name} 不会分到 {version} 用户 | 请同时填写 IPv4 和 IPv6 地址",
+    ),
+    "server_takes_no_share": Text(
+        "no pool divides users between {name} and another server | a share needs two servers in a pool with the "
+        "policy round_robin or weight",
+        "没有地址池在 {name} 和其他服务器之间分配用户 | 两台服务器须同在策略为 round_robin 或 weight 的地址池中",
+    ),
+    "share_too_fine": Text(
+        "{percent} % cannot be divided among {count} members, because each needs 1 % | choose another share",
+        "每个成员至少占 1 %，{percent} % 无法分给 {count} 个成员 | 请使用其他比例",
+    ),
+    "weight_taken_as_share": Text(
+        "in pools that had no weights, {name} gets {percent} % of the answers | --share gives a per cent in all pools",
+        "在原本没有权重的地址池中，{name} 分到 {percent} % 的应答 | 可用 --share 在所有地址池中按百分比设置",
+    ),
+    "name_has_no_lines": Text(
+        "{name} does not get the server, because its policy {policy} ignores lines | use the policy source_nearest",
+        "{name} 的策略 {policy} 不区分线路，因此不会使用该服务器 | 请改用 source_nearest 策略",
+    ),
+    "line_has_pool": Text(
+        "{name} does not get the server, because it has a pool for {line} | add the server beside one of that pool, "
+        "without a line",
+        "{name} 已有线路 {line} 的地址池，因此不会使用该服务器 | 请参照该地址池中的服务器添加，且不要指定线路",
+    ),
+    "endpoint_of_other_server": Text(
+        "{endpoint} belongs to the server {name} | correct it, or remove that server first",
+        "{endpoint} 属于服务器 {name} | 请更正，或先删除该服务器",
+    ),
+    "no_endpoint_to_replace": Text(
+        "{name} has no address that {endpoint} could replace | give one for each IP version that it has; a scenario "
+        "adds IPv6 to a name",
+        "{name} 没有可由 {endpoint} 替换的地址 | 请按已有的 IP 版本各填写一个；为域名添加 IPv6 请使用场景",
+    ),
+    "several_endpoints_to_replace": Text(
+        "{endpoint} could replace {names: or } | replace one at a time, and also give those that stay",
+        "{endpoint} 可能替换 {names: 或 } | 请每次替换一个，并同时填写保持不变的地址",
+    ),
+    "last_server": Text(
+        "{name} is the only server of {domain}[ and {more} more] | add a server or delete the access domain first",
+        "{name} 是 {domain}[ 及另外 {more} 个]的唯一服务器 | 请先添加其他服务器，或删除接入域名",
+    ),
+    "new_endpoint_fails": Text(
+        "{endpoint} fails the check {monitor} at node {place}: {cause}; users get it until its checks have failed | "
+        "correct the IP address, or prepare the server first",
+        "{endpoint} 未通过节点 {place} 的检查 {monitor}：{cause}；在健康检查判定故障之前，用户会解析到该地址 | "
+        "请更正 IP 地址，或先准备好服务器",
+    ),
+    "new_endpoint_untested": Text(
+        "{endpoint} gets users at once, but node {place} could not try it with all its checks | make sure it works",
+        "用户会立即解析到 {endpoint}，但节点 {place} 无法预先对其完整检查 | 请确认该服务器工作正常",
+    ),
+    "former_endpoint_stays": Text(
+        "{endpoint} is still the endpoint of {names:, }[ and {more} more] | "
+        "`trunkline server set` changes it for the whole server",
+        "{names:、}[ 及另外 {more} 个地址] 仍使用 {endpoint} | 可用 `trunkline server set` 修改整台服务器",
+    ),
+    "records_keep_endpoint": Text(
+        "{endpoint} stays in the static records or `all_down_records` of {names:, }[ and {more} more] | change them",
+        "{names:、}[ 及另外 {more} 个] 的静态记录或 `all_down_records` 中仍有 {endpoint} | 请一并修改",
+    ),
+    "checked_endpoint_stays": Text(
+        "users get {endpoint}, but checks still go to {other} | if that is another machine, change `monitors` too",
+        "用户将解析到 {endpoint}，但检查仍发往 {other} | 如果两者不是同一台机器，请同时修改 `monitors`",
+    ),
+}

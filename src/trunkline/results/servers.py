@@ -1,0 +1,49 @@
+"""Servers, as the API returns them."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+
+from trunkline.reasons.reason import Reason
+
+
+@dataclass(frozen=True)
+class ServerOrder:
+    """What an operator has ordered for these `addresses` of a server.
+
+    `kind` is drain, down, up, maintenance or silence. Times are seconds since the epoch. For maintenance, they are
+    those of its next occurrence.
+    """
+
+    kind: str
+    why: str
+    by: str
+    starts: float | None = None
+    ends: float | None = None
+    tag: str | None = None
+    addresses: tuple[str, ...] = ()
+
+
+@dataclass(frozen=True)
+class ServerStatus:
+    """A machine with all its `addresses`, which are the names of objects. `endpoints` are its IP addresses.
+
+    `state` is up, degraded, down, drained, disabled, unused or not monitored. A server is degraded if only some of its
+    addresses are out of the answers, or only for some users.
+
+    `names` are the first 100 of the `name_count` names that lead to it, as users type them. `rate` is its queries per
+    second at all nodes. `shares` are the different per cents that it has in pools with weights.
+    """
+
+    name: str
+    endpoints: tuple[str, ...]
+    state: str
+    because: str
+    reason: Reason
+    addresses: tuple[str, ...]
+    names: tuple[str, ...]
+    name_count: int
+    rate: float
+    shares: tuple[int, ...] = ()
+    orders: tuple[ServerOrder, ...] = ()
+    teams: tuple[str, ...] = ()
