@@ -172,8 +172,8 @@ def matching_documents(reader: NodeReader, state: ConsoleState, text: str) -> li
         return []
     matches = [match for kind in TYPES for match in _containing(reader, state, kind, text)]
     if "." in text:
-        page = reader.statuses(state.read_at, DomainStatus, limit=MAX_RESULTS, order="key", name=text)
-        matches += [Match("access_domain", row) for row in page.rows]
+        domains = reader.statuses(state.read_at, DomainStatus, limit=MAX_RESULTS, order="key", name=text)
+        matches += [Match("access_domain", row) for row in domains.rows]
     filters = search_filter(text)
     if not matches and filters["mentions"]:
         for kind, row_type in STATUS_TYPES.items():

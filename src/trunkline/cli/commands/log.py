@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Mapping, Sequence
-from functools import partial
 from heapq import merge
 from itertools import chain, islice
 from typing import Annotated, TypeVar
@@ -69,8 +68,10 @@ def history(
     client = session.client
     keys = keys_in_history(client, kind, key) if kind is not None and key is not None else [None]
     max_changes = None if session.as_json else MAX_CHANGES
-    read = partial(client.history, kind, limit=limit, before=before, changes=max_changes, **filters)
-    writes = _joined_writes(client, map(read, keys))[:limit]
+    histories = (
+        client.history(kind, found, limit=limit, before=before, changes=max_changes, **filters) for found in keys
+    )
+    writes = _joined_writes(client, histories)[:limit]
     session.print(writes, _render_writes(writes, with_values=key is not None))
 
 

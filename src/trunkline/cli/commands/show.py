@@ -16,6 +16,7 @@ from trunkline.cli.commands.nodes import show_nodes
 from trunkline.cli.commands.references import references
 from trunkline.cli.commands.status import document_counts, readiness, summary
 from trunkline.cli.hints import hint
+from trunkline.cli.node_client import NodeClient
 from trunkline.cli.output import MAX_ROWS, Output, format_time, grid, state_text
 from trunkline.cli.servers import server_meant, show_server, show_servers
 from trunkline.cli.session import Session
@@ -234,11 +235,11 @@ def _show_named(session: Session, kind: str, name: str) -> None:
     session.print(results if len(results) > 1 else results[0], parts)
 
 
-def _read_one(client: Client, kind: str, key: str) -> tuple[Json, Output]:
+def _read_one(client: NodeClient, kind: str, key: str) -> tuple[Json, Output]:
     status = None
     failover = None
     fetched = client.get(kind, key)
-    result = {"document": fetched.body, "revision": fetched.revision}
+    result: dict[str, Json] = {"document": fetched.body, "revision": fetched.revision}
     if kind in KINDS_WITH_HEALTH:
         status = _status(client, kind, key)
         result["status"] = status
