@@ -44,7 +44,7 @@ class Clients:
     def __init__(self, harness: NodeHarness, server: tuple[str, int]) -> None:
         self.harness = harness
         self.node = harness.node
-        self._server = server
+        self.server = server
         self._now = round(time.monotonic()) + 1000  # with a fraction, a minute could be rounded to less than 60 s
         self.wait(0)
         self.wait(60)
@@ -61,7 +61,7 @@ class Clients:
             for client, rate in rates.items():
                 query = client_query(name, "A", client).to_wire()
                 for _ in range(60 * rate):
-                    sender.sendto(query, self._server)
+                    sender.sendto(query, self.server)
                     responses[sender.recv(1500)] += 1
         self.wait(60)
         first = Counter[str]()
@@ -71,7 +71,7 @@ class Clients:
 
     def send(self, name: str) -> None:
         """Sends one query, and waits for its response."""
-        dns.query.udp(dns.message.make_query(name, "A"), self._server[0], port=self._server[1], timeout=30)
+        dns.query.udp(dns.message.make_query(name, "A"), self.server[0], port=self._server[1], timeout=30)
 
     def loads(self, addresses: str = "", *pools: str) -> Loads:
         return present_loads(self.node.queries, self.node.published, [*addresses], pools)

@@ -310,7 +310,7 @@ async def test_a_name_without_ipv6_is_missed_only_if_it_has_no_ipv4(tmp_path: Pa
     disabled = [given.domain(name, type="AAAA", enabled=False) for name in names]
     async with serving(tmp_path, *BY_CARRIER, *disabled) as clients:
         await clients.harness.put(given.zone("example.com", given.records("static", "A", "192.0.2.9")))
-        host, port = clients.node.network.asked_at
+        host, port = clients.server
 
         def reports() -> list[str]:
             for name in names:
