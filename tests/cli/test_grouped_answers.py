@@ -69,7 +69,8 @@ def test_a_plan_lists_answers_that_wait_for_a_rollout_apart(capsys: pytest.Captu
     at_once, _, afterwards = capsys.readouterr().out.partition("When the staged rollout continues:")
     assert ("192.0.2.2" in at_once, "192.0.2.3" in at_once, "192.0.2.3" in afterwards) == (True, False, True)
     assert ("1 steered answer would change at once, 1 when the rollout" in afterwards) == (render is render_plan)
-    assert ("NOW" in at_once, "NOW" in afterwards, "WITHOUT THIS CHANGE" in afterwards) == (True, False, True)
+    assert ("NOW" in at_once, "NOW" in afterwards) == (render is render_plan, False)
+    assert "without this change" in afterwards.lower()
 
 
 def test_a_drain_has_its_warnings_before_what_follows_the_rollout(capsys: pytest.CaptureFixture[str]) -> None:
@@ -80,7 +81,7 @@ def test_a_drain_has_its_warnings_before_what_follows_the_rollout(capsys: pytest
         Console(width=150, markup=False).print(line)
     at_once, _, afterwards = capsys.readouterr().out.partition("When the staged rollout continues:")
     assert "nothing is available" in at_once
-    assert "new (192.0.2.3)" in afterwards
+    assert "→ new, " in afterwards
 
 
 class Log:

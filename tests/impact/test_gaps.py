@@ -248,6 +248,17 @@ CLOSED_ELSEWHERE: list[tuple[str, tuple[Plant, ...], str]] = [
         f"simulate --address '{SERVER}'",
     ),
     ("unsteady_servers_kept:agent:mobile", (facts(agents_without_strikes=["mobile"]),), "upgrade the agent"),
+    (
+        "split_capacity:big",
+        (
+            put(
+                *(given.address(name, "192.0.2.77", server="big", capacity=9, monitors=[MONITOR]) for name in "ab"),
+                *(given.pool(name, [name, SERVER]) for name in "ab"),
+                *(given.domain(f"{name}.{ZONE}", [name], ttl=10) for name in "ab"),
+            ),
+        ),
+        "trunkline share --pools-of",
+    ),
     ("too_many_checks:max-checks", (many_names(10), facts(max_checks=5)), "--max-checks 6 "),
     (
         f"costly_checks:{SERVER}",

@@ -3,9 +3,9 @@
 from __future__ import annotations
 
 import time
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from contextlib import suppress
-from typing import TYPE_CHECKING, Annotated
+from typing import TYPE_CHECKING, Annotated, TypeVar
 
 import typer
 
@@ -27,8 +27,9 @@ if TYPE_CHECKING:
     from trunkline.results.documents import ApplyResult, Plan
     from trunkline.results.status import AddressStatus
 
+T = TypeVar("T")
 
-MAX_NAMED = 10
+MAX_NAMED = 3
 """The most addresses that a notice names."""
 
 Address = Annotated[str, typer.Argument(help="Name of the address.", autocompletion=names_of("address"))]
@@ -148,19 +149,66 @@ def title_of(names: Sequence[str]) -> str:
     return names[0] if len(names) == 1 else f"{len(names)} addresses"
 
 
-def chosen_addresses(client: Client, names: Iterable[str] | None, pools: Iterable[str] | None) -> list[str]:
-    """The names of these addresses and of the addresses in these pools, without duplicates.
+class Selection:
+    """The addresses that a command is about. Output names a server as the user did, and not by its addresses."""
+
+    def __init__(self, names_by_text: Mapping[str, Sequence[str]]) -> None:
+        self._names_by_text = names_by_text
+        self.names = list(dict.fromkeys(name for names in names_by_text.values() for name in names))
+        self.arguments = shell_arguments(*names_by_text)
+        """What means the same addresses in another command."""
+
+    def titles(self, names: Collection[str]) -> list[str]:
+        """Such as "mobile-1", or "3 addresses of mobile-1" if these are not all that were selected."""
+        remaining = set(names)
+        titles = []
+        for given, meant in self._names_by_text.items():
+            found = [name for name in meant if name in remaining]
+            remaining.difference_update(found)
+            if len(found) == len(meant):
+                titles.append(given)
+            elif found:
+                titles.append(f"{len(found)} addresses of {given}" if len(found) > 1 else found[0])
+        return [*titles, *sorted(remaining)]
+
+    def title(self, names: Collection[str]) -> str:
+        """The first `titles`. Several addresses that were named one by one are only counted."""
+        titles = self.titles(names)
+        return title_of(titles) if set(titles) == set(names) else first_names(titles, MAX_NAMED)
+
+    def verb(self, title: str) -> str:
+        """The form of "to be" that follows a title."""
+        return "is" if title in self._names_by_text or title in self.names else "are"
+
+    def grouped(self, facts: Iterable[tuple[str, T]]) -> Iterator[tuple[str, T]]:
+        """Turns facts about addresses into facts about `titles`, so that each is said once for a server."""
+        names_by_fact: dict[T, list[str]] = {}
+        for name, fact in facts:
+            names_by_fact.setdefault(fact, []).append(name)
+        return ((title, fact) for fact, names in names_by_fact.items() for title in self.titles(names))
+
+
+def select_addresses(client: Client, names: Iterable[str] | None, pools: Iterable[str] | None) -> Selection:
+    """These addresses or servers, and the addresses in these pools.
 
     Raises NotFound for an unknown pool, or a usage error if the result would be empty.
     """
-    texts = address_names(client, list(names or ()))
-    addresses = [name for text in texts for name in _names_meant_by(client, text)]
+    names_by_text = {}
+    for given in address_names(client, list(names or ())):
+        meant = _names_meant_by(client, given)
+        is_one_address = len(meant) == 1 and LIKE_ENDPOINT.search(given)
+        names_by_text[meant[0] if is_one_address else given] = meant
     for pool in pools or ():
         members = client.get("pool", pool).body.get("addresses", ())
-        addresses += [member["address"] for member in members]
-    if not addresses:
+        names_by_text |= {member["address"]: [member["address"]] for member in members}
+    if not names_by_text:
         raise typer.BadParameter("name an address, or a pool with addresses: --pool NAME")
-    return list(dict.fromkeys(addresses))
+    return Selection(names_by_text)
+
+
+def chosen_addresses(client: Client, names: Iterable[str] | None, pools: Iterable[str] | None) -> list[str]:
+    """The names of the addresses of `select_addresses`, without duplicates."""
+    return select_addresses(client, names, pools).names
 
 
 def _names_meant_by(client: Client, text: str) -> Sequence[str]:
@@ -172,9 +220,10 @@ def _names_meant_by(client: Client, text: str) -> Sequence[str]:
         if reason.code != "ambiguous":
             raise
         names: Sequence[str] = dict(reason.parameters)["names"]
-        listed = first_names(names, MAX_NAMED)
-        noun = "endpoint" if LIKE_ENDPOINT.search(text) else "server"
-        print_error(f"{text} is the {noun} of {len(names)} addresses, and means all of them: {listed}")
+        if LIKE_ENDPOINT.search(text):
+            print_error(
+                f"{text} is the endpoint of {len(names)} addresses, and means all of them: {first_names(names, 2)}"
+            )
         _warn_of_same_endpoint(client, text, names)
         return names
     if LIKE_ENDPOINT.search(text):

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Iterable, Iterator, Sequence
 from typing import TYPE_CHECKING, Annotated
 
 import typer
@@ -12,6 +12,7 @@ from rich.text import Text
 from trunkline.cli.errors import print_error
 from trunkline.cli.harm import print_harm, print_undo
 from trunkline.cli.hints import with_hints
+from trunkline.cli.moves import move_lines
 from trunkline.cli.output import MAX_ROWS, STYLES, Output, count, document_title, first_names, more, table
 from trunkline.cli.session import Session
 from trunkline.cli.traffic import render_loads
@@ -28,6 +29,9 @@ SIGNS = {"created": "+", "changed": "~", "deleted": "-"}
 
 MAX_FIELDS = 20
 """The most fields that are printed for one changed document. `--json` has all of them."""
+
+MAX_SIMILAR = 2
+"""Of more warnings of one kind, a drain prints only the first."""
 
 ANSWER_TITLES = ("now", "then")
 
@@ -84,7 +88,7 @@ def render_applied(result: ApplyResult, locate: Locate = list) -> Output:
 def print_warnings(result: ApplyResult, shown: Sequence[Problem] = ()) -> None:
     """Prints the warnings of a write to standard error, except those that its preview has `shown`."""
     warnings = [warning for warning in result.warnings if warning not in shown]
-    for line in _warnings(warnings, list):
+    for line in brief_warnings(warnings):
         print_error(with_hints(str(line)))
 
 
@@ -138,26 +142,26 @@ def render_price(plan: Plan) -> Output:
 def render_moves(plan: Plan) -> Output:
     """The preview of taking servers out or putting them back: where clients go, the traffic, and the warnings."""
     if plan.answers:
-        yield from _moves(plan.answers, plan.servers, ANSWER_TITLES)
+        yield from move_lines(plan.answers, plan)
     else:
         yield "no DNS answers change"
     yield from render_loads(plan.traffic)
-    yield from _warnings(plan.warnings, list)
+    yield from brief_warnings(plan.warnings)
     if plan.answers_after_rollout:
-        yield from ("", AFTER_ROLLOUT, "")
-        yield from _moves(plan.answers_after_rollout, plan.servers, AFTER_ROLLOUT_TITLES)
+        yield from ("", f"{AFTER_ROLLOUT} {' → '.join(AFTER_ROLLOUT_TITLES)}")
+        yield from move_lines(plan.answers_after_rollout, plan)
     yield ""
 
 
-def _moves(answers: Sequence[AnswerChange], servers: Mapping[str, str], titles: Sequence[str]) -> Output:
-    groups = group_answers(answers).groups
-    rows = table("access domain", "line", *titles)
-    for group in groups[:MAX_ROWS]:
-        before = _answer_cell(answer_text(group.row, after=False, servers=servers))
-        after = _answer_cell(answer_text(group.row, after=True, servers=servers))
-        rows.add_row(first_names(group.access_domains), group.row.line, before, after)
-    yield rows
-    yield from more(len(groups) - MAX_ROWS, "rows")
+def brief_warnings(warnings: Iterable[Problem]) -> Iterator[Text]:
+    """The warnings, without those that only repeat another for a further name or address."""
+    by_code: dict[str, list[Problem]] = {}
+    for warning in warnings:
+        by_code.setdefault(warning.reason.code, []).append(warning)
+    for similar in by_code.values():
+        shown = similar[:1] if len(similar) > MAX_SIMILAR else similar
+        yield from _warnings(shown, list)
+        yield from more(len(similar) - len(shown), "warnings of this kind")
 
 
 def changed_answers(

@@ -1,4 +1,4 @@
-"""How queries per second by address and pool are printed."""
+"""How queries per second by server, address and pool are printed."""
 
 from __future__ import annotations
 
@@ -13,7 +13,9 @@ MIN_QUERIES = 30
 
 def render_loads(loads: Loads) -> Output:
     """A table of query rates, notes on what they cover, and warnings. Yields nothing if there are few queries."""
-    shown_loads = [("address", load) for load in loads.addresses[:MAX_ROWS]]
+    addresses = loads.distinct_addresses
+    shown_loads = [("server", load) for load in loads.servers[:MAX_ROWS]]
+    shown_loads += [("address", load) for load in addresses[:MAX_ROWS]]
     pools = loads.distinct_pools
     shown_loads += [("pool", load) for load in pools[:MAX_ROWS]]
     seconds = (loads.total or loads).seconds
@@ -28,7 +30,7 @@ def render_loads(loads: Loads) -> Output:
         rows.add_row(*cells)
     yield ""
     yield rows
-    yield from more(len(loads.addresses) + len(pools) - len(shown_loads))
+    yield from more(len(loads.servers) + len(addresses) + len(pools) - len(shown_loads))
     yield Text("  " + "; ".join(map(str, loads.notes)), "dim")
     for _, load in shown_loads:
         if load.warning:

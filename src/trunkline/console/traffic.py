@@ -37,14 +37,16 @@ def rate_markup(t: Translator, load: Load) -> Markup:
 
 def loads_markup(t: Translator, loads: Loads, *notes: str) -> Markup:
     """The warnings about overload, a table with a bar for each address and pool, and notes on what was counted."""
-    rows = [(t("Address"), load) for load in loads.addresses[:MAX_ROWS]]
+    addresses = loads.distinct_addresses
+    rows = [(t("Server"), load) for load in loads.servers[:MAX_ROWS]]
+    rows += [(t("Address"), load) for load in addresses[:MAX_ROWS]]
     pools = loads.distinct_pools
     rows += [(t("Pool"), load) for load in pools[:MAX_ROWS]]
     highest_rate = max((max(load.summed.now, load.summed.rate) for _, load in rows), default=0.0) or 1.0
     titles = html_tag("th", {"scope": "col"}, t("Name")), html_tag("th", {"scope": "col"}, t("Queries/s"))
     body = html_tag("tbody", {}, *(_row(t, kind, load, highest_rate) for kind, load in rows))
     table = html_tag("table", {"class": "plain loads"}, html_tag("thead", {}, html_tag("tr", {}, *titles)), body)
-    left_out = len(loads.addresses) + len(pools) - len(rows)
+    left_out = len(loads.servers) + len(addresses) + len(pools) - len(rows)
     more = [t("… and {count} more", count=left_out)] if left_out else []
     return join_markup(*_warnings(t, loads), table, _notes(t, loads, *more, *notes))
 
@@ -61,7 +63,7 @@ def _capacity_used(t: Translator, load: Load) -> Markup:
 
 
 def _warnings(t: Translator, loads: Loads) -> Iterator[Markup]:
-    for load in loads.addresses[:MAX_ROWS]:
+    for load in loads.distinct_addresses[:MAX_ROWS]:
         if load.warning:
             yield html_tag(
                 "p", {"class": f"warned {_level_class(load)}"}, icon("warning"), span(t.reason(load.warning))

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable, Mapping
+from collections.abc import Callable, Iterable, Mapping, Sequence, Set
 from dataclasses import dataclass, replace
 from math import sqrt
 
@@ -142,7 +142,32 @@ def changed_loads(counted: Counted, old: EngineState, new: EngineState, learned:
         if _has_changed(load) or (load.capacity, load.spill_over) != (present.capacity, present.spill_over):
             address_loads.append(with_learned(load, new.compiled, learned))
     pool_loads = (before.pool(name, after) for name in before.total.pools.keys() | after.total.pools.keys())
-    return before.loads(address_loads, filter(_has_changed, pool_loads), after)
+    totals, server_of = _server_totals({load.name for load in address_loads}, before, after)
+    address_loads = [replace(load, server=server_of.get(load.name, "")) for load in address_loads]
+    return replace(before.loads(address_loads, filter(_has_changed, pool_loads), after), servers=_largest_first(totals))
+
+
+def _server_totals(changed: Set[str], before: Distribution, after: Distribution) -> tuple[list[Load], dict[str, str]]:
+    """The loads of the servers of the changed addresses, if several addresses have their queries. Also returns the
+    server of each address in these totals."""
+    members: dict[str, list[str]] = {}
+    for name in sorted(before.total.addresses.keys() | after.total.addresses.keys()) if changed else ():
+        side = after if name in after.compiled.config.addresses else before
+        members.setdefault(side.compiled.config.servers.of(name).name, []).append(name)
+    totals = []
+    server_of = {}
+    for server, names in members.items():
+        if len(names) > 1 and not changed.isdisjoint(names):
+            loads = [before.address(name, after) for name in names]
+            local = _sum_of([Rates(load.now, load.then) for load in loads])
+            total = _sum_of([load.summed for load in loads]) if before.counted.sources else None
+            totals.append(Load(server, local.now, local.then, total=total))
+            server_of.update(dict.fromkeys(names, server))
+    return totals, server_of
+
+
+def _sum_of(parts: Sequence[Rates]) -> Rates:
+    return Rates(round(sum(part.now for part in parts), 3), round(sum(part.rate for part in parts), 3))
 
 
 def _has_changed(load: Load) -> bool:

@@ -97,6 +97,7 @@ class Plan:
     lost; it is null if there are none.
 
     `servers` maps each record in `answers` to the name of its address. It omits addresses whose name equals the record.
+    `server_of` maps these addresses to their servers, unless a server is named after its only address.
 
     `answers_when_up` has the answers that would change later, if servers that are down pass their changed checks.
 
@@ -120,10 +121,20 @@ class Plan:
     harm: Harm | None = None
     answers_after_rollout: tuple[AnswerChange, ...] = ()
     price: Price = field(default_factory=Price)
+    server_of: Mapping[str, str] = field(default_factory=dict)
     warning_reasons: tuple[Reason, ...] = field(default=(), init=False)
 
     def __post_init__(self) -> None:
         object.__setattr__(self, "warning_reasons", tuple(warning.reason for warning in self.warnings))
+
+    @property
+    def server_titles(self) -> Mapping[str, str]:
+        """Like `servers`, with the names of servers in place of their addresses."""
+        titles = {
+            record: "/".join(sorted({self.server_of.get(name, name) for name in names.split("/")}))
+            for record, names in self.servers.items()
+        }
+        return {record: title for record, title in titles.items() if title != record}
 
 
 @dataclass(frozen=True)

@@ -58,6 +58,8 @@ class Load:
     Previews also have the `learned_capacity` of a server that states its load: the queries of all nodes at which it
     would state 100 %. The capacity that is fuller counts. With `capacity_unknown`, the server states its load, but has
     no capacity of either kind yet.
+
+    `server` is set in previews if the address has only a part of that server's queries.
     """
 
     name: str
@@ -68,6 +70,7 @@ class Load:
     spill_over: bool = False
     learned_capacity: float | None = None
     capacity_unknown: bool = False
+    server: str = ""
     warning: Reason | None = field(default=None, init=False)
 
     def __post_init__(self) -> None:
@@ -157,6 +160,8 @@ class Loads:
 
     Present rates are counted. So `estimated` and `sticky` concern forecasts, the time just after a change of answers,
     and nodes of older releases.
+
+    Previews have the totals of the `servers` whose queries are divided among several addresses.
     """
 
     seconds: float = 0.0
@@ -166,11 +171,21 @@ class Loads:
     left_out: float = 0.0
     sticky: float = 0.0
     total: Total | None = None
+    servers: tuple[Load, ...] = ()
+
+    @property
+    def distinct_addresses(self) -> tuple[Load, ...]:
+        """The addresses that need a row of their own. Beside a server's total, only its fullest address does."""
+        by_use = sorted(self.addresses, key=lambda load: (bool(load.warning), load.used))
+        fullest = {load.server: load for load in by_use if load.used}
+        return tuple(load for load in self.addresses if not load.server or fullest.get(load.server) is load)
 
     @property
     def distinct_pools(self) -> tuple[Load, ...]:
         """The pools that need a row of their own. A pool is left out if it gains or loses as many queries as a single
-        address, because its row would only repeat the row of that address."""
+        address, because its row would only repeat the row of that address. Totals of servers replace all pools."""
+        if self.servers:
+            return ()
         gains = [load.summed.gain for load in self.addresses if load.then is not None]
 
         def repeats_address(pool: Load) -> bool:
@@ -190,7 +205,7 @@ class Loads:
             notes.append(Reason("traffic_missing", nodes=self.total.missing))
         if any(load.is_judged_at_one_node for load in self.addresses):
             notes.append(Reason("traffic_capacity_per_node"))
-        if unknown := sorted(load.name for load in self.addresses if load.capacity_unknown):
+        if unknown := sorted({load.server or load.name for load in self.addresses if load.capacity_unknown}):
             more = len(unknown[MAX_NAMED:]) or None
             notes.append(Reason("traffic_capacity_unknown", names=tuple(unknown[:MAX_NAMED]), more=more))
         if covered.estimated:

@@ -106,11 +106,35 @@ def test_the_name_of_a_server_means_all_its_addresses(run, gtm):
     create(run, "www", CARRIERS)
     create(run, "shop", "--mobile 127.1.1.1 --telecom 127.2.2.2")
     done = run("drain", "mobile-1", "--reason", "disks", "--yes")
-    assert "3 addresses are no longer in any answer" in done.stdout, done.output
+    assert "mobile-1 is no longer in any answer" in done.stdout, done.output
     assert drained(gtm) == {"www Mobile 1", "www AAAA Mobile 1", "shop Mobile 1"}
     assert answer(gtm, "www.example.com", "AAAA", "mobile") == ["2001:db8::2"]
     assert run("undrain", "mobile-1", "--yes").exit_code == 0
     assert drained(gtm) == set()
+
+
+@pytest.mark.parametrize(("option", "count"), [("--pools-of", 2), ("--pools-of", 200), ("--servers-of", 20)])
+def test_a_drain_and_its_end_are_short_with_any_number_of_names(run, gtm, option, count):
+    def short_output(command):
+        done = run(*command.split())
+        lines = (done.stdout + done.stderr).splitlines()
+        assert done.exit_code == 0, lines
+        assert len(lines) <= 15, lines
+        assert max(map(len, lines)) <= 200, lines
+        return lines
+
+    create(run, "www", f"{CARRIERS} --unicom 127.3.3.3,2001:db8::3")
+    names = [f"n{number}.example.com" for number in range(1, count)]
+    for batch in [names] if option == "--pools-of" else [[name] for name in names]:
+        assert run("scenario", "multi-isp", *batch, option, "www.example.com", "--enable").exit_code == 0
+    gtm.apply({"addresses": [body | {"monitors": []} for body in gtm.list("address").body]})  # no server is running
+    assert f"telecom-1 → mobile-1, {count} names (line telecom)" in short_output("drain telecom-1 --dry-run")
+    assert "to end the drain: trunkline undrain telecom-1" in short_output("drain telecom-1 --reason disks")
+    short_output("drain telecom-1 --reason release --tag deploy")
+    assert "to end the drain: trunkline undrain --untagged telecom-1" in short_output("drain telecom-1 --reason fans")
+    short_output("drain telecom-1 --reason racks --at 3h --for 1h")
+    short_output("undrain --untagged telecom-1")
+    assert "ended: the drain or forced state of telecom-1" in short_output("undrain telecom-1")
 
 
 def test_a_drain_of_one_address_is_uncertain_while_its_server_is_answered(run, gtm):

@@ -123,6 +123,20 @@ def test_the_loads_of_a_few_large_networks_are_the_answers_that_they_got(node: M
     assert Distribution.present(node.meter.read(), node.state).pool("P").now == 10
 
 
+def test_a_forecast_has_the_total_of_a_server_and_only_its_fullest_address(node: Metered) -> None:
+    first, second, _ = ADDRESSES
+    node.put(given.address("a", first.endpoint, server="big", capacity=100))
+    node.put(given.address("b", second.endpoint, server="big", capacity=10))
+    node.put(weighted(sticky=False, a=1, b=1, c=1), given.domain(GTM, ["P"]))
+    answers = node.period(10, {MOBILE: 30})
+    after = advance(node.state, config=node.state.config.changed([given.override("c", "drain")], (), 99)).state
+    loads = changed_loads(node.meter.read(), node.state, after, {})
+    (total,) = loads.servers
+    assert (total.name, total.now) == ("big", pytest.approx(answers["a"] + answers["b"]))
+    assert total.rate >= 30
+    assert [load.name for load in loads.distinct_addresses] == ["b", "c"]
+
+
 def test_a_forecast_starts_from_the_counted_loads(node: Metered) -> None:
     node.put(weighted(a=1, b=1), given.domain(GTM, ["P"]))
     ((busy, _),) = node.period(10, {MOBILE: 8}).items()

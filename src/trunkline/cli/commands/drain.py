@@ -16,13 +16,13 @@ from trunkline.cli.addresses import (
     Duration,
     OverrideReason,
     Pools,
+    Selection,
     apply_feature,
-    chosen_addresses,
     put_overrides,
     read_tag,
     require_address,
+    select_addresses,
     statuses_of,
-    title_of,
 )
 from trunkline.cli.change_output import print_warnings, render_moves
 from trunkline.cli.errors import DRAIN_UNCERTAIN, print_error
@@ -30,7 +30,7 @@ from trunkline.cli.harm import RefuseHarm, Yes, confirm_harm, print_harm
 from trunkline.cli.hints import hint
 from trunkline.cli.node_client import NodeClient
 from trunkline.cli.options import DryRun, read_duration
-from trunkline.cli.output import Output, first_names, format_time
+from trunkline.cli.output import Output, first_names, format_time, more
 from trunkline.cli.schedule import At, Repeats, TimeZone, describe_schedule, read_schedule
 from trunkline.cli.session import Session
 from trunkline.cli.tables import describe_other_drain
@@ -38,7 +38,7 @@ from trunkline.client import Client
 from trunkline.client.drains import DrainPreview, preview_drain
 from trunkline.errors import Conflict, NotReady, Problem
 from trunkline.reasons.reason import Reason, several
-from trunkline.reasons.shell import shell_arguments, shell_word
+from trunkline.reasons.shell import shell_word
 
 if TYPE_CHECKING:
     from trunkline.documents.maintenance import Maintenance
@@ -61,6 +61,8 @@ MAX_CONFIRM_TIMEOUT = 60.0
 
 CACHE_MARGIN = 1.0
 """Seconds for which a resolver may use a record beyond its TTL, because it counts in whole seconds."""
+
+MAX_SIMILAR_GAPS = 3
 
 MAX_RETRIES = 10
 """How often maintenance is previewed again, because other writes came between its preview and its write."""
@@ -118,7 +120,8 @@ def drain(
         raise typer.BadParameter("--repeat and --time-zone need a start: add --at 02:00 --for 2h")
     seconds = read_duration(duration) if duration is not None else 0
     browser_seconds = 0 if browser_cache in ("0", "0s") else read_duration(browser_cache)
-    names = chosen_addresses(session.client, addresses, pools)
+    selection = select_addresses(session.client, addresses, pools)
+    names = selection.names
     for name in names:
         require_address(session.client, name)
     schedule = None
@@ -126,26 +129,29 @@ def drain(
         fields = {"name": names[0], "reason": reason.strip() or "dry run", "alert": alert}
         schedule = read_schedule(fields, at, seconds, repeat, time_zone)
     if dry_run:
-        _print_dry_run(session, names, schedule)
+        _print_dry_run(session, selection, schedule)
         return
     with _previewed(session, names, schedule, yes=yes, refuse=refuse_harm) as (shown_harm, shown_warnings):
         if schedule:
-            _plan_maintenance(session, names, schedule, shown_warnings, refuse=refuse_harm)
+            _plan_maintenance(session, selection, schedule, shown_warnings, refuse=refuse_harm)
             return
         earlier_overrides = _overrides(session.client, names)
         result = put_overrides(session.client, names, "drain", reason, duration, alert=alert, tag=tag)
     print_harm(result.harm, shown_harm)
     print_warnings(result, shown_warnings)
-    for change in result.documents:
-        if change.key in earlier_overrides:
-            print_error(_replacement_notice(change.key, earlier_overrides[change.key], tag))
-    _print_drains(session, names, tag, browser_seconds, wait=wait, is_single_address=len(names) == 1 and not pools)
+    replaced = {
+        change.key: earlier_overrides[change.key] for change in result.documents if change.key in earlier_overrides
+    }
+    for title, (noun, details) in selection.grouped(_replaced_drains(replaced, tag)):
+        print_error(f"this replaces the {noun} of {title} {details}")
+    _print_drains(session, selection, tag, browser_seconds, wait=wait, is_single_address=len(names) == 1 and not pools)
 
 
-def _print_dry_run(session: Session, names: Sequence[str], schedule: Maintenance | None) -> None:
+def _print_dry_run(session: Session, selection: Selection, schedule: Maintenance | None) -> None:
+    names = selection.names
     preview = preview_drain(session.client, names, schedule)
     times = f" {describe_schedule(schedule)}" if schedule else ""
-    summary = f"dry run: {title_of(names)} would be drained{times}; nothing was changed"
+    summary = f"dry run: {selection.title(names)} would be drained{times}; nothing was changed"
     print_harm(preview.plan.harm)
     session.print(preview.plan, [*_render_preview(preview, schedule), summary])
 
@@ -184,8 +190,8 @@ def _previewed(
 
 
 def _render_preview(preview: DrainPreview, schedule: Maintenance | None) -> Output:
-    if preview.overlapping:
-        yield Text(f"also drained at that time: {first_names(preview.overlapping, limit=10)}", "yellow")
+    if servers := dict.fromkeys(preview.plan.server_of.get(name, name) for name in preview.overlapping):
+        yield Text(f"also drained at that time: {first_names(list(servers), limit=3)}", "yellow")
     if schedule:
         yield "with the present health and traffic:"
     yield from render_moves(preview.plan)
@@ -193,7 +199,7 @@ def _render_preview(preview: DrainPreview, schedule: Maintenance | None) -> Outp
 
 def _print_drains(
     session: Session,
-    names: Sequence[str],
+    selection: Selection,
     tag: str | None,
     browser_seconds: float,
     *,
@@ -201,10 +207,9 @@ def _print_drains(
     is_single_address: bool,
 ) -> None:
     """Prints when the addresses expire from caches, and how to put them back. With `wait`, first awaits the expiry."""
-    tag_option = f"--tag {shell_word(tag)} " if tag else ""
-    way_back = "to end the drain: " + hint(f"trunkline undrain {tag_option}{shell_arguments(*names)}")
-    if wait:
-        print_error(way_back)  # printed before the wait too, because the wait may fail or be interrupted
+    names = selection.names
+    if wait:  # printed before the wait too, because the wait may fail or be interrupted
+        print_error(_way_back(selection, tag, _overrides(session.client, names)))
     drains = _confirmed_drains(session.client, names, MAX_CONFIRM_TIMEOUT if wait else CONFIRM_TIMEOUT)
     clock_offset = session.client.node_time() - time.time()
     included = f", including {browser_seconds:g} s for browsers (--browser-cache)" if browser_seconds else ""
@@ -213,18 +218,29 @@ def _print_drains(
         if remaining <= 0:
             break
         if remaining > CACHE_MARGIN:
-            print_error(f"{title_of(names)}: expires from caches in {math.ceil(remaining - CACHE_MARGIN)} s{included}")
+            print_error(
+                f"{selection.title(names)}: expires from caches in {math.ceil(remaining - CACHE_MARGIN)} s{included}"
+            )
         time.sleep(min(remaining, COUNTDOWN_INTERVAL))
         drains = _confirmed_drains(session.client, names, MAX_CONFIRM_TIMEOUT)
     bodies = [{"address": name, **session.client.json_of(override)} for name, override in drains.items()]
-    lines = [*_render_caches(drains, time.time() + clock_offset, browser_seconds)]
+    lines = [*_render_caches(selection, drains, time.time() + clock_offset, browser_seconds)]
     if expires := next((drain.expires for drain in _all_of(drains[names[0]]) if drain.tag == tag), None):
         lines.append(f"the drain ends at {format_time(expires)}")
-    for name, override in drains.items():
-        lines += (f"{name} is {describe_other_drain(drain)}" for drain in _all_of(override) if drain.tag != tag)
-    session.print(bodies[0] if is_single_address else bodies, [*lines, way_back])
+    others = ((name, drain) for name, override in drains.items() for drain in _all_of(override) if drain.tag != tag)
+    described = selection.grouped((name, describe_other_drain(drain)) for name, drain in others)
+    lines += (f"{title} {selection.verb(title)} {description}" for title, description in described)
+    session.print(bodies[0] if is_single_address else bodies, [*lines, _way_back(selection, tag, drains)])
     if wait and any(gap.kind == "uncertain" for override in drains.values() for gap in override.gaps):
         raise typer.Exit(DRAIN_UNCERTAIN)
+
+
+def _way_back(selection: Selection, tag: str | None, drains: Mapping[str, OverrideStatus]) -> str:
+    """The hint for ending this drain, and no other."""
+    option = f"--tag {shell_word(tag)} " if tag else ""
+    if not tag and any(drain.tag for override in drains.values() for drain in _all_of(override)):
+        option = "--untagged "
+    return "to end the drain: " + hint(f"trunkline undrain {option}{selection.arguments}")
 
 
 def _confirmed_drains(client: Client, names: Sequence[str], within: float) -> Mapping[str, OverrideStatus]:
@@ -242,15 +258,16 @@ def _all_of(override: OverrideStatus) -> Sequence[OverrideStatus | OtherDrain]:
     return override, *override.others
 
 
-def _replacement_notice(name: str, override: OverrideStatus, tag: str | None) -> str:
-    """A notice about what a drain with this tag replaces, because its author may rely on it. Empty if nothing is."""
-    earlier = next((drain for drain in _all_of(override) if drain.tag == tag or override.state == "up"), None)
-    if earlier is None:
-        return ""
-    noun = "drain" if override.state == "drain" else f"override ({override.state})"
-    author = earlier.by or "an unknown user"
-    end = f"was to end at {format_time(earlier.expires)}" if earlier.expires else "had no end"
-    return f"this replaces the {noun} of {name} by {author}, which {end}: {earlier.reason}"
+def _replaced_drains(overrides: Mapping[str, OverrideStatus], tag: str | None) -> Iterator[tuple[str, tuple[str, str]]]:
+    """For each address: what a drain with this tag replaces, and its details, because its author may rely on it."""
+    for name, override in overrides.items():
+        earlier = next((drain for drain in _all_of(override) if drain.tag == tag or override.state == "up"), None)
+        if earlier is None:
+            continue
+        noun = "drain" if override.state == "drain" else f"override ({override.state})"
+        author = earlier.by or "an unknown user"
+        end = f"was to end at {format_time(earlier.expires)}" if earlier.expires else "had no end"
+        yield name, (noun, f"by {author}, which {end}: {earlier.reason}")
 
 
 def _write_maintenance(client: NodeClient, names: Sequence[str], schedule: Maintenance, *, refuse: bool) -> ApplyResult:
@@ -276,15 +293,15 @@ def _write_maintenance(client: NodeClient, names: Sequence[str], schedule: Maint
 
 
 def _plan_maintenance(
-    session: Session, names: Sequence[str], schedule: Maintenance, shown: Sequence[Problem], *, refuse: bool
+    session: Session, selection: Selection, schedule: Maintenance, shown: Sequence[Problem], *, refuse: bool
 ) -> None:
+    names = selection.names
     result = _write_maintenance(session.client, names, schedule, refuse=refuse)
     print_warnings(result, shown)
-    lines: list[Text | str] = [f"{title_of(names)} will be drained {describe_schedule(schedule)}"]
-    for change in result.documents:
-        if change.what == "changed":
-            lines.append(Text(f"this replaces the maintenance that was planned for {change.key}", "yellow"))
-    arguments = shell_arguments(*names)
+    lines: list[Text | str] = [f"{selection.title(names)} will be drained {describe_schedule(schedule)}"]
+    for title in selection.titles([change.key for change in result.documents if change.what == "changed"]):
+        lines.append(Text(f"this replaces the maintenance that was planned for {title}", "yellow"))
+    arguments = selection.arguments
     if schedule.repeat:
         lines.append("to skip the next occurrence: " + hint(f"trunkline undrain --planned {arguments}"))
         lines.append("to end the series: " + hint(f"trunkline undrain --series {arguments}"))
@@ -323,25 +340,34 @@ def _drained_at(drains: Mapping[str, OverrideStatus]) -> float:
     return max(override.drained_at or 0.0 for override in drains.values())
 
 
-def _render_caches(drains: Mapping[str, OverrideStatus], now: float, browser_seconds: float) -> Output:
-    names_by_gap: dict[str, list[str]] = {}
+def _render_exceptions(selection: Selection, drains: Mapping[str, OverrideStatus]) -> Output:
+    """How users can still get the drained addresses."""
+    if answered := [name for name, override in drains.items() if override.still_answered]:
+        title = selection.title(answered)
+        domains = first_names(sorted({key for name in answered for key in drains[name].still_answered}), limit=3)
+        state = f"{title} {selection.verb(title)} being drained"
+        yield Text(f"{state}, but still answered for {domains}: nothing else is available", "yellow")
+    gaps_by_code: dict[str, dict[str, list[str]]] = {}
     for name, override in drains.items():
         for gap in override.gaps:
-            names_by_gap.setdefault(gap.because, []).append(name)
-        if override.still_answered:
-            domains = first_names(override.still_answered, limit=3)
-            yield Text(
-                f"{name} is being drained, but still answered for {domains}: nothing else is available", "yellow"
-            )
-    for because, names in names_by_gap.items():
-        yield Text(f"{title_of(names)}: {because}", "yellow")
+            gaps_by_code.setdefault(gap.reason.code, {}).setdefault(gap.because, []).append(name)
+    for similar in gaps_by_code.values():
+        for because, names in list(similar.items())[:MAX_SIMILAR_GAPS]:
+            yield Text(f"{selection.title(names)}: {because}", "yellow")
+        yield from more(len(similar) - MAX_SIMILAR_GAPS, "of this kind; --json lists all")
+
+
+def _render_caches(
+    selection: Selection, drains: Mapping[str, OverrideStatus], now: float, browser_seconds: float
+) -> Output:
+    yield from _render_exceptions(selection, drains)
     drained = {name: override for name, override in drains.items() if override.drained_at is not None}
     if not drained:
         return
     names = list(drained)
     drained_at = max(override.drained_at or 0.0 for override in drained.values())
-    verb = "is" if len(names) == 1 else "are"
-    expire_phrase = "it expires" if len(names) == 1 else "they expire"
+    verb = selection.verb(selection.title(names))
+    expire_phrase = "it expires" if verb == "is" else "they expire"
     if drained_at > now:
         cache_state = f"{expire_phrase} from caches in {math.ceil(drained_at - now)} s, at {format_time(drained_at)}"
     else:
@@ -351,6 +377,6 @@ def _render_caches(drains: Mapping[str, OverrideStatus], now: float, browser_sec
     elif browser_seconds:
         cache_state += ", also those of browsers"
     if all(override.is_complete for override in drained.values()):
-        yield Text(f"{title_of(names)} {verb} no longer in any answer; {cache_state}")
+        yield Text(f"{selection.title(names)} {verb} no longer in any answer; {cache_state}")
     else:
-        yield Text(f"{title_of(names)} {verb} drained except as stated above; apart from that, {cache_state}")
+        yield Text(f"{selection.title(names)} {verb} drained except as stated above; apart from that, {cache_state}")

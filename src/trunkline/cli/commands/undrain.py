@@ -12,14 +12,15 @@ from rich.text import Text
 from trunkline.cli.addresses import (
     Addresses,
     Pools,
-    chosen_addresses,
+    Selection,
     delete_each,
     read_tag,
     require_address,
+    select_addresses,
     statuses_of,
     title_of,
 )
-from trunkline.cli.change_output import effect_of, print_change, render_moves
+from trunkline.cli.change_output import brief_warnings, effect_of, print_change, render_moves
 from trunkline.cli.harm import RefuseHarm, Yes, confirm_harm, print_harm
 from trunkline.cli.options import AllNodes, DryRun
 from trunkline.cli.options import Reason as ReasonOption
@@ -65,7 +66,8 @@ def undrain(
     For example: trunkline undrain server-mobile
     """
     client = session.client
-    names = chosen_addresses(client, addresses, pools)
+    selection = select_addresses(client, addresses, pools)
+    names = selection.names
     for name in names:
         require_address(client, name)
     make_plan = partial(client.plan_undrain, names, planned=planned, series=series, tag=tag, untagged=untagged)
@@ -79,17 +81,17 @@ def undrain(
         return
     if dry_run:
         print_harm(plan.harm)
-        lines = [f"would end: {_subject(change)}" for change in plan.documents]
+        lines = [f"would end: {subject}" for subject in _subjects(plan.documents, selection)]
         session.print(plan, [*_render_preview(plan), *lines, "dry run: nothing was changed"])
         return
 
     def render(result: ApplyResult) -> Output:
         yield from _render_preview(plan)
-        yield from (f"ended: {_subject(change)}" for change in result.documents)
+        yield from (f"ended: {subject}" for subject in _subjects(result.documents, selection))
         new_warnings = [warning for warning in result.warnings if warning not in plan.warnings]
-        yield from (Text(f"warning: {warning}", "yellow") for warning in new_warnings)
+        yield from brief_warnings(new_warnings)
         yield f"revision {result.revision}: {effect_of(result)}"
-        yield from _render_remaining(client, names, is_in_effect=result.published)
+        yield from _render_remaining(client, selection, is_in_effect=result.published)
 
     with confirm_harm(make_plan, yes=yes, refuse=refuse_harm) as confirmed:
         result = client.undrain(names, planned=planned, series=series, tag=tag, untagged=untagged, why=reason)
@@ -114,7 +116,7 @@ def _undrain_on_older_node(
         return
     plans = [client.plan_deletion(kind, name) for name in affected_names]
     changes = tuple(change for plan in plans for change in plan.documents)
-    lines = [f"would end: {_subject(change)}" for change in changes]
+    lines = [f"would end: {_subject(change)} of {change.key}" for change in changes]
     session.print(client.replace(plans[0], documents=changes), [*lines, "dry run: nothing was changed"])
 
 
@@ -123,24 +125,32 @@ def _render_preview(plan: Plan) -> Output:
         yield from render_moves(plan)
 
 
+def _subjects(changes: Sequence[DocumentChange], selection: Selection) -> list[str]:
+    subjects = selection.grouped((change.key, _subject(change)) for change in changes)
+    return [f"{subject} of {title}" for title, subject in subjects]
+
+
 def _subject(change: DocumentChange) -> str:
     if change.kind == "override" and change.what != ChangeKind.DELETED:
-        return f"one of the drains of {change.key}"
+        return "one of the drains"
     if change.kind == "override":
-        return f"the drain or forced state of {change.key}"
+        return "the drain or forced state"
     if change.what == ChangeKind.DELETED:
-        return f"the planned maintenance of {change.key}"
-    return f"the next occurrence of the maintenance of {change.key}"
+        return "the planned maintenance"
+    return "the next occurrence of the maintenance"
 
 
-def _render_remaining(client: Client, names: Sequence[str], *, is_in_effect: bool) -> Output:
+def _render_remaining(client: Client, selection: Selection, *, is_in_effect: bool) -> Output:
     """What still keeps these addresses out of the answers, now or later."""
-    statuses = statuses_of(client, names) if is_in_effect else {}
-    for name, status in statuses.items():
-        if not status.available:
-            yield Text(f"{name} is still not available: {status.because}", "yellow")
-    for name, maintenance in _planned_for(client, names).items():
-        yield f"{name} will be drained {describe_schedule(maintenance)}"
+    statuses = statuses_of(client, selection.names) if is_in_effect else {}
+    causes: dict[str, str] = {}  # the checks of a server fail in different words, so the first speaks for the others
+    unavailable = (status for status in statuses.values() if not status.available)
+    facts = ((status.name, causes.setdefault(status.endpoint, status.because)) for status in unavailable)
+    for title, cause in selection.grouped(facts):
+        yield Text(f"{title} {selection.verb(title)} still not available: {cause}", "yellow")
+    planned = _planned_for(client, selection.names).items()
+    for title, times in selection.grouped((name, describe_schedule(maintenance)) for name, maintenance in planned):
+        yield f"{title} will be drained {times}"
 
 
 def _planned_for(client: Client, names: Sequence[str]) -> Mapping[str, Maintenance]:

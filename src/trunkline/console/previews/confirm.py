@@ -160,7 +160,7 @@ def _draw_changes(t: Translator, plan: Plan) -> None:
     if plan.price.reasons:
         Text("p", t.reason(several(plan.price.reasons)), "price")
     if plan.answers or not plan.zones:
-        draw_answers(t, plan.answers, servers=plan.servers)
+        draw_answers(t, plan.answers, servers=plan.server_titles)
     draw_consequences(t, plan)
     draw_later_answers(t, plan)
 
@@ -185,7 +185,7 @@ def draw_later_answers(t: Translator, plan: Plan) -> None:
     if later_answers := plan.answers_when_up:
         draw_answers(t, later_answers, t("Answers that change if the next checks of the changed servers succeed"))
     if later_answers := plan.answers_after_rollout:
-        draw_answers(t, later_answers, t("Answers that change when the staged rollout continues"), plan.servers)
+        draw_answers(t, later_answers, t("Answers that change when the staged rollout continues"), plan.server_titles)
 
 
 def _draw_problems(t: Translator, problems: Sequence[Problem]) -> None:

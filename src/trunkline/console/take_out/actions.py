@@ -41,7 +41,7 @@ async def force_up(ctx: PageContext, name: str, seconds: int = NO_END) -> ApplyR
         options = {NO_END: t("until it is removed"), SHORT_OVERRIDE: short, **durations(t)}
         duration = ui.select(options, value=seconds, label=t("Duration")).classes("wide")
         draw_consequences(t, plan)
-        draw_answers(t, plan.answers, servers=plan.servers)
+        draw_answers(t, plan.answers, servers=plan.server_titles)
         draw_later_answers(t, plan)
 
         async def write() -> ApplyResult:

@@ -132,7 +132,7 @@ class _DrainForm:
             if preview.overlapping:
                 draw_warning(t("Also drained at that time: {names}", names=shorten_list(preview.overlapping)))
             draw_consequences(t, preview.plan)
-            draw_answers(t, preview.plan.answers, servers=preview.plan.servers)
+            draw_answers(t, preview.plan.answers, servers=preview.plan.server_titles)
             draw_later_answers(t, preview.plan)
 
     async def write(self) -> ApplyResult | None:

@@ -105,6 +105,7 @@ def _plan(present: Present, prepared: PreparedChange, reports: ReportsByTask) ->
     )
     sides = [side.state.compiled for before, after, _ in expected.transitions for side in (before, after)]
     harm = find_harm(expected.transitions, changes)
+    names_by_record = _server_names((*answers, *later_answers), *sides)
     return Plan(
         revision=prepared.before.revision,
         documents=changes,
@@ -113,7 +114,8 @@ def _plan(present: Present, prepared: PreparedChange, reports: ReportsByTask) ->
         answers_when_up=last.answers_when_up(),
         zones=zone_changes(prepared.before.zones, changes, last.before.state.compiled, last.after.state.compiled),
         traffic=changed_loads(present.counted, first.before.state, first.after.state, present.learned),
-        servers=_server_names((*answers, *later_answers), *sides),
+        servers=names_by_record,
+        server_of=_servers_of((name for names in names_by_record.values() for name in names.split("/")), prepared),
         harm=with_lost_settings(harm, prepared.before.settings, prepared.after.settings),
         answers_after_rollout=later_answers,
     )
@@ -180,6 +182,16 @@ def _server_names(changes: Sequence[AnswerChange], *sides: Compiled) -> dict[str
             for record in address.shown:
                 names_by_record.setdefault(record, set()).add(address.name)
     return {record: "/".join(sorted(names)) for record, names in sorted(names_by_record.items()) if names != {record}}
+
+
+def _servers_of(addresses: Iterable[str], prepared: PreparedChange) -> dict[str, str]:
+    """The servers of these addresses."""
+    servers = {}
+    for name in addresses:
+        config = prepared.after if name in prepared.after.addresses else prepared.before
+        if (server := config.servers.of(name).name) != name:
+            servers[name] = server
+    return servers
 
 
 def _warn_of_fallbacks(before: Compiled, after: Compiled) -> list[Problem]:

@@ -186,3 +186,15 @@ def plan_warning(installation: Installation) -> Findings:
         where = ": ".join(filter(None, (warning.place, warning.field)))
         summary = Reason("located", where=where, cause=warning.reason)
         yield Finding(f"{code}:{warning.place}", summary, Reason("close_plan_warning"))
+
+
+def split_capacity(installation: Installation) -> Findings:
+    """Servers with a capacity whose queries are divided among copies of an address."""
+    config = installation.config
+    limited = (name for name, address in config.addresses.items() if address.capacity)
+    for server in config.servers.grouped(limited):
+        used = [address for address in server.addresses if address.name in server.types]
+        copies = Counter(address.endpoint for address in used)
+        if any(address.capacity and copies[address.endpoint] > 1 for address in used):
+            summary = Reason("capacity_is_split", name=server.name, count=len(used))
+            yield Finding(server.name, summary, Reason("close_split_capacity"), ["trunkline share --pools-of NAME"])

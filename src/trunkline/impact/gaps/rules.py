@@ -29,6 +29,7 @@ RULES: Mapping[str, Callable[[Installation], Findings]] = {
     "weak_point": failover.weak_point,
     "slow_failover": failover.slow_failover,
     "unsteady_servers_kept": failover.unsteady_servers_kept,
+    "split_capacity": failover.split_capacity,
     "too_many_checks": pace.too_many_checks,
     "costly_checks": price.costly_checks,
     "carrier_without_location": locations.carrier_without_location,

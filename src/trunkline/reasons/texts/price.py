@@ -31,6 +31,18 @@ TEXTS = {
         "checks take bandwidth and capacity from users, and can overload a small server",
         "健康检查会占用本应服务用户的带宽和处理能力，可能压垮小型服务器",
     ),
+    "capacity_is_split": Text(
+        "the queries of {name} are divided among {count:,} addresses, and spill-over does not see their total",
+        "{name} 的查询分散在 {count:,} 个地址上，溢出看不到其总量",
+    ),
+    "because_of_split_capacity": Text(
+        "a capacity holds for one address, so the server can be overloaded without a warning",
+        "容量只对单个地址有效，因此服务器可能已经过载却没有警告",
+    ),
+    "close_split_capacity": Text(
+        "let the names share pools, or give each address its part of the server's capacity and accept this gap",
+        "请让这些域名共用地址池；或把服务器的容量分配给各个地址，然后接受此项",
+    ),
     "close_by_sharing": Text(
         "several names check the same servers separately: let them share the pools and checks of {name}",
         "多个域名在分别检查相同的服务器：请让这些域名共用 {name} 的地址池和健康检查",
