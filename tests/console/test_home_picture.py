@@ -111,6 +111,7 @@ def test_a_dead_machine_with_twenty_names_and_both_versions_is_one_column(
     # The card appears with the first of the server's four checks that fails.
     node = console.tutorial.node
     eventually(lambda: node.run("status").stdout.splitlines()[0], lambda headline: "unicom-1 down" in headline)
+    expect(card.locator("h3")).to_have_text(re.compile(r"^unicom-1 \D+20 "))
 
     button(card, t("Drain …")).click()
     page.get_by_label(t("Reason (visible to all users)")).fill("new disks")

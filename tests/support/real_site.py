@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterator, Mapping, Sequence
 from typing import Any
 
 from tests.support import given
@@ -20,10 +20,12 @@ FOR_DOCUMENTATION: Endpoints = {
 }
 
 
-def real_site(endpoints: Endpoints = FOR_DOCUMENTATION, **domain_fields: Any) -> Iterator[Document]:
+def real_site(
+    endpoints: Endpoints = FOR_DOCUMENTATION, names: Sequence[str] = NAMES, **domain_fields: Any
+) -> Iterator[Document]:
     """Addresses such as `www AAAA mobile` on the server `mobile-1`, with the monitor `web`. The server on China
     Telecom is also for all other users."""
-    for name in NAMES:
+    for name in names:
         for index, (record_type, version) in enumerate((("A", "IPv4"), ("AAAA", "IPv6"))):
             pools = []
             for carrier, pair in endpoints.items():

@@ -16,7 +16,7 @@ from trunkline.documents.access_domain import SteeringSettings
 from trunkline.documents.config import Config, Key
 from trunkline.documents.contact_group import BAD, Event, Severity
 from trunkline.documents.line_names import lines_in
-from trunkline.documents.servers import Servers
+from trunkline.documents.servers import Server, Servers
 from trunkline.health.availability import Availability, missed_pools
 from trunkline.health.by_line import main_lines
 from trunkline.health.events import (
@@ -35,6 +35,7 @@ from trunkline.health.events import (
 from trunkline.health.status import Health
 from trunkline.health.utilisation import Overload
 from trunkline.impact.checked_pages import only_checked
+from trunkline.impact.faults import Faults
 from trunkline.impact.history.news import IncidentNews, UserNews
 from trunkline.impact.history.parts import Parts, Readers
 from trunkline.impact.moved_load import MovedLoad
@@ -91,7 +92,9 @@ def alerts_for(changes: Iterable[StatusChange], situation: Situation, gate: Gate
 
     An internal error in one alert does not prevent the others.
     """
-    ready_changes = gate.ready(changes, situation.config, situation.availability, now, situation.incident_of)
+    ready_changes = gate.ready(
+        changes, situation.config, situation.availability, now, situation.incident_of, situation.is_in_doubt
+    )
     impacts = _Impacts(ready_changes, situation)
     # The "users" of pools are the access domains that refer to them. Cached, because many addresses of a pool may fail
     # at once.
@@ -311,6 +314,7 @@ class _Impacts:
         self._news_for = cache(self._find_news_for)
         self._titles = cache(self._find_title)
         self._is_in_doubt = cache(situation.is_in_doubt)
+        self._is_server_down = cache(self._are_all_down)
 
     def of(self, change: StatusChange, users: Users) -> Impact:
         """What a change means for the clients of the access domains in `users`."""
@@ -351,7 +355,18 @@ class _Impacts:
         if doubtful := self.doubtful_replacements(change):
             warnings += (Reason("replacement_in_doubt", names=tuple(config.servers.names(doubtful))),)
         endpoint = config.addresses[name].endpoint
-        return (ServerPart(server, name, endpoint, users.first, effect, warnings, impact.without_server, *rates),)
+        is_down = change.event in BAD and self._is_server_down(server)
+        impacts = effect, warnings, impact.without_server, *rates
+        return (ServerPart(server, name, endpoint, users.first, *impacts, self._faults, is_down),)
+
+    @cached_property
+    def _faults(self) -> Faults:
+        return Faults.at(self._situation.config, self._situation.availability)
+
+    def _are_all_down(self, server: Server) -> bool:
+        statuses = map(self._situation.availability.addresses.get, server.types)
+        are_down = (status and status.health is Health.EXCEPTIONAL and not status.is_split for status in statuses)
+        return bool(server.types) and all(are_down)
 
     def news(self, change: StatusChange) -> UserNews | None:
         """Which users a failure affects, or what a recovery has ended for them."""
@@ -385,7 +400,7 @@ class _Impacts:
             return IncidentTitle(id)
         headline = news.headline_of(id, is_in_doubt=self._is_incident_in_doubt(id))
         whole = None if part is incident else self._titles(id, self._parts.readers_of_incident(incident))
-        return IncidentTitle(id, headline, part.cause(self._situation.config.servers).reason, readers, whole)
+        return IncidentTitle(id, headline, part.cause(self._situation.config).reason, readers, whole)
 
     def doubtful_replacements(self, change: StatusChange) -> tuple[str, ...]:
         """The servers that clients get in place of a failed address, and whose last check has failed too."""

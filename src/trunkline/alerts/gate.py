@@ -19,6 +19,7 @@ from trunkline.documents.config import Config
 from trunkline.documents.contact_group import BAD, Event, Severity
 from trunkline.documents.failover_time import detection_time, monitor_detection_time
 from trunkline.documents.monitors.monitor import Monitor
+from trunkline.documents.servers import Server
 from trunkline.health.availability import Availability
 from trunkline.health.events import (
     StatusChange,
@@ -36,7 +37,13 @@ from trunkline.reasons.reason import Reason
 from trunkline.runtime.supervise import skipped_on_error
 
 MAX_WAIT = 8.0
-"""Seconds for which the first failure of an incident waits for others at most. The message is then out within 10 s."""
+"""Seconds for which the first failure of an incident waits for other servers. The message is then out within 10 s."""
+
+MAX_SERVER_WAIT = 30.0
+"""If a round of checks takes at most this many seconds, the first failure also waits for the rest of its server."""
+
+SERVER_WAIT_STEP = 1.0
+"""Seconds after which the rest of that server is looked at again."""
 
 MAX_LATER_WAIT = 60.0
 """Seconds for which failures wait at most if the beginning of their incident has just been reported."""
@@ -102,6 +109,11 @@ class _Wait:
     """Whether the incident has left a name without a working server."""
     latest: float = math.inf
     """Further failures do not prolong the wait beyond this time."""
+
+    def may_be_prolonged(self, now: float) -> bool:
+        """Whether this first wait has ended before a short round of checks."""
+        is_round_short = self.round_ends <= self.since + MAX_SERVER_WAIT
+        return self.is_first and is_round_short and self.due <= now < min(self.round_ends, self.latest)
 
     def is_over(self, now: float) -> bool:
         """A clock that is set back must not prolong the wait."""
@@ -171,6 +183,7 @@ class Gate:
         availability: Availability,
         now: float,
         incident_of: IncidentOf = lambda address: "",
+        is_in_doubt: Callable[[str], bool] = lambda address: False,
     ) -> list[StatusChange]:
         """The changes that become alerts now.
 
@@ -186,6 +199,8 @@ class Gate:
                 delayed.wait.due = now
             for sent in self._sent.values():
                 sent.recovered = -math.inf
+        with skipped_on_error("waiting for the other checks of a server"):
+            self._wait_for_servers(config, now, is_in_doubt)
         ready_changes = []
         for change in changes:
             with skipped_on_error("delaying an alert"):
@@ -198,6 +213,34 @@ class Gate:
         held_times = (change.status.at for _, change in self._delayed.values() if change.event in BAD)
         self.oldest_failure = min(held_times, default=math.inf)
         return ready_changes + [change for change in due_changes if change.subject not in ready_subjects]
+
+    def _wait_for_servers(self, config: Config, now: float, is_in_doubt: Callable[[str], bool]) -> None:
+        """Prolongs a first wait that is over, while more of its servers' checks are about to fail. The checks of a
+        server are spread over their interval, and half of them would read like broken applications."""
+        ending = {wait for wait in self._waits.values() if wait.may_be_prolonged(now)}
+        if not ending:
+            return
+        failed = (name for kind, name in self._delayed if kind == "address" and self.holds_failure(kind, name))
+        for server, names in config.servers.grouped(failed).items():
+            waits = ending.intersection(self._delayed["address", name].wait for name in names)
+            if waits and self._is_undecided(server, names, is_in_doubt):
+                for wait in waits:
+                    wait.due = min(now + SERVER_WAIT_STEP, wait.round_ends, wait.latest)
+
+    def _is_undecided(self, server: Server, failed: Sequence[str], is_in_doubt: Callable[[str], bool]) -> bool:
+        """Whether the failed addresses differ in their lines, or another is likely to follow: its last check has
+        failed, or several with its endpoint are down."""
+        if len({self._delayed["address", name].change.status.down_lines for name in failed}) > 1:
+            return True
+        waiting = set(failed)
+        failures_at = Counter(address.endpoint for address in server.addresses if address.name in waiting)
+        for address in server.addresses:
+            sent = self._sent.get(("address", address.name))
+            is_known = address.name in waiting or (sent and sent.severity)
+            may_fail = address.monitors and address.name in server.types and not is_known
+            if may_fail and (failures_at[address.endpoint] > 1 or is_in_doubt(address.name)):
+                return True
+        return False
 
     def _take(self, change: StatusChange, config: Config, now: float, incident_of: IncidentOf) -> list[StatusChange]:
         """Delays a change, or returns it. A failure that ends while it waits is returned with its end."""

@@ -7,6 +7,7 @@ from typing import NamedTuple
 
 from trunkline.documents.servers import Server, Title
 from trunkline.health.events import MAX_LISTED_NAMES, AlertReasons
+from trunkline.impact.faults import Faults, NameFault
 from trunkline.impact.moved_load import MovedLoad
 from trunkline.impact.name_counts import count_names
 from trunkline.impact.server_problems import first_names
@@ -39,6 +40,9 @@ class ServerPart(NamedTuple):
     usual_rate: float
     present_rate: float
     """Queries per second of the address, without its failure and with it."""
+    faults: Faults
+    is_server_down: bool
+    """Whether all addresses of the server are down, including those whose alerts are in another message."""
 
 
 def fault_of(title: Reason) -> Hashable:
@@ -47,9 +51,20 @@ def fault_of(title: Reason) -> Hashable:
     return fault_of(parameters["title"]) if "title" in parameters else (title.code, parameters.get("lines"))
 
 
+def name_fault_of(parts: Sequence[ServerPart]) -> NameFault | None:
+    """None unless the parts are about only some of the names of their servers."""
+    if any(part.is_server_down for part in parts):
+        return None
+    return parts[-1].faults.of_names([part.address for part in parts])
+
+
 def subject_of(parts: Sequence[ServerPart]) -> Title:
-    """Such as "mobile-1", "IPv6 of mobile-1", or "part of mobile-1"."""
+    """Such as "mobile-1", "IPv6 of mobile-1", "pay.example.com on mobile-1", or "part of mobile-1"."""
+    if fault := name_fault_of(parts):
+        return fault.subject
     server = parts[0].server
+    if server.is_named and any(part.is_server_down for part in parts):
+        return server.name
     titles = server.titles([part.address for part in parts])
     return Reason("part_of_server", name=server.name) if len(titles) > 1 else titles[0]
 
@@ -57,7 +72,9 @@ def subject_of(parts: Sequence[ServerPart]) -> Title:
 def paragraph(reasons: AlertReasons, parts: Sequence[ServerPart], headline: Reason | None) -> AlertReasons:
     """The `reasons` of the most important alert, extended to all parts."""
     without_server = count_names({tuple(part.domains): part.without_server for part in parts}.items())
-    title = _retitled(reasons.title, subject_of(parts), headline, without_server)
+    title = _retitled(reasons.title, parts, headline, without_server)
+    if title.code == "address_fails" and any(part.is_server_down for part in parts):  # other titles count the names
+        title = parts[-1].faults.title(parts[-1].server.types) or title
     if len(parts) == 1:
         return AlertReasons(title, reasons.body)
     warnings = dict.fromkeys(warning for part in parts for warning in part.warnings)
@@ -69,7 +86,9 @@ def paragraph(reasons: AlertReasons, parts: Sequence[ServerPart], headline: Reas
     }
     replaced = (*_EFFECTS, *_LOADS, *_DETAILS, "replacement_in_doubt")
     others = [for_all.get(other.code, other) for other in _sentences(reasons.body) if other.code not in replaced]
-    sentences = list(dict.fromkeys([*_effects(parts), *filter(None, [load]), *warnings, *others]))
+    is_one_server = len({part.server.name for part in parts}) == 1  # otherwise no server is left to move users to
+    moves = [*_effects(parts), *filter(None, [load])] if is_one_server else []
+    sentences = list(dict.fromkeys([*moves, *warnings, *others]))
     domains = sorted({key for part in parts for key in part.domains})
     details = [Reason("endpoint_is", endpoint=tuple(sorted({part.endpoint for part in parts})))]
     if 0 < len(domains) < MAX_LISTED_NAMES:  # a longer list may be incomplete
@@ -78,15 +97,17 @@ def paragraph(reasons: AlertReasons, parts: Sequence[ServerPart], headline: Reas
     return AlertReasons(title, Reason("message", sentences=tuple(sentences)))
 
 
-def _retitled(title: Reason, subject: Title, headline: Reason | None, without_server: int) -> Reason:
+def _retitled(title: Reason, parts: Sequence[ServerPart], headline: Reason | None, without_server: int) -> Reason:
     parameters = dict(title.parameters)
+    if title.code == "address_fails" and (fault := name_fault_of(parts)):
+        return fault.sentence
     if "title" not in parameters:
-        return Reason(title.code, **parameters | {"name" if "name" in parameters else "address": subject})
+        return Reason(title.code, **parameters | {"name" if "name" in parameters else "address": subject_of(parts)})
     if headline and "headline" in parameters:
         parameters["headline"] = headline
     if title.code == "without_server":
         parameters["count"] = without_server
-    parameters["title"] = _retitled(parameters["title"], subject, headline, without_server)
+    parameters["title"] = _retitled(parameters["title"], parts, headline, without_server)
     return Reason(title.code, **parameters)
 
 
@@ -111,5 +132,5 @@ def _effects(parts: Sequence[ServerPart]) -> Iterator[Reason]:
         count = count_names([(keys, dict(effect.parameters)["count"]) for keys, effect in effects.items()])
         first = next(iter(effects.values()))
         total = Reason(first.code, **dict(first.parameters) | {"count": count})
-        titles = same[0].server.titles([part.address for part in same])
+        titles = same[0].faults.subjects([part.address for part in same])
         yield total if len(alike) == 1 else Reason("located", where=first_names(titles), cause=total)

@@ -6,7 +6,7 @@ The most important part comes first, and the text says what is left out.
 from __future__ import annotations
 
 from bisect import bisect_left
-from collections.abc import Callable, Hashable, Sequence
+from collections.abc import Callable, Hashable, Iterable, Iterator, Sequence
 from dataclasses import dataclass, replace
 from datetime import UTC
 from functools import partial
@@ -16,7 +16,7 @@ from zoneinfo import ZoneInfo
 
 from trunkline.alerts.language import alert_language
 from trunkline.alerts.limits import TextLimit
-from trunkline.alerts.servers import ServerPart, fault_of, paragraph, subject_of
+from trunkline.alerts.servers import ServerPart, fault_of, name_fault_of, paragraph, subject_of
 from trunkline.documents.contact_group import BAD, Event, LanguageCode, Severity
 from trunkline.health.events import AlertReasons, Message
 from trunkline.reasons.reason import Language, Reason
@@ -283,7 +283,27 @@ def _by_server(alerts: Sequence[Alert]) -> list[Alert]:
     for alert in alerts:
         fault = (alert.parts[0].server.name, fault_of(alert.reasons.title)) if alert.parts and alert.reasons else None
         groups.setdefault((fault or alert.id, alert.event), []).append(alert)
-    return [_joined(group) for group in groups.values()]
+    return [_joined(group) for group in _across_servers(groups.values())]
+
+
+def _across_servers(groups: Iterable[list[Alert]]) -> Iterator[list[Alert]]:
+    """Unites the groups that say the same about a name on all its servers."""
+    by_names: dict[Hashable, list[list[Alert]]] = {}
+    for group in groups:
+        first = group[0]
+        parts = _parts_of(group)
+        key: Hashable = first.id
+        if parts and first.reasons and name_fault_of(parts):
+            key = parts[0].faults.names_on(part.address for part in parts), fault_of(first.reasons.title)
+        by_names.setdefault(key, []).append(group)
+    for related in by_names.values():
+        united = [alert for group in related for alert in group]
+        fault = name_fault_of(_parts_of(united)) if len(related) > 1 else None
+        yield from [united] if fault and fault.is_everywhere else related
+
+
+def _parts_of(alerts: Iterable[Alert]) -> tuple[ServerPart, ...]:
+    return tuple(part for alert in alerts for part in alert.parts)
 
 
 def _joined(alerts: Sequence[Alert]) -> Alert:
@@ -291,7 +311,7 @@ def _joined(alerts: Sequence[Alert]) -> Alert:
     first = alerts[0] if alerts[0].event in BAD else max(alerts, key=lambda alert: alert.at)
     if not (first.parts and first.reasons):
         return first
-    parts = tuple(part for alert in alerts for part in alert.parts)
+    parts = _parts_of(alerts)
     incident = next((title for title in _incidents_of(alerts) if title.headline), first.incident)
     headline = incident.headline if incident and len(alerts) > 1 else None
     return replace(first, reasons=paragraph(first.reasons, parts, headline), parts=parts, incident=incident)

@@ -28,14 +28,15 @@ def report_of(incident: LoggedIncident) -> Reason:
 
 
 def causes_of(incident: LoggedIncident) -> Iterator[Reason]:
-    """What the failures share, unless it is just one address, and a sentence for each of them."""
-    is_single = incident.cause_kind == "server" and incident.cause_count == 1
+    """What the failures share, unless it is just one server, and a sentence for each of them."""
+    is_single = incident.cause_kind == "server" and len(incident.shown_causes) == 1
     if incident.cause_reason and not is_single and incident.cause_kind != "configuration":
         yield Reason("report_shared_cause", cause=incident.cause_reason)
-    for cause in incident.causes:
-        kind = cause.kind.replace("_", " ")
-        yield Reason("report_cause", kind=kind, name=cause.name, cause=cause.reason, beside=tuple(cause.beside) or None)
-    if more := incident.cause_count - len(incident.causes):
+    for cause in incident.shown_causes:
+        kind = None if cause.title else cause.kind.replace("_", " ")
+        name = cause.title or cause.name
+        yield Reason("report_cause", kind=kind, name=name, cause=cause.reason, beside=tuple(cause.beside) or None)
+    if more := incident.further_causes:
         yield Reason("report_more_causes", count=more)
     if incident.failed_percent:
         yield Reason("report_failed_checks", percent=incident.failed_percent)

@@ -89,6 +89,9 @@ def _cell(t: Translator, cell: GridCell) -> Markup:
     elif cell.state in ("down", "failing") and cell.since:
         notes.append(duration(t, cell.since))
     classes = f"state-{state.code} answered" if cell.is_answered else f"state-{state.code}"
+    if cell.working_names:
+        notes.append(t.reason(Reason("other_names_work", count=cell.working_names)))
+        classes += " some-names"
     return html_tag("td", {"class": classes}, label, *(span(note, "cell-note") for note in notes))
 
 

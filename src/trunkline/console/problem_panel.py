@@ -200,6 +200,9 @@ def _heading(t: Translator, problem: ListedProblem) -> Markup:
     title = grid_title(t, problem.grid)
     cause = t.reason(problem.cause_reason)
     explanation = html_tag("p", {"class": "cause"}, t("Cause: {text}", text=cause)) if title else ""
+    if problem.fault_reason and title:
+        explanation = join_markup(html_tag("p", {}, title), explanation)
+        title = t.reason(problem.fault_reason)
     return join_markup(html_tag("h3", {}, title or cause), link, " ", *others, age, explanation)
 
 

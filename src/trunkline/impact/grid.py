@@ -22,6 +22,7 @@ from trunkline.health.by_line import (
     stand_ins,
 )
 from trunkline.health.status import Health
+from trunkline.impact.faults import Faults
 from trunkline.impact.incidents import ANY, widest_lines
 from trunkline.impact.server_problems import first_names
 from trunkline.impact.typed_names import typed_name
@@ -79,6 +80,7 @@ class GridMaker:
         self._busiest = nlargest(MAX_BUSY_DOMAINS, rates, key=rates.__getitem__)
         self._results_of = cache(results_of)
         self._stand_ins = stand_ins(self._config)
+        self._working_names = cache(Faults.at(self._config, state.current).working_names)
 
     def grid(self, problem: ListedProblem, is_cause: Callable[[str], bool]) -> Grid | None:
         """The grid of a problem; None if no name uses its servers. `is_cause` says whether an address belongs to the
@@ -199,7 +201,8 @@ class GridMaker:
         results = [result for name in in_state for result in self._results_for(name, lines)]
         since = max((result.since for result in results if result.is_down and result.since), default=None)
         is_answered = any(name in answered for name in addresses)
-        return GridCell(state, is_answered, _failed_share(results), since, version if is_one_version else "")
+        working = self._working_names(self._config.servers.of(addresses[0])) if state in BAD_STATES else 0
+        return GridCell(state, is_answered, _failed_share(results), since, version if is_one_version else "", working)
 
     def _results_for(self, name: str, lines: Sequence[str]) -> list[LocationResult]:
         """The results of the locations that represent the users on these lines."""

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Hashable, Iterable, Iterator, Mapping, Sequence
 from dataclasses import replace
-from functools import lru_cache
+from functools import cached_property, lru_cache
 from heapq import nsmallest
 from itertools import islice
 from operator import attrgetter
@@ -14,6 +14,7 @@ from trunkline.documents.config import Config, Key
 from trunkline.documents.servers import Title
 from trunkline.health.by_line import main_lines
 from trunkline.impact.checked_pages import only_checked
+from trunkline.impact.faults import Faults
 from trunkline.impact.incidents import MAX_EXAMPLES, MAX_IN_SENTENCE
 from trunkline.impact.name_counts import is_ipv6, names_of
 from trunkline.impact.outages import Outage, only_version
@@ -129,6 +130,12 @@ class _Rows:
         self._flapping = flapping
         self._failed_by_pool = _failed_by_pool(incidents, config)
         self._first_failures: dict[Hashable, Incident] = {}
+        self._troubled = set(_addresses(incidents))
+
+    @cached_property
+    def _faults(self) -> Faults:
+        addresses = self._config.addresses
+        return Faults(self._config, lambda name: name not in self._troubled and bool(addresses[name].monitors))
 
     def of_outage(self, outage: Outage, incidents: Sequence[Incident]) -> ListedProblem:
         """The row that says which names are down, and because of which incidents."""
@@ -285,8 +292,9 @@ class _Rows:
 
     def _states(self, incidents: Sequence[Incident]) -> list[Reason]:
         """The first few states that these objects are in."""
-        groups = islice(_grouped(incidents, self._state_key), MAX_IN_SENTENCE)
-        return [_state(alike, self._config) for alike in groups]
+        is_one_fault = _are_down(incidents) and self._faults.of_names(_addresses(incidents))
+        groups = [incidents] if is_one_fault else islice(_grouped(incidents, self._state_key), MAX_IN_SENTENCE)
+        return [_state(alike, self._config, self._faults) for alike in groups]
 
     def _problem(
         self, kind: Kind, subject: str, summary: Reason, incidents: Sequence[Incident], extent: _Extent
@@ -312,10 +320,13 @@ class _Rows:
             cause=cause,
         )
         whole = self._extent_of(incidents)
+        fault = self._faults.title(addresses) if _are_down(incidents) else None
         return replace(
             row,
             incident=recorded.id if recorded else "",
             also_affected=max(whole.access_domains - extent.access_domains, 0),
+            fault=str(fault or ""),
+            fault_reason=fault,
             name_count=extent.name_count,
             further_names=max(whole.name_count - extent.name_count, 0),
         )
@@ -380,11 +391,28 @@ def _addresses(incidents: Sequence[Incident]) -> list[str]:
     return sorted(incident.name for incident in incidents if incident.kind == "address")
 
 
-def _state(incidents: Sequence[Incident], config: Config) -> Reason:
+def _are_down(incidents: Sequence[Incident]) -> bool:
+    """Whether these are addresses that fail all their checks, for all lines."""
+    return bool(incidents) and all(
+        incident.state == "down" and not incident.lines and not _is_unsteady(incident.reason) for incident in incidents
+    )
+
+
+@lru_cache(maxsize=64)
+def _is_unsteady(reason: Reason) -> bool:
+    return "unsteady" in reason.codes
+
+
+def _state(incidents: Sequence[Incident], config: Config, faults: Faults) -> Reason:
     """What is the matter with objects that are in the same state, such as "a, b down (refused)"."""
     first = incidents[0]
-    names = first_names(config.servers.titles(_addresses(incidents)) or sorted(pool.name for pool in incidents))
+    addresses = _addresses(incidents)
+    titles = faults.subjects(addresses) if len(addresses) > 1 else config.servers.titles(addresses)
+    names = first_names(titles or sorted(pool.name for pool in incidents))
     cause = _short_cause(first)
+    fault = faults.of_names(addresses)
+    if fault and _are_down(incidents):
+        return Reason("fault_with_cause", title=fault.sentence, cause=cause)
     if first.state == "empty":
         return Reason("pools_empty", pools=names, cause=cause) if first.kind == "pool" else first.reason
     if first.state == "drain":

@@ -125,7 +125,7 @@ def _just_failed(published: EngineState) -> dict[Key, OpenIncident]:
 def _by_failing_object(incidents: Iterable[Incident], config: Config) -> dict[Key, OpenIncident]:
     recorded: dict[Key, OpenIncident] = {}
     for incident in incidents:
-        shared = incident.cause(config.servers)
+        shared = incident.cause(config)
         cause = shared.reason if shared.kind in NAMED_CAUSES else None
         recorded |= dict.fromkeys(incident.failing, OpenIncident(incident.id, cause))
     return recorded

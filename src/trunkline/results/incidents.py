@@ -66,13 +66,18 @@ class Timeline:
 
 @dataclass(frozen=True)
 class Cause:
-    """An address, a pool or an access domain that has failed. `beside` names a few that were out of service already."""
+    """An address, a pool or an access domain that has failed. `beside` names a few that were out of service already.
+
+    With a `title`, it stands for `count` addresses of one server.
+    """
 
     kind: str
     name: str
     because: str
     reason: Reason
     beside: tuple[str, ...] = ()
+    title: Reason | None = None
+    count: int = 1
 
 
 @dataclass(frozen=True)
@@ -106,7 +111,8 @@ class LoggedIncident:
     `failed_percent`  the share of failed checks, if only some have failed
     `clock_step`      the seconds by which the node's clock was set meanwhile; all times follow the new clock
 
-    `names` has the busiest few of `name_count`, and `causes` the first few of `cause_count`.
+    `names` has the busiest few of `name_count`, and `causes` the first few of `cause_count`. If several of them are
+    addresses of one server, `server_causes` has the same with one cause for each server.
     """
 
     id: str
@@ -136,6 +142,17 @@ class LoggedIncident:
     revision: int | None = None
     failed_percent: int | None = None
     clock_step: float = 0.0
+    server_causes: tuple[Cause, ...] = ()
+
+    @property
+    def shown_causes(self) -> tuple[Cause, ...]:
+        """The first causes, with one for each server."""
+        return self.server_causes or self.causes
+
+    @property
+    def further_causes(self) -> int:
+        """The number of objects that `shown_causes` leaves out."""
+        return self.cause_count - sum(cause.count for cause in self.shown_causes)
 
 
 @dataclass(frozen=True)

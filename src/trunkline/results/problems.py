@@ -15,6 +15,7 @@ class GridCell:
     `state` is up, failing, unsteady, down, drained, forced_down, not_monitored or unknown. `is_answered` says that
     these users get the server now. `failed_share` is the share of recent checks that failed, from 0 to 1, if known.
     `since` is when the checks found it down. `version` is IPv4 or IPv6 if only that version has the state.
+    `working_names` counts the other names that work on a server on which this one fails.
     """
 
     state: str
@@ -22,6 +23,7 @@ class GridCell:
     failed_share: float | None = None
     since: float | None = None
     version: str = ""
+    working_names: int = 0
 
 
 @dataclass(frozen=True)
@@ -82,6 +84,7 @@ class ListedProblem:
     `grid`            for failing servers, if grids were requested
     `name_count`      for problems of servers: like `access_domains`, but A and AAAA of a name count once
     `further_names`   the number of further names, on which the cause has a milder effect
+    `fault`           for servers with several names: whether a server is down, or only some of its names fail
     """
 
     id: str
@@ -105,6 +108,8 @@ class ListedProblem:
     grid: Grid | None = None
     name_count: int = 0
     further_names: int = 0
+    fault: str = ""
+    fault_reason: Reason | None = None
 
 
 @dataclass(frozen=True)

@@ -74,7 +74,7 @@ def test_a_failure_that_spreads_to_further_carriers_stays_one_incident() -> None
     site.run(30)
     assert list(site.record.open) == [id]
     assert site.record.open[id].lines == (*CARRIERS, "default")
-    assert site.record.open[id].cause(site.config.servers).kind == "server"
+    assert site.record.open[id].cause(site.config).kind == "server"
 
 
 def test_one_ip_address_behind_many_names_is_one_incident_that_leads_with_the_busiest_as_users_type_it() -> None:

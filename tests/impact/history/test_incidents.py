@@ -46,7 +46,7 @@ def test_a_failure_is_one_incident_whose_bounds_contain_the_truth(broken, by_lin
     site.broken = set(broken)
     site.run(76)
     (lasting,) = site.record.open.values()
-    kind = lasting.cause(site.config.servers).kind
+    kind = lasting.cause(site.config).kind
     assert (lasting.level, kind, bool(lasting.down_lines)) == (level, cause, level == "down")
     site.broken = set()
     site.run(30)

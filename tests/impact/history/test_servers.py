@@ -134,8 +134,11 @@ def test_one_version_is_named_if_it_fails_alone(site):
 def test_a_machine_is_not_called_down_while_it_serves_another_name(site):
     addresses = ["shop A mobile", "shop AAAA mobile"]
     stop(site, addresses)
-    assert problems(site)[0].cause == "shop A mobile, shop AAAA mobile down (refused, fails at 3 of 3 locations)"
-    assert "(part of mobile-1 is down)" in message_about(site, addresses).title
+    fault = "shop.example.com fails on mobile-1, where 1 other name works"
+    (problem,) = problems(site)
+    assert (problem.fault, problem.cause) == (fault, f"{fault} (refused, fails at 3 of 3 locations)")
+    assert grid_of(site, problem).rows[0].cells[0].working_names == 1
+    assert f"({fault})" in message_about(site, addresses).title
 
 
 @pytest.mark.parametrize(("delay", "users"), [(3, "users"), (60, "some users")])

@@ -144,8 +144,8 @@ class _IncidentPage(RefreshTask):
         incident = self._incident = await ctx.call(ctx.client.logged_incident, self._incident.id)
         self._summary.show(chip(t, incident_state(incident)), span(t.reason(incident.summary_reason)))
         self._timelines.show(timelines(t, incident, time.time()))
-        causes = [_cause(t, cause) for cause in incident.causes]
-        self._causes.show(*causes, *_more(t, incident.cause_count - len(causes), "li"))
+        causes = [_cause(t, cause) for cause in incident.shown_causes]
+        self._causes.show(*causes, *_more(t, incident.further_causes, "li"))
         self._course.show(*(item(t.reason(sentence)) for sentence in course_of(incident)))
         self._names.show(", ".join(incident.names), *_more(t, incident.name_count - len(incident.names), "div"))
         steps = await ctx.call(_steps_of, ctx.client, incident)
@@ -171,7 +171,8 @@ class _IncidentPage(RefreshTask):
 
 
 def _cause(t: Translator, cause: Cause) -> Markup:
-    link = html_tag("a", {"href": object_path(cause.kind, cause.name)}, document_title(t, cause.kind, cause.name))
+    title = t.reason(cause.title) if cause.title else document_title(t, cause.kind, cause.name)
+    link = html_tag("a", {"href": object_path(cause.kind, cause.name)}, title)
     beside = t("Out of service already: {names}", names=", ".join(cause.beside)) if cause.beside else ""
     return item(link, span(t.reason(cause.reason), "quiet block"), span(beside, "quiet block") if beside else "")
 
@@ -185,7 +186,7 @@ def _steps_of(client: Client, incident: LoggedIncident) -> list[LoggedStatus]:
     period = {"since": incident.began.high, "until": incident.ended.high if incident.ended else None}
     steps = [
         step
-        for cause in incident.causes[:MAX_CAUSES_WITH_STEPS]
+        for cause in incident.shown_causes[:MAX_CAUSES_WITH_STEPS]
         for step in client.log(LoggedStatus, kind=cause.kind, key=cause.name, limit=MAX_STEPS, **period)
     ]
     return sorted(steps, key=lambda step: step.at)[-MAX_STEPS:]

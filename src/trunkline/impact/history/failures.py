@@ -52,6 +52,13 @@ class Interruption:
         high = max(low, cleared + DELIVERY_TIME + self.ttl + CACHE_ROUNDING)  # the clock may have been set back
         return Interruption(self.audience, names or self.names, self.ttl, self.began, cleared, Bounds(low, high))
 
+    @property
+    def expiry(self) -> Bounds | None:
+        """When caches had a working answer. Service has returned earlier if the server has."""
+        if self.ended is None or self.cleared is None:
+            return self.ended
+        return Bounds(self.ended.low, max(self.ended.high, self.cleared + DELIVERY_TIME + self.ttl + CACHE_ROUNDING))
+
     def overlap(self, earlier: Interruption, names: frozenset[str]) -> Interruption:
         """The part of this period that an earlier one shares, for all users on the narrower of their lines."""
         line = earlier.audience.line if self.audience.line == ANY else self.audience.line
@@ -119,6 +126,16 @@ class Failure:
             clock_step=self.clock_step + step,
             logged_at=self.logged_at or self.detected,
         )
+
+    def repaired_by(self, time: float) -> Failure:
+        """The failure once its server works again. Users whose caches still have that server have service too."""
+
+        def shortened(period: Interruption) -> Interruption:
+            if period.audience.level == "failover" and period.ended and period.ended.low <= time < period.ended.high:
+                return replace(period, ended=Bounds(period.ended.low, time))
+            return period
+
+        return replace(self, interruptions=tuple(map(shortened, self.interruptions)))
 
     def as_partial(self, onset: Onset) -> Failure:
         """The failure once it is known that only some checks find it. It may have hurt users for longer."""

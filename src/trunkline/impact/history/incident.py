@@ -8,8 +8,8 @@ from functools import cached_property
 from itertools import chain
 from typing import NamedTuple
 
-from trunkline.documents.config import Key
-from trunkline.documents.servers import Servers
+from trunkline.documents.config import Config, Key
+from trunkline.impact.faults import Faults
 from trunkline.impact.history.failures import Failure, Interruption
 from trunkline.impact.incidents import ANY, MAX_IN_SENTENCE, widest_lines
 from trunkline.reasons.reason import Reason
@@ -108,9 +108,9 @@ class Incident:
         shares = {failure.cause: failure.failed_percent for failure in self.failures if failure.failed_percent}
         return max(shares.values()) if len(shares) == len(self.objects) else None
 
-    def cause(self, servers: Servers) -> SharedCause:
+    def cause(self, config: Config) -> SharedCause:
         """What the failures share."""
-        shared = self._shared_by(servers)
+        shared = self._shared_by(config)
         if self.revision is None:
             return shared
         return SharedCause("revision", Reason("after_revision", cause=shared.reason, revision=self.revision))
@@ -119,8 +119,9 @@ class Incident:
     def _outages(self) -> Sequence[Interruption]:
         return [period for period in self.interruptions if period.audience.level == "down" and not period.ended]
 
-    def _shared_by(self, servers: Servers) -> SharedCause:
-        names = servers.titles(self.servers) or sorted(name for _, name in self.objects)
+    def _shared_by(self, config: Config) -> SharedCause:
+        servers = config.servers
+        names = Faults(config).subjects(self.servers) or sorted(name for _, name in self.objects)
         listed = tuple(names[:MAX_IN_SENTENCE])
         more = len(names) - len(listed) or None
         if all(not failure.is_checked for failure in self.failures):
@@ -132,7 +133,8 @@ class Incident:
         if len(self.servers) > 1 and not (others or servers.of(self.servers[0]).is_named):
             return SharedCause("ip", Reason("cause_ip", endpoint=endpoint, count=len(self.servers)))
         if len(names) == 1:
-            return SharedCause("server", Reason("cause_server", name=names[0]))
+            kind: CauseKind = "site" if len(servers.names(self.servers)) > 1 else "server"
+            return SharedCause(kind, Reason("cause_server", name=names[0]))
         if len(machines := servers.names(self.servers)) == 1:  # it may have got its other addresses later
             addresses = Reason("first_names", names=listed, more=more)
             return SharedCause("server", Reason("cause_on_server", name=machines[0], names=addresses))

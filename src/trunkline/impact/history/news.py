@@ -111,6 +111,8 @@ class IncidentNews:
             return None
         lengths = [failure.ended.high - failure.began.high for failure in failures if failure.ended]
         is_one_failure = incident.failures == 1 and len(failures) == len(lengths) == 1
+        if is_one_failure and incident.ended and len(incident.server_causes) == 1:  # as in the server's incident
+            lengths = [incident.ended.high - incident.began.high]
         return UserNews(incident, lasted=duration(lengths[0]) if is_one_failure else None)
 
     def _headline(self, affected: Sequence[Exposure | Interruption], *, is_in_doubt: bool) -> Reason:

@@ -9,10 +9,13 @@ from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import replace
 from heapq import nsmallest
 
+from trunkline.documents.config import Config
+from trunkline.impact.faults import Faults
 from trunkline.impact.history.exposure import Audience
 from trunkline.impact.history.failures import Failure, Interruption
 from trunkline.impact.history.incident import Incident, last_end
 from trunkline.impact.incidents import ANY
+from trunkline.impact.server_problems import first_names
 from trunkline.impact.typed_names import Naming
 from trunkline.lines.catalogue import DEFAULT
 from trunkline.reasons.durations import duration
@@ -39,7 +42,7 @@ def described(incident: Incident, gaps: Iterable[ReportGap], now: float, naming:
     interruptions = incident.interruptions
     if not interruptions:
         return None
-    served_again = last_end([period.ended for period in interruptions])
+    expiry = last_end([period.expiry for period in interruptions])
     repeats = max(Counter(failure.cause for failure in failures).values())
     shown = naming.shown(frozenset(period.names for period in interruptions))
     timelines = _timelines(interruptions, now)
@@ -50,7 +53,7 @@ def described(incident: Incident, gaps: Iterable[ReportGap], now: float, naming:
         summary = Reason("in_failures", summary=summary, count=repeats)
     until = incident.ended.high if incident.ended else now
     overlapping = [gap for gap in gaps if gap.since < until and incident.began.low < (gap.until or now)]
-    cause = incident.cause(naming.config.servers)
+    cause = incident.cause(naming.config)
     return LoggedIncident(
         id=incident.id,
         level=min((period.audience.level for period in interruptions), key=LEVELS.index),
@@ -59,12 +62,13 @@ def described(incident: Incident, gaps: Iterable[ReportGap], now: float, naming:
         names=shown.names,
         name_count=shown.total,
         causes=_causes(failures),
+        server_causes=_server_causes(incident, naming.config),
         cause_count=len(incident.objects),
         failures=repeats,
         began=incident.began,
         detected=incident.detected,
         answer_changed=min((time for failure in failures for time in _moves(failure)), default=None),
-        caches_expired=served_again.high if served_again else None,
+        caches_expired=expiry.high if expiry else None,
         ended=incident.ended,
         down_seconds=total_length(outage_spans(interruptions, now)),
         timelines=timelines,
@@ -253,6 +257,22 @@ def _causes(failures: Sequence[Failure]) -> tuple[Cause, ...]:
     for failure in listed:
         beside = tuple(name for name in failure.beside if name not in names)
         causes.append(Cause(*failure.cause, str(failure.reason), failure.reason, beside))
+    return tuple(causes)
+
+
+def _server_causes(incident: Incident, config: Config) -> tuple[Cause, ...]:
+    """The causes, in which the first failed address of a server stands for its others."""
+    groups = {names[0]: names for names in config.servers.grouped(incident.servers).values()}
+    followers = {("address", name) for names in groups.values() for name in names[1:]}
+    if not followers:
+        return ()
+    faults = Faults(config)
+    causes = []
+    for cause in _causes([failure for failure in incident.failures if failure.cause not in followers]):
+        names = groups[cause.name] if cause.kind == "address" else [cause.name]
+        title = first_names(faults.subjects(names))
+        beside = tuple(name for name in cause.beside if ("address", name) not in followers)
+        causes.append(replace(cause, beside=beside, title=title if len(names) > 1 else None, count=len(names)))
     return tuple(causes)
 
 

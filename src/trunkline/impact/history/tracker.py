@@ -371,9 +371,20 @@ class IncidentTracker:
                 continue
             if self.incidents.has_hurt(failure):
                 earliest = self._earliest(at - recovery_time(failure.cause, config, known))
-                self.incidents.store(replace(failure, ended=_after(Bounds(earliest, at), failure.began.high)))
+                ended = replace(failure, ended=_after(Bounds(earliest, at), failure.began.high))
+                self.incidents.store(ended.repaired_by(at) if self._is_repaired(failure, config) else ended)
             else:
                 self.incidents.remove([failure])
+
+    def _is_repaired(self, failure: Failure, config: Config) -> bool:
+        """Whether an IP address that was down for all users passes its checks again."""
+        kind, name = failure.cause
+        address = config.addresses.get(name) if kind == "address" else None
+        if address is None or name in self._follower.failing or name in config.overrides:
+            return False
+        is_checked = address.enabled and bool(address.monitors) and address.mode != "manual"
+        is_same = address.type != "domain" and address.endpoint == failure.endpoint
+        return is_checked and is_same and not (failure.lines or failure.failed_percent)
 
     def _still_fails(self, failure: Failure) -> bool:
         kind, name = failure.cause

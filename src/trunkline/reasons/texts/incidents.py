@@ -67,8 +67,8 @@ TEXTS = {
     "report_title": Text("Incident {id}: {summary}", "故障事件 {id}：{summary}"),
     "report_names": Text("Names: {names:, }[ and {more:,} more]", "域名：{names:、}[ 及另外 {more:,} 个]"),
     "report_cause": Text(
-        "Cause: {kind} {name}: {cause}[; out of service already: {beside:, }]",
-        "原因：{kind} {name}：{cause}[；此前已不可用：{beside:、}]",
+        "Cause: [{kind} ]{name}: {cause}[; out of service already: {beside:, }]",
+        "原因：[{kind} ]{name}：{cause}[；此前已不可用：{beside:、}]",
     ),
     "report_shared_cause": Text("In short: {cause}", "概述：{cause}"),
     "report_failed_checks": Text(

@@ -47,6 +47,24 @@ TEXTS = {
     "first_names": Text("{names:, }[ and {more:,} more]", "{names:、}[ 及另外 {more:,} 个]"),
     "version_of_server": Text("{version} of {name}", "{name} 的 {version}"),
     "part_of_server": Text("part of {name}", "{name} 的部分地址"),
+    "server_is_down": Text("{name} is down ({count:name|names})", "{name} 异常（{count} 个域名）"),
+    "on_all_servers": Text("on all servers", "在所有服务器上"),
+    "on_servers": Text("on {servers}", "在 {servers} 上"),
+    "names_on_servers": Text(
+        "{name}[ with {more:more name|more names}][ over {version}] {servers}",
+        "{servers}的 {name}[ 及另外 {more} 个域名][（{version}）]",
+    ),
+    "name_fails_on": Text(
+        "{name} fails[ over {version}] {servers}[, where {count:other name works|other names work}]",
+        "{name} [的 {version} ]{servers}异常[，其上另外 {count} 个域名正常]",
+    ),
+    "names_fail_on": Text(
+        "checks for {name} and {more:,} more fail[ over {version}] {servers}"
+        "[, where {count:other name works|other names work}]",
+        "{name} 及另外 {more:,} 个域名{servers}的[ {version} ]检查失败[，其上另外 {count} 个域名正常]",
+    ),
+    "fault_with_cause": Text("{title}[ ({cause})]", "{title}[（{cause}）]"),
+    "other_names_work": Text("{count:other name works|other names work}", "另外 {count} 个域名正常"),
     "server_flaps": Text("{name} is flapping, {cause}", "{name} 状态抖动，{cause}"),
     "flaps": Text("{count:change|changes} in {minutes} min", "{minutes} 分钟内变化 {count} 次"),
     "incident": Text("{name}[ ({endpoint})]: {cause}; {effect}", "{name}[（{endpoint}）]：{cause}；{effect}"),
