@@ -54,6 +54,7 @@ EXAMPLE_PATHS = {
     "/zones/{name:path}": "/zones/gtm.example.com",
     "/pools/{name}": "/pools/www Global",
     "/addresses/{name}": "/addresses/www Mobile 1",
+    "/addresses/{name}/server": "/addresses/www Mobile 1/server",
     "/monitors/{name}": "/monitors/www check",
 }
 VIEWS = (
@@ -142,7 +143,7 @@ def _take_pictures_of_docs(browser: Browser, language: str) -> None:
             time.sleep(WARM_UP_SECONDS)
             page.set_viewport_size({"width": 1280, "height": 1300})
             _open(page, url, "/addresses")
-            page.get_by_role("button", name=t("Drain {name}", name="www Telecom 1")).click()
+            page.get_by_role("button", name=t("Drain {name}", name="telecom-1")).click()
             page.get_by_role("dialog").get_by_role("textbox").fill("更换硬盘" if is_chinese else "new disks")
             _save(page.locator(".dialog").screenshot(animations="disabled"), f"preview{suffix}")
             site.fault = FAULTS["carrier-fault"]

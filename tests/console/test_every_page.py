@@ -24,6 +24,7 @@ EXAMPLES = {
     "/incidents/{id}": "/incidents/20200101-000000",
     "/pools/{name}": "/pools/Global",
     "/addresses/{name}": "/addresses/server-mobile",
+    "/addresses/{name}/server": "/addresses/server-mobile/server",
     "/monitors/{name}": "/monitors/web",
 }
 PATHS = [EXAMPLES.get(page.path, page.path) for page in all_pages()] + ["/probe?view=places"]

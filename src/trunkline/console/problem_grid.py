@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 
 from trunkline.console.i18n import Translator
-from trunkline.console.parts.formatting import line_users, object_path, percent_failed
+from trunkline.console.parts.formatting import line_users, object_path, percent_failed, server_path
 from trunkline.console.parts.markup import Markup, html_tag, icon, join_markup, span
 from trunkline.console.parts.relative_time import duration
 from trunkline.console.parts.state import (
@@ -64,12 +64,16 @@ def _users_on(lines: Sequence[str]) -> Reason:
 def grid_markup(t: Translator, grid: Grid) -> Markup:
     """The table and its legend."""
     columns = zip(grid.servers, grid.titles or grid.servers, strict=True)
-    links = (html_tag("a", {"href": object_path("address", name)}, title) for name, title in columns)
+    links = (html_tag("a", {"href": _column_path(name, title)}, title) for name, title in columns)
     titles = (html_tag("th", {"scope": "col"}, title) for title in (t("Users"), *links))
     head = html_tag("thead", {}, html_tag("tr", {}, *titles))
     body = html_tag("tbody", {}, *(_row(t, row) for row in grid.rows))
     table = html_tag("table", {"class": "health-grid", "style": f"--servers:{len(grid.servers)}"}, head, body)
     return join_markup(table, html_tag("p", {"class": "quiet grid-legend"}, *_legend(t, grid)))
+
+
+def _column_path(address: str, title: str) -> str:
+    return object_path("address", address) if title == address else server_path(address)
 
 
 def _row(t: Translator, row: GridRow) -> Markup:

@@ -30,10 +30,12 @@ from trunkline.console.parts.state import (
 from trunkline.console.parts.widgets import Text, on_page
 from trunkline.console.problem_grid import grid_markup, grid_title
 from trunkline.console.take_out.actions import SHORT_OVERRIDE, end_silence, force_up, put_back, silence_address
-from trunkline.console.take_out.drain import drain_address
+from trunkline.console.take_out.drain import drain_address, drain_servers
+from trunkline.console.take_out.whole_servers import servers_of
 from trunkline.console.teams import if_addresses_are_owned
 from trunkline.reasons.reason import Reason
 from trunkline.results.problems import ListedProblem, ProblemList
+from trunkline.results.servers import ServerStatus
 
 MAX_COLLAPSED_ROWS = 6
 """How many problems are shown at first. Critical problems are shown even beyond this number."""
@@ -208,8 +210,8 @@ def _heading(t: Translator, problem: ListedProblem) -> Markup:
 
 def _may_drain_all(problem: ListedProblem) -> bool:
     """Whether one drain is offered for several servers. Not if some users still get one that works for them."""
-    if not problem.grid or problem.address_count > len(problem.addresses):
-        return False
+    if not problem.grid:
+        return True
     cells = (pair for row in problem.grid.rows for pair in zip(problem.grid.servers, row.cells, strict=True))
     return not any(name in problem.addresses and cell.state == "up" for name, cell in cells)
 
@@ -233,7 +235,7 @@ def _incident_path(problem: ListedProblem) -> str:
 
 
 def _actions(ctx: PageContext, problem: ListedProblem) -> Iterator[tuple[str, Callable[[], Awaitable[object]]]]:
-    """The buttons. Several addresses are drained and put back together; their pages have the other actions."""
+    """The buttons. Several addresses are drained, put back and silenced together."""
     if not problem.addresses:
         return
     t = ctx.t
@@ -241,19 +243,37 @@ def _actions(ctx: PageContext, problem: ListedProblem) -> Iterator[tuple[str, Ca
     has_recovered = problem.kind == "flapping" and not problem.cause  # it may have taken over from another server
     may_drain = problem.kind in KINDS_TO_DRAIN and not (problem.overridden or has_recovered)
     if may_drain and (not others or _may_drain_all(problem)):
-        yield t("Drain …"), partial(drain_address, ctx, name, *others)
-    if problem.overridden and problem.address_count <= len(problem.addresses):
+        yield t("Drain …"), partial(_drain, ctx, problem)
+    if problem.overridden:
         yield t("Put back …"), partial(put_back, ctx, name, *others)
-    if others:
-        return
-    if not problem.overridden and _is_out_as_unsteady(problem):
+    if not (others or problem.overridden) and _is_out_as_unsteady(problem):
         yield t("Use it now …"), partial(force_up, ctx, name, SHORT_OVERRIDE)
     if problem.kind == "silenced":
-        yield t("End silence"), partial(end_silence, ctx, name)
+        yield t("End silence"), partial(end_silence, ctx, name, *others)
     elif problem.kind in KINDS_TO_SILENCE:
-        yield t("Silence …"), partial(silence_address, ctx, name)
-    if problem.kind in KINDS_TO_EDIT and ctx.may_change("address"):
+        yield t("Silence …"), partial(_silence, ctx, problem)
+    if not others and problem.kind in KINDS_TO_EDIT and ctx.may_change("address"):
         yield t("Edit …"), partial(open_form, ctx, "address", name)
+
+
+async def _failed_servers(ctx: PageContext, problem: ListedProblem) -> list[ServerStatus]:
+    """The servers of a problem, if it is about whole machines, or lists only the first of very many addresses."""
+    servers = await servers_of(ctx, problem.addresses)
+    is_shortened = problem.address_count > len(problem.addresses)
+    are_whole = all(server.state == "down" or set(server.addresses) <= set(problem.addresses) for server in servers)
+    are_groups = any(len(server.addresses) > 1 for server in servers)
+    return servers if are_groups and (is_shortened or are_whole) else []
+
+
+async def _drain(ctx: PageContext, problem: ListedProblem) -> None:
+    if servers := await _failed_servers(ctx, problem):
+        await drain_servers(ctx, servers)
+    else:
+        await drain_address(ctx, *problem.addresses, whole_servers=False)
+
+
+async def _silence(ctx: PageContext, problem: ListedProblem) -> None:
+    await silence_address(ctx, *problem.addresses, whole_servers=bool(await _failed_servers(ctx, problem)))
 
 
 def _details(t: Translator, problem: ListedProblem) -> list[Markup]:

@@ -29,6 +29,7 @@ from trunkline.console.parts.formatting import (
     object_path,
     percent_failed,
     policy_name,
+    server_path,
     shorten_list,
 )
 from trunkline.console.parts.markup import Markup, MarkupElement, html_tag, join_markup, span, with_note
@@ -37,6 +38,7 @@ from trunkline.console.parts.search_words import search_filter
 from trunkline.console.parts.state import DISABLED, chip, state_of
 from trunkline.console.parts.widgets import Text, search_input
 from trunkline.console.series_panels import LOADS_INTERVAL
+from trunkline.console.servers.table import ServerTable
 from trunkline.console.take_out.actions import SHORT_OVERRIDE, draw_drain_buttons, force_up
 from trunkline.console.take_out.planned import draw_planned
 from trunkline.console.teams import TeamFilter, draw_owner_note, with_team
@@ -96,6 +98,8 @@ async def build_list(ctx: PageContext, kind: str) -> None:
     with ui.element("section").classes("panel"):
         table = ObjectTable(ctx, kind)
     await table.pages.follow(ctx)
+    if table.servers:
+        await table.servers.follow(ctx)
 
 
 async def build_object(ctx: PageContext, kind: str) -> None:
@@ -136,9 +140,11 @@ class ObjectPage:
                 self._sections.append(self._draw_unsteady_note())
             if self.session.may_change(self._id):
                 self._sections.append(self._draw_buttons())
+            if self._id.kind == "address":
+                ui.link(self._t("Show the whole server"), server_path(self._id.key))
             draw_owner_note(self._ctx, self.session.state.rows[self._id].team)
         if self._id.kind == "address":
-            draw_planned(self._ctx, self._id.key)
+            draw_planned(self._ctx, self._id.key.__eq__)
         with ui.element("div").classes("object-page"):
             for draw in SECTIONS[self._id.kind]:
                 with ui.element("section").classes("panel"):
@@ -263,10 +269,13 @@ class ObjectTable:
         self._latencies: Mapping[tuple[str, str], float] = {}
         self._loads: Mapping[str, Load] | None = None
         self._draw_filters()
-        self._table = ui.element("div")
-        self._empty_note = Text("p", "", "quiet")
-        self.pages = StatusPager(ctx, STATUS_TYPES[kind], self._show, self._filters)
-        if kind == "address":
+        with ui.element("div") as objects:
+            self._table = ui.element("div")
+            self._empty_note = Text("p", "", "quiet")
+            self.pages = StatusPager(ctx, STATUS_TYPES[kind], self._show, self._filters)
+        self.servers = ServerTable(ctx, objects, self._is_filtered) if kind == "address" else None
+        if self.servers:
+            ctx.run_every(LOADS_INTERVAL, self.servers.run_once)
             ctx.run_every(LATENCIES_INTERVAL, self._read_latencies)
         if kind != "monitor":
             ctx.run_every(LOADS_INTERVAL, self._read_loads)
@@ -294,6 +303,11 @@ class ObjectTable:
         parameters = {"state": self._state_select.value, "search": self._search.value or ""}
         set_page_url(OBJECT_PATHS[self._kind], parameters | self._team_filter.for_url())
         self.pages.restart()
+        if self.servers:
+            self.servers.request()
+
+    def _is_filtered(self) -> bool:
+        return any(value != "" for value in self._filters().values())
 
     def _filters(self) -> Mapping[str, Json]:
         state_filter = STATES[self._kind][self._state_select.value]
@@ -302,7 +316,7 @@ class ObjectTable:
     def _show(self, page: StatusPage[ObjectStatus]) -> None:
         self._page_rows = page.rows
         self._empty_note.set_visibility(not page.rows)
-        is_filtered = any(value != "" for value in self._filters().values())
+        is_filtered = self._is_filtered()
         self._empty_note.set_text(self._t("Nothing has that name and state.") if is_filtered else self._t("None yet."))
         self._draw()
 
@@ -412,6 +426,6 @@ def _pages(
 
 PAGES = (
     *_pages("pool", "Pools", "Pool", icon="workspaces", position=10),
-    *_pages("address", "Addresses", "Address", icon="computer", position=11),
+    *_pages("address", "Addresses", "Address", icon="computer", position=11, other_title="Servers"),
     *_pages("monitor", "Monitors", "Monitor", icon="monitor_heart", position=12, other_title="Health check templates"),
 )

@@ -79,6 +79,11 @@ def object_path(kind: str, key: str) -> str:
     return "/".join([_PATHS[kind], *(quote(part, safe="") for part in parts)])
 
 
+def server_path(address: str) -> str:
+    """The path of the page of this address's server."""
+    return f"{object_path('address', address)}/server"
+
+
 def document_at(path: str) -> tuple[str, str] | None:
     """Kind and key of the document whose page has this path: the inverse of `object_path`."""
     section, _, quoted_key = path.removeprefix("/").partition("/")

@@ -11,11 +11,13 @@ from nicegui import ui
 from trunkline.console.console_state import ObjectStatus
 from trunkline.console.page import PageContext
 from trunkline.console.parts.fields import Fields, fill_in
+from trunkline.console.parts.formatting import shorten_list
 from trunkline.console.parts.relative_time import HOUR, MINUTE
 from trunkline.console.parts.widgets import Text, row_button
 from trunkline.console.previews.confirm import confirm_write, draw_answers, draw_consequences, draw_later_answers
 from trunkline.console.take_out.drain import drain_address
 from trunkline.console.take_out.inputs import NO_END, draw_reason, durations
+from trunkline.console.take_out.whole_servers import OUT, own_addresses, servers_of, with_same_orders
 from trunkline.documents.pool import Override
 from trunkline.documents.reading.read import read_document
 from trunkline.documents.silence import Silence
@@ -55,32 +57,46 @@ async def force_up(ctx: PageContext, name: str, seconds: int = NO_END) -> ApplyR
     return await fill_in(ctx, t("Force {name} up", name=name), t("Force up"), draw, "plan")
 
 
-async def silence_address(ctx: PageContext, name: str) -> ApplyResult | None:
-    """Asks for the reason and the duration, and silences the address. Returns None if the user cancelled."""
+async def silence_address(ctx: PageContext, *names: str, whole_servers: bool = True) -> ApplyResult | None:
+    """Asks for the reason and the duration, and silences the addresses. `whole_servers` preselects all other addresses
+    of their servers. Returns None if the user cancelled."""
     t = ctx.t
+    servers = await servers_of(ctx, names)
+    server_names = shorten_list([server.name for server in servers])
+    others = await own_addresses(ctx, [name for server in servers for name in server.addresses if name not in names])
 
     def draw(fields: Fields) -> Callable[[], Awaitable[ApplyResult]]:
         Text("p", t("It causes no alert, unless users get a failing server or none. Answers do not change."))
         read_reason = draw_reason(t, fields)
         duration = ui.select(durations(t), value=DEFAULT_SILENCE, label=t("Duration")).classes("wide")
+        with_others = ui.checkbox(t("All addresses of {name}", name=server_names), value=whole_servers)
+        with_others.set_visibility(bool(others))
 
         async def write() -> ApplyResult:
-            body = {"name": name, "reason": read_reason(), "expires": round(time.time()) + duration.value}
-            silence = read_document(Silence, body, locate=lambda path: "")
-            return await ctx.write(ctx.client.put, silence, why=silence.reason, expected=0)
+            body = {"reason": read_reason(), "expires": round(time.time()) + duration.value}
+            chosen = [*names, *others] if with_others.value else names
+            silences = [read_document(Silence, {"name": name, **body}, locate=lambda path: "") for name in chosen]
+            if len(silences) == 1:
+                return await ctx.write(ctx.client.put, silences[0], why=silences[0].reason, expected=0)
+            return await ctx.write(ctx.client.apply, silences, why=silences[0].reason)
 
         return write
 
-    return await fill_in(ctx, t("Silence {name}", name=name), t("Silence"), draw)
+    title = server_names if servers and whole_servers and len(names) > 1 else shorten_list(names)
+    return await fill_in(ctx, t("Silence {name}", name=title), t("Silence"), draw)
 
 
-async def end_silence(ctx: PageContext, name: str) -> ApplyResult:
-    """Ends the silence of the address at once. There is no preview, because no answer changes."""
-    return await ctx.write(ctx.client.delete, Silence.kind, name)
+async def end_silence(ctx: PageContext, *addresses: str) -> ApplyResult:
+    """Ends a silence at once, for all addresses of the server. There is no preview, because no answer changes."""
+    names = await with_same_orders(ctx, addresses, [Silence.kind])
+    if len(names) == 1:
+        return await ctx.write(ctx.client.delete, Silence.kind, names[0])
+    return await ctx.write(ctx.client.unsilence, names)
 
 
-async def put_back(ctx: PageContext, name: str, *others: str) -> None:
-    """Removes the overrides of the addresses after a preview."""
+async def put_back(ctx: PageContext, *addresses: str) -> None:
+    """Removes the overrides of the addresses after a preview, and of all that were drained with them on a server."""
+    name, *others = await with_same_orders(ctx, addresses, OUT)
     if others:
         names = [name, *others]
         await confirm_write(ctx, await ctx.call(ctx.client.plan_undrain, names), ctx.client.undrain, names)

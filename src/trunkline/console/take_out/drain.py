@@ -25,6 +25,7 @@ from trunkline.console.previews.confirm import (
 )
 from trunkline.console.previews.harm import as_previewed, confirm_harm, draw_harm
 from trunkline.console.take_out.inputs import NO_END, draw_reason, durations, input_error, submit_on_enter
+from trunkline.console.take_out.whole_servers import own_addresses
 from trunkline.documents.maintenance import Maintenance
 from trunkline.documents.pool import Override
 from trunkline.documents.reading.read import read_document
@@ -32,31 +33,56 @@ from trunkline.documents.time_zones import find_time_zone
 from trunkline.errors import DocumentError, TrunklineError
 from trunkline.reasons.reason import Reason
 from trunkline.results.documents import ApplyResult, Plan
+from trunkline.results.servers import ServerStatus
 
 TYPED_END = -1
 """The value of the duration option "until a set time", for which the user types the end time."""
 
 
-async def drain_address(ctx: PageContext, name: str, *others: str) -> ApplyResult | None:
-    """Opens the dialog for these addresses. Returns the result of the write, or None if the user cancelled."""
+async def drain_address(ctx: PageContext, name: str, *others: str, whole_servers: bool = True) -> ApplyResult | None:
+    """Opens the dialog for these addresses. `whole_servers` preselects all other addresses of named servers.
+
+    Returns the result of the write, or None if the user cancelled.
+    """
     t = ctx.t
     preview = await ctx.call(preview_drain, ctx.client, [name, *others])
 
     def draw(fields: Fields) -> Callable[[], Awaitable[ApplyResult | None]]:
-        return _DrainForm(ctx, name, others, fields, preview).write
+        return _DrainForm(ctx, [name], others, fields, preview, whole_servers).write
 
     return await fill_in(ctx, t("Drain {name}", name=shorten_list([name, *others])), t("Drain"), draw, "plan")
+
+
+async def drain_servers(ctx: PageContext, servers: Sequence[ServerStatus]) -> ApplyResult | None:
+    """Like `drain_address`, for all addresses of these servers that the user may change."""
+    t = ctx.t
+    all_names = [name for server in servers for name in server.addresses]
+    names = await own_addresses(ctx, all_names) or all_names
+    preview = await ctx.call(preview_drain, ctx.client, names)
+
+    def draw(fields: Fields) -> Callable[[], Awaitable[ApplyResult | None]]:
+        return _DrainForm(ctx, names, (), fields, preview, whole_servers=False).write
+
+    title = shorten_list([server.name for server in servers])
+    return await fill_in(ctx, t("Drain {name}", name=title), t("Drain"), draw, "plan")
 
 
 class _DrainForm:
     """The inputs of a drain, and a preview that is updated when they change. Draws itself into the current element."""
 
     def __init__(
-        self, ctx: PageContext, name: str, further: Sequence[str], fields: Fields, preview: DrainPreview
+        self,
+        ctx: PageContext,
+        names: Sequence[str],
+        further: Sequence[str],
+        fields: Fields,
+        preview: DrainPreview,
+        whole_servers: bool,
     ) -> None:
         t = ctx.t
         self._ctx = ctx
-        self._name = name
+        self._name = names[0]
+        self._given = names
         self._fields = fields
         self._harm = ui.element("div").classes("drain-harm")
         Text("p", t("DNS stops answering with it. Clients that know it already can use it until the TTL expires."))
@@ -90,7 +116,8 @@ class _DrainForm:
         times = self._is_planned, self._starts, self._duration, self._ends, self._repeat, self._time_zone
         for time_or_addresses in (*times, self._others, self._whole_server):
             time_or_addresses.on_value_change(lambda: refresh.request())
-        self._whole_server.value = any(warning.reason.code == "drain_same_server" for warning in preview.plan.warnings)
+        is_named = any(warning.reason.code == "drain_same_server" for warning in preview.plan.warnings)
+        self._whole_server.value = whole_servers and is_named
 
     def _draw_time(self, field: str, label: str) -> ui.input:
         time_input = self._fields.text(field, label).props("type=datetime-local stack-label")
@@ -105,7 +132,7 @@ class _DrainForm:
     @property
     def _names(self) -> list[str]:
         same_server = self._same_server if self._whole_server.value else ()
-        return list(dict.fromkeys([self._name, *self._others.value, *same_server]))
+        return list(dict.fromkeys([*self._given, *self._others.value, *same_server]))
 
     async def _update_preview(self) -> None:
         try:

@@ -2,41 +2,48 @@
 
 from __future__ import annotations
 
-from collections.abc import Hashable, Iterable, Sequence
+from collections.abc import Callable, Hashable, Iterable, Sequence
 from functools import partial
 
 from nicegui import ui
 
 from trunkline.console.console_state import ConsoleState
+from trunkline.console.feed import Listener
 from trunkline.console.i18n import Translator
 from trunkline.console.page import PageContext
 from trunkline.console.parts.data_table import Rows
 from trunkline.console.parts.formatting import shorten_list
 from trunkline.console.parts.markup import MarkupElement, span
+from trunkline.console.parts.refresh import RefreshTask
 from trunkline.console.parts.relative_time import format_time
 from trunkline.console.parts.widgets import panel, row_button
 from trunkline.console.previews.confirm import confirm_write
+from trunkline.console.take_out.whole_servers import servers_of
 from trunkline.console.teams import if_addresses_are_owned
 from trunkline.documents.maintenance import Maintenance
 
 MINUTE_FORMAT = "%Y-%m-%d %H:%M"
 
+MAX_LOOKUPS = 10
+"""The servers of so many addresses are looked up for the title of a row."""
+
 Work = tuple[Maintenance, ...]
 """Maintenance that was planned together, with one entry for each address. All have the same times and reason."""
 
 
-def draw_planned(ctx: PageContext, address: str | None = None) -> None:
-    """Draws the list, which is hidden while nothing is planned. With `address`, it has only that address's work."""
+def draw_planned(ctx: PageContext, is_shown: Callable[[str], bool] = lambda address: True) -> Listener:
+    """Draws the list, which is hidden while nothing is planned. Returns the function that updates it."""
     with panel(ctx.t("Planned maintenance")) as section:
         rows = Rows[Work, None](ui.element("ul").classes("planned"), partial(_draw_work, ctx))
 
     def show(state: ConsoleState) -> None:
         all_planned = state.of_kind(Maintenance).values()
-        planned = [maintenance for maintenance in all_planned if address in (None, maintenance.name)]
+        planned = [maintenance for maintenance in all_planned if is_shown(maintenance.name)]
         section.set_visibility(bool(planned))
         rows.show(dict.fromkeys(_grouped(planned)))
 
     ctx.on_update(show)
+    return show
 
 
 def _grouped(planned: Iterable[Maintenance]) -> list[Work]:
@@ -55,7 +62,16 @@ def _draw_work(ctx: PageContext, work: Work) -> None:
     first = work[0]
     details = f" · {_times(t, first)} · {first.reason}"
     with ui.element("li").classes("row between"):
-        MarkupElement("span", span(title, "name"), details, span(f" · {first.by}", "quiet"))
+        author = span(f" · {first.by}", "quiet")
+        line = MarkupElement("span", span(title, "name"), details, author)
+
+        async def name_servers() -> None:
+            servers = await servers_of(ctx, names[:MAX_LOOKUPS])
+            if {name for server in servers for name in server.addresses} == set(names) and not line.is_deleted:
+                line.show(span(shorten_list([server.name for server in servers]), "name"), details, author)
+
+        if len(names) > 1:
+            RefreshTask(name_servers).request()
         if not ctx.may_change(Maintenance.kind):
             return
         cancel_next = partial(_cancel, ctx, names, planned=True)

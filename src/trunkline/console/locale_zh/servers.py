@@ -1,0 +1,18 @@
+"""The list of servers, and the page and dialogs of a server."""
+
+WORDS = {
+    "This holds for all its names ({count}).": "修改对该服务器的所有域名（{count} 个）生效。",
+    "empty: as it is": "留空：保持不变",
+    "It joins all pools of {name}, and gets the same checks.": "新服务器将加入 {name} 所在的所有地址池，并使用相同的检查。",
+    "empty: as much as {name}": "留空：与 {name} 相同",
+    "Add a server beside {name}": "添加与 {name} 同池的服务器",
+    "Add a server beside it …": "添加同池服务器…",
+    "IPv4 and IPv6, separated by a comma": "IPv4 和 IPv6，用逗号分隔",
+    "Share of its pools' users (%)": "在地址池中的用户比例（%）",
+    "Enter a whole number from 1 to 99.": "请输入 1 至 99 的整数。",
+    "Not in use": "未使用",
+    "Remove …": "移除…",
+    "This server does not exist, or has been removed.": "该服务器不存在，或已被移除。",
+    "Show the whole server": "查看整台服务器",
+    "All addresses of {name}": "{name} 的所有地址",
+}

@@ -1,0 +1,1 @@
+"""Servers: their list, their buttons, and the dialogs that change them."""

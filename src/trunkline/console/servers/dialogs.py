@@ -1,0 +1,90 @@
+"""The dialogs that add, change and remove a server, for all its names. Each makes one write after a preview."""
+
+from __future__ import annotations
+
+from collections.abc import Awaitable, Callable
+from functools import partial
+
+from trunkline.console.i18n import Translator
+from trunkline.console.page import PageContext
+from trunkline.console.parts.fields import Fields, field_error, fill_in, read_number
+from trunkline.console.parts.widgets import Text
+from trunkline.console.previews.confirm import confirm_write
+from trunkline.documents.words import items_of
+from trunkline.results.servers import ServerStatus
+
+Submit = Callable[[], Awaitable[bool | None]]
+
+
+async def edit_server(ctx: PageContext, server: ServerStatus) -> None:
+    """Changes the IP addresses or the share."""
+    t = ctx.t
+    present_share = server.shares[0] if len(server.shares) == 1 else None
+
+    def draw(fields: Fields) -> Submit:
+        Text("p", t("This holds for all its names ({count}).", count=server.name_count))
+        read_endpoints = _draw_endpoints(t, fields, ", ".join(server.endpoints))
+        read_share = _draw_share(t, fields, present_share, t("empty: as it is"))
+
+        async def submit() -> bool | None:
+            arguments = server.addresses[0], read_endpoints()
+            share = None if read_share() == present_share else read_share()
+            plan = await ctx.call(partial(ctx.client.plan_change_server, *arguments, share=share))
+            return await confirm_write(ctx, plan, ctx.client.change_server, *arguments, share=share) or None
+
+        return submit
+
+    await fill_in(ctx, t("Edit {name}", name=server.name), t("Preview changes"), draw)
+
+
+async def add_server_beside(ctx: PageContext, server: ServerStatus) -> None:
+    """Adds a server to all pools of this one."""
+    t = ctx.t
+
+    def draw(fields: Fields) -> Submit:
+        Text("p", t("It joins all pools of {name}, and gets the same checks.", name=server.name))
+        name = fields.text("name", t("Name")).props("autofocus")
+        read_endpoints = _draw_endpoints(t, fields)
+        read_share = _draw_share(t, fields, None, t("empty: as much as {name}", name=server.name))
+
+        async def submit() -> bool | None:
+            arguments = name.value.strip(), read_endpoints(), [server.name]
+            share = read_share()
+            plan = await ctx.call(partial(ctx.client.plan_add_server, *arguments, share=share))
+            return await confirm_write(ctx, plan, ctx.client.add_server, *arguments, share=share) or None
+
+        return submit
+
+    await fill_in(ctx, t("Add a server beside {name}", name=server.name), t("Preview changes"), draw)
+
+
+async def remove_server(ctx: PageContext, server: ServerStatus) -> None:
+    """Deletes the server, and what only it used."""
+    plan = await ctx.call(ctx.client.plan_remove_server, server.addresses[0])
+    await confirm_write(ctx, plan, ctx.client.remove_server, server.addresses[0])
+
+
+def _draw_endpoints(t: Translator, fields: Fields, value: str = "") -> Callable[[], list[str]]:
+    typed = fields.text("endpoints", t("IP addresses"), value=value, hint=t("IPv4 and IPv6, separated by a comma"))
+
+    def read() -> list[str]:
+        if endpoints := [word for item in items_of(typed.value) for word in item.split()]:
+            return endpoints
+        raise field_error("endpoints", t("Enter at least one address."))
+
+    return read
+
+
+def _draw_share(t: Translator, fields: Fields, value: int | None, hint: str) -> Callable[[], int | None]:
+    typed = fields.text("share", t("Share of its pools' users (%)"), value=str(value or ""), hint=hint)
+
+    def read() -> int | None:
+        text = typed.value.strip().rstrip("%\uff05 ")
+        if not text:
+            return None
+        share = read_number(text)
+        if isinstance(share, int):
+            return share
+        raise field_error("share", t("Enter a whole number from 1 to 99."))
+
+    return read

@@ -1,0 +1,83 @@
+"""The list of addresses, with one row for each server."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Sequence
+
+from nicegui import ui
+
+from trunkline.console.page import PageContext
+from trunkline.console.parts.data_table import Cell, ListPager, TableRows, draw_table
+from trunkline.console.parts.formatting import server_path
+from trunkline.console.parts.markup import html_tag, with_note
+from trunkline.console.parts.refresh import RefreshTask
+from trunkline.console.parts.widgets import row_button
+from trunkline.console.servers.actions import buttons_key, drain_actions, state_markup
+from trunkline.console.traffic import rate_markup
+from trunkline.reasons.reason import Reason
+from trunkline.results.servers import ServerStatus
+from trunkline.results.traffic import Load
+
+MAX_NAMES = 2
+
+
+class ServerTable(RefreshTask):
+    """It is shown in place of the element `addresses`, unless that `is_filtered`, or no server has two addresses."""
+
+    def __init__(self, ctx: PageContext, addresses: ui.element, is_filtered: Callable[[], bool]) -> None:
+        super().__init__(self._read)
+        self._ctx = ctx
+        self._addresses = addresses
+        self._is_filtered = is_filtered
+        self._ungrouped_revision: int | None = None
+        self._box = ui.element("div").set_visibility(False)
+        self._pager: ListPager[ServerStatus] | None = None
+
+    async def _read(self) -> None:
+        ctx = self._ctx
+        revision = ctx.state.revision
+        servers: Sequence[ServerStatus] = ()
+        if not self._is_filtered() and revision != self._ungrouped_revision:
+            servers = await ctx.call(ctx.client.servers)
+            if all(len(server.addresses) == 1 for server in servers):
+                self._ungrouped_revision = revision
+                servers = ()
+        if servers:
+            self._pager = self._pager or self._draw()
+            self._pager.show(servers)
+        self._box.set_visibility(bool(servers))
+        self._addresses.set_visibility(not servers)
+
+    def _draw(self) -> ListPager[ServerStatus]:
+        t = self._ctx.t
+        with self._box:
+            body = draw_table([t("Server"), t("State"), t("Queries/s"), t("Names"), ""], "objects servers")
+            rows = TableRows[str, ServerStatus](body, self._cells, draw=self._draw_buttons)
+            return ListPager(t, lambda servers: rows.show({server.name: server for server in servers}))
+
+    def _cells(self, server: ServerStatus) -> list[str | Cell]:
+        t = self._ctx.t
+        link = html_tag("a", {"class": "name", "href": server_path(server.addresses[0])}, server.name)
+        names = Reason(
+            "first_names", names=server.names[:MAX_NAMES], more=max(server.name_count - MAX_NAMES, 0) or None
+        )
+        return [
+            Cell(with_note(link, ", ".join(server.endpoints)), tag="th"),
+            state_markup(self._ctx, server),
+            rate_markup(t, Load(server.name, server.rate)),
+            Cell(t.reason(names) if server.names else "–", title=t("Names")),
+        ]
+
+    def _draw_buttons(self, name: str) -> Callable[[ServerStatus], None]:
+        cell = ui.element("td")
+        shown: object = None
+
+        def show(server: ServerStatus) -> None:
+            nonlocal shown
+            if shown != buttons_key(server):
+                shown = buttons_key(server)
+                with cell.clear():
+                    for text, label, action in drain_actions(self._ctx, server):
+                        row_button(label, action, text).props("no-wrap")
+
+        return show

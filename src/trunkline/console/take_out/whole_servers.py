@@ -1,0 +1,41 @@
+"""Finds the other addresses of a server, so that a button acts on the whole machine."""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Iterable, Sequence
+from contextlib import suppress
+
+from trunkline.console.console_state import DocumentId
+from trunkline.console.page import PageContext
+from trunkline.documents.pool import Address
+from trunkline.errors import NotFound, NotReady
+from trunkline.results.servers import ServerStatus
+
+OUT = ("drain", "down")
+"""The kinds of orders that keep an address out of the answers."""
+
+
+async def servers_of(ctx: PageContext, addresses: Iterable[str]) -> list[ServerStatus]:
+    """The servers of these addresses. A node of an earlier release knows none."""
+    servers: list[ServerStatus] = []
+    with suppress(NotFound, NotReady):
+        for name in addresses:
+            if not any(name in server.addresses for server in servers):
+                servers.append(await ctx.call(ctx.client.server, name))
+    return servers
+
+
+async def with_same_orders(ctx: PageContext, addresses: Sequence[str], kinds: Collection[str]) -> list[str]:
+    """The addresses, and the others of their servers that were drained or silenced together with them."""
+    orders = (order for server in await servers_of(ctx, addresses) for order in server.orders if order.kind in kinds)
+    together = [name for order in orders if not set(addresses).isdisjoint(order.addresses) for name in order.addresses]
+    return list(dict.fromkeys([*addresses, *await own_addresses(ctx, together)]))
+
+
+async def own_addresses(ctx: PageContext, addresses: Sequence[str]) -> list[str]:
+    """The addresses that the user may change. A server can have those of several teams."""
+    if not (ctx.user.teams and addresses):
+        return list(addresses)
+    ids = [DocumentId(Address.kind, name) for name in addresses]
+    state = await ctx.read_documents(ids)
+    return [id.key for id in ids if ctx.may_change_object(state.documents.get(id))]
