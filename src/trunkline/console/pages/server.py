@@ -66,12 +66,12 @@ class ServerPage(RefreshTask):
         ctx = self._ctx
         t = ctx.t
         self._all_addresses = server.addresses
-        self._title.set_text(server.name)
+        self._title.set_text(f"{t('Server')} {server.name}")
         figures = {t("IP addresses"): ", ".join(server.endpoints), t("Queries/s"): f"{server.rate:,.1f}"}
         if server.shares:
             figures[t("Share of its pools' users (%)")] = ", ".join(map(str, server.shares))
         orders = (_order_note(t, order, server) for order in server.orders if order.kind in ORDERS)
-        self._state.show(state_markup(ctx, server), facts(figures), *orders)
+        self._state.show(state_markup(ctx, server), facts(figures, "facts"), *orders)
         names = {name: page_url("/domains", {"search": name}) for name in server.names}
         self._names.show(*_links(t, names, server.name_count))
         addresses = {name: object_path("address", name) for name in server.addresses[:MAX_ADDRESSES]}

@@ -41,7 +41,9 @@ MAX_ANSWERS = 50
 """How many groups of changed answers are listed. The others are only counted."""
 
 
-async def confirm_plan(t: Translator, plan: Plan, write: Callable[[str], Awaitable[T]], reason: str = "") -> T | None:
+async def confirm_plan(
+    t: Translator, plan: Plan, write: Callable[[str], Awaitable[T]], reason: str = "", subject: str = ""
+) -> T | None:
     """Shows a plan and asks for a reason, with `reason` as the default. If the plan does harm, the user must also type
     a confirmation: the number of harmed names, or the name itself if there is only one.
 
@@ -53,6 +55,8 @@ async def confirm_plan(t: Translator, plan: Plan, write: Callable[[str], Awaitab
     refused_ids, refused_reason = storage.get(REFUSED, ((), ""))
     suggested = reason if ids.isdisjoint(refused_ids) else refused_reason
     with titled_dialog(t("Preview changes"), "plan") as dialog:
+        if subject:
+            Text("h3", subject)
         draw_plan(t, plan)
         reason_input = ui.input(t("Reason (saved in the history)"), value=suggested)
         reason_input.props("autocomplete=off").classes("why")
@@ -83,18 +87,26 @@ async def confirm_plan(t: Translator, plan: Plan, write: Callable[[str], Awaitab
 
 
 async def confirm_write(
-    ctx: PageContext, plan: Plan, write: Callable[..., Written], *args: object, reason: str = "", **kwargs: object
+    ctx: PageContext,
+    plan: Plan,
+    write: Callable[..., Written],
+    *args: object,
+    reason: str = "",
+    subject: str = "",
+    **kwargs: object,
 ) -> bool:
     """Shows a plan and, if the user agrees, calls `write` with the arguments and with the typed reason as `why`.
 
-    Returns whether the write was made. Raises TrunklineError.
+    `subject` says what a change of many objects is for. Returns whether the write was made. Raises TrunklineError.
     """
     changes = [change for change in plan.documents if change.what != ChangeKind.UNCHANGED]
     if forbidden := [change for change in changes if not ctx.may_change(change.kind)]:
         names = shorten_list([document_title(ctx.t, change.kind, change.key) for change in forbidden])
         ctx.show_error_text(ctx.t("This also changes {names}, which only admins may do. Ask an admin.", names=names))
         return False
-    result = await confirm_plan(ctx.t, plan, lambda typed: ctx.write(write, *args, why=typed, **kwargs), reason)
+    result = await confirm_plan(
+        ctx.t, plan, lambda typed: ctx.write(write, *args, why=typed, **kwargs), reason, subject
+    )
     return result is not None
 
 

@@ -61,7 +61,9 @@ async def add_server_beside(ctx: PageContext, server: ServerStatus) -> None:
 async def remove_server(ctx: PageContext, server: ServerStatus) -> None:
     """Deletes the server, and what only it used."""
     plan = await ctx.call(ctx.client.plan_remove_server, server.addresses[0])
-    await confirm_write(ctx, plan, ctx.client.remove_server, server.addresses[0])
+    await confirm_write(
+        ctx, plan, ctx.client.remove_server, server.addresses[0], subject=ctx.t("Remove {name}", name=server.name)
+    )
 
 
 def _draw_endpoints(t: Translator, fields: Fields, value: str = "") -> Callable[[], list[str]]:

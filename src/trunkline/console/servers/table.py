@@ -18,7 +18,7 @@ from trunkline.reasons.reason import Reason
 from trunkline.results.servers import ServerStatus
 from trunkline.results.traffic import Load
 
-MAX_NAMES = 2
+MAX_NAMES = 1
 
 
 class ServerTable(RefreshTask):

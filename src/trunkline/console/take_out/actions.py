@@ -99,7 +99,10 @@ async def put_back(ctx: PageContext, *addresses: str) -> None:
     name, *others = await with_same_orders(ctx, addresses, OUT)
     if others:
         names = [name, *others]
-        await confirm_write(ctx, await ctx.call(ctx.client.plan_undrain, names), ctx.client.undrain, names)
+        servers = [server.name for server in await servers_of(ctx, names)]
+        subject = ctx.t("Put {name} back", name=shorten_list(servers or names))
+        plan = await ctx.call(ctx.client.plan_undrain, names)
+        await confirm_write(ctx, plan, ctx.client.undrain, names, subject=subject)
         return
     fetched = await ctx.get(Override, name)
     plan = await ctx.call(ctx.client.plan_deletion, Override.kind, name)
