@@ -136,7 +136,7 @@ def render_plan(plan: Plan, locate: Locate = list, *, list_all: bool = False) ->
 
 def render_price(plan: Plan) -> Output:
     """What checks cost the servers after a change, if its plan says so."""
-    return [Text(f"note: {note}") for note in plan.price.reasons]
+    yield from (Text(f"note: {note}") for note in plan.price.reasons)
 
 
 def render_moves(plan: Plan) -> Output:
