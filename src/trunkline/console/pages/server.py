@@ -71,7 +71,7 @@ class ServerPage(RefreshTask):
         if server.shares:
             figures[t("Share of its pools' users (%)")] = ", ".join(map(str, server.shares))
         orders = (_order_note(t, order, server) for order in server.orders if order.kind in ORDERS)
-        self._state.show(state_markup(ctx, server), facts(figures, "facts"), *orders)
+        self._state.show(state_markup(ctx, server), html_tag("dl", {"class": "facts"}, facts(figures)), *orders)
         names = {name: page_url("/domains", {"search": name}) for name in server.names}
         self._names.show(*_links(t, names, server.name_count))
         addresses = {name: object_path("address", name) for name in server.addresses[:MAX_ADDRESSES]}
