@@ -99,7 +99,7 @@ def update(
     For example: trunkline lines update --from-file ip2asn-combined.tsv.gz
     """
     if from_file:
-        warn_of_unused("with --from-file", {"--from-url": from_url})
+        warn_of_unused("with --from-file", {"--from-url": from_url or None})
     url = from_url or source_url(layer, date.today())
     query = {"name": layer.value, "only": FIELDS_BY_LAYER[layer], **change_options(dry_run, force, reason)}
     with TemporaryDirectory() as folder:
