@@ -9,7 +9,7 @@ from tests.faults.testbed.testbed import Testbed
 
 def run(bed: Testbed) -> None:
     """See above."""
-    mount_small_disk(bed.state, megabytes=24)
+    mount_small_disk(bed.state, megabytes=30)
     bed.start()
     filler = bed.state / "filler"
     fill(filler)

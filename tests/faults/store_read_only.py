@@ -8,7 +8,7 @@ from tests.faults.testbed.fault import Fault
 from tests.faults.testbed.machine import has, run
 from tests.faults.testbed.testbed import Testbed
 
-MEGABYTES = 32
+MEGABYTES = 40
 
 
 def read_only(bed: Testbed) -> None:
