@@ -28,6 +28,7 @@ FLAGS = {
 """The old flag, today's, and the commands that have them."""
 
 COMMANDS = {
+    "add-server": "server add",
     "history": "log history",
     "dnssec": "zone dnssec",
     "promote": "nodes promote",

@@ -98,9 +98,21 @@ def test_a_change_covers_all_names_and_one_undo_takes_it_back(do, gtm, command, 
     assert configuration(gtm) == before
 
 
+def test_twenty_names_with_copies_get_one_warning_and_one_write(do, gtm, web):
+    for number in range(17):
+        check = {"protocol": "http", "port": web[MOBILE].server_address[1], "within": "90s", "enable": True}
+        gtm.set_up("multi_isp", {"name": f"n{number}.example.com", "servers_of": NAMES[0], **check})
+    before = configuration(gtm)
+    assert do(f"server add new {DEAD} --beside mobile-1 --share 10").count("fails the check") == 1
+    assert [server.name_count for server in gtm.servers()] == [20] * 4
+    assert gtm.server("new").shares == (10,)
+    gtm.undo(gtm.documents().revision)
+    assert configuration(gtm) == before
+
+
 def test_the_others_keep_their_proportions(do, gtm):
     do(f"server add second {NEW} --beside mobile-1")
-    do("server set second --share 25")
+    assert "no DNS answers change" not in do("server set second --share 25")
     do(f"server add third {DEAD} --beside mobile-1 --share 20")
     assert [gtm.server(name).shares for name in ("mobile-1", "second", "third")] == [(60,), (20,), (20,)]
     assert "each needs 1 %" in do("server set third --share 99", 3)

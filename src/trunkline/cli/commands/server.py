@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import sys
 from collections.abc import Callable, Iterable
 from functools import partial
 from itertools import filterfalse
@@ -96,7 +97,16 @@ def change(
     make_plan = partial(session.client.plan_change_server, name, ips, share=share)
     write = partial(session.client.change_server, name, ips, share=share, why=reason)
     title = f"~ server {session.client.server(name).name}: {_values(ips, share)}"
-    carry_out(session, title, make_plan, None if dry_run else write, wait=wait, yes=yes, refuse=refuse_harm)
+    carry_out(
+        session,
+        title,
+        make_plan,
+        None if dry_run else write,
+        wait=wait,
+        yes=yes,
+        refuse=refuse_harm,
+        changes_share=bool(share),
+    )
 
 
 def remove(
@@ -128,10 +138,14 @@ def carry_out(
     wait: bool,
     yes: bool,
     refuse: bool,
+    changes_share: bool = False,
 ) -> None:
     """Prints the preview of a change of a server, and then writes it. Without `write`, it is a dry run."""
     plan = make_plan()
-    preview = [Text(title), *render_moves(plan)] if plan.documents else []
+    moves = list(render_moves(plan))
+    if changes_share and not plan.answers:  # a plan compares only which records are in the answers
+        moves[0] = "the same servers answer, in other proportions"
+    preview = [Text(title), *moves] if plan.documents else []
     if write is None:
         print_harm(plan.harm)
         summary = f"compared with revision {plan.revision}: {count(len(plan.documents), 'object')} would change"
@@ -139,6 +153,7 @@ def carry_out(
         return
     if not session.as_json:
         session.print(plan, preview)
+    sys.stdout.flush()  # the warnings come before the write, also in a log
     _confirm_doubts(plan, yes=yes, refuse=refuse)
     unused_plans = [plan]
     with confirm_harm(lambda: unused_plans.pop() if unused_plans else make_plan(), yes=yes, refuse=refuse) as confirmed:
