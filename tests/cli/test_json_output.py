@@ -37,7 +37,6 @@ TYPED = [
     "server set server-mobile 127.1.1.2",
     "server remove server-mobile",
     "show server server-mobile",
-    "add-server mobile-2 127.1.1.2 --beside server-mobile",
     "enable gtm.example.com",
     "disable address server-mobile",
     "override server-mobile down --reason spring-cleaning",

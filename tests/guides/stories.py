@@ -312,8 +312,9 @@ def everyday_tasks(reader: Reader) -> None:
             assert actual == pytest.approx({f"{network}{number}": share for number, share in shares.items()})
 
     def gaps() -> set[str]:
-        checkup = json.loads(reader.run("trunkline doctor --json || test $? = 11").output)
-        return {gap["code"] for gap in checkup["gaps"]}
+        """The command would wait for the parent zone, which does not exist."""
+        checkup = json.loads(reader.run(f'{CURL} "http://127.0.0.1:8300/v1/doctor?full=false"').output)
+        return {gap["id"] for gap in checkup["gaps"]}
 
     create_live_names(reader)
     known_gaps = gaps()

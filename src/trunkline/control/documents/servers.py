@@ -60,7 +60,7 @@ def _new_endpoints(request: ChangeServer, server: Server, config: Config) -> dic
 
 def _changed(address: Address, moves: Mapping[str, str], *, enabled: bool | None) -> Address:
     monitors = tuple(
-        ref.model_copy(update={"endpoint": moves[ref.endpoint]}) if ref.endpoint in moves else ref
+        ref.model_copy(update={"endpoint": moves[ref.endpoint]}) if ref.endpoint and ref.endpoint in moves else ref
         for ref in address.monitors
     )
     endpoint = moves.get(address.endpoint, address.endpoint)
