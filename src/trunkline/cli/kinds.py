@@ -83,7 +83,11 @@ def _spelling(text: str) -> str:
 
 def full_key(client: Client, kind: str, key: str) -> str:
     """The one of `full_keys`. For several access domains it is their name, which means all of them in a write."""
-    return _common_key(full_keys(client, kind, key))
+    keys = full_keys(client, kind, key)
+    if len(keys) > 1 and not keys_behind(client, key):
+        choices = " or ".join(map(shell_word, keys))
+        raise typer.BadParameter(f"the node is too old to change both types at once: write {choices}")
+    return _common_key(keys)
 
 
 def _common_key(keys: Sequence[str]) -> str:
@@ -124,7 +128,7 @@ def _name_and_types(text: str) -> tuple[str, Sequence[str]]:
 def keys_behind(client: Client, text: str) -> list[str]:
     """The keys of the access domains for a name that users type, which may be followed by /TYPE."""
     name, types = _name_and_types(text)
-    if "." not in name:
+    if not name:
         return []
     try:
         bodies = client.list("access_domain", name=name).body

@@ -193,7 +193,8 @@ def _set_enabled(
     session: Session, arguments: list[str], *, enabled: bool, reason: str, wait: bool, yes: bool, refuse: bool
 ) -> None:
     try:
-        kind, key = _find_document(session, arguments)
+        kind, name = _find_document(session, arguments)
+        key = full_key(session.client, kind, name)
     except DocumentError as error:
         name = server_meant(session.client, error).name
         preview = partial(session.client.plan_change_server, name, enabled=enabled)
@@ -255,7 +256,7 @@ def _find_document(session: Session, arguments: list[str]) -> tuple[str, str]:
     if kind not in CAN_BE_DISABLED:
         kinds = ", ".join(CAN_BE_DISABLED)
         raise typer.BadParameter(f"a {kind} cannot be enabled or disabled, only these kinds can: {kinds}")
-    return kind, full_key(session.client, kind, arguments[1])
+    return kind, arguments[1]
 
 
 def rename(
