@@ -171,6 +171,7 @@ def with_suggestion(client: Client, error: NotFound) -> NotFound:
     pages = {kind: client.json("GET", f"/v1/{SECTION_OF[kind]}", {"limit": PAGE}) for kind in kinds}
     keys = [key_of(kind, body) for kind, page in pages.items() for body in page]
     keys += [typed for body in pages.get("access_domain", ()) for typed in body.get("public_names", ())]
+    keys += [body["server"] for body in pages.get("address", ()) if body.get("server") not in (None, "", name)]
     has_type = "/" in name
     # If the user left out the type of an access domain, the keys are compared without their types too.
     similar_names = get_close_matches(name, {key if has_type else key.partition("/")[0] for key in keys}, n=1)
