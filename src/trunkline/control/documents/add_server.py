@@ -7,7 +7,7 @@ from itertools import count, takewhile
 
 from trunkline.control.documents.change import Change, Draft
 from trunkline.control.documents.servers import domains_using, pools_using, refusal
-from trunkline.control.lookup import find_keys, find_server, labelled_server
+from trunkline.control.lookup import find_keys, find_server, labelled_server, line_code
 from trunkline.documents.access_domain import AccessDomain
 from trunkline.documents.config import Config
 from trunkline.documents.document import Document
@@ -73,6 +73,7 @@ class _NewServer:
         self.config = config
         self.endpoints = endpoints
         self.models = models
+        self.lines = tuple(dict.fromkeys(line_code(config, line) for line in request.lines))
         self.addresses: dict[object, Address] = {}
         self.warnings: list[Reason] = []
         self._taken = {*config.addresses, *config.pools}
@@ -124,9 +125,7 @@ class _NewServer:
             pool = self._pool_like(model_pool, domain)
             new_pools[pool.name] = pool
             serial = max(ref.serial for ref in domain.pools) + 1
-            added = PoolReference(
-                pool=pool.name, serial=serial, weight=domain.pools[0].weight, lines=self.request.lines
-            )
+            added = PoolReference(pool=pool.name, serial=serial, weight=domain.pools[0].weight, lines=self.lines)
             domains.append(domain.model_copy(update={"pools": (*domain.pools, added)}))
         if not domains:
             raise refusal(left[0] if left else Reason("no_pool_suits", endpoint=self.request.endpoints[0]))
@@ -138,7 +137,7 @@ class _NewServer:
         if not find_policy(domain.policy).by_line:
             yield Reason("name_has_no_lines", name=name, policy=domain.policy)
         served = {canonical(line) for ref in domain.pools for line in ref.lines}
-        for line in self.request.lines:
+        for line in self.lines:
             if canonical(line) in served:
                 yield Reason("line_has_pool", name=name, line=line)
 
