@@ -141,6 +141,9 @@ def test_mistakes_and_dry_runs_change_nothing(do, gtm):
         ("server set mobile-1 --share 10", 3, "no pool divides"),
         (f"server add new {NEW} --beside mobile-1 --line mobile", 3, "has a pool for"),
         ("server remove mobile-1 --dry-run", 0, "- server mobile-1"),
+        (f"server add new {NEW} --beside mobile-1 --line overseas", 4, "did you mean oversea?"),
+        ("drain mobile1 --reason disks", 4, "did you mean mobile-1?"),
+        ("show mobil-1", 4, "did you mean mobile-1?"),
         ("server remove mobile-9", 4, "no server mobile-9"),
         ("delete address mobile-1", 3, "trunkline server remove mobile-1"),
         (f"set address mobile-1 endpoint={NEW}", 3, "trunkline server set mobile-1"),
@@ -164,6 +167,11 @@ def test_what_stays_with_the_former_machine_is_named(do, gtm):
     records = [*gtm.get("zone", "example.com").body["records"], {"name": "mail", "type": "A", "data": [TELECOM]}]
     gtm.patch("zone", "example.com", {"records": records})
     assert "of mail.example.com" in do("server remove telecom-1")
+
+
+def test_commas_separate_new_names(do, gtm):
+    do("scenario multi-isp a.example.com,b.example.com, c.example.com --pools-of www.example.com --enable")
+    assert set(gtm.server("mobile-1").names) == {*NAMES, "a.example.com", "b.example.com", "c.example.com"}
 
 
 def test_a_ttl_is_set_for_the_names_on_the_same_pools(do, gtm):

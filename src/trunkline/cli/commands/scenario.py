@@ -19,6 +19,7 @@ from trunkline.cli.output import Output
 from trunkline.cli.output_encoding import print_data
 from trunkline.cli.session import Command, Session, create_group
 from trunkline.client import Json
+from trunkline.documents.words import items_of
 from trunkline.results.documents import ScenarioSetUp
 from trunkline.scenarios.presets import SCENARIOS
 from trunkline.scenarios.scenario import Scenario, schema_of
@@ -43,7 +44,7 @@ def _command(model: type[Scenario]) -> Command:
 
     def command(session: Session, reason: str, dry_run: bool, **options: Any) -> None:
         values = {name: _read(value, schemas[name]) for name, value in options.items() if value is not None}
-        result = session.client.set_up(model.code, values, why=reason, dry_run=dry_run)
+        result = session.client.set_up(model.code, _with_separate_names(values), why=reason, dry_run=dry_run)
         if dry_run and not session.as_json:
             comments = (f"# {sentence}" for sentence in (*result.notes, *result.next_steps, *_record_lines(result)))
             print_data("\n".join([*comments, sections_to_yaml(result.documents)]))
@@ -61,6 +62,15 @@ def _command(model: type[Scenario]) -> Command:
     # Typer reads either the signature or the annotations.
     command.__annotations__ = {parameter.name: parameter.annotation for parameter in parameters}
     return command
+
+
+def _with_separate_names(values: dict[str, Any]) -> dict[str, Any]:
+    """Commas separate names, as they do addresses. DNS would allow one inside a name."""
+    texts = values.get("name", ""), *values.get("more_names", ())
+    names = [name for text in texts for name in items_of(text)]
+    if len(names) > 1:
+        return values | {"name": names[0], "more_names": names[1:]}
+    return values | {"name": names[0]} if names else values
 
 
 def _option(name: str, schema: Mapping[str, Any]) -> inspect.Parameter:
