@@ -174,6 +174,11 @@ def test_commas_separate_new_names(do, gtm):
     assert set(gtm.server("mobile-1").names) == {*NAMES, "a.example.com", "b.example.com", "c.example.com"}
 
 
+def test_deleting_the_name_that_shared_checks_ask_for_warns(do):
+    assert "still ask for" not in do("delete domain copy.example.com --yes")
+    assert do("delete domain www.example.com --with-unused --yes").count("still ask for www.example.com") == 1
+
+
 def test_a_ttl_is_set_for_the_names_on_the_same_pools(do, gtm):
     do("set domain www.example.com ttl=7 --with-shared")
     assert [gtm.get("access_domain", f"{name}/A").body["ttl"] for name in NAMES] == [7, 7, 15]

@@ -10,6 +10,7 @@ from trunkline.alerts.channels import channel_problems, with_apprise_urls
 from trunkline.control.documents.authors import with_author
 from trunkline.control.documents.change import Change, Draft
 from trunkline.control.documents.former_endpoints import warn_of_former_endpoints
+from trunkline.control.documents.former_names import warn_of_former_names
 from trunkline.control.documents.new_problems import find_new_problems
 from trunkline.control.roles import Principal
 from trunkline.control.teams.handover import warn_of_handovers
@@ -91,6 +92,7 @@ def prepare(
     if not (draft.is_renaming or change.revision_only):
         warnings += warn_of_losses(present, after, changed_keys, principal.teams)
         warnings += warn_of_former_endpoints(present, after, changed_keys)
+        warnings += warn_of_former_names(present, after, draft.deleted)
     return _with_active_members(PreparedChange(present, after, replace(draft, warnings=tuple(warnings)), changed_keys))
 
 

@@ -68,6 +68,11 @@ TEXTS = {
         "and then give these addresses the capacity of the whole server",
         "启用溢出时，其查询量会占用共用地址的容量 | 请先关闭 spill_over，再将这些地址的容量设为整台服务器的容量",
     ),
+    "checks_ask_for_former_name": Text(
+        "the checks of other names still ask for {name}, and fail if the servers stop serving it | make another name "
+        "the host of the monitor {monitor}",
+        "其他域名的检查仍在请求 {name}，服务器停止提供该域名后检查将失败 | 请将监控 {monitor} 的 host 改为其他域名",
+    ),
     "has_own_checks": Text(
         "no other name uses its addresses, so it has its own checks already | to change them, edit its monitor",
         "没有其他域名使用这些地址，因此该域名已有独立检查 | 如需调整，请修改其监控",
