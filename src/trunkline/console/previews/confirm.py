@@ -167,6 +167,7 @@ def draw_plan(t: Translator, plan: Plan) -> None:
 
 
 def _draw_changes(t: Translator, plan: Plan) -> None:
+    _draw_warnings(t, plan)  # first, because the button that applies the plan is always in view
     draw_records(t, plan.zones)
     draw_documents(t, plan)
     if plan.price.reasons:
@@ -175,7 +176,7 @@ def _draw_changes(t: Translator, plan: Plan) -> None:
         Text("p", t("The same servers are answered, with other weights."), "quiet")
     elif plan.answers or not plan.zones:
         draw_answers(t, plan.answers, servers=plan.server_titles)
-    draw_consequences(t, plan)
+    draw_changed_loads(t, plan.traffic)
     draw_later_answers(t, plan)
 
 
@@ -186,10 +187,14 @@ def _changes_weights(plan: Plan) -> bool:
 
 def draw_consequences(t: Translator, plan: Plan) -> None:
     """Draws the warnings of a plan, and the traffic that it moves."""
+    _draw_warnings(t, plan)
+    draw_changed_loads(t, plan.traffic)
+
+
+def _draw_warnings(t: Translator, plan: Plan) -> None:
     ui.context.client.storage[SHOWN_WARNINGS] = [str(warning) for warning in plan.warnings]
     repeated_code = "left_without_address" if plan.harm else None  # `draw_harm` says more about it
     _draw_problems(t, [_without_command(warning) for warning in plan.warnings if warning.reason.code != repeated_code])
-    draw_changed_loads(t, plan.traffic)
 
 
 def _without_command(warning: Problem) -> Problem:
