@@ -16,6 +16,7 @@ from trunkline.documents.pool import Address
 from trunkline.errors import Problem
 from trunkline.impact.counted import NO_QUERIES
 from trunkline.impact.forecast import Transition
+from trunkline.impact.name_counts import names_of
 from trunkline.impact.present import Present
 from trunkline.impact.weak_points.layouts import Group
 from trunkline.impact.weak_points.overloads import percent_before
@@ -63,10 +64,12 @@ def warn_of_weak_points(transition: Transition, cpu_time: Callable[[], float]) -
 
 def _warning(finding: Finding, keys: Collection[str]) -> Reason:
     (failure,) = finding.failures
+    names = names_of(keys)
+    shown = names if len(names) < len(keys) else keys  # A and AAAA of a name count once
     return Reason(
         "new_weak_point",
-        name=min(keys, default=None),
-        more=len(keys) - 1 if len(keys) > 1 else None,
+        name=min(shown, default=None),
+        more=len(shown) - 1 if len(shown) > 1 else None,
         failure=failure.reason,
         effect=effect_of(finding),
     )
