@@ -2,19 +2,13 @@
 
 import pytest
 
+from tests.impact.history.operator_view import alerts_about, grid_of, message_about, problems, stop
 from tests.impact.history.site import CARRIERS, TTL, Site
 from tests.support import given
 from tests.support.real_site import addresses_of, real_site
-from trunkline.alerts.compose import Situation, alerts_for
-from trunkline.alerts.gate import MAX_WAIT, Gate
-from trunkline.alerts.limits import TextLimit
-from trunkline.alerts.text import message_of_all
 from trunkline.documents.contact_group import Event
 from trunkline.documents.monitors.monitor import Location
 from trunkline.documents.settings import Settings
-from trunkline.health.events import StatusChange, StatusRecord
-from trunkline.impact.grid import GridMaker, LocationResult
-from trunkline.impact.incidents import find_effects
 from trunkline.node.problem_list import ProblemLister, ProblemSources
 from trunkline.reasons.flapping import Flaps
 
@@ -26,44 +20,6 @@ def site():
     monitor = given.monitor(port=80, interval=5, timeout=2, evaluation_count=2, places=CARRIERS)
     locations = [Location(name=carrier, lines=(carrier,)) for carrier in CARRIERS]
     return Site(given.config(given.zone(), monitor, locations, real_site(ttl=TTL), Settings(by_line=True)))
-
-
-def stop(site, addresses):
-    site.stop_servers(*addresses)
-    site.run(30)
-
-
-def problems(site, flapping=()):
-    sources = ProblemSources(site.state, site.config, None, (), (), dict(flapping), open_incidents=site.record.open)
-    return ProblemLister().list(sources).problems
-
-
-def grid_of(site, problem):
-    def results_of(name):
-        return [LocationResult(line, (name, line) in site.broken, since=site.now) for line in CARRIERS]
-
-    return GridMaker(site.state, {}, results_of).grid(problem, problem.addresses.__contains__)
-
-
-def message_about(site, addresses, event=Event.ADDR_ALERT, language="en", has_news=True):
-    return message_of_all(alerts_about(site, addresses, event, has_news), TextLimit(250, 32768), language)
-
-
-def alerts_about(site, addresses, event=Event.ADDR_ALERT, has_news=True):
-    state = site.state
-    situation = Situation(
-        site.config,
-        state.availability,
-        effects=lambda names: find_effects(state.compiled, state.availability, names),
-        news=site.news if has_news else None,
-    )
-    changes = []
-    for name in addresses:
-        status = state.availability.addresses[name]
-        record = StatusRecord(status.health, status.available, True, status.reason, at=site.now, lines=status.lines)
-        changes.append(StatusChange(event, ("address", name), record))
-    gate = Gate()
-    return alerts_for(changes, situation, gate, site.now) or alerts_for((), situation, gate, site.now + MAX_WAIT)
 
 
 def test_a_dead_machine_is_one_row_one_column_and_one_cause(site):

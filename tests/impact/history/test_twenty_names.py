@@ -2,8 +2,8 @@
 
 import pytest
 
+from tests.impact.history.operator_view import message_about, problems, stop
 from tests.impact.history.site import CARRIERS, Site
-from tests.impact.history.test_servers import message_about, problems, stop
 from tests.support import given
 from tests.support.real_site import real_site
 from trunkline.alerts.gate import MAX_WAIT, Gate

@@ -71,7 +71,7 @@ class Clients:
 
     def send(self, name: str) -> None:
         """Sends one query, and waits for its response."""
-        dns.query.udp(dns.message.make_query(name, "A"), self.server[0], port=self._server[1], timeout=30)
+        dns.query.udp(dns.message.make_query(name, "A"), self.server[0], port=self.server[1], timeout=30)
 
     def loads(self, addresses: str = "", *pools: str) -> Loads:
         return present_loads(self.node.queries, self.node.published, [*addresses], pools)
