@@ -20,6 +20,7 @@ from trunkline.cli.servers import show_servers
 from trunkline.cli.session import Session, create_group
 from trunkline.documents.ip_text import is_address
 from trunkline.documents.words import items_of
+from trunkline.errors import DocumentError
 
 if TYPE_CHECKING:
     from trunkline.results.documents import ApplyResult, Plan
@@ -68,7 +69,12 @@ def add(
     make_plan = partial(client.plan_add_server, name, ips, beside, share=share, weight=weight, lines=lines or ())
     write = partial(client.add_server, name, ips, beside, share=share, weight=weight, lines=lines or (), why=reason)
     title = f"+ server {name}: {_values(ips, share)}"
-    carry_out(session, title, make_plan, None if dry_run else write, wait=wait, yes=yes, refuse=refuse_harm)
+    try:
+        carry_out(session, title, make_plan, None if dry_run else write, wait=wait, yes=yes, refuse=refuse_harm)
+    except DocumentError as error:
+        if error.problems[0].field in ("name", "endpoints"):  # scripts know these as usage errors of add-server
+            raise typer.BadParameter(str(error.problems[0].reason)) from None
+        raise
 
 
 def change(
