@@ -42,6 +42,10 @@ BENCHMARKS = {
         "the CPU time of commands and of a Tab; with --old …/bin/trunkline as ratios, and fails above 1.25",
         "python -m command_time",
     ),
+    "company": Benchmark(
+        "traffic and CPU time of two nodes and agents that check over HTTPS (needs root); fails on a late failover",
+        "python -m company",
+    ),
     "compare": Benchmark(
         "correct answers, speed, memory and changes, beside gdnsd and Knot DNS; fails on a wrong answer of trunkline",
         "python -m compare",
@@ -111,7 +115,7 @@ BENCHMARKS = {
         "python -m site_outage",
     ),
     "sizing": Benchmark(
-        "memory, CPU time, apply, failover and restart of a node with 10 to 100,000 names; fails on a wrong answer",
+        "memory, CPU time, apply, failover and restart of a node with up to 100,000 names; fails on a wrong answer",
         "python -m sizing",
         (INSTALL_BROWSER,),
     ),

@@ -60,7 +60,6 @@ class Size:
 
 
 SIZES = (
-    Size(names=10, pools=10, interval=10),
     Size(names=1_000, pools=100, interval=10),
     Size(names=10_000, pools=1_000, interval=10),
     Size(names=100_000, pools=1_000, interval=10),

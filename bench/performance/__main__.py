@@ -19,8 +19,9 @@ def main() -> None:
     options = parser.parse_args()
     names = [name for name in options.only or PARTS if name != NO_PART]
     runs = load_runs() if options.only else {}
-    kept_runs = [run for name, run in runs.items() if name not in names]
-    if names and any(run.machine != machine() for run in kept_runs):
+    comparable = {name for name, part in PARTS.items() if not part.has_own_machine}
+    kept_runs = [run for name, run in runs.items() if name in comparable and name not in names]
+    if comparable.intersection(names) and any(run.machine != machine() for run in kept_runs):
         sys.exit("the saved figures are from another machine; measure all parts, without ONLY")
     for position, name in enumerate(names):
         began = time.monotonic()

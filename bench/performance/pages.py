@@ -51,6 +51,7 @@ def _variables(runs: Mapping[str, Run]) -> dict[str, Any]:
     variables["command"] = {name: f"`{run.command}`" for name, run in runs.items()}
     variables["dates"] = sorted({run.date for run in runs.values()})
     variables["machine"] = runs["compare"].machine
+    variables["machines"] = {name: run.machine for name, run in runs.items()}
     variables["versions"] = runs["compare"].versions
     variables["outages"] = Outages(load_runs(OUTAGES_FILE))
     return variables

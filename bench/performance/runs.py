@@ -31,6 +31,8 @@ class Part:
 
     benchmark: str
     options: str = ""
+    has_own_machine: bool = False
+    """Whether the page names the machine beside these figures. All other parts must be from one machine."""
 
     @property
     def command(self) -> str:
@@ -43,6 +45,7 @@ MANY_ROUNDS = "--rounds 21 --seconds 1"
 """The speed of a virtual machine changes within seconds. With five rounds, two runs differed by a fifth."""
 
 PARTS = {
+    "company": Part("company", has_own_machine=True),
     "sizing": Part("sizing"),
     "compare": Part("compare", f"--no-count {MANY_ROUNDS}"),
     "compare_large": Part("compare", f"--no-count {MANY_ROUNDS} --names 10000"),

@@ -17,10 +17,10 @@ def test_the_pages_show_the_saved_figures() -> None:
     assert outdated == [], "change the text in bench/performance/templates, and run: make performance ONLY=none"
 
 
-def test_all_figures_are_from_one_machine_and_the_present_commands() -> None:
+def test_figures_are_from_the_machine_that_the_page_names_and_the_present_commands() -> None:
     runs = load_runs()
     assert {name: run.command for name, run in runs.items()} == {name: part.command for name, part in PARTS.items()}
-    assert len({run.machine for run in runs.values()}) == 1
+    assert len({run.machine for name, run in runs.items() if not PARTS[name].has_own_machine}) == 1
 
 
 def test_a_missing_figure_is_an_error_and_not_an_empty_cell() -> None:
