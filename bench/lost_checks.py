@@ -126,7 +126,7 @@ def _changes(monitor: Monitor, path: _Path, chance: random.Random) -> Iterator[T
             if tally.state is TaskState.OK and not observation.ok and monitor.retry_interval:
                 tick = tick.no_later_than(ended + monitor.retry_interval)
             if tally.steadiness.is_in_doubt:
-                tick = tick.no_later_than(next_quick_check(monitor, starts))
+                tick = tick.no_later_than(next_quick_check(monitor, starts, tally.steadiness.strikes))
             observation = LOST if path.loses(max(ended, tick.begins)) else PASSED
         due = tick.due
 

@@ -74,6 +74,11 @@ def test_retries_are_on_time_while_a_server_is_checked_more_often():
     assert [round(later - earlier, 1) for earlier, later in pairwise(times[13:16])] == [1, 1]
 
 
+def test_a_server_that_keeps_failing_is_checked_without_longer_pauses():
+    times = times_of_checks(web(avoid_unsteady=True), ["192.0.2.1"], failing=[6, 8, 10])
+    assert max(round(later - earlier, 1) for earlier, later in pairwise(times[5:20])) == 2.5
+
+
 @pytest.mark.anyio
 @pytest.mark.parametrize(("fields", "is_small"), [({}, True), ({"body_text": "well"}, False)])
 async def test_a_server_may_send_little_ahead_unless_the_page_is_searched(fields, is_small):

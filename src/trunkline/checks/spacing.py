@@ -43,14 +43,14 @@ def first_delays(assignments: Mapping[Task, Assignment]) -> dict[Task, float]:
     return delays
 
 
-def next_quick_check(monitor: Monitor, starts: Sequence[float]) -> float:
+def next_quick_check(monitor: Monitor, starts: Sequence[float], strikes: float) -> float:
     """When a server in doubt is checked next. `starts` has the times at which the last checks began, oldest first.
 
-    It is checked at twice the usual rate, and retries count towards that. More checks would trip rate limits, and fail
-    for that.
+    It is checked at twice the usual rate. The retry of one lost check counts towards that, or the checks would trip a
+    rate limit, and fail for that. With more `strikes` the server may be half dead, and its users must not wait.
     """
     after_pause = starts[-1] + max(MIN_QUICK_PAUSE, monitor.interval / 2)
-    if len(starts) < COUNTED_CHECKS:
+    if strikes > 1 or len(starts) < COUNTED_CHECKS:
         return after_pause
     within_rate = starts[-COUNTED_CHECKS] + COUNTED_CHECKS * monitor.interval / 2 + ARRIVAL_MARGIN
     return max(after_pause, within_rate)
