@@ -28,6 +28,9 @@ if TYPE_CHECKING:
 DOUBTS = frozenset({"new_endpoint_fails", "new_endpoint_untested"})
 """The codes of the warnings that a new IP address is not known to work."""
 
+USAGE_ERRORS = frozenset({"server_exists", "no_pool_suits", "server_name_is_ip"})
+"""The codes of the refusals for which scripts expect the exit code of a usage error."""
+
 Server = Annotated[str, typer.Argument(metavar="SERVER", help="Its name, or one of its IP addresses.")]
 Share = Annotated[
     int | None, typer.Option(min=1, max=99, metavar="PERCENT", help="Its per cent of the users of its pools.")
@@ -72,7 +75,7 @@ def add(
     try:
         carry_out(session, title, make_plan, None if dry_run else write, wait=wait, yes=yes, refuse=refuse_harm)
     except DocumentError as error:
-        if error.problems[0].field in ("name", "endpoints"):  # scripts know these as usage errors of add-server
+        if error.problems[0].reason.code in USAGE_ERRORS:
             raise typer.BadParameter(str(error.problems[0].reason)) from None
         raise
 
