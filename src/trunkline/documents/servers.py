@@ -60,9 +60,12 @@ class Servers:
         self._used_pools = used_pools
         labelled = [address for address in addresses.values() if address.server]
         self._labelled_at: dict[str, list[Address]] = {}
+        first_copies: dict[object, Address] = {}
         by_label: defaultdict[str, list[Address]] = defaultdict(list)
         for address in sorted(labelled, key=lambda address: (address.server, address.name)):
-            self._labelled_at.setdefault(address.endpoint, []).append(address)
+            # Each address searches these lists, so they must not grow with the number of copies.
+            if first_copies.setdefault((address.endpoint, address.server, address.team), address) is address:
+                self._labelled_at.setdefault(address.endpoint, []).append(address)
             by_label[address.server or ""].append(address)
         self._names = {label: _names_by_team(label, members) for label, members in by_label.items()}
         self._members: defaultdict[str, list[Address]] = defaultdict(list)

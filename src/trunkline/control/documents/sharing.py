@@ -46,13 +46,14 @@ def share(request: Share, failing: Container[str]) -> Change:
         names = [_domains(name, present)[0].name for name in request.names] or _on_same_servers(originals, present)
         changed: list[Document] = []
         left = []
+        users_of_host = _users_by_host(present)
         for name in dict.fromkeys(names):
             copies = [domain for domain in present.domains_named(name) if not _uses_only(domain, originals)]
             comparison = CopyComparison(present, failing, ignored)
             if cause := next(_differences(copies, originals, comparison), None):
                 left.append(Problem(typed_name(name, present), "", Reason("copy_left", cause=cause)))
             elif copies:
-                public_names = _public_names(name, present)
+                public_names = _public_names(name, users_of_host, present)
                 stating = [domain.model_copy(update={"public_names": public_names}) for domain in copies]
                 changed += _repointed([*stating, *_states_of(copies, present)], comparison.originals)
         if request.names and left and not changed:
@@ -94,16 +95,24 @@ def _differences(
             yield Reason("copy_has_other_type", name=originals[0].name, type=copy.type)
 
 
-def _public_names(name: str, config: Config) -> tuple[str, ...]:
+def _users_by_host(config: Config) -> dict[str, set[str]]:
+    """The names whose checks ask for each host."""
+    monitors: dict[str, list[Key]] = {}
+    for monitor in config.monitors.values():
+        if host := _host_of(monitor):
+            monitors.setdefault(host, []).append(key_of(monitor))
+    return {host: _names_using(keys, config) for host, keys in monitors.items()}
+
+
+def _public_names(name: str, users_of_host: Mapping[str, set[str]], config: Config) -> tuple[str, ...]:
     """What users type. Until now, only the name's own monitor may have known that."""
     domains = config.domains_named(name)
     known = typed_names(name, config)
     if known != (name,) or any(domain.public_names for domain in domains):
         return known
     for host in filter(None, map(_host_of, config.monitors_of(domains))):
-        asking = [key_of(monitor) for monitor in config.monitors.values() if _host_of(monitor) == host]
         alias = alias_of(name, "", host)
-        if alias and _names_using(asking, config) == {name} and not config.domains_named(name_behind(alias, config)):
+        if alias and users_of_host[host] == {name} and not config.domains_named(name_behind(alias, config)):
             return (alias,)
     return known
 
