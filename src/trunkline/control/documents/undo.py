@@ -10,6 +10,7 @@ from typing import Any, NamedTuple
 from trunkline.control.documents.authors import without_author
 from trunkline.control.documents.change import Change, Draft
 from trunkline.control.documents.prepare import key_of
+from trunkline.control.documents.rollback import config_at
 from trunkline.control.documents.submit import wait_for_unknown_revision
 from trunkline.control.teams.former_owners import FormerOwners
 from trunkline.documents.config import Config, Key
@@ -20,7 +21,7 @@ from trunkline.documents.maintenance import Maintenance
 from trunkline.documents.pool import Address, Drain, Override
 from trunkline.documents.reading.read import read_document
 from trunkline.documents.rename import RENAMABLE, RENAMED_ALONG
-from trunkline.documents.server_orders import later_copies
+from trunkline.documents.server_orders import later_copies, missed_orders, orders_for_later_addresses
 from trunkline.documents.settings import DEFAULT_SETTINGS, Settings
 from trunkline.documents.silence import Silence
 from trunkline.documents.team import NameOwners, TeamObject
@@ -58,15 +59,29 @@ async def undo(node: Node, revision: Revision) -> Change:
     if not writes or writes[0].revision != revision:
         raise NotFound(Reason("not_in_history", revision=revision))
     owners = await FormerOwners.read(node.store, node.stored)
-    derive = partial(_derive, writes[0], owners.at(revision - 1))
+    former = await config_at(node.documents, revision) if _deletions(writes[0]) else None
+    derive = partial(_derive, writes[0], owners.at(revision - 1), former)
     return Change(derive, reason=str(Reason("change_undone", revision=revision)), covers_all=True)
 
 
-def _derive(write: Write, former_owners: NameOwners, present: Config) -> Draft:
+def _deletions(write: Write) -> list[StoredChange]:
+    """Its deletions of addresses and their orders. A write that also creates addresses counts as a rename."""
+    if any(change.kind == Address.kind and change.before is None for change in write.changes):
+        return []
+    return [change for change in write.changes if change.kind in (Address.kind, *OPERATIONS) and change.after is None]
+
+
+def _derive(write: Write, former_owners: NameOwners, former: Config | None, present: Config) -> Draft:
     configured_objects = _restore_configured_objects(write, present)
     internal_objects = _restore_renamed_internal_objects(write, present)
     put = _differing(configured_objects.values(), present)
     carried_over = _differing(internal_objects.values(), present)
+    if former is not None:
+        gone = filter(None, (_versions(change, present).before for change in _deletions(write)))
+        missed = missed_orders({key_of(document): document for document in gone}, former, present)
+        put = [document for document in put if key_of(document) not in missed]
+        put += orders_for_later_addresses(put, former, present)
+        carried_over += filter(None, missed.values())
     restored = configured_objects | internal_objects
     deleted = [key for key, document in restored.items() if document is None and key in present.documents]
     ended = [(kind, name) for kind, name in deleted if (Address.kind, name) not in restored]
