@@ -1,12 +1,16 @@
 """A site whose servers have IPv4 and IPv6 is created by one command, and each machine is drained by one."""
 
 import json
+from itertools import product
 
+import dns.query
 import pytest
 
 from tests.support.node_process import running_node
 from tests.support.older_node import announce_node_without
+from tests.support.processes import CLIENTS
 from tests.support.waiting import eventually
+from trunkline.control.diagnostics.engine_query import client_query
 from trunkline.errors import DocumentError
 from trunkline.scenarios.presets import read_scenario
 
@@ -242,3 +246,22 @@ def test_given_names_are_for_ipv4_and_a_host_is_flattened_for_both():
         "Main AAAA": ("IPv6", "web AAAA Primary-DC 1"),
         "CDN AAAA": ("IPv6", "web Backup-DC 1"),
     }
+
+
+@pytest.mark.parametrize(("option", "count"), [("--pools-of", 2), ("--pools-of", 200), ("--servers-of", 10)])
+def test_the_preview_of_a_drain_is_short_with_traffic(run, gtm, node, option, count):
+    """The node remembers these queries for a minute, so no other test uses their names."""
+    create(run, "busy0", f"{CARRIERS} --unicom 127.3.3.3,2001:db8::3")
+    names = [f"busy{number}.example.com" for number in range(count)]
+    for batch in [names[1:]] if option == "--pools-of" else [[name] for name in names[1:]]:
+        assert run("scenario", "multi-isp", *batch, option, names[0], "--enable").exit_code == 0
+    gtm.apply({"addresses": [body | {"monitors": []} for body in gtm.list("address").body]})  # no server is running
+    host, port = node.dns.split(":")
+
+    def preview_with_traffic():
+        for query in product(names[:10] * 3, ("A", "AAAA"), CLIENTS.values()):
+            dns.query.udp(client_query(*query), host, 30, int(port))
+        output = run("drain", "mobile-1", "--dry-run").output
+        return output.splitlines() if "QUERIES/S" in output else []
+
+    assert len(eventually(preview_with_traffic)) <= 15
