@@ -32,7 +32,8 @@ class Part:
     benchmark: str
     options: str = ""
     has_own_machine: bool = False
-    """Whether the page names the machine beside these figures. All other parts must be from one machine."""
+    """Whether the page names the machine beside these figures, or they do not depend on it. All other parts must be
+    from one machine."""
 
     @property
     def command(self) -> str:
@@ -60,7 +61,7 @@ PARTS = {
     "writers": Part("writers", "--no-limit"),
     "logs": Part("logs"),
     "history": Part("history"),
-    "provinces": Part("provinces"),
+    "provinces": Part("provinces", has_own_machine=True),
 }
 """By the names that the templates use."""
 
