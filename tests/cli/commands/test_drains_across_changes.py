@@ -5,6 +5,7 @@ import shlex
 import pytest
 
 from tests.support.node_process import running_node
+from trunkline.errors import DocumentError
 
 IPV4 = "scenario multi-isp www.example.com --zone example.com --enable --mobile 203.0.113.1 --telecom 203.0.113.2"
 BOTH = f"{IPV4} --mobile 2001:db8::1 --telecom 2001:db8::2"
@@ -73,3 +74,12 @@ def test_an_undo_leaves_all_names_with_the_drain_of_their_server(do, gtm, earlie
     do(later)
     gtm.undo(revision)
     assert reasons(gtm) == dict.fromkeys(drained, "disks")
+
+
+@pytest.mark.parametrize("later", ["server set mobile-1 203.0.113.9", "server remove mobile-1"])
+def test_an_undo_brings_no_copy_of_a_retired_ip_address_back(do, gtm, later):
+    *_, shared, retired = map(do, (BOTH, COPY, SHARE, later))
+    with pytest.raises(DocumentError, match="changed again later"):
+        gtm.undo(shared)
+    gtm.undo(retired)
+    gtm.undo(shared)

@@ -77,6 +77,7 @@ def _derive(write: Write, former_owners: NameOwners, former: Config | None, pres
     put = _differing(configured_objects.values(), present)
     carried_over = _differing(internal_objects.values(), present)
     if former is not None:
+        _refuse_retired_endpoints(put, former, present)
         gone = filter(None, (_versions(change, present).before for change in _deletions(write)))
         missed = missed_orders({key_of(document): document for document in gone}, former, present)
         put = [document for document in put if key_of(document) not in missed]
@@ -89,6 +90,18 @@ def _derive(write: Write, former_owners: NameOwners, former: Config | None, pres
     if not (put or carried_over or deleted):
         raise DocumentError([Problem("", "", Reason("nothing_to_undo", revision=write.revision))])
     return Draft(put=put, deleted=deleted, carried_over=carried_over, refusal=_refusal, former_owners=former_owners)
+
+
+def _refuse_retired_endpoints(restored: Iterable[Document], former: Config, present: Config) -> None:
+    """A deleted copy must not lead users to an IP address that a later write has taken from its server."""
+    in_use = {address.endpoint for address in present.addresses.values()}
+    retired = {address.endpoint: name for name, address in former.addresses.items() if address.endpoint not in in_use}
+    for address in restored:
+        if isinstance(address, Address) and address.endpoint in retired:
+            name = retired[address.endpoint]
+            revision = present.revisions.get((Address.kind, name))
+            reason = Reason("changed_later", revision=revision) if revision else Reason("deleted_later")
+            raise DocumentError([Problem(f"{Address.kind} {name}", "endpoint", reason)])
 
 
 def _differing(documents: Iterable[Document | None], present: Config) -> list[Document]:
