@@ -132,4 +132,4 @@ def test_a_server_is_silenced_drained_and_put_back_from_its_page(
     assert client.get("override", "server-unicom").body["reason"] == "new cable"
     agree(page, t)
     expect(button(page, t("Drain …"))).to_be_visible()
-    assert [body["name"] for body in client.list("override").body] == ["twin"]
+    assert not client.list("override").body  # the twin was drained with it
