@@ -1,13 +1,15 @@
 """From the export of a provider to a complete comparison, without editing a file."""
 
 import json
+import subprocess
+import sys
 from pathlib import Path
 
 import pytest
 
 from tests.stories.old_provider import old_provider
 from tests.support.forked import run
-from tests.support.processes import environment, running_node
+from tests.support.processes import Node, environment
 from tests.support.waiting import TIMEOUT, eventually
 from trunkline.documents.pool import Pool
 
@@ -16,10 +18,19 @@ RECORDS = [EXPORTS / "alidns-records-1.json", EXPORTS / "alidns-records-2.json"]
 QUICKLY = ("--rate", "1000", "--line", "default", "--draws", "10")
 
 
+class NodeWithWholeTable(Node):
+    """The provider has the whole line table, and a forked node would have a reduced one."""
+
+    def _begin(self, arguments, log):
+        command = [Path(sys.executable).with_name("trunkline"), *arguments]
+        return subprocess.Popen(command, env=environment(), stdout=log, stderr=log)
+
+
 @pytest.fixture(scope="module")
 def node(tmp_path_factory):
     folder = tmp_path_factory.mktemp("moving")
-    with running_node(folder / "state") as node:
+    node = NodeWithWholeTable(folder / "state")
+    try:
         eventually(node.is_ready)
         files = [*map(str, RECORDS), str(EXPORTS / "alidns-weights.json")]
         done = run(["import", "alidns", *files], environment(), TIMEOUT)
@@ -27,6 +38,9 @@ def node(tmp_path_factory):
         applied = node.run("apply", str(folder / "gtm.yaml"))
         assert applied.returncode == 0, applied.stderr
         yield node
+    finally:
+        node.process.kill()
+        node.end()
 
 
 def test_the_answers_are_the_same_as_those_of_the_provider(node):

@@ -12,7 +12,7 @@ from dataclasses import replace
 from functools import cache
 from ipaddress import ip_address
 from itertools import compress
-from operator import or_, sub
+from operator import sub
 
 from trunkline.lines import embedded
 from trunkline.lines.compose import COUNTRY, compose, merge_layers
@@ -61,9 +61,6 @@ def _large(ranges: Ranges, size: int) -> Ranges:
     firsts = ranges.starts[::width]
     inner_sizes = map(sub, firsts[2:], firsts[1:])
     is_kept = [True, *(inner_size >= size for inner_size in inner_sizes), True]
-    if ranges.bits == 32:  # a gap that grew would give the line default an example that really has a country
-        follows_gap = [False, *(kept and not number for kept, number in zip(is_kept, ranges.classes, strict=True))]
-        is_kept = list(map(or_, is_kept, follows_gap))
     columns = [array(typecode, compress(ranges.starts[column::width], is_kept)) for column in range(width)]
     starts = array(typecode, bytes(len(columns[0]) * width * ranges.starts.itemsize))
     for column, words in enumerate(columns):
