@@ -33,7 +33,7 @@ NEWEST := .cache/python$(NEWEST_PYTHON)
 SITE_VENV := .cache/site-tools
 SITE_TOOLS := $(SITE_VENV)/.installed
 
-.PHONY: help install rust run carriers cluster demo test-carriers outages simulation dist release test-packages test-git-install test-upgrade test-systemd test-rolling-upgrade image test-image test test-all build-tests test-python install-newest-python test-newest-python test-engine test-load check lint lint-engine lint-load lint-python types bench performance browser tools screenshots measure faults cluster-faults secondaries coverage fuzz fuzz-api docs translations site requirements audit clean
+.PHONY: help install rust run carriers cluster demo test-carriers outages simulation previews dist release test-packages test-git-install test-upgrade test-systemd test-rolling-upgrade image test-image test test-all build-tests test-python install-newest-python test-newest-python test-engine test-load check lint lint-engine lint-load lint-python types bench performance browser tools screenshots measure faults cluster-faults secondaries coverage fuzz fuzz-api docs translations site requirements audit clean
 
 help:
 	@sed -nE 's/^##@ (.*)/\n\1/p; s/^([a-z-]+):[^#]*## /  \1\t/p' Makefile | expand -t 24 | tail -n +2
@@ -170,9 +170,11 @@ cluster-faults: install ## test a primary with replicas, and three nodes over et
 	$(BIN)/python -m tests.faults.cluster --seed $(SEED) $(if $(SHORT),,--seconds $(SECONDS_LONG)); \
 	equal=$$?; wait $$primary && exit $$equal
 
-CHANGES ?= 300
 secondaries: install ## compare BIND, Knot DNS, NSD and PowerDNS with a node that they copy zones from, through CHANGES random changes; SEED=: those of one run again
-	$(BIN)/python -m tests.secondaries --seed $(SEED) --changes $(CHANGES)
+	$(BIN)/python -m tests.secondaries --seed $(SEED) --changes $(or $(CHANGES),300)
+
+previews: install ## compare the previews of 2,000 random changes, or of CHANGES=, with what DNS then answers; SEED=: those of one run again
+	@$(BIN)/python -m tests.previews --seed $(SEED) $(if $(CHANGES),--changes $(CHANGES))
 
 FUZZ_SECONDS ?= 60
 fuzz: install ## run each fuzz target for FUZZ_SECONDS: arbitrary bytes, and random configurations compared with models (nightly toolchain, cargo-fuzz)

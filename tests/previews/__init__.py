@@ -1,0 +1,1 @@
+"""Compares the previews of random changes with what a node then answers."""

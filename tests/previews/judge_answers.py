@@ -1,0 +1,97 @@
+"""Compares a preview with the answers before and after its write: all that it says happens, and the reverse."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterable, Iterator
+
+from tests.previews.company import CHILD, CLIENTS, PARENT, VERSIONS, WILDCARDS, Json, is_within
+from tests.previews.scene import Answer, Question, Scene
+
+
+def judge_answers(plan: Json, before: Scene, after: Scene) -> Iterator[str]:
+    yield from _false_answers(plan, before, after)
+    yield from _false_records(plan, before, after)
+    for question, old in before.answers.items():
+        new = after.answers[question]
+        is_known = before.has_name(question.name) or after.has_name(question.name)
+        if old != new and is_known and not _is_told(plan, question, before, after):
+            subject = "TTL" if old.data == new.data else "answer"
+            yield f"untold {subject}: {question} went from {old} to {new}"
+    told_signing = {zone["zone"]: zone["dnssec"] for zone in plan["zones"]}
+    for zone in filter(after.has_zone, (PARENT, CHILD)):
+        is_signed = zone in after.signed
+        expected = None if is_signed == (zone in before.signed) else is_signed
+        if told_signing.get(zone) != expected:
+            yield f"false signing: {zone} has dnssec={told_signing.get(zone)} in place of {expected}"
+
+
+def _false_answers(plan: Json, before: Scene, after: Scene) -> Iterator[str]:
+    for entry in plan["answers"]:
+        name, type_ = entry["access_domain"].split("/")
+        for line in CLIENTS if entry["line"] == "any" else [entry["line"]]:
+            question = Question(name, "A" if type_ == "CNAME" else type_, line)
+            if question not in before.answers:
+                yield f"unknown name: nobody asks for {question}"
+                continue
+            for side, answer in (("before", before.answers[question]), ("after", after.answers[question])):
+                if not _says(entry, side, answer):
+                    yield f"false answer: {question} gets {answer} {side}, not {entry[side]}"
+
+
+def _false_records(plan: Json, before: Scene, after: Scene) -> Iterator[str]:
+    for zone in plan["zones"]:
+        for entry in zone["records"]:
+            question = Question(entry["name"], "A" if entry["type"] == "CNAME" else entry["type"])
+            for side, scene in (("before", before), ("after", after)):
+                is_delegated = zone["zone"] == PARENT and is_within(question.name, CHILD) and question.type != "DS"
+                if (
+                    not entry[side]
+                    or question not in scene.answers
+                    or (is_delegated and (CHILD, "NS") in scene.written)
+                ):
+                    continue
+                answer = scene.answers[question]
+                if _says(entry, side, answer) == entry["steered"] and not _entries(plan, question, [question.type]):
+                    yield f"false record: {question} gets {answer} {side}, but the preview has {entry}"
+
+
+def _is_told(plan: Json, question: Question, before: Scene, after: Scene) -> bool:
+    old = before.answers[question]
+    new = after.answers[question]
+    if entries := _entries(plan, question, [question.type]):
+        return all(_says(entry, "before", old) and _says(entry, "after", new) for entry in entries)
+    for entry in _entries(plan, question, [*VERSIONS, "CNAME"]):  # a CNAME record applies to all types
+        begins = new.is_alias and _says(entry, "after", new)
+        ends = old.is_alias and _says(entry, "before", old) and not new.data
+        if begins or ends:
+            return True
+    for entry in (entry for zone in plan["zones"] for entry in zone["records"]):
+        is_about_it = entry["name"] == question.name and entry["type"] in (question.type, "CNAME")
+        if is_about_it and not entry["steered"] and _says(entry, "after", new):
+            return True
+    for wildcard in WILDCARDS if question.type in VERSIONS else ():
+        covering = question._replace(name=wildcard)
+        if covering == question or not is_within(question.name, wildcard[2:]) or old != before.answers[covering]:
+            continue
+        if new == after.answers[covering] and (question.name, question.type) not in before.written ^ after.written:
+            return True
+        if not new.data and question.name in re.findall(r"[\w*.-]*\w", str(plan["warnings"])):
+            return True
+    return False
+
+
+def _entries(plan: Json, question: Question, types: Iterable[str]) -> list[Json]:
+    """For each of the types, the entries of `answers` that this client's operator would read."""
+    found = []
+    for type_ in types:
+        entries = [entry for entry in plan["answers"] if entry["access_domain"] == f"{question.name}/{type_}"]
+        own = [entry for entry in entries if entry["line"] in (question.line, "any")]
+        found += own or [entry for entry in entries if entry["line"] == "default"]
+    return found
+
+
+def _says(entry: Json, side: str, answer: Answer) -> bool:
+    data = {text.rstrip(".") for text in entry[side]} - {"NODATA"}
+    ttl = entry[f"ttl_{side}"]
+    return data == answer.data and (ttl == answer.ttl or None in (ttl, answer.ttl))

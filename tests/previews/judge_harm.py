@@ -1,0 +1,98 @@
+"""Compares the harm in a preview with what users lose: no loss is untold, and no alarm is false."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from tests.previews.company import CHILD, CLIENTS, PARENT, VERSIONS, Json, is_within
+from tests.previews.scene import Question, Scene
+
+
+def judge_harm(plan: Json, before: Scene, after: Scene) -> Iterator[str]:
+    groups = plan["harm"]["groups"] if plan["harm"] else []
+    named = {example.split("/")[0] for group in groups for example in group["examples"]}
+    for question in before.answers:
+        loss = _loss(question, before, after)
+        if loss and _is_in_use(question, before, after) and not _is_named(question, named, before, after):
+            old = sorted(before.resolve(question))
+            new = sorted(after.resolve(question))
+            yield f"{'unnamed' if groups else 'untold'} {loss}: {question} went from {old} to {new}"
+    broken_zones = _broken_zones(before, after)
+    if broken_zones and not any(group["effect"] == "no_validation" for group in groups):
+        yield f"untold no_validation: {broken_zones}"
+    for group in groups:
+        if group["effect"] == "no_validation":
+            is_true = broken_zones or (_has_wrong_ds(after) and not _has_wrong_ds(before))
+        else:
+            is_true = group["examples"] and all(
+                _suffers(key, group["effect"], before, after) for key in group["examples"]
+            )
+        if not is_true:
+            yield f"false {group['effect']}: {group['examples']}: {group['because']}"
+
+
+def _loss(question: Question, before: Scene, after: Scene) -> str | None:
+    """The worst that happens to the client."""
+    old = before.resolve(question)
+    new = after.resolve(question)
+    dead = before.known_dead
+    if old and not new:
+        return "no_answer"
+    if old - dead - before.taken_out and not new - dead - after.taken_out:
+        return "no_server"
+    if old - dead and (not new - dead or new & dead - old):
+        return "dead_server"
+    return None
+
+
+def _is_in_use(question: Question, before: Scene, after: Scene) -> bool:
+    name, type_, _ = question
+    if type_ not in VERSIONS:
+        return type_ == "MX"
+    return bool({(name, type_), (name, "CNAME")} & before.written) or name in before.targets & after.targets
+
+
+def _is_named(question: Question, named: set[str], before: Scene, after: Scene) -> bool:
+    """A wildcard stands for the names that it answers, and a name for the CNAME records that lead to it."""
+    if question.name in named:
+        return True
+    if question.type not in VERSIONS:
+        return False
+    old = before.answers[question]
+    wildcards = [name for name in named if name.startswith("*.") and is_within(question.name, name[2:])]
+    if any(old == before.answers[question._replace(name=name)] for name in wildcards):
+        return True
+    stays_alias = old.is_alias and old.data == after.answers[question].data
+    return stays_alias and _is_named(question._replace(name=min(old.data)), named, before, after)
+
+
+def _suffers(key: str, effect: str, before: Scene, after: Scene) -> bool:
+    """Whether the effect is true of any client. An operator who has forced a server up may be believed."""
+    name, type_ = key.split("/")
+    types = VERSIONS if type_ == "CNAME" else [type_]
+    dead = before.known_dead
+    for question in before.answers.keys() & {Question(name, type_, line) for type_ in types for line in CLIENTS}:
+        old = before.resolve(question)
+        new = after.resolve(question)
+        had_server = old - (dead - before.forced("up")) - before.taken_out
+        effects = {
+            "no_answer": old and not new,
+            "no_server": (had_server and not new - dead - after.taken_out) or (old - dead and not new - dead),
+            "dead_server": new & dead - old,
+        }
+        if effects.get(effect):
+            return True
+    return False
+
+
+def _broken_zones(before: Scene, after: Scene) -> list[str]:
+    """The zones that validating resolvers begin to reject. The registrar has the DS record of a signed parent."""
+    if PARENT in before.signed and before.signed[PARENT] != after.signed.get(PARENT):
+        return [PARENT]
+    was_rejected, is_rejected = (PARENT in scene.signed and _has_wrong_ds(scene) for scene in (before, after))
+    return [CHILD] if is_rejected and not was_rejected and before.has_zone(CHILD) else []
+
+
+def _has_wrong_ds(scene: Scene) -> bool:
+    published = scene.answers[Question(CHILD, "DS")].data
+    return bool(published) and scene.has_zone(CHILD) and scene.signed.get(CHILD) not in published

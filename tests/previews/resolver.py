@@ -1,0 +1,89 @@
+"""Asks a node for all names of the company, from each line, and validates its signatures."""
+
+from __future__ import annotations
+
+import socket
+from functools import cache, lru_cache
+from itertools import product
+
+import dns.dnssec
+import dns.edns
+import dns.message
+import dns.rcode
+
+from tests.previews.company import ALIASES, CHILD, CLIENTS, HOSTS, PARENT, TEXT_NAMES, VERSIONS, WILDCARDS
+from tests.previews.scene import SERVFAIL, Answer, Question
+from trunkline.engine import Engine
+
+NAMES = (PARENT, CHILD, *HOSTS, *WILDCARDS, *ALIASES)
+QUESTIONS = (
+    *map(Question._make, product(NAMES, VERSIONS, CLIENTS)),
+    *(Question(name, "MX") for name in (PARENT, *HOSTS)),
+    *(Question(name, "TXT") for name in (*TEXT_NAMES, *HOSTS)),
+    Question(CHILD, "NS"),
+    Question(CHILD, "DS"),
+)
+
+DRAWS = 200
+"""Weights give an address at least a tenth of the answers, so this many miss it less than once in a billion times."""
+
+
+class Resolver:
+    def __init__(self, connection: socket.socket, engine: Engine) -> None:
+        self._connection = connection
+        self._engine = engine
+
+    def answers(self, weighted: set[str]) -> dict[Question, Answer]:
+        """An answer with one of the `weighted` IP addresses is drawn again many times; for speed, without a socket."""
+        answers = {}
+        for question in QUESTIONS:
+            query = _query(question)
+            data, ttl = _read(self._exchange(query))
+            if data & weighted:
+                responses = {self._engine.answer(query, "127.0.0.1", tcp=True) for _ in range(DRAWS)}
+                data = data.union(*(_read(response).data for response in responses))
+            answers[question] = Answer(data, ttl)
+        return answers
+
+    def signed_zones(self) -> dict[str, str]:
+        """The DS record that each signed zone needs. Raises ValidationFailure for a wrong signature."""
+        signed = {}
+        for zone in (PARENT, CHILD):
+            queries = (_query(Question(zone, type_), wants_signatures=True) for type_ in ("DNSKEY", "NS"))
+            if ds := _validated_ds(*map(self._exchange, queries)):
+                signed[zone] = ds
+        return signed
+
+    def _exchange(self, query: bytes) -> bytes:
+        self._connection.send(query)
+        return self._connection.recv(4096)
+
+
+@cache
+def _query(question: Question, *, wants_signatures: bool = False) -> bytes:
+    options = [dns.edns.ECSOption(CLIENTS[question.line], 24)]
+    return dns.message.make_query(question.name, question.type, want_dnssec=wants_signatures, options=options).to_wire()
+
+
+@lru_cache(10_000)
+def _read(wire: bytes) -> Answer:
+    has_answers = any(wire[6:8])
+    if not has_answers:  # not parsed, because the serial in it is always new
+        return Answer(frozenset([SERVFAIL] if wire[3] & 0xF == dns.rcode.SERVFAIL else []))
+    response = dns.message.from_wire(wire)
+    queried_type = response.question[0].rdtype
+    records = response.answer[0]
+    if records.rdtype != queried_type and queried_type.name not in VERSIONS:
+        return Answer()
+    return Answer(frozenset(record.to_text().rstrip(".") for record in records), records.ttl)
+
+
+@lru_cache(100)
+def _validated_ds(key_response: bytes, other_response: bytes) -> str | None:
+    answer = dns.message.from_wire(key_response).answer
+    if not answer or answer[0].rdtype.name != "DNSKEY":
+        return None
+    keys = answer[0]
+    for records, signatures in (answer, dns.message.from_wire(other_response).answer):
+        dns.dnssec.validate(records, signatures, {keys.name: keys})
+    return dns.dnssec.make_ds(keys.name, keys[0], "SHA256").to_text()

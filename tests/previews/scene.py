@@ -1,0 +1,117 @@
+"""All that the judge knows at one moment: what DNS answers, what operators have written, and which servers are dead."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+from functools import cached_property
+from typing import NamedTuple
+
+from tests.previews.company import LAST_RESORTS, PARENT, Json, is_within
+
+SERVFAIL = "SERVFAIL"
+
+
+class Question(NamedTuple):
+    name: str
+    type: str
+    line: str = "default"
+
+    def __str__(self) -> str:
+        return f"{self.name}/{self.type} on {self.line}"
+
+
+class Answer(NamedTuple):
+    """All data that responses have for the queried name itself, without final dots; or SERVFAIL."""
+
+    data: frozenset[str] = frozenset()
+    ttl: int | None = None
+
+    def __str__(self) -> str:
+        return f"{sorted(self.data)} (TTL {self.ttl})" if self.data else "nothing"
+
+    @property
+    def is_alias(self) -> bool:
+        """For an answer to A or AAAA: whether it is a CNAME record."""
+        return any(text.endswith(PARENT) for text in self.data)
+
+
+@dataclass(frozen=True)
+class Scene:
+    documents: Json
+    overrides: dict[str, str]
+    """The forced state of each address that has one."""
+    dead: frozenset[str]
+    """The IP addresses at which nothing responds."""
+    answers: dict[Question, Answer]
+    signed: dict[str, str]
+    """The zones whose signatures are valid, each with the DS record for its key."""
+
+    @cached_property
+    def records(self) -> list[tuple[str, str, str]]:
+        """The name, type and data of each record."""
+        records = (record for zone in self.documents["zones"] for record in zone["records"])
+        return [(record["name"].rstrip("."), record["type"], record["data"][0].rstrip(".")) for record in records]
+
+    @cached_property
+    def written(self) -> set[tuple[str, str]]:
+        """The names and types that have a record or an enabled access domain."""
+        steered = {(domain["name"], domain["type"]) for domain in self.documents["access_domains"] if domain["enabled"]}
+        return steered | {(name, type_) for name, type_, _ in self.records}
+
+    @cached_property
+    def targets(self) -> set[str]:
+        """The names that a record or an address leads to."""
+        endpoints = {address["endpoint"] for address in self.documents["addresses"]}
+        return endpoints | {data.split()[-1] for _, type_, data in self.records if type_ in ("CNAME", "MX")}
+
+    @cached_property
+    def known_dead(self) -> frozenset[str]:
+        """No node can know of a dead server that nothing checks."""
+        return self.dead & {address["endpoint"] for address in self.documents["addresses"] if address["monitors"]}
+
+    @cached_property
+    def taken_out(self) -> set[str]:
+        """The IP addresses that operators want in answers only as a fallback."""
+        return {*self.forced("drain"), *self.forced("down"), *LAST_RESORTS.values()}
+
+    def forced(self, state: str) -> set[str]:
+        addresses = self.documents["addresses"]
+        return {address["endpoint"] for address in addresses if self.overrides.get(address["name"]) == state}
+
+    def has_name(self, name: str) -> bool:
+        """Whether anything is written at or below the name."""
+        return any(is_within(written, name) for written, _ in self.written)
+
+    def has_zone(self, name: str) -> bool:
+        return any(zone["name"] == name for zone in self.documents["zones"])
+
+    def resolve(self, question: Question, hops: int = 10) -> frozenset[str]:
+        """The data at the end of all CNAME records."""
+        answer = self.answers[question]
+        if question.type not in ("A", "AAAA") or not answer.is_alias:
+            return answer.data - {SERVFAIL}
+        [target] = answer.data
+        return self.resolve(question._replace(name=target), hops - 1) if hops else frozenset()
+
+    def summary(self) -> list[str]:
+        """The configuration in a few lines."""
+        members = {address["name"]: _title(address) for address in self.documents["addresses"]}
+        pools = {}
+        for pool in self.documents["pools"]:
+            pools[pool["name"]] = (
+                f"{_title(pool)} {_list(pool, [members[one['address']] for one in pool['addresses']])}"
+            )
+        lines = ["; ".join(" ".join(record) for record in self.records), f"signed {[*self.signed]}"]
+        for domain in self.documents["access_domains"]:
+            listed = _list(domain, [pools[member["pool"]] for member in domain["pools"]])
+            lines.append(f"{_title(domain)} {domain['type']}: {listed}, else {domain['all_down']}")
+        return lines
+
+
+def _title(document: Json) -> str:
+    return document.get("endpoint", document["name"]) + ("" if document["enabled"] else " (disabled)")
+
+
+def _list(owner: Json, members: list[str]) -> str:
+    policy = owner["sequence_mode"] if owner["policy"] == "sequence" else owner["policy"]
+    return f"{policy}[{', '.join(members)}]"
