@@ -13,6 +13,7 @@ from tests.simulation.knowledge import Doubt, Knowledge, View
 from tests.simulation.play import play
 from tests.simulation.regret import lost_seconds, regrets
 from tests.simulation.story import CLONE
+from tests.simulation.told_deaths import untold_deaths
 from tests.simulation.traffic import Traffic
 
 PROPERTIES = {
@@ -143,6 +144,9 @@ class _Judge:
         for pair in combinations(self._nodes, 2):
             yield from self._differences(*pair)
         yield from self._false_alerts()
+        for server in self._installation.servers:
+            for at, title in untold_deaths(self._story, self._record, self._known, server):
+                yield Violation(at, 4, f"no message says that {server} is dead; the last about it: {title}")
         for node in self._nodes:
             yield from self._dead_servers_that_return(node)
             yield from self._servers_that_stay_out(node)

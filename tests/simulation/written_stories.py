@@ -322,6 +322,20 @@ STORIES = {
         stops("ns2").at(40, 40),
         users_get=("mobile", TELECOM, 25, 80),
     ),
+    # What contacts are told
+    "all servers fail in part and are repaired, and then one dies": story(
+        replace(GOING_LIVE, avoid_unsteady=True, flapping_seconds=300),
+        *(refuses_some(server, 0.3).at(10, 70) for server in SERVERS),
+        loses_power(MOBILE).at(85, 85),
+        users_get=[],
+        seconds=170,
+    ),
+    "a server dies while it is held out as unsteady": story(
+        ONE_NODE,
+        refuses_some(MOBILE, 0.3).at(10, 90),
+        loses_power(MOBILE).at(100, 85),
+        users_get=("mobile", TELECOM, 115, 185),
+    ),
     # What clients get
     "a failover overloads the next server": story(
         ONE_NODE,
