@@ -43,6 +43,7 @@ def test_a_half_dead_server_has_one_second_message_unless_it_is_dead_for_further
     def take(reason, at):
         status = StatusRecord(Health.EXCEPTIONAL, False, True, reason, at=at)
         lines = ("mobile", Status(Health.EXCEPTIONAL, False, reason)), ("default", Status(Health.OK, True, text("up")))
+        availability.addresses["a"] = status.status
         before = StatusRecord(Health.OK_ALERT, True, True, text("down for one line"), lines=lines)
         return gate.ready([StatusChange(Event.ADDR_ALERT, ("address", "a"), status, before)], config, availability, at)
 

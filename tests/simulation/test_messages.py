@@ -151,7 +151,7 @@ def test_a_flapping_server_that_stays_down_gets_a_message():
     messages = messages_of(Installation((on("", "ns1"),)), *faults, seconds=600)
     (message,) = (message for message in messages if 130 < message.at < 230)
     assert message.at < 130 + 75
-    assert "It was flapping, and now stays down" in message.body
+    assert "It failed on and off before, and now stays down" in message.body
 
 
 def test_a_hold_does_not_prolong_the_alert_about_two_short_outages():

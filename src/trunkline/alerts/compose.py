@@ -60,6 +60,8 @@ class Situation:
 
     config: Config = field(default_factory=Config)
     availability: Availability = field(default_factory=Availability)
+    held: Collection[str] = ()
+    """The failed addresses that the brake keeps in answers."""
     effects: Callable[[Collection[str]], Mapping[str, Reason]] = lambda addresses: {}
     """For each of the given addresses that fails, returns what clients get instead."""
     overloads: Callable[[], Sequence[Overload]] = tuple
@@ -95,6 +97,7 @@ def alerts_for(changes: Iterable[StatusChange], situation: Situation, gate: Gate
     ready_changes = gate.ready(
         changes, situation.config, situation.availability, now, situation.incident_of, situation.is_in_doubt
     )
+    ready_changes = [_with_brake(change, situation) if change.stays_down else change for change in ready_changes]
     impacts = _Impacts(ready_changes, situation)
     # The "users" of pools are the access domains that refer to them. Cached, because many addresses of a pool may fail
     # at once.
@@ -106,7 +109,14 @@ def alerts_for(changes: Iterable[StatusChange], situation: Situation, gate: Gate
             alerts.append(_alert(change, users, impacts, situation.config, gate))
         except Exception:
             log.exception(f"internal error: cannot create the alert {change.event} for {' '.join(change.subject)}")
+    gate.look_for_deaths(situation.availability, now)
     return alerts
+
+
+def _with_brake(death: StatusChange, situation: Situation) -> StatusChange:
+    """The brake may have been released since the last alert about this address."""
+    _, name = death.subject
+    return replace(death, status=replace(death.status, held=name in situation.held))
 
 
 def node_alert(
@@ -240,6 +250,7 @@ def _alert(change: StatusChange, users: Users, impacts: _Impacts, config: Config
         not_sent=not_sent,
         caused_by_addresses=causes,
         is_flapping=decision.is_flapping,
+        is_death=decision.is_death,
         users=AffectedUsers.of(news.incident) if news else None,
         incident=incident,
         parts=impacts.server_parts(change, users, impact),

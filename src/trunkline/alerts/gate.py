@@ -14,6 +14,7 @@ from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 from typing import NamedTuple, cast
 
+from trunkline.alerts.deaths import Dead, Deaths, where_dead, with_status
 from trunkline.alerts.text import Alert
 from trunkline.documents.config import Config
 from trunkline.documents.contact_group import BAD, Event, Severity
@@ -48,9 +49,6 @@ SERVER_WAIT_STEP = 1.0
 MAX_LATER_WAIT = 60.0
 """Seconds for which failures wait at most if the beginning of their incident has just been reported."""
 
-STAYS_DOWN = 45.0
-"""Seconds for which a flapping server must be down until that is told. A restart is over sooner."""
-
 MAX_IN_FIRST_MESSAGE = 500
 """If more objects fail together, the others follow in a second message. Writing their alerts takes seconds."""
 
@@ -70,6 +68,8 @@ class Decision:
     """Why the alert is only logged; None if it is sent."""
     is_flapping: bool = False
     """Whether the subject is flapping. Its later alerts are then only logged until it is stable."""
+    is_death: bool = False
+    """Whether the subject is dead, and earlier alerts have said less."""
 
 
 @dataclass(slots=True)
@@ -81,8 +81,6 @@ class _Sent:
     recovered: float = -math.inf
     """The time of its last recovery."""
     is_flapping: bool = False
-    has_stayed_down: bool = False
-    """Whether an alert has said so since it began to flap."""
 
     def note(self, is_problem: bool, severity: Severity, at: float) -> Severity:
         """Records an alert that is sent. Returns the worst severity since the failure."""
@@ -130,8 +128,8 @@ class _Delayed(NamedTuple):
 class Gate:
     """Delays and suppresses alerts.
 
-    Pass all changes to `ready`, and pass each change that `ready` returns to `decide`. Even without new changes, call
-    `ready` at the time `next_due`. Unless `is_empty` is true, also call `ready` after documents have changed.
+    Pass all changes to `ready`, pass each change that it returns to `decide`, and then call `look_for_deaths`. Even
+    without new changes, do so at the time `next_due` and, unless `is_empty` is true, after each publication.
     """
 
     def __init__(self) -> None:
@@ -142,8 +140,7 @@ class Gate:
         """The latest wait of each recent incident."""
         self._flapping: dict[SubjectKey, _Delayed] = {}
         """The last change of each flapping subject. It is sent when the subject has become stable."""
-        self._down: dict[SubjectKey, _Delayed] = {}
-        """The failure of each flapping address that is down. It is sent if it lasts."""
+        self._deaths = Deaths()
         self._flaps: dict[SubjectKey, Flaps] = {}
         """Each subject's latest series of changes. A series ends after a whole flapping window without a change."""
         self._last_events: dict[SubjectKey, Event] = {}
@@ -162,14 +159,15 @@ class Gate:
     @property
     def is_empty(self) -> bool:
         """Whether the gate remembers nothing."""
-        return not (self._sent or self._delayed)
+        return not (self._sent or self._delayed or self._deaths.watched)
 
     @property
     def next_due(self) -> float | None:
         """The time at which the next delayed change is due, so that `ready` returns it; None if no change is
         delayed."""
-        delayed_changes = [*self._delayed.values(), *self._flapping.values(), *self._down.values()]
-        return min((delayed.wait.due for delayed in delayed_changes), default=None)
+        delayed_changes = [*self._delayed.values(), *self._flapping.values()]
+        due = min([self._deaths.next_due, *(delayed.wait.due for delayed in delayed_changes)])
+        return due if due < math.inf else None
 
     def holds_failure(self, kind: str, name: str) -> bool:
         """Whether this address or pool has failed, and its alert still waits. Any thread may ask."""
@@ -207,12 +205,29 @@ class Gate:
                 self._count(change.subject, change.event, change.status.at, config)
                 ready_changes += self._take(change, config, now, incident_of)
                 self._hasten_first_outage(change, config, availability, now)
+        self._hasten_deaths(availability, now)
         ready_subjects = {change.subject for change in ready_changes}
         due_changes = list(self._due(config, availability, now, incident_of))
         self.holds_failures = not all(wait.is_over(now) for wait in self._waits.values())
         held_times = (change.status.at for _, change in self._delayed.values() if change.event in BAD)
         self.oldest_failure = min(held_times, default=math.inf)
-        return ready_changes + [change for change in due_changes if change.subject not in ready_subjects]
+        ready_changes += [change for change in due_changes if change.subject not in ready_subjects]
+        self.look_for_deaths(availability, now, ready_changes)
+        return ready_changes + [_with_maintenance(death, config, availability) for death in self._deaths.take_due(now)]
+
+    def look_for_deaths(self, availability: Availability, now: float, undecided: Iterable[StatusChange] = ()) -> None:
+        """Compares the present statuses with what was told."""
+        changing = self._delayed.keys() | {change.subject for change in undecided}
+        self._deaths.compare(availability.addresses, changing, now)
+
+    def _hasten_deaths(self, availability: Availability, now: float) -> None:
+        """A server that dies while the alert about its unsteadiness waits is reported as dead, and soon."""
+        for kind, name in self._delayed.keys() & self._deaths.watched.keys():
+            wait, change = self._delayed[kind, name]
+            present = availability.addresses[name]
+            if _is_failure(change) and where_dead(change.status) < where_dead(present) == Dead.EVERYWHERE:
+                self._delayed[kind, name] = _Delayed(wait, with_status(change, present))
+                wait.due = min(wait.due, now + MAX_WAIT)
 
     def _wait_for_servers(self, config: Config, now: float, is_in_doubt: Callable[[str], bool]) -> None:
         """Prolongs a first wait that is over, while more of its servers' checks are about to fail. The checks of a
@@ -360,7 +375,8 @@ class Gate:
         if config is self._config:
             return
         self._config = config
-        for by_subject in (self._sent, self._delayed, self._flapping, self._down, self._flaps, self._last_events):
+        watched = self._deaths.watched
+        for by_subject in (self._sent, self._delayed, self._flapping, watched, self._flaps, self._last_events):
             for subject in list(by_subject):
                 document = config.documents.get(subject)
                 if not getattr(document, "enabled", False):
@@ -372,8 +388,7 @@ class Gate:
         """The delayed changes that are due, one for each subject.
 
         A subject can be due twice: it has stopped flapping, and its delay as a degraded subject is over. The degraded
-        state is then the newer one, and is used. `planned` is determined again, because a drain may have begun during
-        the delay.
+        state is then the newer one, and is used.
         """
         self._join_waits(now, incident_of)
         stable_changes = {subject: change for subject, (wait, change) in self._flapping.items() if wait.is_over(now)}
@@ -382,23 +397,8 @@ class Gate:
         for subject, change in (stable_changes | self._take_delayed(now)).items():
             is_stable = subject in stable_changes
             at = change.status.at if _is_failure(change) and not is_stable else now
-            status = replace(change.status, at=at, planned=in_maintenance(*subject, config, availability))
-            yield replace(change, status=status, is_stable=is_stable)
-        yield from self._staying_down(config, availability, now)
-
-    def _staying_down(self, config: Config, availability: Availability, now: float) -> Iterator[StatusChange]:
-        """The failures of flapping addresses that have lasted. A held one is out, but not dead, and a newer
-        change may yet be undone while it waits."""
-        for subject, (wait, change) in list(self._down.items()):
-            _, name = subject
-            if subject not in self._flapping:
-                del self._down[subject]
-            elif wait.is_over(now) and (subject in self._delayed or availability.addresses[name].tolerated):
-                self._down[subject] = _Delayed(_Wait(now, now + STAYS_DOWN), change)
-            elif wait.is_over(now):
-                del self._down[subject]
-                status = replace(change.status, at=now, planned=in_maintenance(*subject, config, availability))
-                yield replace(change, status=status, stays_down=True)
+            due_change = replace(change, status=replace(change.status, at=at), is_stable=is_stable)
+            yield _with_maintenance(due_change, config, availability)
 
     def _take_delayed(self, now: float) -> dict[SubjectKey, StatusChange]:
         """Removes and returns the delayed changes that are due, but only as many as a first message may have."""
@@ -440,7 +440,6 @@ class Gate:
         within `window` seconds after a recovery, and is stable again after `window` seconds without a change.
         """
         sent = self._sent.setdefault(change.subject, _Sent())
-        self._down.pop(change.subject, None)
         at = change.status.at
         is_problem = change.event in BAD
         is_critical = severity is Severity.CRITICAL
@@ -452,28 +451,30 @@ class Gate:
         if change.is_planned and not is_critical and not is_recovery_from_sent_failure:
             self._flapping.pop(change.subject, None)
             sent.is_flapping = False
+            self._deaths.watched.pop(change.subject, None)
             return Decision(severity, Reason("unsent_in_maintenance"))
+        if change.stays_down:
+            if flapping := self._flapping.get(change.subject):
+                self._flapping[change.subject] = _Delayed(flapping.wait, replace(change, stays_down=False))
+            self._deaths.note_sent(change, is_flapping=sent.is_flapping)
+            return Decision(sent.note(is_problem, severity, at), is_flapping=sent.is_flapping, is_death=True)
         was_flapping = sent.is_flapping
         is_new_failure = is_problem and sent.severity is None and not _remains_degraded(change, sent.recovered)
         is_relapse = is_new_failure and at - sent.recovered < window and not change.is_drill
         if is_relapse:
             sent.is_flapping = True
-            sent.has_stayed_down &= was_flapping
-        if change.stays_down:
-            sent.has_stayed_down = True
-            return Decision(sent.note(is_problem, severity, at), is_flapping=True)
         if sent.is_flapping:
             self._flapping[change.subject] = _Delayed(_Wait(at, _calm_since(change) + window), change)
-        if sent.is_flapping and change.event is Event.ADDR_ALERT and _is_failure(change) and not sent.has_stayed_down:
-            self._down[change.subject] = _Delayed(_Wait(at, at + STAYS_DOWN), change)
         has_become_critical = is_problem and is_critical and sent.severity is not Severity.CRITICAL
         if was_flapping and not has_become_critical:
+            self._deaths.note_flap(change)
             return Decision(severity, Reason("unsent_while_flapping"), is_flapping=True)
         counts_for_flapping = not (change.is_planned or change.is_drill or change.is_stable)
         recovered_at = at if counts_for_flapping else -math.inf
         worst_severity = sent.note(is_problem, severity, recovered_at)
+        is_death = self._deaths.note_sent(change, is_flapping=sent.is_flapping)
         if is_problem:
-            return Decision(severity, is_flapping=sent.is_flapping)
+            return Decision(severity, is_flapping=sent.is_flapping, is_death=is_death)
         return Decision(worst_severity)
 
     def restore(
@@ -506,6 +507,7 @@ class Gate:
                     sent.note(alert.event in BAD, alert.severity, -math.inf if is_stable else alert.at)
             last_alert_at = logged_alerts[-1].at if logged_alerts else since
             change = StatusChange(problem_event or _RECOVERIES[kind], subject, status, healthy_status)
+            self._deaths.restore(change, logged_alerts, is_flapping=sent.is_flapping)
             if sent.is_flapping:
                 wait = _Wait(last_alert_at, last_alert_at + config.settings.alerts.flapping_seconds)
                 self._flapping[subject] = _Delayed(wait, replace(change, before=None))
@@ -514,6 +516,12 @@ class Gate:
                 if _is_failure(change):
                     self._delayed[subject].wait.due = status.at
         self._config = None  # the log may have subjects that are disabled by now
+
+
+def _with_maintenance(change: StatusChange, config: Config, availability: Availability) -> StatusChange:
+    """A drain may have begun while the change waited."""
+    planned = in_maintenance(*change.subject, config, availability)
+    return replace(change, status=replace(change.status, planned=planned))
 
 
 def _was_delayed(problem: StatusChange, logged_alerts: Sequence[Alert], since: float) -> bool:

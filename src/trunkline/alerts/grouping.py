@@ -340,8 +340,7 @@ def _repeats_failure(cause: _Cause, alert: Alert, now: float) -> bool:
     Locations find a half-dead server down one after the other. In the end it stops flapping, and stays out.
     """
     told = cause.told.get(alert.id)
-    stays_down = alert.reasons is not None and "stays_down" in alert.reasons.body.codes
-    if told is None or _harm(alert) > _harm(told) or stays_down:
+    if told is None or _harm(alert) > _harm(told) or alert.is_death:
         return False
     return _has_stayed_out(cause, alert) or now < cause.quiet_until
 

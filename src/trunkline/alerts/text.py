@@ -82,6 +82,8 @@ class Alert:
     """For the alert of a pool: the addresses that caused the pool's change. Each has its own alert at the same time."""
     is_flapping: bool = False
     """Whether the subject is flapping. Another alert is then sent when its status is stable."""
+    is_death: bool = False
+    """Whether the subject is dead, and earlier alerts have said less. It is not logged."""
     problem: str = ""
     """For the alert of a node: which of its problems has begun or ended."""
     users: AffectedUsers | None = None

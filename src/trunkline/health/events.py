@@ -84,7 +84,7 @@ class StatusChange:
     is_stable: bool = False
     """Whether the subject was flapping, and has been stable since this change."""
     stays_down: bool = False
-    """Whether the subject is flapping, and this failure has lasted for longer than a restart."""
+    """Whether the subject was flapping or unsteady, and has now passed no check for some time."""
 
     @property
     def is_planned(self) -> bool:

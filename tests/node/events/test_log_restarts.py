@@ -147,7 +147,7 @@ async def test_nothing_from_before_a_restore_is_sent(store: NotifyingStore) -> N
 
 
 async def test_the_end_of_flapping_is_sent_by_the_next_process(store: NotifyingStore, monkeypatch) -> None:
-    monkeypatch.setattr("trunkline.alerts.gate.STAYS_DOWN", 3000)  # the earlier process must not have told it
+    monkeypatch.setattr("trunkline.alerts.deaths.STAYS_DOWN", 3000)  # the earlier process must not have told it
     patient, config = (
         CONFIG.changed([Settings(alert_groups=("o",), alerts=AlertSettings(flapping_seconds=seconds))], (), 2)
         for seconds in (3000, 300)

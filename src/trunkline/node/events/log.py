@@ -128,7 +128,7 @@ class EventLog:
     def take(self, update: EngineUpdate) -> None:
         """Called after each update of the engine: sends alerts and logs the changes."""
         statuses, changes = self._statuses.take(update)
-        self._situation = replace(self._situation, config=update.config, availability=update.current)
+        self._situation = replace(self._situation, config=update.config, availability=update.current, held=update.held)
         log_answers(update.changes, update.left_out)
         if update.left_out:
             log.warning(f"too many answers changed at once: {update.left_out} of these changes are not in the log")

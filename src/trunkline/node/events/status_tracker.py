@@ -9,6 +9,7 @@ from collections.abc import Collection, Mapping, Sequence
 from dataclasses import replace
 from typing import NamedTuple, cast
 
+from trunkline.alerts.deaths import where_dead
 from trunkline.documents.config import Config
 from trunkline.documents.index import names_by_kind
 from trunkline.documents.pool import Address, Pool
@@ -143,12 +144,14 @@ def _differs(before: Status | None, now: Status) -> bool:
 def worth_logging(before: StatusRecord | None, now: StatusRecord) -> bool:
     """Whether to log a status. A new reason alone is not logged, because reasons change too often.
 
-    There are two exceptions: "not checked yet" must not stay the last entry, and the log must show when an address
-    could not be checked.
+    But "not checked yet" must not stay the last entry, and the log must show when an address could not be checked, and
+    when an unsteady one has died.
     """
     if before is None or replace(before, reason=now.reason) != now or before.down_lines != now.down_lines:
         return True
     if before.reason.codes.isdisjoint(CANNOT_CHECK) != now.reason.codes.isdisjoint(CANNOT_CHECK):
+        return True
+    if "unsteady" in before.reason.codes and where_dead(before) < where_dead(now):
         return True
     return before.because == UNKNOWN.detail and now.because != UNKNOWN.detail
 

@@ -53,7 +53,7 @@ TEXTS = {
         "恢复后不久再次异常。持续异常，或状态稳定 {seconds} 秒后，才会发送下一条告警",
     ),
     "stable_again": Text("It is no longer flapping", "状态已不再抖动"),
-    "stays_down": Text("It was flapping, and now stays down", "此前状态抖动，现已持续不可用"),
+    "stays_down": Text("It failed on and off before, and now stays down", "此前时好时坏，现已持续不可用"),
     "and_stable": Text("{title}, and no longer flapping", "{title}，状态已不再抖动"),
     "in_drill": Text("failover drill: {title}", "故障切换演练：{title}"),
     "degraded_answered": Text(
