@@ -46,8 +46,8 @@ class Operator:
 
     def draw(self) -> Change | None:
         weights = {
-            self.override: 5,
-            self.undrain: 4,
+            self.override: 8,
+            self.undrain: 7,
             self.put_domains: 3,
             self.put_pools: 2,
             self.switch: 4,
@@ -61,13 +61,14 @@ class Operator:
             self.switch_ds: 2,
             self.switch_child: 1,
             self.undo: 2,
+            self.roll_back: 2,
         }
         [method] = self.random.choices([*weights], [*weights.values()])
         return method()
 
     def override(self) -> Change:
         server = self.random.choice(SERVERS)
-        names = [company.address(server, version)["name"] for version in self._one_or_all([*NETWORKS])]
+        names = [company.address(server, version)["name"] for version in self.random.choice([[4], [6], [4, 6]])]
         state = self.random.choice(["drain", "drain", "drain", "down", "up"])
         overrides = [{"name": name, "state": state, "reason": "work"} for name in names]
         return apply(f"override {names}: {state}", overrides=overrides)
@@ -143,6 +144,14 @@ class Operator:
 
     def undo(self) -> Change | None:
         return undo(self.random.choice(self.revisions[-5:])) if self.revisions else None
+
+    def roll_back(self) -> Change | None:
+        """Many changes in one write."""
+        if not self.revisions:
+            return None
+        revision = self.random.choice(self.revisions)
+        path = f"/rollback?revision={revision}"
+        return Change(f"roll back to {revision}", f"GET {path}", f"POST {path}")
 
     def _one_or_all(self, items: list) -> list:
         return self.random.choice([items, [self.random.choice(items)]])

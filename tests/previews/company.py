@@ -63,9 +63,9 @@ def random_list(random: Random, length: int) -> tuple[Json, list[Json]]:
 
 
 def random_pools(random: Random, name: str) -> list[Json]:
-    """The same servers in a pool for each IP version."""
-    servers = random.sample(SERVERS, random.choice([1, 2, 2, 3]))
-    policy, settings = random_list(random, len(servers))
+    """The same servers in a pool for each IP version. Databases have a standby, and do not fail back."""
+    servers = random.sample(SERVERS, random.choice([2, 3] if name == "db" else [1, 2, 2, 3]))
+    policy, settings = (STAYING, [{}] * len(servers)) if name == "db" else random_list(random, len(servers))
     pools = []
     for version in NETWORKS:
         members = [{"address": f"s{server}-v{version}", **own} for server, own in zip(servers, settings, strict=True)]
@@ -109,7 +109,7 @@ def first_documents(random: Random) -> Json:
     pools = [pool for name in POOLS for pool in random_pools(random, name)]
     return {
         "zones": [
-            {"name": PARENT, "records": records, "dnssec": random.random() < 0.7},
+            {"name": PARENT, "records": records, "parent_server": "127.0.0.1", "dnssec": random.random() < 0.7},
             {"name": CHILD, "records": [name_servers(CHILD)], "dnssec": random.random() < 0.7},
         ],
         "monitors": [{"name": "tcp", "protocol": "tcp", "interval": 3600}],

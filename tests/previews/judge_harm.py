@@ -7,6 +7,8 @@ from collections.abc import Iterator
 from tests.previews.company import CHILD, CLIENTS, PARENT, VERSIONS, Json, is_within
 from tests.previews.scene import Question, Scene
 
+LOST_VALIDATION = {("secure", "insecure"), ("secure", "bogus"), ("insecure", "bogus")}
+
 
 def judge_harm(plan: Json, before: Scene, after: Scene) -> Iterator[str]:
     groups = plan["harm"]["groups"] if plan["harm"] else []
@@ -22,7 +24,7 @@ def judge_harm(plan: Json, before: Scene, after: Scene) -> Iterator[str]:
         yield f"untold no_validation: {broken_zones}"
     for group in groups:
         if group["effect"] == "no_validation":
-            is_true = broken_zones or (_has_wrong_ds(after) and not _has_wrong_ds(before))
+            is_true = broken_zones or (_delegation(before), _delegation(after)) in LOST_VALIDATION
         else:
             is_true = group["examples"] and all(
                 _suffers(key, group["effect"], before, after) for key in group["examples"]
@@ -86,13 +88,18 @@ def _suffers(key: str, effect: str, before: Scene, after: Scene) -> bool:
 
 
 def _broken_zones(before: Scene, after: Scene) -> list[str]:
-    """The zones that validating resolvers begin to reject. The registrar has the DS record of a signed parent."""
+    """The zones that resolvers stop validating, or begin to reject. The registrar has a signed parent's DS record."""
     if PARENT in before.signed and before.signed[PARENT] != after.signed.get(PARENT):
         return [PARENT]
-    was_rejected, is_rejected = (PARENT in scene.signed and _has_wrong_ds(scene) for scene in (before, after))
-    return [CHILD] if is_rejected and not was_rejected and before.has_zone(CHILD) else []
+    if PARENT not in after.signed or not (before.has_zone(CHILD) and after.has_zone(CHILD)):
+        return []
+    old = _delegation(before) if PARENT in before.signed else "insecure"
+    return [CHILD] if (old, _delegation(after)) in LOST_VALIDATION else []
 
 
-def _has_wrong_ds(scene: Scene) -> bool:
+def _delegation(scene: Scene) -> str:
+    """What a resolver that trusts the parent makes of the child zone."""
     published = scene.answers[Question(CHILD, "DS")].data
-    return bool(published) and scene.has_zone(CHILD) and scene.signed.get(CHILD) not in published
+    if not published:
+        return "insecure"
+    return "secure" if scene.signed.get(CHILD) in published else "bogus"

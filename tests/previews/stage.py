@@ -31,6 +31,8 @@ from trunkline.store.document_codec import edit_of
 from trunkline.store.sqlite.store import SqliteStore
 
 NOWHERE = Destinations(denied=(ip_network("0.0.0.0/0"), ip_network("::/0")))
+"""So the node cannot ask the registrar for DS records either."""
+
 SECTIONS = ("zones", "monitors", "addresses", "pools", "access_domains")
 
 

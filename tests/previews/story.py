@@ -25,6 +25,8 @@ class Story:
     seed: int
     failures: list[str] = field(default_factory=list)
     counts: Counter[str] = field(default_factory=Counter)
+    judged: list[tuple[Json, Scene, Scene]] = field(default_factory=list)
+    """Each preview, with the scenes before and after its write."""
     _steps: list[str] = field(default_factory=list)
     _revisions: list[int] = field(default_factory=list)
 
@@ -60,6 +62,7 @@ class Story:
             written = await stage.send(change.write, change.body)
         assert written.is_success, (self.seed, change, written.text)
         after = await stage.settled_scene()
+        self.judged.append((plan, before, after))
         complaints = [*judge_answers(plan, before, after), *judge_harm(plan, before, after)]
         if is_refused != bool(plan["harm"]):
             complaints.append(f"other refusal: refused={is_refused}")
