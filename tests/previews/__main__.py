@@ -21,7 +21,7 @@ def main() -> int:
     parser.add_argument("--changes", type=int, default=2000)
     parser.add_argument("--seed", type=int, default=0, help="of the first story; 0: a random one")
     options = parser.parse_args()
-    structlog.configure(wrapper_class=structlog.make_filtering_bound_logger(logging.ERROR))
+    structlog.configure(wrapper_class=structlog.make_filtering_bound_logger(logging.CRITICAL))
     first_seed = options.seed or random.randrange(1, 10**6)
     counts = Counter(wrong=0)
     for seed, left in enumerate(range(options.changes, 0, -CHANGES_PER_STORY), first_seed):

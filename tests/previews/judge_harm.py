@@ -42,7 +42,7 @@ def _loss(question: Question, before: Scene, after: Scene) -> str | None:
         return "no_answer"
     if old - dead - before.taken_out and not new - dead - after.taken_out:
         return "no_server"
-    if old - dead and (not new - dead or new & dead - old):
+    if old - dead and (new <= dead or (new & dead) - old):
         return "dead_server"
     return None
 
@@ -79,8 +79,8 @@ def _suffers(key: str, effect: str, before: Scene, after: Scene) -> bool:
         had_server = old - (dead - before.forced("up")) - before.taken_out
         effects = {
             "no_answer": old and not new,
-            "no_server": (had_server and not new - dead - after.taken_out) or (old - dead and not new - dead),
-            "dead_server": new & dead - old,
+            "no_server": had_server and not new - dead - after.taken_out,
+            "dead_server": (new & dead) - old or (old - dead and new <= dead),
         }
         if effects.get(effect):
             return True

@@ -55,13 +55,16 @@ class Scene:
     @cached_property
     def written(self) -> set[tuple[str, str]]:
         """The names and types that have a record or an enabled access domain."""
-        steered = {(domain["name"], domain["type"]) for domain in self.documents["access_domains"] if domain["enabled"]}
+        steered = {(domain["name"], domain["type"]) for domain in self._enabled("access_domains")}
         return steered | {(name, type_) for name, type_, _ in self.records}
 
     @cached_property
     def targets(self) -> set[str]:
-        """The names that a record or an address leads to."""
-        endpoints = {address["endpoint"] for address in self.documents["addresses"]}
+        """The names that a record leads to, or an address that an access domain may answer with."""
+        pools = {member["pool"] for domain in self._enabled("access_domains") for member in domain["pools"]}
+        members = (member for pool in self._enabled("pools") if pool["name"] in pools for member in pool["addresses"])
+        names = {member["address"] for member in members}
+        endpoints = {address["endpoint"] for address in self._enabled("addresses") if address["name"] in names}
         return endpoints | {data.split()[-1] for _, type_, data in self.records if type_ in ("CNAME", "MX")}
 
     @cached_property
@@ -106,6 +109,9 @@ class Scene:
             listed = _list(domain, [pools[member["pool"]] for member in domain["pools"]])
             lines.append(f"{_title(domain)} {domain['type']}: {listed}, else {domain['all_down']}")
         return lines
+
+    def _enabled(self, section: str) -> list[Json]:
+        return [document for document in self.documents[section] if document["enabled"]]
 
 
 def _title(document: Json) -> str:
