@@ -22,10 +22,10 @@ from trunkline.documents.zones.alias import ALIAS
 from trunkline.documents.zones.zone import changed_names
 from trunkline.impact.analyses import dead_ends_of
 from trunkline.impact.dead_ends import has_dead_end
-from trunkline.impact.resolvable import Resolvable
 from trunkline.impact.unresolved_hosts import may_change_hosts, new_uses, unresolved_hosts
 from trunkline.snapshot.changes import Comparison
 from trunkline.snapshot.compile import Choices
+from trunkline.snapshot.sources import Sources
 from trunkline.snapshot.state import EngineState
 from trunkline.snapshot.views import View
 from trunkline.steering.choice import WITHOUT_RECORDS, Choice
@@ -68,8 +68,8 @@ class Losses:
 
 def find_losses(before: EngineState, after: EngineState, keys: Iterable[str], zone_names: Collection[str]) -> Losses:
     """The losses of a change. `keys` are the affected access domains, and `zone_names` are the affected zones."""
-    old_names = Resolvable(before.compiled)
-    new_names = Resolvable(after.compiled)
+    old_names = Sources(before.compiled)
+    new_names = Sources(after.compiled)
     by_key = dict(_steered_losses(before, after, keys, old_names, new_names))
     for zone_name in zone_names:
         lost_keys = _lost_records(zone_name, before.config, after.config, new_names)
@@ -96,7 +96,7 @@ def find_losses(before: EngineState, after: EngineState, keys: Iterable[str], zo
 
 def may_have_losses(before: EngineState, after: EngineState, keys: Collection[str]) -> bool:
     """Whether `find_losses` can find any loss after a change of statuses. Unlike it, this examines only `keys`."""
-    steered_losses = _steered_losses(before, after, keys, Resolvable(before.compiled), Resolvable(after.compiled))
+    steered_losses = _steered_losses(before, after, keys, Sources(before.compiled), Sources(after.compiled))
     return any(steered_losses) or has_dead_end(keys, after.compiled, after.availability)
 
 
@@ -107,7 +107,7 @@ def _service_of(choice: Choice) -> Service:
 
 
 def _steered_losses(
-    before: EngineState, after: EngineState, keys: Iterable[str], old_names: Resolvable, new_names: Resolvable
+    before: EngineState, after: EngineState, keys: Iterable[str], old_names: Sources, new_names: Sources
 ) -> Iterator[tuple[str, Loss]]:
     """The losses of access domains. Choices that many of them share are compared once."""
     comparison = Comparison(before.compilation, after.compilation)
@@ -156,7 +156,7 @@ def _loss_between(old: Choices, new: Choices, view_pairs: Iterable[tuple[View, V
     return Loss(worst, frozenset(old_view for old_view, _ in pairs), lines)
 
 
-def _lost_records(zone_name: str, before: Config, after: Config, new_names: Resolvable) -> Iterator[str]:
+def _lost_records(zone_name: str, before: Config, after: Config, new_names: Sources) -> Iterator[str]:
     """The keys of the record sets that answered before the change of this zone, and have no replacement."""
     old_zone = before.zone_of(zone_name)  # for a new zone, this is its parent
     new_zone = after.zones.get(zone_name)
@@ -185,7 +185,7 @@ def _lost_records(zone_name: str, before: Config, after: Config, new_names: Reso
                 yield f"{text}/{queried_type}"
 
 
-def _has_replacement(name: str, type_: str, new_names: Resolvable) -> bool:
+def _has_replacement(name: str, type_: str, new_names: Sources) -> bool:
     """Whether a query for the type is still answered. For types other than A, AAAA, CNAME and MX, it is enough that the
     name has an address, as when an address replaces a delegation."""
     if new_names.has_answer(name, type_):
@@ -193,7 +193,7 @@ def _has_replacement(name: str, type_: str, new_names: Resolvable) -> bool:
     return type_ not in (*ANSWERS_WITH, "MX") and new_names.has_answer(name, "CNAME")
 
 
-def _new_dead_ends(before: EngineState, after: EngineState, old_names: Resolvable) -> Iterator[str]:
+def _new_dead_ends(before: EngineState, after: EngineState, old_names: Sources) -> Iterator[str]:
     """The access domains that resolved, and now have only CNAME records to hosted names without an address."""
     old_statuses = dead_ends_of(before).access_domains
     for key, status in dead_ends_of(after).access_domains.items():
@@ -205,7 +205,7 @@ def _new_dead_ends(before: EngineState, after: EngineState, old_names: Resolvabl
             yield key
 
 
-def _losses_of_hosts(before: EngineState, after: EngineState, old_names: Resolvable) -> Iterator[tuple[str, Loss]]:
+def _losses_of_hosts(before: EngineState, after: EngineState, old_names: Sources) -> Iterator[tuple[str, Loss]]:
     """The names that begin to use a host without IP addresses. An ALIAS record has nothing else to answer with."""
     if not may_change_hosts(before.config, after.config):
         return

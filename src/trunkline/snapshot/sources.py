@@ -16,7 +16,7 @@ from trunkline.snapshot.compile import Compiled
 IP_TYPES = ("A", "AAAA")
 
 
-class Resolvable:
+class Sources:
     """Looks up names in one compilation. It does not follow CNAME records, and ignores health."""
 
     def __init__(self, compiled: Compiled) -> None:

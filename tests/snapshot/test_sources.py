@@ -3,8 +3,8 @@
 import pytest
 
 from tests.support.given import address, availability, carriers, config, domain, pool, records, zone
-from trunkline.impact.resolvable import Resolvable
 from trunkline.snapshot.compile import Compiler
+from trunkline.snapshot.sources import Sources
 
 HOME = zone(
     "example.com",
@@ -16,7 +16,7 @@ HOME = zone(
     records("text.lab", "TXT", "x"),
 )
 CONFIG = config(HOME, address("a"), pool("P", ["a"]), domain("*.gtm.example.com", ["P"]))
-NAMES = Resolvable(Compiler(carriers()).compile(CONFIG, availability(CONFIG)))
+NAMES = Sources(Compiler(carriers()).compile(CONFIG, availability(CONFIG)))
 
 
 @pytest.mark.parametrize(
