@@ -68,7 +68,7 @@ async def _live(folder: Path, port: list[int], started: threading.Event, ending:
 
     engine = Engine()
     line_tables = LineTables(folder / "lines", given.carriers)
-    network = Network(DEFAULT, dns=tuple(engine.bind([("127.0.0.1", 0)])))
+    network = Network(DEFAULT, resolvers=(("127.0.0.1", 9),), dns=tuple(engine.bind([("127.0.0.1", 0)])))
     node = Node(open_store, engine, line_tables, ContentProber(), folder / "snapshot.bin", network)
     server = uvicorn.Server(uvicorn.Config(create_app(create_parts(node)), log_level="error", lifespan="off"))
     server.capture_signals = suppress  # type: ignore[method-assign,assignment]  # signals are the main thread's

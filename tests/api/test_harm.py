@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
+from dataclasses import replace
 from functools import partial
 
 import dns.edns
@@ -14,8 +15,9 @@ from tests.support.given import address, domain, override, pool, records, zone
 from tests.support.node_process import NodeProcess
 from tests.support.processes import CLIENTS
 from tests.support.waiting import TIMEOUT, eventually
-from trunkline.client import Client
+from trunkline.client import Client, refusing_harm
 from trunkline.documents.document import Document
+from trunkline.errors import HarmRefused
 from trunkline.results.harm import Harm, confirms
 
 WWW = "www.example.com"
@@ -177,3 +179,15 @@ def test_the_result_of_a_write_has_the_queries_from_before_it(node: NodeProcess,
 )
 def test_only_the_number_or_the_name_confirms(typed: str, expected: str, is_confirmed: bool) -> None:
     assert confirms(typed, expected) == is_confirmed
+
+
+def test_confirmed_harm_does_not_cover_worse_harm_to_the_same_name(gtm: Client) -> None:
+    both = [address("two", "192.0.2.2"), pool("Two", ["two"]), domain(WWW, ["One", "Two"])]
+    gtm.apply([example(), *SERVERS, *both, domain(WWW, ["Six"], type="AAAA")])
+    drains = [override("one", "drain"), override("six", "drain")]
+    confirmed = gtm.plan(drains).harm
+    gtm.put(override("two", "drain"))
+    with pytest.raises(HarmRefused), refusing_harm(confirmed):
+        gtm.apply(drains)
+    with refusing_harm(replace(confirmed, digest="")):  # as an older client does
+        assert gtm.apply(drains).documents

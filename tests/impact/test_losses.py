@@ -52,7 +52,7 @@ CASES: dict[str, tuple[list[Document], list[Document], list[Key], dict[str, str]
         [home(records("www", "CNAME", "gtm"), records("shop", "CNAME", "www")), domain(pools=["A"])], [], [GTM],
         {"gtm": "NO_ANSWER", "www": "NO_ANSWER", "shop": "NO_ANSWER"}),
     "a CNAME record that an access domain hides": (
-        [home(records("www", "CNAME", "gtm")), domain(pools=["A"]), domain("www.example.com", ["B"], type="AAAA")],
+        [home(records("www", "CNAME", "gtm")), domain(pools=["A"]), domain("www.example.com", ["B"])],
         [], [GTM], {"gtm": "NO_ANSWER"}),
     "a CNAME record behind the access domain that it points to": (
         [home(records("gtm", "CNAME", "gtm")), domain(pools=["A"])], [A_IS_OUT], [], {"gtm": "NO_SERVER"}),

@@ -6,8 +6,8 @@ import pytest
 
 from tests.support.given import address, config, domain, pool, state, zone
 from trunkline.documents.document import Document
-from trunkline.impact import dead_ends
 from trunkline.impact.maintenance import outage_while_drained
+from trunkline.snapshot.sources import Sources
 
 
 def with_standby(name: str, standby: str) -> list[Document]:
@@ -29,12 +29,12 @@ def test_harmless_maintenance_examines_only_the_names_of_its_servers(monkeypatch
     """Each row of planned maintenance is examined again after each publication."""
     answers = state(config(zone(), with_standby("shop", "a.example.org"), with_standby("blog", "b.example.org")))
     looked_up = set()
-    look_up = dead_ends._step
+    look_up = Sources.of
 
-    def recording(compiled, type_, name):
-        looked_up.add(name)
-        return look_up(compiled, type_, name)
+    def recording(sources, query):
+        looked_up.add(query)
+        return look_up(sources, query)
 
-    monkeypatch.setattr(dead_ends, "_step", recording)
+    monkeypatch.setattr(Sources, "of", recording)
     assert outage_while_drained(answers, ["shop-main"]) is None
-    assert looked_up == {"a.example.org"}
+    assert looked_up == {"shop.example.com/A"}

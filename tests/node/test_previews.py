@@ -19,6 +19,7 @@ from trunkline.control.documents import apply as applying
 from trunkline.control.documents import plan as planning
 from trunkline.control.documents.change import Change
 from trunkline.documents.maintenance import Maintenance
+from trunkline.documents.monitors.monitor import Location
 from trunkline.results.checks import TaskState
 from trunkline.snapshot.changes import answer_changes
 from trunkline.snapshot.compile import Compiler
@@ -62,7 +63,9 @@ def harmed(before: EngineState, after: EngineState) -> set[str]:
 
 
 def keys_of(harm) -> set[str]:
-    return {key for group in harm.groups for key in group.examples} if harm else set()
+    """Those that lose their answer or their server. tests/previews judges dead servers in answers."""
+    groups = [group for group in harm.groups if group.effect != "dead_server"] if harm else []
+    return {key for group in groups for key in group.examples}
 
 
 def random_change(harness: PreviewedNode, chance: Random) -> Change:
@@ -219,3 +222,19 @@ async def test_planned_maintenance_announces_the_outage_that_its_drain_reports(
         assert row.summary.endswith(outage)
         (key,) = keys_of((await plan(node, [given.override(drained, "drain")])).harm)
         assert key.removesuffix("/A") in outage
+
+
+@pytest.mark.parametrize(
+    ("changed", "is_harm"),
+    [
+        (given.monitor(places=["telecom", "unicom"]), True),
+        (Location(name="mobile", lines=("telecom",)), True),
+        (Location(name="mobile", lines=("cn_mobile_beijing",)), False),
+        (given.monitor(places=CARRIERS, port=8080), False),
+    ],
+)
+async def test_a_line_must_keep_a_location_that_reports(tmp_path: Path, changed, is_harm: bool) -> None:
+    async with previewed(tmp_path, "by_line") as harness:
+        for result in (await plan(harness.node, [changed]), await apply(harness.node, [changed])):
+            sentences = [group.because for group in result.harm.groups] if result.harm else []
+            assert ["no location on the line mobile" in sentence for sentence in sentences] == [True] * is_harm

@@ -41,4 +41,4 @@ NAMES = Sources(Compiler(carriers()).compile(CONFIG, availability(CONFIG)))
     ],
 )
 def test_records_referrals_and_wildcards_are_answers(name: str, type_: str, has_answer: bool) -> None:
-    assert NAMES.has_answer(name, type_) is has_answer
+    assert NAMES.of(f"{name}/{type_}").answers is has_answer

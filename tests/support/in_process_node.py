@@ -204,7 +204,7 @@ class NodeHarness:
             self.line_tables,
             self.prober,
             self.saved,
-            Network(**{"destinations": DEFAULT} | network),
+            Network(**{"destinations": DEFAULT, "resolvers": (("127.0.0.1", 9),)} | network),
             place,
             takes_over=takes_over,
             resolve=self.resolver.resolve,

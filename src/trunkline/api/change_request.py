@@ -81,7 +81,12 @@ class ChangeRequest:
         bool, Query(description="true: if the change does harm, nothing is written, and the status is 409")
     ] = False
     confirmed_harm: Annotated[
-        str, Query(max_length=1100, description="`harm.confirmation` of a plan: any other harm is refused")
+        str,
+        Query(
+            max_length=1100,
+            description="`harm.digest` of a plan: any other harm is refused. `harm.confirmation` compares only "
+            "the name, or the number of names",
+        ),
     ] = ""
 
     async def submit(self, change: Change, expected: Precondition = NO_PRECONDITION) -> ApplyResult:

@@ -55,7 +55,7 @@ def confirm_harm(make_plan: Callable[[], Plan], *, yes: bool, refuse: bool = Fal
         is_previewed = True
     elif not yes and is_interactive():
         with suppress(NotFound, NotReady):
-            while (harm := make_plan().harm) and not _has_same_size(harm, confirmed):
+            while (harm := make_plan().harm) and not _is_same(harm, confirmed):
                 if confirmed:
                     print_error("the effect of this change is different now")
                 _ask(harm)
@@ -100,9 +100,9 @@ def agrees(question: str) -> bool:
         raise typer.Exit(NOT_CONFIRMED) from None
 
 
-def _has_same_size(harm: Harm, other: Harm | None) -> bool:
-    """Whether both harms need the same confirmation text, and have the same number of names with each effect."""
-    if other is None or other.confirmation != harm.confirmation:
+def _is_same(harm: Harm, other: Harm | None) -> bool:
+    """Whether both harms are the same. Older nodes send no digest, so the numbers of names are compared too."""
+    if other is None or (other.digest, other.confirmation) != (harm.digest, harm.confirmation):
         return False
     counts = {group.effect: group.count for group in harm.groups}
     other_counts = {group.effect: group.count for group in other.groups}
@@ -110,8 +110,8 @@ def _has_same_size(harm: Harm, other: Harm | None) -> bool:
 
 
 def print_harm(harm: Harm | None, confirmed: Harm | None = None) -> None:
-    """Prints the warnings, unless the user has just agreed to harm of the same size."""
-    if harm is None or _has_same_size(harm, confirmed):
+    """Prints the warnings, unless the user has just agreed to the same harm."""
+    if harm is None or _is_same(harm, confirmed):
         return
     color = "red" if sys.stderr.isatty() and not os.environ.get("NO_COLOR") else None
     for group in harm.groups:

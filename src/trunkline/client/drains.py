@@ -45,8 +45,9 @@ def preview_drain(client: DocumentClient, names: Collection[str], schedule: Main
 
 
 def _harmed(plan: Plan) -> list[tuple[object, ...]]:
-    groups = plan.harm.groups if plan.harm else ()
-    return [(group.effect, group.count, group.partly, group.lines) for group in groups]
+    if plan.harm is None:
+        return []
+    return [(plan.harm.digest, group.effect, group.count, group.partly, group.lines) for group in plan.harm.groups]
 
 
 def planned_maintenance(client: DocumentClient) -> list[Maintenance]:

@@ -32,7 +32,7 @@ def refusing_harm(confirmed: Harm | None = None, *, is_previewed: bool = False) 
     """
     query = {"refuse_harm": "true"}
     if confirmed:
-        query["confirmed_harm"] = confirmed.confirmation
+        query["confirmed_harm"] = confirmed.digest or confirmed.confirmation
     token = _guard.set(_Guard(query, is_previewed))
     try:
         yield

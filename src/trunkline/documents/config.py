@@ -481,6 +481,11 @@ def differences(before: Config, after: Config, kinds: Collection[str] | None = N
     return {key: None for key in touched if old_document(key) is not new_document(key)}.keys()
 
 
+def changed_zones(before: Config, after: Config) -> list[str]:
+    """The names of the zones that were written or removed between two configs."""
+    return [] if before.zones is after.zones else [name for _, name in differences(before, after, (Zone.kind,))]
+
+
 def count_changes(before: Config, after: Config) -> int:
     """An upper bound for the number of documents that differ between two configs. Much faster than `differences`."""
     return sum(map(len, _touched_keys(before, after)))

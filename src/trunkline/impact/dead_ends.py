@@ -68,13 +68,6 @@ def find_dead_ends(compiled: Compiled, availability: Availability) -> DeadEnds:
     return dead_ends
 
 
-def has_dead_end(keys: Iterable[str], compiled: Compiled, availability: Availability) -> bool:
-    """Whether any of these access domains answers with an address that leads nowhere."""
-    dead_ends = DeadEnds()
-    _add_access_domains(dead_ends, keys, compiled, availability, _finder(compiled))
-    return bool(dead_ends.access_domains)
-
-
 def _add_access_domains(
     dead_ends: DeadEnds, keys: Iterable[str], compiled: Compiled, availability: Availability, finder: DeadEndFinder
 ) -> None:

@@ -2,32 +2,44 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection
+from collections.abc import Collection, Sequence
 from dataclasses import replace
 from typing import NamedTuple
 
 from trunkline.documents.capacity import spill_addresses
-from trunkline.documents.config import Config
+from trunkline.documents.config import Config, changed_zones
 from trunkline.documents.staged import must_wait, with_urgent_changes
 from trunkline.health.assignment import expected_of
 from trunkline.health.demand import Demand
+from trunkline.health.health_state import HealthState
+from trunkline.impact.affected_queries import WildcardChange, wildcard_changes
 from trunkline.impact.present import Present
 from trunkline.impact.ttl_effect import TtlEffect
 from trunkline.results.answers import AnswerChange
-from trunkline.snapshot.advance import advance, advance_health
+from trunkline.snapshot.advance import Step, advance, advance_health, settle
 from trunkline.snapshot.changes import answer_changes
 
 
 class Transition(NamedTuple):
-    """A node before and after a change. Only the access domains in `keys` can have other answers."""
+    """A node before and after a change. Only the access domains in `keys`, and the `zones`, can have changed."""
 
     before: Present
     after: Present
     keys: Collection[str]
+    zones: Collection[str] = ()
+    wildcards: Sequence[WildcardChange] = ()
+
+    @classmethod
+    def of(cls, before: Present, step: Step, health: HealthState, zones: Collection[str]) -> Transition:
+        """The way to the answers at which the node settles after this step."""
+        step = settle(step)
+        wildcards = wildcard_changes(before.state.compiled, step.state.compiled, step.keys, zones)
+        return cls(before, replace(before, state=step.state, health=health), step.keys, zones, wildcards)
 
     def answers(self) -> tuple[AnswerChange, ...]:
         """The changed answers, including those that only get another TTL."""
-        return answer_changes(self.before.state.compilation, self.after.state.compilation, self.keys, with_ttl=True)
+        queries = [*self.keys, *(change.query for change in self.wildcards if not change.has_steered_cname)]
+        return answer_changes(self.before.state.compilation, self.after.state.compilation, queries, with_ttl=True)
 
     def answers_when_up(self) -> tuple[AnswerChange, ...]:
         """The further changes if servers that are down now pass the checks of their new endpoint or monitor."""
@@ -36,7 +48,7 @@ class Transition(NamedTuple):
         if not unconfirmed:
             return ()
         confirmed = {task: verdict for task, verdict in health.verdicts.items() if task not in unconfirmed}
-        step = advance(self.after.state, verdicts=confirmed, changed={task.address for task in unconfirmed})
+        step = settle(advance(self.after.state, verdicts=confirmed, changed={task.address for task in unconfirmed}))
         return answer_changes(step.before.compilation, step.state.compilation, step.keys)
 
 
@@ -93,7 +105,7 @@ def _publish(present: Present, config: Config) -> Transition:
     if rejudged or step.state.held:
         step = advance_health(step.state, health.verdicts, rejudged, now=present.now, monotonic=present.monotonic)
         keys = {*keys, *step.keys}
-    return Transition(present, replace(present, state=step.state, health=health), keys)
+    return Transition.of(present, replace(step, keys=keys), health, changed_zones(before.config, config))
 
 
 def _demand_for(present: Present, config: Config) -> Demand:

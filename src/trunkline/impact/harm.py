@@ -2,25 +2,28 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator, Mapping, Sequence
-from dataclasses import replace
+from collections.abc import Iterator, Mapping, Sequence
+from hashlib import sha256
 from heapq import nsmallest
 
-from trunkline.documents.settings import Settings
-from trunkline.documents.zones.zone import Zone
 from trunkline.impact.counted import Counted
 from trunkline.impact.forecast import Transition
 from trunkline.impact.incidents import widest_lines
-from trunkline.impact.losses import Loss, Losses, Service, find_losses
+from trunkline.impact.losses import Loss, Losses, find_losses
 from trunkline.impact.name_counts import names_of
+from trunkline.impact.present import Present
+from trunkline.impact.safeguards import Safeguards
+from trunkline.impact.services import Service
 from trunkline.impact.traffic import queries_with_views
 from trunkline.reasons.reason import Reason
-from trunkline.results.documents import DocumentChange
 from trunkline.results.harm import LOST_SETTINGS, Effect, Harm, HarmedNames
 from trunkline.results.traffic import rate_text
 from trunkline.snapshot.state import EngineState
 
 MAX_EXAMPLES = 20
+
+MAX_SAFEGUARDS = 5
+"""The maximum number of lost safeguards of one kind that get a sentence each."""
 
 MAX_LINES = 5
 """The maximum number of client lines that one sentence lists."""
@@ -28,6 +31,7 @@ MAX_LINES = 5
 _EFFECTS: Mapping[Service, Effect] = {
     Service.NO_ANSWER: "no_answer",
     Service.NO_SERVER: "no_server",
+    Service.DEAD_SERVER: "dead_server",
     Service.NO_HOST: "no_host",
 }
 """From the worst to the mildest. A name is listed only with its worst effect."""
@@ -35,57 +39,53 @@ _EFFECTS: Mapping[Service, Effect] = {
 _CODES: Mapping[Effect, tuple[str, str]] = {
     "no_answer": ("name_stops_resolving", "names_stop_resolving"),
     "no_server": ("name_loses_server", "names_lose_server"),
+    "dead_server": ("name_gets_dead_server", "names_get_dead_server"),
     "no_host": ("name_gets_unresolved_host", "names_get_unresolved_host"),
 }
 """For each effect, two reason codes: the sentence about one name, and the sentence about several names."""
 
 
-def find_harm(transitions: Sequence[Transition], changes: Iterable[DocumentChange]) -> Harm | None:
-    """The harm of these changes in any of the transitions that they cause; None if there is none."""
-    zone_names = [change.key for change in changes if change.kind == Zone.kind]
-    losses = _worst([find_losses(old.state, new.state, keys, zone_names) for old, new, keys in transitions])
-    if not losses.by_key:
+def find_harm(transitions: Sequence[Transition], lost: Safeguards) -> Harm | None:
+    """The harm of a change that causes these transitions, and loses these safeguards; None if there is none."""
+    losses = _worst([_losses_in(transition) for transition in transitions])
+    if not (losses.by_key or lost):
         return None
-    before = transitions[0].before.state
-    counted = transitions[0].before.counted
-    groups = []
+    groups = list(_groups_of_names(losses, transitions[0].before)) if losses.by_key else []
+    count = sum(group.count for group in groups)
+    confirmation = groups[0].examples[0].rpartition("/")[0] if count == 1 else str(count or LOST_SETTINGS)
+    return Harm(count, confirmation, (*groups, *_groups_of_safeguards(lost)), _digest(losses, lost))
+
+
+def _losses_in(transition: Transition) -> Losses:
+    before, after, keys, zones, wildcards = transition
+    return find_losses(before.state, after.state, keys, zones, wildcards)
+
+
+def _groups_of_names(losses: Losses, before: Present) -> Iterator[HarmedNames]:
     remaining = losses.by_key
     for service, effect in _EFFECTS.items():
         if worst := {key: loss for key, loss in remaining.items() if loss.service is service}:
             lists_types = service is Service.NO_ANSWER and losses.keep_other_types
-            groups.append(_group(effect, worst, before, counted, lists_types=lists_types))
+            yield _group(effect, worst, before.state, before.counted, lists_types=lists_types)
             names = names_of(worst)
             remaining = {key: loss for key, loss in remaining.items() if key.rpartition("/")[0] not in names}
-    count = sum(group.count for group in groups)
-    first_name, _, _ = groups[0].examples[0].rpartition("/")
-    return Harm(count, first_name if count == 1 else str(count), tuple(groups))
 
 
-def with_lost_settings(harm: Harm | None, before: Settings, after: Settings) -> Harm | None:
-    """Adds the settings whose loss nobody would notice until they are needed."""
-    lost = tuple(
-        HarmedNames(effect, 0, (), 0, (), None, str(reason), reason) for effect, reason in _lost_settings(before, after)
-    )
-    if not lost:
-        return harm
-    return replace(harm, groups=(*harm.groups, *lost)) if harm else Harm(0, LOST_SETTINGS, lost)
+def _groups_of_safeguards(lost: Safeguards) -> Iterator[HarmedNames]:
+    by_effect: dict[Effect, list[Reason]] = {}
+    for safeguard, reason in lost.items():
+        by_effect.setdefault(safeguard.effect, []).append(reason)
+    for effect, reasons in by_effect.items():
+        if more := len(reasons[MAX_SAFEGUARDS:]):
+            reasons[MAX_SAFEGUARDS:] = [Reason("more_lost_settings", count=more)]
+        yield from (HarmedNames(effect, 0, (), 0, (), None, str(reason), reason) for reason in reasons)
 
 
-def _lost_settings(before: Settings, after: Settings) -> Iterator[tuple[Effect, Reason]]:
-    if before.alert_groups and before.alert_events and not (after.alert_groups and after.alert_events):
-        field = "alert_events" if after.alert_groups else "alert_groups"
-        yield "no_alerts", Reason("recipients_lost", groups=before.alert_groups, field=field)
-    if before.sign_in.issuer and after.sign_in.issuer != before.sign_in.issuer:
-        yield "no_sign_in", Reason("sign_in_moved" if after.sign_in.issuer else "sign_in_lost")
-    if before.by_line and not after.by_line:
-        yield "no_by_line", Reason("by_line_lost")
-    lost_rates = tuple(
-        f"rate_limit.{rate}"
-        for rate in ("responses_per_second", "all_per_second")
-        if getattr(before.rate_limit, rate) and not getattr(after.rate_limit, rate)
-    )
-    if lost_rates:
-        yield "no_rate_limit", Reason("rate_limit_lost", fields=lost_rates)
+def _digest(losses: Losses, lost: Safeguards) -> str:
+    """Differs if any name, type, line or effect does. The number of queries is left out, as it changes all the time."""
+    texts = {loss: f"{loss.service.name} {sorted(loss.lines)}" for loss in set(losses.by_key.values())}
+    lines = [*(f"{key} {texts[loss]}" for key, loss in losses.by_key.items()), *map(" ".join, lost)]
+    return sha256("\n".join(sorted(lines)).encode()).hexdigest()[:32]
 
 
 def _worst(all_losses: Sequence[Losses]) -> Losses:

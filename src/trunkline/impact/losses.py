@@ -1,49 +1,29 @@
-"""Finds the names that a change makes worse off: they stop resolving, lose their last working server, or get a host
-without IP addresses.
+"""Finds the names that a change makes worse off, by comparing what each of their clients gets before and after.
+
+| before | after | loss |
+|---|---|---|
+| an answer | none, or a CNAME that leads to none | NO_ANSWER |
+| an available server | the fallback | NO_SERVER |
+| an answer | a further server that is down, or only such servers | DEAD_SERVER |
+| anything | a flattened host without IP addresses | NO_HOST |
 
 Names and their record types are written as the keys of access domains, such as www.example.com/A.
 """
 
 from __future__ import annotations
 
-from collections.abc import Collection, Iterable, Iterator, Mapping
+from collections.abc import Collection, Iterable, Iterator, Sequence
 from dataclasses import dataclass, field
-from enum import IntEnum
 from typing import NamedTuple
 
-from dns.name import Name
-from dns.rdatatype import RdataType
-from dns.rdatatype import to_text as type_text
-
 from trunkline.documents.access_domain import ANSWERS_WITH
-from trunkline.documents.config import Config
-from trunkline.documents.dns_name import to_text
-from trunkline.documents.zones.alias import ALIAS
-from trunkline.documents.zones.zone import changed_names
-from trunkline.impact.analyses import dead_ends_of
-from trunkline.impact.dead_ends import has_dead_end
+from trunkline.impact.affected_queries import Uses, WildcardChange, names_below, queries_of_records, uses_of
+from trunkline.impact.name_counts import names_of
+from trunkline.impact.services import UNANSWERED, Outcome, Outcomes, Service, Services
 from trunkline.impact.unresolved_hosts import may_change_hosts, new_uses, unresolved_hosts
-from trunkline.snapshot.changes import Comparison
-from trunkline.snapshot.compile import Choices
-from trunkline.snapshot.sources import Sources
+from trunkline.snapshot.sources import IP_TYPES
 from trunkline.snapshot.state import EngineState
-from trunkline.snapshot.views import View
-from trunkline.steering.choice import WITHOUT_RECORDS, Choice
-
-VITAL_TYPES = frozenset({RdataType.A, RdataType.AAAA, RdataType.CNAME, ALIAS, RdataType.MX, RdataType.NS})
-"""A name stops resolving if it loses one of these types. Other types count only if it has no records left."""
-
-CHALLENGE_PREFIX = "_acme-challenge."
-"""TXT records with such names are needed only while a certificate is issued (RFC 8555)."""
-
-
-class Service(IntEnum):
-    """What clients get, from the best to the worst."""
-
-    WORKS = 0
-    NO_HOST = 1
-    NO_SERVER = 2
-    NO_ANSWER = 3
+from trunkline.snapshot.views import View, view_of
 
 
 class Loss(NamedTuple):
@@ -66,174 +46,136 @@ class Losses:
     keep_other_types: bool = False
 
 
-def find_losses(before: EngineState, after: EngineState, keys: Iterable[str], zone_names: Collection[str]) -> Losses:
+def find_losses(
+    before: EngineState,
+    after: EngineState,
+    keys: Iterable[str],
+    zone_names: Collection[str] = (),
+    wildcards: Sequence[WildcardChange] = (),
+) -> Losses:
     """The losses of a change. `keys` are the affected access domains, and `zone_names` are the affected zones."""
-    old_names = Sources(before.compiled)
-    new_names = Sources(after.compiled)
-    by_key = dict(_steered_losses(before, after, keys, old_names, new_names))
+    search = _Search(before, after)
+    search.compare(key for key in keys if key in before.compiled.choices or key in after.compiled.choices)
     for zone_name in zone_names:
-        lost_keys = _lost_records(zone_name, before.config, after.config, new_names)
-        by_key |= dict.fromkeys(lost_keys, TOTAL_LOSS)
-    by_key |= dict.fromkeys(_new_dead_ends(before, after, old_names), TOTAL_LOSS)
-    for key, loss in _losses_of_hosts(before, after, old_names):
-        if key not in by_key or loss.service > by_key[key].service:
-            by_key[key] = loss
-    unanswered = [key.rpartition("/") for key, loss in by_key.items() if loss.service is Service.NO_ANSWER]
-    steered = after.compiled.choices
-
-    def keeps_address(name: str) -> bool:
-        other_types = (type_ for type_ in ("A", "AAAA") if f"{name}/{type_}" not in by_key)
-        return f"{name}/CNAME" not in by_key and any(new_names.has_answer(name, type_) for type_ in other_types)
-
-    keep_other_types = bool(unanswered) and all(keeps_address(name) for name, _, _ in unanswered)
-    targets = {key: loss for key, loss in by_key.items() if not loss.lines and key.rpartition("/")[2] in ANSWERS_WITH}
-    for key, loss in _losses_of_cnames(targets, after.config):
-        name, _, _ = key.rpartition("/")
-        if not any(steered.get(f"{name}/{type_}") for type_ in ANSWERS_WITH):
-            by_key.setdefault(key, loss)
-    return Losses(by_key, keep_other_types)
+        search.compare(queries_of_records(zone_name, before.config, after.config))
+    search.compare(change.query for change in wildcards if change.query in before.config.access_domains)
+    new_zones = [name for name in zone_names if name not in before.config.zones]
+    if search.by_key or wildcards or new_zones:
+        search.compare_names_in_use(uses_of(after.config), names_of(change.query for change in wildcards), new_zones)
+    search.add_losses_of_hosts()
+    unanswered = names_of(key for key, loss in search.by_key.items() if loss.service is Service.NO_ANSWER)
+    return Losses(search.by_key, bool(unanswered) and all(map(search.keeps_address, unanswered)))
 
 
-def may_have_losses(before: EngineState, after: EngineState, keys: Collection[str]) -> bool:
-    """Whether `find_losses` can find any loss after a change of statuses. Unlike it, this examines only `keys`."""
-    steered_losses = _steered_losses(before, after, keys, Sources(before.compiled), Sources(after.compiled))
-    return any(steered_losses) or has_dead_end(keys, after.compiled, after.availability)
+class _Search:
+    """Collects the losses between two states."""
+
+    def __init__(self, before: EngineState, after: EngineState) -> None:
+        self._before = before
+        self._after = after
+        self._old = Services(before, known=before)
+        self._new = Services(after, known=before)
+        self._compared: dict[tuple[Outcomes, Outcomes, int], Loss | None] = {}
+        self._views: dict[frozenset[str], Sequence[View]] = {}
+        self.by_key: dict[str, Loss] = {}
+
+    def compare(self, queries: Iterable[str]) -> None:
+        """Adds the losses of these queries."""
+        for query in queries:
+            if query.endswith("/CNAME"):
+                self._compare_addresses(query)
+            else:
+                self._compare(query)
+
+    def _compare_addresses(self, query: str) -> None:
+        """Compares each IP version that the name is known to have had. A steered CNAME is named by its own key."""
+        is_unknown = any(outcome.ends_elsewhere for outcome in self._old.of(query).by_view.values())
+        if is_unknown or query in self._before.compiled.choices:
+            self._compare(query)
+        if not is_unknown and query not in self.by_key:
+            self.compare(query.removesuffix("CNAME") + type_ for type_ in IP_TYPES)
+
+    def _compare(self, query: str) -> None:
+        old = self._old.of(query)
+        if old is UNANSWERED:
+            return
+        new = self._new.of(query)
+        name, _, type_ = query.rpartition("/")
+        if new is UNANSWERED and type_ not in (*ANSWERS_WITH, "MX"):  # as when an address replaces a delegation
+            if not self._new.sources.of(f"{name}/CNAME").answers:
+                self.by_key[query] = TOTAL_LOSS
+        elif old is not new:
+            choices = self._before.compiled.choices.get(query)
+            identity = old, new, id(choices)
+            if identity not in self._compared:
+                self._compared[identity] = self._loss_between(old, new, frozenset[str]().union(*choices or ()))
+            if loss := self._compared[identity]:
+                self.by_key[query] = loss
+
+    def _loss_between(self, old: Outcomes, new: Outcomes, old_lines: frozenset[str]) -> Loss | None:
+        """The worst loss that any clients suffer; None if no client is worse off."""
+        views = self._common_views(old_lines | old.lines | new.lines)
+        views = [view for view in views if view_of(view, new.lines) in new.by_view]
+        losses = {view: _loss_of_client(old.on(view), new.on(view)) for view in views}
+        worst = max(losses.values(), default=Service.WORKS)
+        if worst is Service.WORKS:
+            return None
+        if all(_loss_of_client(Outcome(), outcome) is worst for outcome in new.by_view.values()):
+            return Loss(worst)
+        worse_off = [view for view, loss in losses.items() if loss is worst]
+        lines = frozenset(view[0] if view else "default" for view in worse_off)
+        return Loss(worst, frozenset(view_of(view, old_lines) for view in worse_off), lines)
+
+    def _common_views(self, lines: frozenset[str]) -> Sequence[View]:
+        """The views of both line tables, which differ if custom lines change."""
+        if lines not in self._views:
+            sides = (state.compiler.transient_views(lines).distinct for state in (self._before, self._after))
+            self._views[lines] = list({view for views in sides for view in views})
+        return self._views[lines]
+
+    def compare_names_in_use(self, uses: Uses, rematched: Collection[str], new_zones: Collection[str]) -> None:
+        """Compares the names that depend on others: those in use below a wildcard, and those that CNAME records lead
+        to a name with a loss. `rematched` are the names that go to a wildcard or leave one."""
+        self.compare(f"{name}/CNAME" for name in rematched if name in uses)
+        self.compare(query for name in names_below(new_zones, uses) for query in uses[name])
+        followed: set[str] = set()
+        while names := names_of(self.by_key) - followed:
+            followed |= names
+            below = names_below([name[2:] for name in names if name.startswith("*.")], uses)
+            self.compare(f"{name}/CNAME" for name in below if self._old.sources.of(f"{name}/CNAME").wildcard)
+            self.compare(query for name in names for query in uses.get(name, ()))
+
+    def add_losses_of_hosts(self) -> None:
+        """Adds the names that begin to use a host without IP addresses, and those that CNAME records lead to them."""
+        hosts = list(self._losses_of_hosts())
+        uses = uses_of(self._after.config) if hosts else {}
+        for key, loss in hosts:  # grows during the loop
+            if key not in self.by_key or loss.service > self.by_key[key].service:
+                self.by_key[key] = loss
+                name, _, type_ = key.rpartition("/")
+                aliases = (f"{alias}/{type_}" for alias in names_of(uses.get(name, ())))
+                hosts += ((alias, loss) for alias in aliases if self._new.sources.of(alias).records)
+
+    def _losses_of_hosts(self) -> Iterator[tuple[str, Loss]]:
+        """An ALIAS record has nothing else to answer with."""
+        before = self._before.config
+        after = self._after.config
+        causes = unresolved_hosts(after, self._after.current.resolutions) if may_change_hosts(before, after) else {}
+        for use, key in new_uses(before, after, causes) if causes else ():
+            stops_resolving = use.alias and self._old.sources.of(f"{use.alias}/CNAME").answers
+            yield key, TOTAL_LOSS if stops_resolving else Loss(Service.NO_HOST)
+
+    def keeps_address(self, name: str) -> bool:
+        """Whether the name has an IP version without a loss."""
+        others = (query for type_ in IP_TYPES if (query := f"{name}/{type_}") not in self.by_key)
+        outcomes = (outcome for query in others for outcome in self._new.of(query).by_view.values())
+        return f"{name}/CNAME" not in self.by_key and any(outcome.service < Service.NO_ANSWER for outcome in outcomes)
 
 
-def _service_of(choice: Choice) -> Service:
-    if choice.draw in WITHOUT_RECORDS:
-        return Service.NO_ANSWER
-    return Service.NO_SERVER if choice.lacks_server else Service.WORKS
-
-
-def _steered_losses(
-    before: EngineState, after: EngineState, keys: Iterable[str], old_names: Sources, new_names: Sources
-) -> Iterator[tuple[str, Loss]]:
-    """The losses of access domains. Choices that many of them share are compared once."""
-    comparison = Comparison(before.compilation, after.compilation)
-    no_choices: Choices = {}
-    losses_by_choices: dict[tuple[int, int], Loss | None] = {}
-    for key in keys:
-        old = before.compiled.choices.get(key) or no_choices
-        new = after.compiled.choices.get(key) or no_choices
-        if old is new:
-            continue
-        identities = id(old), id(new)
-        if identities not in losses_by_choices:
-            losses_by_choices[identities] = _loss_between(old, new, comparison.view_pairs(key, old, new))
-        loss = losses_by_choices[identities]
-        if loss is None:
-            continue
-        name, _, type_ = key.rpartition("/")
-        if not new and new_names.has_answer(name, type_):  # the zone's records take over
-            continue
-        if old or old_names.has_answer(name, type_):
-            yield key, loss
-
-
-def _loss_between(old: Choices, new: Choices, view_pairs: Iterable[tuple[View, View]]) -> Loss | None:
-    """The worst loss that any clients suffer; None if no client is worse off.
-
-    If `old` is empty, the name is assumed to have worked before. If `new` is empty, it is assumed to stop resolving.
-    The caller checks both assumptions against the zone's own records.
-    """
-    worse_pairs: dict[Service, list[tuple[View, View]]] = {}
-    new_services = set()
-    for old_view, new_view in view_pairs:
-        old_service = _service_of(old[old_view]) if old else Service.WORKS
-        new_service = _service_of(new[new_view]) if new else Service.NO_ANSWER
-        new_services.add(new_service)
-        if new_service > old_service:
-            worse_pairs.setdefault(new_service, []).append((old_view, new_view))
-    if not worse_pairs:
-        return None
-    worst = max(worse_pairs)
-    if new_services == {worst}:
-        return Loss(worst)
-    pairs = worse_pairs[worst]
-    narrowest_views = (max(pair, key=len) for pair in pairs)
-    lines = frozenset(view[0] if view else "default" for view in narrowest_views)
-    return Loss(worst, frozenset(old_view for old_view, _ in pairs), lines)
-
-
-def _lost_records(zone_name: str, before: Config, after: Config, new_names: Sources) -> Iterator[str]:
-    """The keys of the record sets that answered before the change of this zone, and have no replacement."""
-    old_zone = before.zone_of(zone_name)  # for a new zone, this is its parent
-    new_zone = after.zones.get(zone_name)
-    if old_zone is None:
-        return
-    old_sets = old_zone.contents.sets
-    names: Iterable[Name] = old_sets
-    if new_zone and old_zone.name == zone_name:
-        names = changed_names(old_zone, new_zone)
-    elif new_zone:
-        names = [name for name in old_sets if name.is_subdomain(new_zone.contents.origin)]
-    for name in names:
-        old_types = old_sets.get(name, {})
-        new_types = new_zone.contents.sets.get(name, {}) if new_zone else {}
-        lost_types = old_types.keys() - new_types.keys() - {RdataType.SOA}
-        if not lost_types:
-            continue
-        text = to_text(name)
-        if before.zone_of(text) is not old_zone:  # a hosted child zone answers in its place
-            continue
-        if text.startswith(CHALLENGE_PREFIX):
-            lost_types.discard(RdataType.TXT)
-        for type_ in (lost_types & VITAL_TYPES) if new_types else lost_types:
-            queried_type = "A" if type_ == ALIAS else type_text(type_)
-            if not _has_replacement(text, queried_type, new_names):
-                yield f"{text}/{queried_type}"
-
-
-def _has_replacement(name: str, type_: str, new_names: Sources) -> bool:
-    """Whether a query for the type is still answered. For types other than A, AAAA, CNAME and MX, it is enough that the
-    name has an address, as when an address replaces a delegation."""
-    if new_names.has_answer(name, type_):
-        return True
-    return type_ not in (*ANSWERS_WITH, "MX") and new_names.has_answer(name, "CNAME")
-
-
-def _new_dead_ends(before: EngineState, after: EngineState, old_names: Sources) -> Iterator[str]:
-    """The access domains that resolved, and now have only CNAME records to hosted names without an address."""
-    old_statuses = dead_ends_of(before).access_domains
-    for key, status in dead_ends_of(after).access_domains.items():
-        old_status = old_statuses.get(key)
-        if status.available or (old_status and not old_status.available):
-            continue
-        name, _, type_ = key.rpartition("/")
-        if old_names.has_answer(name, type_):
-            yield key
-
-
-def _losses_of_hosts(before: EngineState, after: EngineState, old_names: Sources) -> Iterator[tuple[str, Loss]]:
-    """The names that begin to use a host without IP addresses. An ALIAS record has nothing else to answer with."""
-    if not may_change_hosts(before.config, after.config):
-        return
-    causes = unresolved_hosts(after.config, after.current.resolutions)
-    for use, key in new_uses(before.config, after.config, causes) if causes else ():
-        stops_resolving = use.alias and old_names.has_answer(use.alias, "CNAME")
-        yield key, TOTAL_LOSS if stops_resolving else Loss(Service.NO_HOST)
-
-
-def _losses_of_cnames(targets: Mapping[str, Loss], config: Config) -> Iterator[tuple[str, Loss]]:
-    """The names whose CNAME records lead to a key in `targets`, directly or through a chain. Each name gets the loss of
-    its target."""
-    if not targets:
-        return
-    owners_by_target: dict[str, list[Name]] = {}
-    for zone in config.zones.values():
-        if RdataType.CNAME not in zone.contents.types:
-            continue
-        for owner, record_sets in zone.contents.sets.items():
-            if cname := record_sets.get(RdataType.CNAME):
-                owners_by_target.setdefault(to_text(cname.rdatas[0].target), []).append(owner)  # type: ignore[attr-defined]
-    pending = list(targets.items()) if owners_by_target else []
-    seen = set(targets)
-    for key, loss in pending:  # grows during the loop
-        target, _, type_ = key.rpartition("/")
-        for owner in owners_by_target.get(target, ()):
-            owner_key = f"{to_text(owner)}/{type_}"
-            if owner_key not in seen:
-                seen.add(owner_key)
-                pending.append((owner_key, loss))
-                yield owner_key, loss
+def _loss_of_client(old: Outcome, new: Outcome) -> Service:
+    """WORKS if the client loses nothing."""
+    if new.service > old.service:
+        return new.service
+    if old.service is Service.NO_ANSWER or old.has_only_dead:
+        return Service.WORKS
+    return Service.DEAD_SERVER if new.has_only_dead or len(new.dead) > len(old.dead) else Service.WORKS

@@ -8,10 +8,11 @@ from trunkline.documents.pool import Override
 from trunkline.health.demand import NO_DEMAND
 from trunkline.impact.harm import MAX_LINES
 from trunkline.impact.incidents import widest_lines
-from trunkline.impact.losses import find_losses, may_have_losses
+from trunkline.impact.losses import find_losses
 from trunkline.impact.name_counts import names_of
+from trunkline.impact.services import Service
 from trunkline.reasons.reason import Reason
-from trunkline.snapshot.advance import advance
+from trunkline.snapshot.advance import advance, settle
 from trunkline.snapshot.state import EngineState
 
 
@@ -21,10 +22,9 @@ def outage_while_drained(state: EngineState, addresses: Iterable[str]) -> Reason
     config = state.config
     drains = [Override(name=name, state="drain", reason="planned") for name in addresses if name in config.addresses]
     # Neither the checks of a drained address nor the shares of spill-over decide whether clients have a server.
-    step = advance(state, config=config.changed(drains, (), config.revision), demand=NO_DEMAND)
-    if not may_have_losses(state, step.state, step.keys):
-        return None
-    losses = find_losses(state, step.state, step.keys, ()).by_key
+    step = settle(advance(state, config=config.changed(drains, (), config.revision), demand=NO_DEMAND))
+    all_losses = find_losses(state, step.state, step.keys).by_key
+    losses = {key: loss for key, loss in all_losses.items() if loss.service >= Service.NO_SERVER}
     if not losses:
         return None
     names = names_of(losses)

@@ -35,6 +35,8 @@ class Present:
     """See `learned_capacities`."""
     new_hosts: Mapping[Host, Resolution] = field(default_factory=dict)
     """The hosts that a change adds, as they resolve now."""
+    parent_has_ds: Mapping[str, bool] = field(default_factory=dict)
+    """For the zones whose signing a change ends, as far as their parents have answered."""
 
     @property
     def resolutions(self) -> Resolutions:

@@ -12,7 +12,7 @@ from trunkline.impact.assumed_checks import Cut
 from trunkline.impact.loads import changed_loads
 from trunkline.impact.present import Present
 from trunkline.results.diagnostics import Fallback, LostLine, Simulation
-from trunkline.snapshot.advance import advance, brake_refusal
+from trunkline.snapshot.advance import advance, brake_refusal, settle
 from trunkline.snapshot.changes import answer_changes
 from trunkline.snapshot.compile import Compiled
 from trunkline.snapshot.views import view_of
@@ -51,6 +51,8 @@ def simulate_failures(
     if any(rankings.values()):
         step = advance(step.state, config=config.changed(chain.from_iterable(rankings.values()), (), config.revision))
         keys.update(step.keys)
+    step = settle(replace(step, keys=keys))
+    keys.update(step.keys)
     after = step.state
 
     statuses = availability.addresses

@@ -16,11 +16,13 @@ State = Literal["down", "forced_down", "drain", "held", "degraded", "empty"]
 class AnswerChange:
     """The answer for clients on one line, before and after a change.
 
-    If no access domain answers for the name, the answer is the zone's own records, and its TTL is None. TTLs are in
-    seconds. `line` is the most specific line that affects the answer, or "any" if the answer is the same on all lines.
+    `access_domain` has the name and type. If no such access domain answers, the answer is that of the zone's records or
+    of a wildcard. The TTL is in seconds, and None for records.
+
+    `line` is the most specific line that affects the answer, or "any" if the answer is the same on all lines.
 
     `shares_before` and `shares_after` are empty unless spill-over divides the clients. Previews also list a change of
-    the shares alone; `before` and `after` are then equal.
+    the shares or weights alone; `before` and `after` are then equal.
     """
 
     access_domain: str

@@ -90,8 +90,8 @@ class ZoneChange:
 class Plan:
     """What a change would do to objects and answers, and the revision that it was compared with.
 
-    `answers` has the changed answers of access domains, and `zones` has the changes of all other answers. `traffic` has
-    the addresses and pools that get more or fewer queries.
+    `answers` has the changed answers of access domains, and of the names that go to a wildcard or leave one. `zones`
+    has the changed records. `traffic` has the addresses and pools that get more or fewer queries.
 
     `harm` has the names that stop resolving or lose their last working server, and the important settings that are
     lost; it is null if there are none.

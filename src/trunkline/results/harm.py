@@ -7,7 +7,21 @@ from typing import Literal
 
 from trunkline.reasons.reason import Reason
 
-Effect = Literal["no_answer", "no_server", "no_host", "no_alerts", "no_sign_in", "no_by_line", "no_rate_limit"]
+Effect = Literal[
+    "no_answer",
+    "no_server",
+    "dead_server",
+    "no_host",
+    "no_validation",
+    "no_location",
+    "no_updates",
+    "no_secondaries",
+    "no_watch",
+    "no_alerts",
+    "no_sign_in",
+    "no_by_line",
+    "no_rate_limit",
+]
 
 LOST_SETTINGS = "settings"
 """The confirmation of a change that loses settings, and harms no name."""
@@ -17,11 +31,13 @@ LOST_SETTINGS = "settings"
 class HarmedNames:
     """Names on which a change has the same `effect`:
 
-    no_answer  they stop resolving: NXDOMAIN, NODATA, SERVFAIL or REFUSED, or a CNAME that leads to one of these
-    no_server  they lose their last working server, so that clients get the fallback
-    no_host    they begin to use a flattened host that has no IP address
+    no_answer    they stop resolving: NXDOMAIN, NODATA, SERVFAIL or REFUSED, or a CNAME that leads to one of these
+    no_server    they lose their last working server, so that clients get the fallback
+    dead_server  they begin to be answered with a server that is known to be down
+    no_host      they begin to use a flattened host that has no IP address
 
-    The other effects are lost settings, and have no names: no_alerts, no_sign_in, no_by_line and no_rate_limit.
+    The other effects are lost settings, and have no names: no_validation, no_location, no_updates, no_secondaries,
+    no_watch, no_alerts, no_sign_in, no_by_line and no_rate_limit.
 
     The other fields:
 
@@ -49,11 +65,14 @@ class Harm:
 
     `confirmation` is what a user types to agree: the name if there is only one, the number of names if there are
     several, and "settings" if there is none.
+
+    `digest` identifies the harm with all its names, record types, lines and effects. Older nodes leave it empty.
     """
 
     count: int
     confirmation: str
     groups: tuple[HarmedNames, ...]
+    digest: str = ""
 
 
 def confirms(typed: str, expected: str) -> bool:

@@ -1,7 +1,7 @@
 """The next answers, after a change of the configuration, health, resolutions, demand or line table.
 
-The publisher sends the result to the engine. A preview calls the same functions and sends nothing, so it cannot
-disagree with what then happens.
+The publisher sends the result to the engine. A preview calls the same functions, then `settle` in place of the
+node's loops, and sends nothing.
 """
 
 from __future__ import annotations
@@ -26,9 +26,13 @@ from trunkline.snapshot.moves import Change, MoveFinder, Moves
 from trunkline.snapshot.state import EngineState
 from trunkline.steering.brake import Frozen, HeldAnswers, frozen_statuses, refusal
 from trunkline.steering.held_out import has_held_server
+from trunkline.steering.memory import documents_to_store
 
 MAX_CHANGES = 10_000
 """The maximum number of changed answers that a step lists. The others are only counted."""
+
+MAX_SETTLING_STEPS = 5
+"""One step is the rule. A further one follows only for lists that are tied through the names of a moved pool."""
 
 
 @dataclass
@@ -184,6 +188,21 @@ def advance_health(
     held_step = advance(replace(state, held=held), verdicts=verdicts, changed=changed, resolutions=resolutions)
     held_step = replace(held_step, before=state)
     return _with_moves(held_step, _change(held_step, monotonic, by_health=True))
+
+
+def settle(step: Step) -> Step:
+    """The step together with those that follow by themselves: a node stores the active members that result from each
+    publication, and publishes again. That can move further clients, such as those of the other IP version."""
+    keys = step.keys
+    for _ in range(MAX_SETTLING_STEPS):
+        state = step.state
+        documents, _ = documents_to_store(state.config, state.availability, keys, tidy=False, held=state.compiled.held)
+        if not documents:
+            break
+        following = advance(state, config=state.config.changed(documents, (), state.config.revision))
+        keys = following.keys
+        step = Step(step.before, following.state, {*step.keys, *keys}, [*step.reevaluated, *following.reevaluated])
+    return step
 
 
 def brake_refusal(step: Step, monotonic: float) -> Reason | None:

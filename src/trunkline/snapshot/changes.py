@@ -2,18 +2,12 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Sequence, Set
+from collections.abc import Iterable, Iterator, Sequence, Set
 from functools import cache, cached_property
 from typing import NamedTuple
 
-from dns.rdatatype import RdataType
-
-from trunkline.documents.config import Config
-from trunkline.documents.dns_name import normalize_name, parse_name
-from trunkline.documents.host import shown_endpoint
+from trunkline.documents.access_domain import AccessDomain
 from trunkline.documents.large_sort import sorted_in_steps
-from trunkline.documents.zones.alias import ALIAS
-from trunkline.documents.zones.targets import Targets
 from trunkline.health.availability import NO_ENABLED_ADDRESS
 from trunkline.health.by_line import category_of
 from trunkline.health.status import DISABLED
@@ -21,11 +15,14 @@ from trunkline.lines.catalogue import DEFAULT, Category, ancestors
 from trunkline.lines.ranges import Labels
 from trunkline.reasons.reason import Reason, steps
 from trunkline.results.answers import AnswerChange
-from trunkline.snapshot.compile import Choices, Compiled, Compiler
+from trunkline.results.shares import ClientShare
+from trunkline.snapshot.compile import Compiled, Compiler
+from trunkline.snapshot.sources import Source, Sources
 from trunkline.snapshot.views import View, view_of
 from trunkline.steering.candidates import AnswerKey, answer_key
 from trunkline.steering.choice import Choice
 from trunkline.steering.choose import configured_lines
+from trunkline.steering.shares import shares as shares_of
 
 MAX_CACHED_SETTINGS = 2000
 """The maximum number of distinct settings for which the result of the comparison is cached. The cache helps only access
@@ -33,7 +30,7 @@ domains that share their settings; for all others, a larger cache would just tak
 
 Compilation = tuple[Compiler, Compiled]
 
-_Settings = tuple[AnswerKey, int]
+_Settings = tuple[AnswerKey, int, bool]
 
 
 class FirstChanges(NamedTuple):
@@ -46,8 +43,8 @@ class FirstChanges(NamedTuple):
 def answer_changes(
     before: Compilation, after: Compilation, keys: Iterable[str], *, with_ttl: bool = False
 ) -> tuple[AnswerChange, ...]:
-    """The changed answers of these access domains: one for each line whose clients get other addresses or other shares
-    of spill-over. With `with_ttl`, a different TTL counts as a change too.
+    """The changed answers of these names and types: one for each line whose clients get other addresses, or get them in
+    other shares. With `with_ttl`, a different TTL counts as a change too.
 
     The changes are sorted by access domain and then by line, with the line `default` last.
     """
@@ -84,6 +81,8 @@ class _Switch(NamedTuple):
     new: Choice | None
     old_addresses: tuple[str, ...]
     new_addresses: tuple[str, ...]
+    old_shares: tuple[ClientShare, ...] = ()
+    new_shares: tuple[ClientShare, ...] = ()
 
 
 class _Side:
@@ -94,32 +93,24 @@ class _Side:
         self.config = compiled.config
         self.choices = compiled.choices
         self.held = compiled.held
-        self._zone_answers = ZoneAnswers(compiled.config)
+        self.sources = Sources(compiled)
 
     def ttl(self, key: str) -> int | None:
         """The TTL of an access domain; None if it is not steered."""
         return self.config.access_domains[key].ttl if key in self.choices else None
 
-    def answer_key(self, key: str) -> _Settings | None:
-        """The `answer_key` of an access domain, and the id() of what the brake holds; None if it is not steered."""
-        if key not in self.choices:
+    def answer_key(self, source: Source) -> _Settings | None:
+        """The `answer_key` of the access domain, the id() of what the brake holds, and whether it answers with all its
+        choices; None if no access domain answers."""
+        if not source.key:
             return None
-        return answer_key(self.config.access_domains[key], self.config), id(self.held.get(key))
-
-    def zone_records(self, key: str) -> tuple[str, ...]:
-        """The zone's own records for this name and type if they answer in place of the access domain; else empty."""
-        return () if self.choices.get(key) else self._zone_answers.of(key)
+        settings = answer_key(self.config.access_domains[source.key], self.config)
+        return settings, id(self.held.get(source.key)), source.choices is self.choices[source.key]
 
     def deciding_lines(self, key: str) -> frozenset[str]:
         """The lines that make a difference to a steered access domain."""
         views = self.choices[key].keys()
         return configured_lines(self.config.access_domains[key], self.config).union(*views)
-
-    def reason_not_steered(self, key: str) -> Reason:
-        domain = self.config.access_domains.get(key)
-        if domain is None:
-            return Reason("deleted")
-        return steps(NO_ENABLED_ADDRESS if domain.enabled else DISABLED, Reason("zone_records"))
 
 
 class Comparison:
@@ -146,11 +137,13 @@ class Comparison:
 
     def changes(self, key: str) -> list[AnswerChange]:
         """The changed answers of an access domain, by line, default last."""
-        old_ttl = self._before.ttl(key)
-        new_ttl = self._after.ttl(key)
+        old = self._before.sources.of(key)
+        new = self._after.sources.of(key)
+        old_ttl = self._before.ttl(old.key)
+        new_ttl = self._after.ttl(new.key)
         changes: list[AnswerChange] = []
-        for switch in self._visible_switches(key):
-            reason, sentence = self._explanation(key, switch.new)
+        for switch in self._visible_switches(key, old, new):
+            reason, sentence = self._explanation(key, old, new, switch.new)
             change = AnswerChange(
                 access_domain=key,
                 line=switch.line,
@@ -160,8 +153,8 @@ class Comparison:
                 reason=reason,
                 ttl_before=old_ttl if switch.old else None,
                 ttl_after=new_ttl if switch.new else None,
-                shares_before=switch.old.spill_shares if switch.old else (),
-                shares_after=switch.new.spill_shares if switch.new else (),
+                shares_before=switch.old_shares,
+                shares_after=switch.new_shares,
             )
             changes.append(change)
         if _has_repeated_line(changes):
@@ -170,45 +163,46 @@ class Comparison:
 
     def count(self, key: str) -> int:
         """The number of `changes`."""
-        switches = self._visible_switches(key)
+        switches = self._visible_switches(key, self._before.sources.of(key), self._after.sources.of(key))
         if _has_repeated_line(switches):  # some may give equal changes, which count once
             return len(self.changes(key))
         return len(switches)
 
-    def _visible_switches(self, key: str) -> list[_Switch]:
-        """The switches that clients notice. Where the access domain is not steered, the zone's own records take the
-        place of its choice. A switch is left out if clients then get the same addresses before and after."""
-        switches = self._switches(key)
-        if not switches:
+    def _visible_switches(self, key: str, old: Source, new: Source) -> list[_Switch]:
+        """The switches that clients notice. Where no access domain answers, records take the place of its choice."""
+        switches = self._switches(key, old, new)
+        if old.wildcard != new.wildcard and not (old.choices or new.choices):
+            switches = [_Switch("any", None, None, (), ())]
+        if not (switches and (old.records or new.records)):
             return switches
-        old_records = self._before.zone_records(key)
-        new_records = self._after.zone_records(key)
-        if old_records:
-            switches = [switch._replace(old_addresses=old_records) for switch in switches]
-        elif new_records:
-            switches = [switch._replace(new_addresses=new_records) for switch in switches]
-        else:
-            return switches
-        return [switch for switch in switches if switch.old_addresses != switch.new_addresses]
+        if old.records:
+            switches = [switch._replace(old_addresses=old.shown_records) for switch in switches]
+        if new.records:
+            switches = [switch._replace(new_addresses=new.shown_records) for switch in switches]
+        return [switch for switch in switches if set(switch.old_addresses) != set(switch.new_addresses)]
 
-    def _switches(self, key: str) -> list[_Switch]:
+    def _switches(self, key: str, before: Source, after: Source) -> list[_Switch]:
         """A switch for each line whose addresses change. With `with_ttl`, every line gets one if the TTL changes."""
-        settings = self._before.answer_key(key), self._after.answer_key(key)
+        settings = self._before.answer_key(before), self._after.answer_key(after)
         if settings in self._switches_by_settings:
             return self._switches_by_settings[settings]
-        old_choices = self._before.choices.get(key, {})
-        new_choices = self._after.choices.get(key, {})
-        has_new_ttl = self._with_ttl and old_choices and new_choices and self._before.ttl(key) != self._after.ttl(key)
+        has_ttls = self._with_ttl and before.choices and after.choices
+        has_new_ttl = has_ttls and self._before.ttl(before.key) != self._after.ttl(after.key)
+        other_lines = DEFAULT if any(before.choices) or any(after.choices) else "any"
         switches: dict[tuple[str, int, int], _Switch] = {}  # several views may have the same line and choices
-        for old_view, new_view in self.view_pairs(key, old_choices, new_choices):
-            old = old_choices.get(old_view)
-            new = new_choices.get(new_view)
+        for old_view, new_view in self._view_pairs(before, after):
+            old = before.choices.get(old_view)
+            new = after.choices.get(new_view)
             old_addresses = old.answers if old else ()
             new_addresses = new.answers if new else ()
-            has_new_shares = self._with_shares and _percentages(old) != _percentages(new)
+            shares = old.spill_shares if old else (), new.spill_shares if new else ()
+            has_new_shares = self._with_shares and _percentages(shares[0]) != _percentages(shares[1])
+            if self._with_shares and old and new and old_addresses == new_addresses and _has_new_weights(old, new):
+                shares = _weighted_shares(old), _weighted_shares(new)
+                has_new_shares = True
             if has_new_ttl or has_new_shares or old_addresses != new_addresses:
-                line = _narrowest_line(old_view, new_view)
-                switches[line, id(old), id(new)] = _Switch(line, old, new, old_addresses, new_addresses)
+                line = _narrowest_line(old_view, new_view) or other_lines
+                switches[line, id(old), id(new)] = _Switch(line, old, new, old_addresses, new_addresses, *shares)
         if len(self._switches_by_settings) >= MAX_CACHED_SETTINGS:
             self._switches_by_settings.clear()
         left_out = self._following_regions(key, {switch.line for switch in switches.values()})
@@ -224,23 +218,42 @@ class Comparison:
         configured = configured_lines(self._after.config.access_domains[key], self._after.config)
         return regions - configured if Category.ISP in map(category_of, configured) else frozenset()
 
-    def _explanation(self, key: str, choice: Choice | None) -> tuple[Reason, str]:
+    def _explanation(self, key: str, old: Source, new: Source, choice: Choice | None) -> tuple[Reason, str]:
         """The reason for the new answer, and its sentence."""
-        if choice is None:
-            reason = self._after.reason_not_steered(key)
+        if choice is None or new.key != key:
+            reason = steps(*self._why_not_steered(key, old, new))
             return reason, str(reason)
         if id(choice) not in self._explanations:
             reason = choice.reason
             self._explanations[id(choice)] = reason, str(reason)
         return self._explanations[id(choice)]
 
-    def view_pairs(self, key: str, old: Choices, new: Choices) -> Iterable[tuple[View, View]]:
+    def _why_not_steered(self, key: str, old: Source, new: Source) -> Iterator[Reason]:
+        """The steps that explain why something else than the access domain `key` answers."""
+        domain = self._after.config.access_domains.get(key)
+        is_deleted = domain is None and key in self._before.config.access_domains
+        if is_deleted:
+            yield Reason("deleted")
+        elif domain and not self._after.choices.get(key):
+            yield NO_ENABLED_ADDRESS if domain.enabled else DISABLED
+        if new.wildcard:
+            yield Reason("wildcard_takes_over", wildcard=new.wildcard)
+        elif old.wildcard:
+            yield Reason("wildcard_ends", wildcard=old.wildcard)
+        elif new.key:
+            yield Reason("document", kind=AccessDomain.kind, name=new.key)
+        elif not is_deleted:
+            yield Reason("zone_records")
+
+    def _view_pairs(self, before: Source, after: Source) -> Iterable[tuple[View, View]]:
         """The views that the same clients have before and after."""
+        old = before.choices
+        new = after.choices
         if not (old and new):
             return [(view, view) for view in old or new]
         if old.keys() == new.keys() and self._before.compiler is self._after.compiler:
             return [(view, view) for view in old]
-        pairs = self._views_of_classes(self._before.deciding_lines(key), self._after.deciding_lines(key))
+        pairs = self._views_of_classes(self._before.deciding_lines(before.key), self._after.deciding_lines(after.key))
         return [(old_view, new_view) for old_view, new_view in pairs if old_view in old and new_view in new]
 
     def _views_of_classes(self, old_lines: frozenset[str], new_lines: frozenset[str]) -> Iterable[tuple[View, View]]:
@@ -268,42 +281,35 @@ def _is_mainland_region(line: str) -> bool:
     return "internal" in (line, *ancestors(line))
 
 
-def _percentages(choice: Choice | None) -> set[tuple[str, float]]:
+def _percentages(shares: Iterable[ClientShare]) -> set[tuple[str, float]]:
     """The addresses among which spill-over divides the clients, each with its share."""
-    return {(share.address, share.percent) for share in choice.spill_shares} if choice else set()
+    return {(share.address, share.percent) for share in shares}
+
+
+def _has_new_weights(old: Choice, new: Choice) -> bool:
+    """Whether the same endpoints get other parts of the clients, without spill-over."""
+    if old.spill or new.spill or (old.draw, old.pools) == (new.draw, new.pools):
+        return False
+    return _parts_by_endpoint(old) != _parts_by_endpoint(new)
+
+
+def _parts_by_endpoint(choice: Choice) -> dict[str, float]:
+    endpoints = {address.name: address.endpoint for pool in choice.pools for address in pool.addresses}
+    parts = dict.fromkeys(endpoints.values(), 0.0)
+    for share in shares_of(choice):
+        parts[endpoints[share.address]] += share.part
+    return {endpoint: round(part, 3) for endpoint, part in parts.items()}
+
+
+def _weighted_shares(choice: Choice) -> tuple[ClientShare, ...]:
+    return tuple(ClientShare(name, pool, round(100 * part, 1), full=False) for pool, name, part in shares_of(choice))
 
 
 def _narrowest_line(old_view: View, new_view: View) -> str:
-    """The first line of the view with more lines; "any" if lines make no difference."""
+    """The first line of the view with more lines; empty if neither has any."""
     view = new_view if len(new_view) >= len(old_view) else old_view
-    return view[0] if view else "any"
+    return view[0] if view else ""
 
 
 def _has_repeated_line(changes: Sequence[AnswerChange | _Switch]) -> bool:
     return len({change.line for change in changes}) < len(changes)
-
-
-class ZoneAnswers:
-    """The zones' own records for the names of access domains. They answer while an access domain is not steered."""
-
-    def __init__(self, config: Config) -> None:
-        self._config = config
-
-    def of(self, key: str) -> tuple[str, ...]:
-        """The records for the name and type of the access domain. A CNAME applies to every type."""
-        name, _, type_ = key.rpartition("/")
-        zone = self._config.zone_of(name)
-        if zone is None:
-            return ()
-        contents = zone.contents
-        if contents.has_none_at(name) and not contents.has_wildcards:
-            return ()
-        records = Targets(contents).records(parse_name(name))
-        if cname := records.get(RdataType.CNAME):
-            return tuple(normalize_name(rdata.to_text()) for rdata in cname.rdatas)
-        addresses = records.get(RdataType[type_])
-        if addresses:
-            return tuple(rdata.to_text() for rdata in addresses.rdatas)
-        alias = records.get(ALIAS) if type_ != "CNAME" else None
-        hosts = [normalize_name(rdata.to_text()) for rdata in alias.rdatas] if alias else []
-        return tuple(shown_endpoint(host, is_flattened=True) for host in hosts)

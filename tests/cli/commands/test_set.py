@@ -10,8 +10,9 @@ import typer
 from tests.cli.conftest import Run
 from trunkline.cli.commands.set_fields import read_assignments
 from trunkline.client import Client
+from trunkline.documents.config import Config
 from trunkline.documents.settings import Settings
-from trunkline.impact.harm import with_lost_settings
+from trunkline.impact.safeguards import lost_safeguards
 
 GROUP: dict[str, Any] = {"name": "ops", "channels": [{"url": "json://127.0.0.1:9/secret-path"}]}
 SIGN_IN = {"issuer": "https://login.example.com"}
@@ -64,8 +65,8 @@ def test_bad_assignments_are_refused_without_their_values(assignments: list[str]
     ],
 )
 def test_lost_settings_are_harm(before: dict[str, Any], after: dict[str, Any], effects: list[str]) -> None:
-    harm = with_lost_settings(None, Settings.model_validate(before), Settings.model_validate(after))
-    assert [group.effect for group in (harm.groups if harm else ())] == effects
+    lost = lost_safeguards(Config.of([Settings.model_validate(before)]), Config.of([Settings.model_validate(after)]))
+    assert [safeguard.effect for safeguard in lost] == effects
 
 
 def test_settings_are_set_undone_and_reset_one_by_one(run: Run, gtm: Client) -> None:

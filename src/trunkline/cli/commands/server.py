@@ -114,7 +114,6 @@ def change(
         wait=wait,
         yes=yes,
         refuse=refuse_harm,
-        changes_share=bool(share),
     )
 
 
@@ -147,14 +146,10 @@ def carry_out(
     wait: bool,
     yes: bool,
     refuse: bool,
-    changes_share: bool = False,
 ) -> None:
     """Prints the preview of a change of a server, and then writes it. Without `write`, it is a dry run."""
     plan = make_plan()
-    moves = list(render_moves(plan))
-    if changes_share and not plan.answers:  # a plan compares only which records are in the answers
-        moves[0] = "the same servers answer, in other proportions"
-    preview = [Text(title), *moves] if plan.documents else []
+    preview = [Text(title), *render_moves(plan)] if plan.documents else []
     if write is None:
         print_harm(plan.harm)
         summary = f"compared with revision {plan.revision}: {count(len(plan.documents), 'object')} would change"

@@ -10,7 +10,6 @@ WORDS = {
     "IPv4 and IPv6, separated by a comma": "IPv4 和 IPv6，用逗号分隔",
     "Share of its pools' users (%)": "在地址池中的用户比例（%）",
     "Enter a whole number from 1 to 99.": "请输入 1 至 99 的整数。",
-    "The same servers are answered, with other weights.": "解析到的服务器不变，仅权重改变。",
     "Not in use": "未使用",
     "Remove …": "移除…",
     "This server does not exist, or has been removed.": "该服务器不存在，或已被移除。",

@@ -172,17 +172,10 @@ def _draw_changes(t: Translator, plan: Plan) -> None:
     draw_documents(t, plan)
     if plan.price.reasons:
         Text("p", t.reason(several(plan.price.reasons)), "price")
-    if not plan.answers and _changes_weights(plan):
-        Text("p", t("The same servers are answered, with other weights."), "quiet")
-    elif plan.answers or not plan.zones:
+    if plan.answers or not plan.zones:
         draw_answers(t, plan.answers, servers=plan.server_titles)
     draw_changed_loads(t, plan.traffic)
     draw_later_answers(t, plan)
-
-
-def _changes_weights(plan: Plan) -> bool:
-    changed = (change for change in plan.documents if change.what == ChangeKind.CHANGED)
-    return any(difference.field.endswith(".weight") for change in changed for difference in change.differences)
 
 
 def draw_consequences(t: Translator, plan: Plan) -> None:

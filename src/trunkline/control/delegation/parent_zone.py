@@ -5,6 +5,7 @@ from __future__ import annotations
 import asyncio
 import time
 from collections.abc import Sequence
+from contextlib import suppress
 
 import dns.exception
 import dns.name
@@ -14,9 +15,9 @@ import dns.resolver
 from dns.rdataclass import IN
 from dns.rdatatype import RdataType
 
-from trunkline.control.dns_client import QUERY_TIMEOUT, Lookup
+from trunkline.control.dns_client import QUERY_TIMEOUT, DnsClient, Lookup
 from trunkline.documents.config import Config
-from trunkline.documents.zones.dnssec_records import fits
+from trunkline.documents.zones.dnssec_records import fits, hosted_ds
 from trunkline.documents.zones.keys import SigningKey, ZoneKeys
 from trunkline.documents.zones.signing_schedule import ds_from
 from trunkline.documents.zones.zone import Zone
@@ -24,6 +25,8 @@ from trunkline.errors import NotFound
 from trunkline.reasons.reason import Reason
 from trunkline.results.diagnostics import ParentDs
 from trunkline.runtime.threads import off_loop
+
+MAX_PARENTS_AT_ONCE = 20
 
 DEFAULT_DS_TTL = 86_400
 """The TTL to assume for a DS record that the parent has already deleted. Most parents use this value."""
@@ -88,6 +91,25 @@ async def parent_ds(name: str, lookup: Lookup) -> list[dns.rdataset.Rdataset] | 
     responses = await asyncio.gather(*(query_ds(name, server, lookup) for server in servers))
     ds_sets = [response for response in responses if response is not None]
     return ds_sets or Reason("parent_silent")
+
+
+async def parents_have_ds(zones: Sequence[Zone], config: Config, client: DnsClient) -> dict[str, bool]:
+    """Whether the parent of each zone has a DS record for it. A parent that does not say so in time is left out."""
+    hosted = {zone.name: hosted_ds(zone.name, config) for zone in zones}
+    has_ds = {name: bool(records) for name, records in hosted.items() if records is not None}
+    unknown = [zone for zone in zones if zone.name not in has_ds]
+    waiting = iter(unknown)
+
+    async def ask_in_turn() -> None:
+        for zone in waiting:
+            ds_sets = await parent_ds(zone.name, client.for_zone(zone))
+            if not isinstance(ds_sets, Reason):
+                has_ds[zone.name] = any(ds_sets)
+
+    with suppress(TimeoutError):
+        async with asyncio.timeout(2 * QUERY_TIMEOUT):
+            await asyncio.gather(*(ask_in_turn() for _ in unknown[:MAX_PARENTS_AT_ONCE]))
+    return has_ds
 
 
 async def query_ds(name: str, address: str, lookup: Lookup) -> dns.rdataset.Rdataset | None:

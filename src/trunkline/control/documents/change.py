@@ -99,7 +99,7 @@ class Change:
     refuses_harm: bool = False
     """Whether the change fails with HarmRefused if it does harm, judged against the very revision that it follows."""
     confirmed_harm: str = ""
-    """The `confirmation` of a harm that is not refused."""
+    """The `digest` or `confirmation` of a harm that is not refused."""
 
     overwrites: bool = False
     """Whether the objects replace whatever version is stored, as in a PUT. Otherwise the objects depend on the stored

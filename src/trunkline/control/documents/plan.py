@@ -8,6 +8,8 @@ from collections.abc import Iterable, Sequence
 from dataclasses import replace
 from operator import attrgetter
 
+from trunkline.control.delegation.parent_zone import parents_have_ds
+from trunkline.control.dns_client import DnsClient
 from trunkline.control.documents.change import Change
 from trunkline.control.documents.changed_endpoints import warn_of_changed_endpoints
 from trunkline.control.documents.differences import document_changes
@@ -23,7 +25,7 @@ from trunkline.control.documents.warnings import (
 )
 from trunkline.control.present import read_present
 from trunkline.control.roles import Principal
-from trunkline.documents.config import Key, affected_domains
+from trunkline.documents.config import Key, affected_domains, changed_zones
 from trunkline.documents.pool import Address
 from trunkline.documents.role import Role
 from trunkline.documents.staged import staged_changes
@@ -33,10 +35,12 @@ from trunkline.health.health_state import ReportsByTask
 from trunkline.impact.analyses import dead_ends_of
 from trunkline.impact.dead_ends import causes
 from trunkline.impact.forecast import Forecast, Transition, forecast
-from trunkline.impact.harm import find_harm, with_lost_settings
+from trunkline.impact.harm import find_harm
 from trunkline.impact.loads import changed_loads
 from trunkline.impact.name_counts import names_of
 from trunkline.impact.present import Present
+from trunkline.impact.safeguards import lost_safeguards
+from trunkline.impact.side_effects import with_side_effects
 from trunkline.impact.weak_points.created import WEAK_POINT_CODES, warn_of_weak_points
 from trunkline.node.node import Node
 from trunkline.reasons.reason import Reason, several
@@ -45,7 +49,9 @@ from trunkline.results.documents import ApplyResult, Plan
 from trunkline.results.harm import Harm
 from trunkline.results.traffic import Loads
 from trunkline.runtime.audit import audited
+from trunkline.snapshot.advance import Step
 from trunkline.snapshot.compile import Compiled
+from trunkline.snapshot.sources import Sources
 from trunkline.snapshot.state import EngineState
 
 MAX_NAMED_ADDRESSES = 5
@@ -67,7 +73,7 @@ async def plan(node: Node, change: Change, principal: Principal) -> Plan:
             principal.sign(entry)
             entry.dry_run = True
             raise
-    present = await with_new_hosts(present, node.hosts, prepared)
+    present = await with_lookups(present, node, prepared)
     result = await asyncio.to_thread(_plan, present, prepared, node.health.reports.copy())
     if principal.role is Role.VIEWER:  # a viewer must not make the node connect to a server
         return result
@@ -103,30 +109,38 @@ def _plan(present: Present, prepared: PreparedChange, reports: ReportsByTask) ->
         *_warn_of_total_capacities(last.before.state.compiled, last.after.state.compiled),
         *warn_of_weak_points(first, time.thread_time),
     )
-    sides = [side.state.compiled for before, after, _ in expected.transitions for side in (before, after)]
-    harm = find_harm(expected.transitions, changes)
+    sides = [side.state.compiled for step in expected.transitions for side in (step.before, step.after)]
     names_by_record = _server_names((*answers, *later_answers), *sides)
     return Plan(
         revision=prepared.before.revision,
         documents=changes,
         answers=answers,
-        warnings=warnings,
+        warnings=with_side_effects(warnings, expected.transitions),
         answers_when_up=last.answers_when_up(),
         zones=zone_changes(prepared.before.zones, changes, last.before.state.compiled, last.after.state.compiled),
         traffic=changed_loads(present.counted, first.before.state, first.after.state, present.learned),
         servers=names_by_record,
         server_of=_servers_of((name for names in names_by_record.values() for name in names.split("/")), prepared),
-        harm=with_lost_settings(harm, prepared.before.settings, prepared.after.settings),
+        harm=find_harm(expected.transitions, lost_safeguards(prepared.before, prepared.after, present)),
         answers_after_rollout=later_answers,
     )
 
 
+async def with_lookups(present: Present, node: Node, prepared: PreparedChange) -> Present:
+    """`present` with what only other name servers know about a change."""
+    present = await with_new_hosts(present, node.hosts, prepared)
+    zones = (prepared.after.zones.get(name) for name in changed_zones(prepared.before, prepared.after))
+    stored = (prepared.before.zones.get(zone.name) for zone in zones if zone and not zone.dnssec)
+    ending = [zone for zone in stored if zone and zone.dnssec]
+    return replace(present, parent_has_ds=await parents_have_ds(ending, prepared.before, DnsClient(node.network)))
+
+
 async def refuse_harm(node: Node, prepared: PreparedChange, confirmed: str) -> None:
-    """Raises HarmRefused if the change does harm, unless that harm has the confirmation `confirmed`. Raises NotReady
-    before the node answers."""
-    present = await with_new_hosts(await read_present(node), node.hosts, prepared)
+    """Raises HarmRefused if the change does harm, unless `confirmed` is the digest or the confirmation of that harm.
+    Raises NotReady before the node answers."""
+    present = await with_lookups(await read_present(node), node, prepared)
     harm = await asyncio.to_thread(_harm_of, present, prepared)
-    if harm and harm.confirmation != confirmed:
+    if harm and confirmed not in (harm.digest, harm.confirmation):
         raise HarmRefused(Reason("harm_refused", cause=several([group.reason for group in harm.groups])))
 
 
@@ -135,26 +149,35 @@ def _harm_of(present: Present, prepared: PreparedChange) -> Harm | None:
     after = prepared.after
     if present.waiting is None and present.state.config is not before:  # the last write is not published yet
         present = forecast(present, before).at_once.after
-    harm = find_harm(forecast(present, after).transitions, document_changes(before, after))
-    return with_lost_settings(harm, before.settings, after.settings)
+    return find_harm(forecast(present, after).transitions, lost_safeguards(before, after, present))
 
 
-def harm_done(earlier: Present, published: EngineState, prepared: PreparedChange, result: ApplyResult) -> Harm | None:
-    """The harm of a change that has just been written; `earlier` is the node before it. Call it in a thread.
+def with_consequences(
+    result: ApplyResult, prepared: PreparedChange, earlier: Present | None, node: Node
+) -> ApplyResult:
+    """The result of a write, with its harm and side effects. `earlier` is the node before the write, if it answered
+    then. Call it in a thread."""
+    transitions = _transitions_of_write(earlier, node.published, prepared, result) if earlier else ()
+    harm = find_harm(transitions, lost_safeguards(prepared.before, prepared.after, earlier))
+    return replace(result, harm=harm, warnings=with_side_effects(result.warnings, transitions))
 
-    It needs no compilation if `published` already has the whole effect of the change.
-    """
+
+def _transitions_of_write(
+    earlier: Present, published: EngineState, prepared: PreparedChange, result: ApplyResult
+) -> Sequence[Transition]:
+    """Needs no compilation if `published` already has the whole effect of the change."""
     before = prepared.before
     after = prepared.after
     has_further_steps = earlier.waiting is not None or earlier.state.held or may_change_verdicts(before, after)
     if has_further_steps or not result.published:
-        return find_harm(forecast(earlier, after).transitions, result.documents)
+        return forecast(earlier, after).transitions
     keys = (
         affected_domains(before, after)
         if after.lines == before.lines
         else {*before.access_domains, *after.access_domains}
     )
-    return find_harm([Transition(earlier, replace(earlier, state=published), keys)], result.documents)
+    step = Step(earlier.state, published, keys, reevaluated=())
+    return [Transition.of(earlier, step, earlier.health, changed_zones(before, after))]
 
 
 def _without(known: Iterable[AnswerChange], changes: Iterable[AnswerChange]) -> tuple[AnswerChange, ...]:
@@ -172,10 +195,11 @@ def _warn_of_held_rollout(expected: Forecast, prepared: PreparedChange) -> list[
 
 def _server_names(changes: Sequence[AnswerChange], *sides: Compiled) -> dict[str, str]:
     """The names of the addresses in the changed answers, by record. Addresses with the same record are all named."""
-    keys = {change.access_domain for change in changes}
+    queries = {change.access_domain for change in changes}
     names_by_record: dict[str, set[str]] = {}
     for compiled in sides:
-        all_choices = (compiled.choices.get(key, {}) for key in keys)
+        sources = Sources(compiled)
+        all_choices = (compiled.choices.get(query) or sources.of(query).choices for query in queries)
         distinct_choices = {id(choices): choices for choices in all_choices}  # equal access domains share one dict
         pools = (pool for choices in distinct_choices.values() for choice in choices.values() for pool in choice.pools)
         for address in {address for pool in pools for address in pool.addresses if address.name}:

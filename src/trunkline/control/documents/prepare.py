@@ -27,6 +27,7 @@ from trunkline.documents.secrets import ignoring_new_secrets, without_secrets
 from trunkline.documents.server_orders import inherited_orders
 from trunkline.documents.zones.serial import kept_serials, noted_deletions
 from trunkline.errors import DocumentError, Problem
+from trunkline.impact.safeguards import warn_of_fewer_partners
 from trunkline.node.cluster import Cluster
 from trunkline.reasons.reason import Reason
 from trunkline.steering.memory import inherited_members
@@ -92,6 +93,7 @@ def prepare(
     if not (draft.is_renaming or change.revision_only):
         warnings += warn_of_losses(present, after, changed_keys, principal.teams)
         warnings += warn_of_former_endpoints(present, after, changed_keys)
+        warnings += warn_of_fewer_partners(present, after)
         warnings += warn_of_former_names(present, after, draft.deleted)
     return _with_active_members(PreparedChange(present, after, replace(draft, warnings=tuple(warnings)), changed_keys))
 

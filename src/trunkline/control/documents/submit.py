@@ -24,9 +24,8 @@ from functools import partial
 from trunkline.control.documents.change import NO_PRECONDITION, Change
 from trunkline.control.documents.changed_endpoints import warn_of_changed_endpoints
 from trunkline.control.documents.differences import document_changes, written_changes
-from trunkline.control.documents.new_hosts import with_new_hosts
 from trunkline.control.documents.new_problems import check_again, work_for
-from trunkline.control.documents.plan import harm_done, refuse_harm
+from trunkline.control.documents.plan import refuse_harm, with_consequences, with_lookups
 from trunkline.control.documents.prepare import PreparedChange, key_of, prepare, with_serials
 from trunkline.control.documents.warnings import find_warnings, warn_of_internal_ips, warn_of_unresolved_hosts
 from trunkline.control.present import present_without_queries
@@ -43,7 +42,6 @@ from trunkline.documents.settings import Settings
 from trunkline.documents.token import Token
 from trunkline.errors import Conflict, NotReady, Problem, StoreUnreadable, TrunklineError
 from trunkline.impact.counted import Counted
-from trunkline.impact.harm import with_lost_settings
 from trunkline.impact.present import Present
 from trunkline.node.node import Node
 from trunkline.reasons.reason import Reason, reason_of
@@ -98,7 +96,7 @@ async def _submit(node: Node, change: Change, principal: Principal, entry: Entry
         result = await _with_warnings(result, node, node.stored)
     prepared = submission.prepared
     if earlier and prepared:  # a node that waits for a rollout has not looked up the new hosts
-        earlier = await with_new_hosts(earlier, node.hosts, prepared)
+        earlier = await with_lookups(earlier, node, prepared)
     resolutions = node.hosts.resolutions.with_further(earlier.new_hosts if earlier else {})
     if resolutions.hosts:
         unresolved = warn_of_unresolved_hosts(node.stored, resolutions, result.documents)
@@ -107,13 +105,10 @@ async def _submit(node: Node, change: Change, principal: Principal, entry: Entry
     if earlier and prepared and result.documents:
         counted = submission.counted or await asyncio.to_thread(node.queries.read)
         earlier = replace(earlier, counted=counted)
-        result = replace(result, harm=await asyncio.to_thread(harm_done, earlier, node.published, prepared, result))
     if prepared and result.documents:
+        result = await asyncio.to_thread(with_consequences, result, prepared, earlier, node)
         unreachable = await warn_of_changed_endpoints(node.prober, node.place, prepared)
         result = replace(result, warnings=(*unreachable, *result.warnings))
-        result = replace(
-            result, harm=with_lost_settings(result.harm, prepared.before.settings, prepared.after.settings)
-        )
     return replace(result, undoable=change.is_undoable and submission.is_stored and bool(result.documents))
 
 

@@ -3,7 +3,7 @@ connect a signed zone to its parent."""
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 
 import dns.rdata
 from dns.rdatatype import RdataType
@@ -84,6 +84,18 @@ def signing_problems(zone: Zone, parent: Zone | None, config: Config) -> FieldPr
     yield from _delegation_problems(zone)
     if parent and parent.dnssec and not zone.move:  # during a move, the other provider needs its DS record
         yield from _parent_ds_problems(zone, parent, keys)
+
+
+def hosted_ds(name: str, config: Config) -> Sequence[dns.rdata.Rdata] | None:
+    """The DS records of a zone in its hosted parent; none if that is unsigned. None if the parent is not hosted."""
+    parent = config.zone_of(name.partition(".")[2])
+    if parent is None or parent.awaits_transfer:
+        return None
+    origin = parse_name(name)
+    if parent.contents.delegation_above(origin) not in (origin, None):  # a zone at other servers lies in between
+        return None
+    ds_set = parent.contents.sets.get(origin, {}).get(RdataType.DS)
+    return ds_set.rdatas if ds_set and (parent.dnssec or parent.primaries) else ()
 
 
 def fits(keys: ZoneKeys, record: dns.rdata.Rdata) -> bool:

@@ -13,6 +13,7 @@ from dns.rdatatype import RdataType
 from trunkline.documents.dns_name import host_in_url, to_text
 from trunkline.documents.field_problem import FieldProblem, FieldProblems
 from trunkline.documents.zones.alias import ALIAS
+from trunkline.documents.zones.hosts import SERVICE_TYPES
 from trunkline.documents.zones.records import Contents, ParsedRecordSet
 from trunkline.reasons.reason import Reason
 
@@ -164,6 +165,20 @@ def missing_glue(contents: Contents, is_hosted: Callable[[str], bool]) -> FieldP
                 remedy = Reason("add_record", name=name.relativize(contents.origin).to_text())
                 reason = Reason("glue_missing", name=to_text(name), cut=to_text(owner), remedy=remedy)
                 yield FieldProblem(f"{types[RdataType.NS].field}.data.{number}", reason)
+
+
+def aliases_by_target(contents: Contents) -> Mapping[str, list[str]]:
+    """The hosts to which records send clients, each with the names that have a CNAME record for it."""
+    aliases: dict[str, list[str]] = {}
+    for owner, types in contents.sets.items():
+        for type_, _, target in _targets_of(types):
+            if type_ == RdataType.CNAME:
+                aliases.setdefault(to_text(target), []).append(to_text(owner))
+            elif type_ in SERVICE_TYPES and target == dns.name.root:  # RFC 9460 section 2.5.2
+                aliases.setdefault(to_text(owner), [])
+            elif type_ != RdataType.PTR:
+                aliases.setdefault(to_text(target), [])
+    return aliases
 
 
 def _is_missing(name: dns.name.Name, targets: Targets, is_steered: Callable[[str], bool]) -> bool:

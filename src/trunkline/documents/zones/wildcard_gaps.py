@@ -1,4 +1,4 @@
-"""Finds names that a wildcard access domain does not answer, because they exist (RFC 4592 section 2.2).
+"""Finds names that a wildcard does not answer, because they exist (RFC 4592 section 2.2).
 
 A name exists if it has records of any type, or if a name below it does. For example, if there is a record for
 _acme-challenge.shop.example.com, *.example.com does not answer shop.example.com.
@@ -18,13 +18,14 @@ from trunkline.documents.config import Config
 from trunkline.documents.dns_name import parse_name, to_text, with_parents
 from trunkline.documents.field_problem import FieldProblem, FieldProblems
 from trunkline.documents.monitors.host import host_for
+from trunkline.documents.zones.alias import ALIAS
 from trunkline.documents.zones.zone import Zone
 from trunkline.reasons.reason import Reason
 
 MAX_LISTED_GAPS = 5
 """At most this many gaps get a warning of their own. The others are only counted."""
 
-_TYPES_WITH_ANSWERS = frozenset({RdataType.A, RdataType.AAAA, RdataType.CNAME, RdataType.NS})
+_TYPES_WITH_ANSWERS = frozenset({RdataType.A, RdataType.AAAA, RdataType.CNAME, RdataType.NS, ALIAS})
 """Records that answer address queries, or let another server do so."""
 
 
@@ -35,7 +36,7 @@ class Gap(NamedTuple):
     cause: str
     """The name at or below `name` that makes it exist."""
     wildcard: str
-    """The key of the access domain that would answer for `name` if it did not exist."""
+    """What would answer for `name` if it did not exist: the key of an access domain, or the name of records."""
 
     @property
     def reason(self) -> Reason:
@@ -52,8 +53,9 @@ def gap_at(name: str, config: Config) -> Gap | None:
             return None
         if wildcard := wildcard_below(parent, config):
             return None if _needs_no_address(child, zone, config) else Gap(child, name, wildcard)
-        if zone.contents.has_wildcards and parse_name(f"*.{parent}") in zone.contents.sets:
-            return None
+        if zone.contents.has_wildcards and (types := zone.contents.sets.get(parse_name(f"*.{parent}"))):
+            is_harmless = _TYPES_WITH_ANSWERS.isdisjoint(types) or _needs_no_address(child, zone, config)
+            return None if is_harmless else Gap(child, name, f"*.{parent}")
     return None
 
 
@@ -71,7 +73,8 @@ def gap_problems(domain: AccessDomain, zone: Zone, config: Config) -> FieldProbl
     """Warns if an access domain causes a gap at one of its ancestors. For a wildcard access domain, also warns about
     the names that it does not answer."""
     gap = gap_at(domain.name, config)
-    if gap and gap.name != domain.name and _is_queried(gap, config.access_domains[gap.wildcard]):
+    wildcard = config.access_domains.get(gap.wildcard) if gap else None
+    if gap and wildcard and gap.name != domain.name and _is_queried(gap, wildcard):
         yield FieldProblem("name", gap.reason)
     if not domain.name.startswith("*."):
         return

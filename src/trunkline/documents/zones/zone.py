@@ -30,6 +30,7 @@ from trunkline.documents.zones.records import (
     text_of,
     with_dynamic_records,
 )
+from trunkline.documents.zones.targets import aliases_by_target
 
 RECORD_FIELDS = {"dynamic_records": "dynamic_contents", "records": "own_contents"}
 """Maps each field of a zone that holds record sets to the property that holds them in parsed form."""
@@ -150,6 +151,11 @@ class Zone(Document):
                 if RdataType[host.type] not in types:
                     aliases[f"{to_text(name)}/{host.type}"] = Alias(host, record_set.ttl, self.name, record_set.field)
         return aliases
+
+    @cached_per_object
+    def targets(self) -> Mapping[str, Sequence[str]]:
+        """See `aliases_by_target`."""
+        return aliases_by_target(self.contents)
 
     @cached_per_object
     def hosts_without_alias(self) -> hosts.HostRecords:

@@ -49,7 +49,7 @@ class _Created(NamedTuple):
 
 def warn_of_weak_points(transition: Transition, cpu_time: Callable[[], float]) -> list[Problem]:
     """Warnings about the weak points that are new after a change. `cpu_time` is the clock that limits the search."""
-    before, after, keys = transition
+    before, after, keys, *_ = transition
     created: list[_Created] = []
     steps = _find_created(before, after, keys, created)
     seconds = BASE_SECONDS + SECONDS_PER_DOMAIN * max(len(keys), len(before.counted.counts))

@@ -85,6 +85,8 @@ TEXTS = {
     ),
     "deleted": Text("deleted", "已删除"),
     "zone_records": Text("records of the zone[ {zone}]", "区域[ {zone} ]的记录"),
+    "wildcard_takes_over": Text("the wildcard {wildcard} takes over", "改由泛域名 {wildcard} 应答"),
+    "wildcard_ends": Text("the wildcard {wildcard} no longer matches", "泛域名 {wildcard} 不再匹配"),
     "drain_or_disable": Text(
         "if {pools: and } is drained or down, this client gets {drained:, }; if it is disabled, {disabled:, }",
         "{pools:、}摘除或不可用时，该客户端解析到 {drained:、}；停用时解析到 {disabled:、}",

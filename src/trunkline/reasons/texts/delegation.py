@@ -72,6 +72,10 @@ TEXTS = {
         "the delegation of {zone} could not be checked since {at}: {cause}[; {ended}]",
         "自 {at} 起无法检查 {zone} 的委派：{cause}[；{ended}]",
     ),
+    "sign_again": Text(
+        "`trunkline set zone {name} dnssec=true` signs it again at once, with the same key",
+        "`trunkline set zone {name} dnssec=true` 可立即用原密钥恢复签名",
+    ),
     "watch_ended": Text("it is no longer watched", "现已停止监控"),
     "delegation_broken_title": Text("the delegation of {zone} is broken", "{zone} 的委派已失效"),
     "delegation_faulty_title": Text("the delegation of {zone} has a fault", "{zone} 的委派有误"),

@@ -31,6 +31,14 @@ TEXTS = {
         "{count:,} names will have no working server" + _OF_MANY,
         "{count:,} 个域名将" + _LINES + "没有可用的服务器" + _TYPES + _PARTLY + _RATE,
     ),
+    "name_gets_dead_server": Text(
+        "{name} will be answered with a server that is down" + _OF_ONE,
+        "{name} 将" + _LINES + "解析到已故障的服务器" + _TYPES + _RATE,
+    ),
+    "names_get_dead_server": Text(
+        "{count:,} names will be answered with a server that is down" + _OF_MANY,
+        "{count:,} 个域名将" + _LINES + "解析到已故障的服务器" + _TYPES + _PARTLY + _RATE,
+    ),
     "name_gets_unresolved_host": Text(
         "{name} will use a host that has no IP address" + _OF_ONE,
         "{name} 将" + _LINES + "使用没有 IP 地址的主机" + _TYPES + _RATE,
@@ -58,6 +66,58 @@ TEXTS = {
     "rate_limit_lost": Text(
         "a limit against floods will be off: {fields: and } will have no value",
         "抵御洪水攻击的限速将关闭：{fields:、} 将被清除",
+    ),
+    "signing_lost": Text(
+        "validating resolvers will answer SERVFAIL for all of {zone}: dnssec becomes false, and the parent has a DS "
+        "record",
+        "校验 DNSSEC 的 Local DNS 将对 {zone} 的所有名称返回 SERVFAIL：dnssec 将变为 false，而父域仍有 DS 记录",
+    ),
+    "signing_lost_unchecked": Text(
+        "validating resolvers may answer SERVFAIL for all of {zone}: dnssec becomes false, and the parent could not be "
+        "asked whether it has a DS record",
+        "校验 DNSSEC 的 Local DNS 可能对 {zone} 的所有名称返回 SERVFAIL：dnssec 将变为 false，"
+        "且无法向父域确认是否仍有 DS 记录",
+    ),
+    "trust_chain_broken": Text(
+        "validating resolvers will answer SERVFAIL for all of {zone}: it will not be signed with the key of its DS "
+        "record",
+        "校验 DNSSEC 的 Local DNS 将对 {zone} 的所有名称返回 SERVFAIL：该区域将不再由其 DS 记录对应的密钥签名",
+    ),
+    "validation_lost": Text(
+        "resolvers will no longer validate {zone}: its parent will have no signed DS record for it",
+        "Local DNS 将不再校验 {zone} 的 DNSSEC：父域将没有该区域已签名的 DS 记录",
+    ),
+    "last_location_lost": Text(
+        "no location on the line {line} will check the servers any more; now it has {names:, }",
+        "线路 {line} 上将不再有探测点检查服务器；目前的探测点是 {names:、}",
+    ),
+    "update_keys_lost": Text(
+        "{zone} will refuse dynamic updates that are signed with {names:, }",
+        "{zone} 将拒绝用 {names:、} 签名的动态更新",
+    ),
+    "secondaries_lost": Text(
+        "the copy of {zone} at {names:, } will no longer be kept up to date",
+        "{zone} 在 {names:、} 上的副本将不再同步",
+    ),
+    "watch_lost": Text(
+        "the delegation of {zone} will no longer be watched: watch_delegation becomes false",
+        "将不再监控 {zone} 的委派：watch_delegation 将变为 false",
+    ),
+    "more_lost_settings": Text("and {count:,} more of this kind", "另有 {count:,} 项同类问题"),
+    "wildcard_lost": Text(
+        "the wildcard {wildcard} no longer answers {names:, }[ and {more:,} more], and nothing else does | "
+        "a wildcard skips each name that has any record at or below it, so add an address wherever one is needed",
+        "泛域名 {wildcard} 不再应答 {names:、}[ 及另外 {more:,} 个]，也没有其他记录应答 | "
+        "名称本身或其下只要有任何记录，泛域名就不匹配，请为需要解析的名称添加地址",
+    ),
+    "wildcard_takes_name": Text(
+        "the wildcard {wildcard} takes over {names:, }[ and {more:,} more], whose users then get its servers",
+        "{names:、}[ 及另外 {more:,} 个] 改由泛域名 {wildcard} 应答，用户将解析到它的服务器",
+    ),
+    "failover_lasts": Text(
+        "the active member changes for {names:, }[ and {more:,} more], and a non-preemptive sequence does not move "
+        "back by itself",
+        "{names:、}[ 及另外 {more:,} 个] 的当前成员将改变，非抢占式的顺序策略不会自动切回",
     ),
     "harm_refused": Text(
         "nothing was changed, because the change does harm that was not confirmed: {cause} | "
