@@ -125,7 +125,9 @@ class DelegationState:
         return problems
 
 
-def after_check(before: DelegationState | None, observation: Observation, now: float) -> DelegationState:
+def after_check(
+    before: DelegationState | None, observation: Observation, now: float, confirmations: int = CONFIRMATIONS
+) -> DelegationState:
     """The state after one more check. `before` is None for the first check of a zone."""
     state = DelegationState(now, observation.in_order, observation.reason, obstacle=observation.obstacle)
     before = before or state
@@ -143,7 +145,7 @@ def after_check(before: DelegationState | None, observation: Observation, now: f
     appeared_or_vanished = seen.keys() ^ before.faults.keys()
     for key in sorted(appeared_or_vanished):
         count = before.contradictions.get(key, 0) + 1
-        if count < CONFIRMATIONS:
+        if count < confirmations:
             contradictions[key] = count
         elif key in seen:
             faults[key] = seen[key], now

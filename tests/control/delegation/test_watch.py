@@ -12,6 +12,7 @@ from typing import Any
 import pytest
 
 from tests.support import given
+from tests.support.changes import apply, plan
 from tests.support.in_process_node import NodeHarness, StandingBy
 from tests.support.knot_process import Knot, running_knot
 from tests.support.local_servers import Webhook
@@ -208,3 +209,18 @@ async def test_only_watched_zones_are_checked_and_only_when_due_or_changed(tmp_p
         await harness.put(shop(parent, dnssec=True))
         await watcher.step(0.001)
         assert watcher.watch.status(ZONE).checked == watcher.now
+
+
+async def test_ending_the_signing_is_harm_and_then_a_problem_until_the_ds_record_is_gone(tmp_path, parent) -> None:
+    harness = resolving_at(parent, tmp_path)
+    unsigned = shop(parent, watch_delegation=False)
+    await harness.put(shop(parent, watch_delegation=False, dnssec=True))
+    async with watching(harness, parent) as watcher:
+        await wait_until(lambda: harness.node.stored.zone_keys)
+        assert (await plan(harness.node, [unsigned])).harm is None
+        parent.load(NS, GLUE, DS)
+        (group,) = (await apply(harness.node, [unsigned])).harm.groups
+        assert group.reason.code == "signing_lost"
+        assert [severity for _, severity in await watcher.check(1)] == ["critical"]
+        parent.load(NS, GLUE)
+        assert await watcher.check(1) == []

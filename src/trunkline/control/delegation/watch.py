@@ -1,5 +1,8 @@
 """Repeats the check of the delegation for the zones with `watch_delegation`, and reports what it finds as problems.
 
+A zone whose signing has ended is watched without that field, as long as its keys are kept, but only for a DS record at
+its parent. Such a record is an outage that no health check sees.
+
 Every node checks by itself, so each has a recent result. Only one node sends the alerts.
 """
 
@@ -14,11 +17,14 @@ from typing import NamedTuple
 
 from trunkline.control.delegation.aliases import AliasTraces
 from trunkline.control.delegation.check import addresses_in_zone, observe_delegation
+from trunkline.control.delegation.parent_zone import parents_have_ds
 from trunkline.control.dns_client import DnsClient
 from trunkline.documents.dns_name import parse_name
+from trunkline.documents.zones.dnssec_records import hosted_ds
+from trunkline.documents.zones.keys import ZoneKeys
 from trunkline.documents.zones.move_rules import listed_nameservers
 from trunkline.documents.zones.zone import Zone
-from trunkline.health.delegation import DelegationState, Observation, after_check
+from trunkline.health.delegation import BROKEN, DelegationState, Fault, Observation, after_check
 from trunkline.node.disk.delegations_file import DELEGATIONS, read_delegations, write_delegations
 from trunkline.node.loops.loop import Loop, Now, Outcome, Trigger
 from trunkline.node.problems import Finding
@@ -66,6 +72,7 @@ class DelegationWatch(Loop):
         self._saved: Mapping[str, DelegationState] | None = None
         """What the file contains; None until it has been read."""
         self._all_zones: Mapping[str, Zone] = {}
+        self._all_keys: Mapping[str, ZoneKeys] = {}
         self._watched: Mapping[str, Zone] = {}
         self._changed: set[str] = set()
         """The zones that have changed since their last check, in a way that can affect the result of the check."""
@@ -104,7 +111,8 @@ class DelegationWatch(Loop):
 
     def status(self, zone: str) -> WatchedDelegation | None:
         """The last result for a zone; None if it is not watched, or has not been checked yet."""
-        state = self._states.get(zone)
+        is_watched = zone in self._watched and self._watched[zone].watch_delegation
+        state = self._states.get(zone) if is_watched else None
         return WatchedDelegation(state.checked, state.in_order, str(state.reason), state.reason) if state else None
 
     async def step(self, now: Now) -> Outcome:
@@ -143,14 +151,20 @@ class DelegationWatch(Loop):
 
     def _follow_zones(self) -> None:
         """Finds the watched zones in the newest documents, and notes those that have changed."""
-        zones = self._documents.config.zones
-        if zones is self._all_zones:
+        config = self._documents.config
+        if config.zones is self._all_zones and config.zone_keys is self._all_keys:
             return
-        watched = {name: zone for name, zone in zones.items() if zone.watch_delegation and not zone.awaits_transfer}
+        zones = {name: zone for name, zone in config.zones.items() if not zone.awaits_transfer}
+        formerly_signed = {name for name in config.zone_keys if name in zones and not zones[name].dnssec}
+        watched = {name: zone for name, zone in zones.items() if zone.watch_delegation or name in formerly_signed}
         for name in watched.keys() & self._watched.keys():
-            if not _checks_alike(watched[name], self._watched[name]):
+            zone = watched[name]
+            former = self._watched[name]
+            needs_no_query = not zone.watch_delegation and hosted_ds(name, config) is not None
+            if needs_no_query or zone.watch_delegation != former.watch_delegation or not _checks_alike(zone, former):
                 self._changed.add(name)
-        self._all_zones = zones
+        self._all_zones = config.zones
+        self._all_keys = config.zone_keys
         self._watched = watched
 
     def _due_time(self, name: str, now: float) -> float:
@@ -161,8 +175,24 @@ class DelegationWatch(Loop):
 
     async def _check(self, name: str, now: float) -> None:
         self._changed.discard(name)
-        observation = await self._observe(self._watched[name], CHECK_TIMEOUT)
-        self._states[name] = after_check(self._states.get(name), observation, now)
+        zone = self._watched[name]
+        if zone.watch_delegation:
+            observation = await self._observe(zone, CHECK_TIMEOUT)
+            self._states[name] = after_check(self._states.get(name), observation, now)
+        else:
+            observation = await self._observe_ds(zone)
+            state = after_check(self._states.get(name), observation, now, confirmations=1)
+            self._states[name] = replace(state, incomplete_checks=0)  # nobody has said that the parent can be reached
+
+    async def _observe_ds(self, zone: Zone) -> Observation:
+        """One result is enough: a lost packet does not make a DS record appear."""
+        has_ds = (await parents_have_ds([zone], self._documents.config, self._dns_client)).get(zone.name)
+        if has_ds is None:
+            return Observation(Reason("parent_silent"), obstacle=Reason("parent_silent"), has_nameservers=False)
+        if not has_ds:
+            return Observation(Reason("parent_without_ds"))
+        reason = Reason("parent_with_ds").with_remedy(Reason("sign_again", name=zone.name))
+        return Observation(reason, [Fault(BROKEN, reason)])
 
     async def _observe(self, zone: Zone, seconds: float) -> Observation:
         lookup = self._dns_client.for_zone(zone)
