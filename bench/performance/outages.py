@@ -23,11 +23,6 @@ class Summary:
         return max(float(run["longest"]) for run in self.runs)
 
     @property
-    def mean_longest(self) -> float:
-        """The mean over the runs of their longest time without service."""
-        return fmean(float(run["longest"]) for run in self.runs)
-
-    @property
     def is_unfinished(self) -> bool:
         """Whether a user was still without service at the end of a run."""
         return any(run["is_unfinished"] for run in self.runs)
