@@ -83,7 +83,7 @@ def test_an_address_is_drained_with_a_countdown_and_not_deleted_while_it_is_used
     page.get_by_role("button", name="Drain …").click()
     page.get_by_label("Reason").fill("new disk")
     page.get_by_role("button", name="Drain", exact=True).click()
-    expect(page.get_by_text(re.compile(r"leaves caches, also of browsers, in \d+ s"))).to_be_visible()
+    expect(page.get_by_text(re.compile(r"leaves most caches, also of browsers, in \d+ s"))).to_be_visible()
     page.get_by_role("button", name="Put back …").click()
     page.get_by_role("button", name="Apply", exact=True).click()
     expect(page.get_by_role("button", name="Drain …")).to_be_visible()

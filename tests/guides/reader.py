@@ -22,7 +22,7 @@ SERVERS = {
     r"trunkline serve ": "(?s)DNS on .*answering: |answering: .*DNS on ",
     r"trunkline console ": "console on ",
     r"trunkline agent ": "",
-    r"trunkline drill ": "in all caches at",
+    r"trunkline drill ": "the TTL of the old ones ends at",
     r"dnsdist ": "Marking downstream .* as 'up'",
     r"named ": "running\n",
     r"etcd ": "serving insecure client requests",

@@ -48,7 +48,7 @@ def test_drain_and_undrain_reach_all_replicas_and_are_written_once_with_their_au
         assert answer(third) == {RIGHT}
         assert "written to the store later" in drained.stderr
         assert "node ns1 has stopped" in drained.stdout
-        assert "left is no longer in any answer; caches have expired" in drained.stdout
+        assert "left is no longer in any answer; the TTL has passed" in drained.stdout
 
         refused = second.run("disable", "address", "right")
         assert refused.returncode == 9, refused.stderr

@@ -41,7 +41,7 @@ NOT_CONFIRMED = 14
 """The exit code if the user did not confirm a harmful change on a terminal, or --refuse-harm refused it."""
 
 DRAIN_UNCERTAIN = 15
-"""The exit code of `drain --wait` if caches have expired, but users may get the server in another way."""
+"""The exit code of `drain --wait` if the TTL has passed, but users may get the server in another way."""
 
 
 @contextmanager
@@ -94,7 +94,7 @@ EXIT_CODES: Mapping[int, str] = {
     12: "the token's role does not permit this",
     13: "compare: the other name server left queries unanswered",
     14: "a harmful change was not confirmed on a terminal, or was refused by --refuse-harm",
-    15: "drain --wait: caches have expired, but a silent node, a secondary server or another address may lead to it",
+    15: "drain --wait: the TTL has passed, but a silent node, a secondary server or another address may lead to it",
 }
 """Every exit code, with its meaning."""
 

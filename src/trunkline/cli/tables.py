@@ -120,7 +120,7 @@ def _address_reason(address: AddressStatus) -> str:
 def _override_details(override: OverrideStatus) -> Iterator[str]:
     """Details of an override: when the address expires from caches, where it is still answered, and the end time."""
     if override.drained_at:
-        yield f"expires from caches at {output.format_time(override.drained_at)}, browsers up to 60 s later"
+        yield f"expires from caches at {output.format_time(override.drained_at)}, later in browsers and some routers"
     if override.still_answered:
         yield f"still answered for {', '.join(override.still_answered)}"
     yield from (gap.because for gap in override.gaps)

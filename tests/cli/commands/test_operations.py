@@ -73,7 +73,9 @@ def test_a_drain_shows_when_caches_expire(run: Run) -> None:
         r"server-telecom is no longer in any answer; it expires from caches in (\d+) s, at ", output
     )
     assert 59 - took <= int(seconds) <= 60
-    assert "; browsers may need 60 s more\nthe drain ends at" in output
+    assert (
+        "; browsers may need 60 s more; some routers keep answers for 10 minutes or more\nthe drain ends at" in output
+    )
     assert re.search(r"draining since .*expires from caches at ", run("show", "addresses").stdout)
 
 
@@ -93,9 +95,10 @@ def test_all_addresses_of_a_pool_are_drained_and_released_together(run: Run, gtm
 
 
 @pytest.mark.parametrize(
-    ("options", "seconds", "ending"), [((), 120, ", also those of browsers"), (("--browser-cache", "0s"), 60, "")]
+    ("options", "seconds", "ending"),
+    [((), 120, ", and so has the time for browsers"), (("--browser-cache", "0s"), 60, "")],
 )
-def test_a_drain_can_wait_until_caches_have_expired(
+def test_a_drain_can_wait_until_the_ttl_has_passed(
     run: Run, gtm: Client, monkeypatch: pytest.MonkeyPatch, options: tuple[str, ...], seconds: int, ending: str
 ) -> None:
     slept: list[float] = []
@@ -106,7 +109,8 @@ def test_a_drain_can_wait_until_caches_have_expired(
     ended = run("drain", "server-telecom", "--reason", "new disks", "--wait", *options)
     took = time.monotonic() - started  # the clock of the node is real
     *_, output, way_back = ended.stdout.splitlines()
-    assert output == f"server-telecom is no longer in any answer; caches have expired{ending}"
+    routers = "some routers keep answers for 10 minutes or more"
+    assert output == f"server-telecom is no longer in any answer; the TTL has passed{ending}; {routers}"
     assert "trunkline undrain server-telecom" in way_back
     assert sum(slept) == pytest.approx(seconds, abs=2 + took)
 
@@ -212,7 +216,7 @@ def test_a_failed_command_has_a_code_and_a_message(run: Run, code: int, typed: s
 def test_an_address_with_a_similar_name_is_not_affected(run: Run, gtm: Client) -> None:
     gtm.apply([address("server-telecom-2", "127.7.7.7"), zone("example.net"), domain("x.example.net")])
     output = run("drain", "server-telecom-2", "--reason", "x").stdout
-    assert "\nserver-telecom-2 is no longer in any answer; caches have expired; " in output
+    assert "\nserver-telecom-2 is no longer in any answer; the TTL has passed; " in output
 
 
 def test_forgotten_records_of_dynamic_updates_can_be_deleted(run: Run, gtm: Client) -> None:

@@ -94,7 +94,7 @@ def drain(
     repeat: Repeats = None,
     time_zone: TimeZone = None,
     dry_run: DryRun = False,
-    wait: Annotated[bool, typer.Option("--wait", help="Wait until the addresses expire from all caches.")] = False,
+    wait: Annotated[bool, typer.Option("--wait", help="Wait for the TTL, and then for --browser-cache.")] = False,
     browser_cache: BrowserCache = "60s",
     alert: Annotated[bool, typer.Option("--alert", help="Send alerts about the addresses while drained.")] = False,
     yes: Yes = False,
@@ -371,11 +371,12 @@ def _render_caches(
     if drained_at > now:
         cache_state = f"{expire_phrase} from caches in {math.ceil(drained_at - now)} s, at {format_time(drained_at)}"
     else:
-        cache_state = "caches have expired"
+        cache_state = "the TTL has passed"
     if browser_seconds and drained_at + browser_seconds > now:
         cache_state += f"; browsers may need {browser_seconds:g} s more"
     elif browser_seconds:
-        cache_state += ", also those of browsers"
+        cache_state += ", and so has the time for browsers"
+    cache_state += "; some routers keep answers for 10 minutes or more"
     if all(override.is_complete for override in drained.values()):
         yield Text(f"{selection.title(names)} {verb} no longer in any answer; {cache_state}")
     else:

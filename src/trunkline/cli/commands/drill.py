@@ -145,7 +145,7 @@ def _run(client: Client, server: str, before: Situation, reason: str, duration: 
         published_after = time.monotonic() - monotonic_start
         print_error(f"{server} is out of service for {duration}; Ctrl-C ends the drill")
         caches_expire = format_time(time.time() + before.ttl)
-        print_error(f"new answers after {published_after:.2f} s, in all caches at {caches_expire}")
+        print_error(f"new answers after {published_after:.2f} s, the TTL of the old ones ends at {caches_expire}")
         deadline = monotonic_start + read_duration(duration)
         outcome, cause, moved = _follow(client, before, deadline)
     except KeyboardInterrupt:
@@ -305,9 +305,9 @@ def _render(report: Report) -> Output:
     new_answers = f"published after {report.published_after:.2f} s"
     expired_after = report.caches_expired_after
     if expired_after > report.seconds:
-        new_answers += f"; the drill ended before all caches expired (after {expired_after:.0f} s)"
+        new_answers += f"; the drill ended before the TTL had passed (after {expired_after:.0f} s)"
     else:
-        new_answers += f", in all caches after {expired_after:.0f} s"
+        new_answers += f", the TTL of the old ones ended after {expired_after:.0f} s"
     if report.recovered_after is None:
         command = hint(f"trunkline show {shell_arguments(report.address)}")
         recovery = Text(f"{report.address} is not available again: {command}", "red")

@@ -25,7 +25,7 @@ UNKNOWN = "Unknown for up to {length}, in which this node was not running or kep
 
 METHOD = (
     "Each second counts in which some users may have had a failing server: from the last good check until the answer "
-    "has expired from caches. Failures that no health check finds are not included."
+    "has expired from caches that respect the TTL. Failures that no health check finds are not included."
 )
 
 

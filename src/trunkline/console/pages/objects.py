@@ -218,8 +218,11 @@ def _override_note(t: Translator, override: OverrideStatus | None) -> Iterator[M
             text = span(t("still in the answers of {names}, because nothing else is available", names=names))
             yield html_tag("strong", {}, text)
         elif override.drained_at is not None:
-            countdown_text = t("leaves caches, also of browsers, in {count} s", count="{count}")  # for the countdown
-            done = t("no longer in caches: it can be shut down") if override.is_complete else t("otherwise drained")
+            countdown_text = t(
+                "leaves most caches, also of browsers, in {count} s", count="{count}"
+            )  # for the countdown
+            expired = t("expired from most caches; some routers keep it for 10 minutes or more")
+            done = expired if override.is_complete else t("otherwise drained")
             yield html_tag("strong", {}, countdown(countdown_text, override.drained_at + BROWSER_CACHE, done))
     if override and override.expires:
         yield span(t("ends at {when}", when=format_time(t, override.expires)), "block")

@@ -91,7 +91,9 @@ TEXTS = {
     "report_first_check": Text("First failed check: by {at}", "首次检查失败：不晚于 {at}"),
     "report_detected": Text("Detected: {at}", "发现：{at}"),
     "report_answer_changed": Text("Answer changed: {at}", "解析切换：{at}"),
-    "report_caches_expired": Text("Expiry from caches: by {at}", "缓存过期：不晚于 {at}"),
+    "report_caches_expired": Text(
+        "Expiry from caches: by {at}, if they respect the TTL", "缓存过期：不晚于 {at}（限遵守 TTL 的缓存）"
+    ),
     "report_ended": Text("Ended: {time}", "结束：{time}"),
     "report_not_ended": Text("Not ended: a cause still lasts", "尚未结束：故障原因仍然存在"),
     "report_users": Text("Without service, {users}: {length}", "服务中断，{users}：{length}"),
