@@ -21,6 +21,7 @@ from tests.support.waiting import eventually
 from trunkline.console.i18n import Translator
 from trunkline.console.problem_grid import grid_title
 from trunkline.documents.monitors.monitor import Location
+from trunkline.results.problems import GridRow
 
 UNICOM = {"en": "China Unicom", "zh": "中国联通"}
 TELECOM = {"en": "China Telecom", "zh": "中国电信"}
@@ -134,5 +135,5 @@ def test_a_dead_machine_with_twenty_names_and_both_versions_is_one_column(
     ],
 )
 def test_the_title_of_a_card_says_who_is_hurt_most(effects: dict[str, str], version: str, title: str) -> None:
-    rows = [SimpleNamespace(line=line, effect=effect, version=version) for line, effect in effects.items()]
+    rows = [GridRow(line, effect, (), True, (), version=version) for line, effect in effects.items()]
     assert grid_title(Translator("en"), SimpleNamespace(rows=rows, more_lines=0)) == title

@@ -6,6 +6,8 @@ from collections.abc import Collection, Mapping
 from itertools import cycle
 
 from tests.support import given
+from trunkline.console.i18n import Translator
+from trunkline.console.problem_grid import grid_title
 from trunkline.documents.config import Config
 from trunkline.documents.document import Document
 from trunkline.documents.monitors.monitor import Location
@@ -85,6 +87,23 @@ def drawn(grid: Grid) -> list[str]:
         cells = [f"[{cell.state}]" if cell.is_answered else cell.state for cell in row.cells]
         rows.append(" ".join([row.line, row.effect, *cells]))
     return rows
+
+
+def test_a_card_does_not_claim_the_users_of_a_drained_server() -> None:
+    state = state_with(installation(site("a"), [given.override("a-unicom", "drain")]), {"a-mobile": CARRIERS})
+    (problem,) = (problem for problem in problems(state, {}) if "a-mobile" in problem.addresses)
+    grid = GridMaker(state, {}, lambda name: []).grid(problem, problem.addresses.__contains__)
+    assert grid
+    assert [row.line for row in grid.rows if row.effect == "failed_over"] == ["mobile", "unicom"]
+    assert grid_title(Translator("en"), grid) == "Other servers have taken over for users on mobile"
+
+
+def test_a_card_claims_the_users_that_a_drain_had_moved_to_its_server() -> None:
+    state = state_with(installation(site("a"), [given.override("a-unicom", "drain")]), {"a-telecom": CARRIERS})
+    (problem,) = (problem for problem in problems(state, {}) if "a-telecom" in problem.addresses)
+    grid = GridMaker(state, {}, lambda name: []).grid(problem, problem.addresses.__contains__)
+    assert grid
+    assert "unicom" in grid_title(Translator("en"), grid)
 
 
 def test_a_dead_server_is_a_column() -> None:

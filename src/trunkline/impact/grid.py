@@ -23,7 +23,7 @@ from trunkline.health.by_line import (
 )
 from trunkline.health.status import Health
 from trunkline.impact.faults import Faults
-from trunkline.impact.incidents import ANY, widest_lines
+from trunkline.impact.incidents import ANY, EffectFinder, widest_lines
 from trunkline.impact.server_problems import first_names
 from trunkline.impact.typed_names import typed_name
 from trunkline.lines.catalogue import DEFAULT, Category, ancestors, chain
@@ -105,7 +105,10 @@ class GridMaker:
         servers = [*islice(failed, own_count), *replacements][:MAX_SERVERS]
         of_name = config.servers.grouped([*causes, *answered, *members])
         columns = [of_name.get(server) or failed[server] for server in servers]
-        rows = _distinct([self._row(line, by_type, columns, members) for line, by_type in answers.items()])
+        rows = [self._row(line, by_type, columns, members) for line, by_type in answers.items()]
+        if any(self._is_out(member) for member in members if not is_cause(member)):
+            rows = self._with_other_causes(rows, keys, causes)
+        rows = _distinct(rows)
         shown = sorted(rows, key=lambda row: EFFECTS.index(row.effect))[:MAX_LINES]
         on_servers = {address for server in servers for address in (*server.types, *failed.get(server, ()))}
         hidden_causes = max(problem.address_count - sum(map(is_cause, on_servers)), 0)
@@ -127,6 +130,22 @@ class GridMaker:
             for line, choice in _choices_of(lines, self._state.compiled.choices[key]):
                 answers[line][self._config.access_domains[key].type] = choice
         return {line: by_type for line, by_type in answers.items() if by_type}
+
+    def _is_out(self, name: str) -> bool:
+        status = self._state.current.addresses[name]
+        return not status.available or bool(status.down_lines)
+
+    def _with_other_causes(self, rows: Sequence[GridRow], keys: Iterable[str], causes: Sequence[str]) -> list[GridRow]:
+        """Marks the rows whose users have lost a server, and would get the same answers if the `causes` were up."""
+        compiled = self._state.compiled
+        finder = EffectFinder(compiled, self._state.current, causes)
+        unchanged = {row.line for row in rows if row.effect in ("failed_over", "reduced")}
+        for key in keys:
+            usual_choices = finder.usual_without_spill(self._config.access_domains[key])
+            usual = dict(_choices_of(unchanged, usual_choices))
+            current = _choices_of(unchanged, compiled.choices[key])
+            unchanged -= {line for line, choice in current if choice.answers != usual[line].answers}
+        return [replace(row, has_other_cause=row.line in unchanged) for row in rows]
 
     def _leading_domain(
         self, problem: ListedProblem, listed: Sequence[str], is_cause: Callable[[str], bool]
@@ -260,7 +279,9 @@ def _distinct(rows: Sequence[GridRow]) -> list[GridRow]:
     """Leaves out the rows that repeat that of a wider line, as a province repeats its carrier."""
     if [row.line for row in rows] == [DEFAULT]:
         return [replace(rows[0], line=ANY)]
-    contents = {row.line: (row.effect, row.cells, row.answered) for row in rows if row.line != DEFAULT}
+    contents = {
+        row.line: (row.effect, row.cells, row.answered, row.has_other_cause) for row in rows if row.line != DEFAULT
+    }
 
     def is_repeat(row: GridRow) -> bool:
         wider = next((line for line in ancestors(row.line) if line in contents), None)

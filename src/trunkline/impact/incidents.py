@@ -397,7 +397,7 @@ class EffectFinder:
         """What an access domain would answer if the addresses were up, with the shares of spill-over in that case."""
         spill = self._compiled.spill
         if spill.clients is None or spill.failures or domain.key not in spill.competitions.by_key:
-            return self._usual_without_spill(domain)
+            return self.usual_without_spill(domain)
         competition, position = spill.competitions.by_key[domain.key]
         first_address = competition.addresses[0]
         if first_address not in self._usual_by_competition:
@@ -407,9 +407,10 @@ class EffectFinder:
         return self._usual_by_competition[first_address][position]
 
     def _usual_portions(self, domain: AccessDomain) -> Portions:
-        return Portions(domain, self._usual_without_spill(domain))
+        return Portions(domain, self.usual_without_spill(domain))
 
-    def _usual_without_spill(self, domain: AccessDomain) -> Choices:
+    def usual_without_spill(self, domain: AccessDomain) -> Choices:
+        """What an access domain would answer if the addresses were up, and no server were full."""
         views = self._compiled.choices.get(domain.key, {})
         return choose_for_each(domain, views, self._usual_config, self._usual_availability)
 

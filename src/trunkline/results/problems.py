@@ -33,6 +33,7 @@ class GridRow:
     `effect` is all_down, failing, failed_over, spilling, reduced or normal. `answer` is what they get. `is_checked` is
     false if no location on their line reports, so that the cells have the results of other locations. `answered`
     names the servers in their answers. `version` is IPv4 or IPv6 if the other version has a milder effect.
+    `has_other_cause` is true if they have lost a server, but would get the same answers without this problem.
     """
 
     line: str
@@ -43,6 +44,7 @@ class GridRow:
     answered: str = ""
     answered_reason: Reason | None = None
     version: str = ""
+    has_other_cause: bool = False
 
 
 @dataclass(frozen=True)
