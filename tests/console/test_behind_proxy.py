@@ -35,13 +35,25 @@ http {{
         listen 127.0.0.1:{faulty_port};
         location / {{ proxy_pass http://127.0.0.1:{console_port}; proxy_set_header Host $host; }}
     }}
+    server {{
+        listen 127.0.0.1:{path_port};
+        proxy_set_header Host $http_host;
+        location / {{ return 404; }}
+        location /removed/ {{ proxy_pass http://127.0.0.1:{console_port}/; }}
+        location /kept/ {{ proxy_pass http://127.0.0.1:{console_port}; }}
+        location /announced/ {{
+            proxy_pass http://127.0.0.1:{console_port}/;
+            proxy_set_header Host $http_host;
+            proxy_set_header X-Forwarded-Prefix /announced;
+        }}
+    }}
     {example}
 }}
 """
 
 
-def test_users_keep_their_addresses_and_a_wrong_host_is_explained(browser: Browser, tmp_path: Path) -> None:
-    console_port, proxy_port, api_port, faulty_port = (free_port() for _ in range(4))
+def test_users_keep_their_addresses_and_an_unfit_proxy_is_explained(browser: Browser, tmp_path: Path) -> None:
+    console_port, proxy_port, api_port, faulty_port, path_port = (free_port() for _ in range(5))
     renew(trustme.CA(), tmp_path)
     with running_node(tmp_path / "ns1", "--console", f"127.0.0.1:{console_port}", "--trusted-proxy", PROXY) as node:
         example = EXAMPLE.read_text()
@@ -54,7 +66,7 @@ def test_users_keep_their_addresses_and_a_wrong_host_is_explained(browser: Brows
         }.items():
             assert old in example
             example = example.replace(old, new)
-        ports = {"faulty_port": faulty_port, "console_port": console_port}
+        ports = {"faulty_port": faulty_port, "path_port": path_port, "console_port": console_port}
         (tmp_path / "nginx.conf").write_text(MAIN.format(folder=tmp_path, proxy=PROXY, example=example, **ports))
         eventually(lambda: node.is_fresh() and node.log_lines("console on "))
         token = (node.state / "token").read_text().strip()
@@ -79,6 +91,13 @@ def test_users_keep_their_addresses_and_a_wrong_host_is_explained(browser: Brows
             context.set_default_timeout(TIMEOUT)
             page = context.new_page()
             Console(f"https://127.0.0.1:{proxy_port}").go(page, "/login")
-            page.goto(f"http://127.0.0.1:{faulty_port}/login")
-            expect(page.get_by_text("Host: 127.0.0.1, which differs")).to_be_visible()
+            for port, path, explanation in (
+                (faulty_port, "/", "Host: 127.0.0.1, which differs"),
+                (faulty_port, "/login", "Host: 127.0.0.1, which differs"),
+                (path_port, "/removed/", "does not work below a path"),
+                (path_port, "/kept/", "behind a proxy"),
+                (path_port, "/announced/", "does not work below a path"),
+            ):
+                page.goto(f"http://127.0.0.1:{port}{path}")
+                expect(page.get_by_text(explanation)).to_be_in_viewport()
             eventually(lambda: node.log_lines("proxy_set_header Host $http_host"))

@@ -21,7 +21,7 @@ from trunkline.client import Client
 from trunkline.console import search_dialog as search
 from trunkline.console.browser_login import LOGIN, MAX_AGE, REFUSED, reason_for_ended_login, register_tab
 from trunkline.console.console_state import ConsoleState
-from trunkline.console.content_policy import SecurityMiddleware, allow_framework_scripts
+from trunkline.console.content_policy import SecurityMiddleware, allow_framework_scripts, proxy_script, with_nonce
 from trunkline.console.feed import READ_TIMEOUT, Feed
 from trunkline.console.frame import ASSETS, STYLE_SHEET, add_prerendered_page, draw_frame
 from trunkline.console.login import login_routes, show_not_found, token_of
@@ -215,4 +215,6 @@ def _reload_when_ready(ctx: PageContext, error: TrunklineError) -> None:
 
 def _redirect_to_login(request: Request) -> None:
     target = request.url.path + (f"?{request.url.query}" if request.url.query else "")
+    t = translator_for(request)
+    ui.add_head_html(with_nonce(proxy_script(t.reason)))  # behind an unfit proxy, the browser stays on this page
     ui.navigate.to(f"/login?then={quote(target, safe='')}")

@@ -34,15 +34,24 @@ POLICY = (
 MAX_HOST_LENGTH = 300
 """The most characters of a header that a message repeats."""
 
-HOST_SCRIPT = """<script>
+PROXY_SCRIPT = """<script>
 addEventListener("DOMContentLoaded", () => {
-    const [host, explanation] = %s;
+    const [host, path, texts] = %s;
+    const explain = text => {
+        const paragraph = document.createElement("p");
+        paragraph.textContent = text;
+        paragraph.style = "max-width: 40em; margin: 20vh auto; padding: 1em; font: 16px/1.5 sans-serif";
+        document.body.replaceChildren(paragraph);
+    };
+    const depth = pathname => pathname.split("/").filter(Boolean).length;
     const fallback = document.getElementById("esm-fallback");
-    if (fallback && host !== location.host) fallback.textContent = explanation;
+    if (depth(location.pathname) > depth(path)) explain(texts.path);
+    else if (fallback && host !== location.host) explain(texts.host);
+    else if (fallback) fallback.textContent = texts.scripts;
 });
 </script>"""
-"""Replaces the framework's advice to allow scripts if a proxy has changed the header Host. The scripts of the page are
-then refused as requests of another site, and only the browser can see why."""
+"""Says so if a proxy has shortened the path or changed the header Host, which only the browser can see. The framework's
+`esm-fallback` remains if the scripts of the page were not loaded, and by itself only advises to allow scripts."""
 
 
 def policy_for(scope: Scope) -> bytes:
@@ -59,13 +68,17 @@ def with_nonce(script: str) -> str:
     return script.replace("<script", f'<script nonce="{request.scope[NONCE]}"')
 
 
-def host_script(translate: Callable[[Reason], str]) -> str:
-    """HOST_SCRIPT for the current page."""
+def proxy_script(translate: Callable[[Reason], str]) -> str:
+    """PROXY_SCRIPT for the current page."""
     request = context.client.request
     assert request is not None
     host = host_of(request.scope)
-    explanation = translate(Reason("host_changed", host=host[:MAX_HOST_LENGTH]))
-    return HOST_SCRIPT % json.dumps([host, explanation]).replace("<", r"\u003c")
+    texts = {
+        "host": translate(Reason("host_changed", host=host[:MAX_HOST_LENGTH])),
+        "path": translate(Reason("console_below_path")),
+        "scripts": translate(Reason("console_scripts_missing")),
+    }
+    return PROXY_SCRIPT % json.dumps([host, request.scope["path"], texts]).replace("<", r"\u003c")
 
 
 def allow_framework_scripts() -> None:

@@ -19,7 +19,7 @@ from nicegui.elements.mixins.text_element import TextElement
 
 from trunkline.console import unsaved_input
 from trunkline.console.console_state import ConsoleState
-from trunkline.console.content_policy import host_script, with_nonce
+from trunkline.console.content_policy import proxy_script, with_nonce
 from trunkline.console.i18n import LANGUAGES, Translator
 from trunkline.console.login_end import log_out, watch_login
 from trunkline.console.page import TIME_ZONE_COOKIE, Page, PageContext, browser_storage, save_choice
@@ -110,7 +110,7 @@ def start_page(t: Translator, title: str) -> ui.dark_mode:
     time_zone_script = TIME_ZONE_SCRIPT % utc_offset_minutes
     input_scripts = unsaved_input.CONFIRM_LEAVING_SCRIPT + unsaved_input.RESEND_INPUT_SCRIPT + ENTER_TAKES_SUGGESTION
     ui.add_head_html(
-        STYLE_LINK + with_nonce(time_zone_script + keep_current(t) + input_scripts + host_script(t.reason))
+        STYLE_LINK + with_nonce(time_zone_script + keep_current(t) + input_scripts + proxy_script(t.reason))
     )
     ui.add_body_html(with_nonce(DARK_SCRIPT % json.dumps(is_dark)))
     client = context.client

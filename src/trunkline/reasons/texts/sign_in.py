@@ -57,6 +57,18 @@ TEXTS = {
         "控制台收到的请求头是 Host: {host}，与本页面的地址不一致 | "
         "请让代理原样转发 Host（包括端口）；nginx 的写法是 `proxy_set_header Host $http_host`",
     ),
+    "console_below_path": Text(
+        "the console does not work below a path | "
+        "in the proxy, give it a host name or a port of its own; in nginx: a `server` with `location /`",
+        "控制台不支持部署在子路径下 | 请在代理中为控制台分配独立的主机名或端口；"
+        "nginx 的写法是在单独的 `server` 中使用 `location /`",
+    ),
+    "console_scripts_missing": Text(
+        "the console could not load its scripts | reload the page in a current browser; behind a proxy, "
+        "give the console a host name or a port of its own instead of a path, and pass all paths on",
+        "控制台的脚本未能加载 | 请用较新的浏览器重新加载页面；如果使用了代理，"
+        "请为控制台分配独立的主机名或端口（而不是子路径），并转发所有路径",
+    ),
     "origin_differs": Text(
         "this was sent by a page of {origin}, but to the host {host} | if that page is the console, have its proxy "
         "pass Host on unchanged, with the port; in nginx: `proxy_set_header Host $http_host`",
