@@ -65,7 +65,7 @@ def test_the_longest_detection_takes_the_number_of_seconds_that_is_shown() -> No
     assert detection_time(10, 5, 2) == 26
 
 
-BROWSERS = ", browsers and some routers may need minutes (less with two addresses in an answer)"
+BROWSERS = ", browsers may need minutes (less with two addresses in an answer), and so may some routers"
 
 
 @pytest.mark.parametrize(

@@ -81,10 +81,11 @@ TEXTS = {
     "caches_follow_later": Text("caches follow later changes within {ttl} s", "今后的变更在 {ttl} 秒内到达缓存"),
     "failover_within": Text(
         "failures are detected within {seconds} s, caches follow within {ttl} s[ at first, later within {new_ttl} s]"
-        ", browsers and some routers may need minutes (less with two addresses in an answer)"
+        ", browsers may need minutes (less with two addresses in an answer), and so may some routers"
         "[; no failover for {unchecked:address|addresses}]",
         "{seconds} 秒内发现故障，此后缓存在 {ttl} 秒内更新[（旧 TTL 过期后为 {new_ttl} 秒）]，"
-        "浏览器和部分路由器可能需要数分钟（解析结果中有两个地址时更快）[；{unchecked} 个地址没有故障切换]",
+        "浏览器可能需要数分钟（解析结果中有两个地址时更快），部分路由器也需要数分钟"
+        "[；{unchecked} 个地址没有故障切换]",
     ),
     "no_failover": Text("no failover: no address depends on health checks", "没有故障切换：没有地址由健康检查决定"),
     # The brake: a limit on how many answers may change within a time window
