@@ -2,6 +2,7 @@
 
 yaml_dialect      YAML as octoDNS reads it
 zone_files        the zone of each file, and its options in the configuration
+sources           the files that octoDNS would read for a zone
 values            the data of each record type
 dynamic           what `dynamic` and `geo` mean; shared with the provider octodns-trunkline
 steered           reads the records that have `dynamic` or `geo`
@@ -11,6 +12,7 @@ route53_aliases   the type Route53Provider/ALIAS
 from __future__ import annotations
 
 from collections.abc import Sequence
+from pathlib import Path
 from typing import Any
 
 from trunkline.importers.conversion import BY_HAND, Conversion, full_name, zone_of
@@ -50,14 +52,17 @@ NO_EFFECT = {
 
 
 def _read(files: Sequence[ExportFile], conversion: Conversion) -> None:
-    configuration = None
+    configuration: Configuration | None = None
     contents = {}
     for file in files:
         parsed = read_octodns_yaml(file)
         for place, note in parsed.notes:
             conversion.note(place, note)
         if is_configuration(parsed.data):
-            configuration = Configuration(parsed.data)
+            if configuration and configuration.path != Path(file.name):
+                difference = f"not read, because {file.name} is a configuration of octoDNS too"
+                conversion.differs(str(configuration.path), difference, "import with one configuration at a time")
+            configuration = Configuration(parsed.data, Path(file.name))
         elif isinstance(parsed.data, dict) and not RESPONSE_KEYS.isdisjoint(parsed.data):
             remedy = "name that provider in place of octodns"
             raise refused(file, "not an octoDNS zone, but a provider's response", remedy)
@@ -71,6 +76,9 @@ def _read(files: Sequence[ExportFile], conversion: Conversion) -> None:
     files_of_zones = files_by_zone(list(contents), named_zones, configuration)
     list_doubtful_zones(files_of_zones, named_zones, configuration, conversion)
     conversion.zones.update(files_of_zones)
+    if configuration:
+        with conversion.reading_object(str(configuration.path)):
+            configuration.note_other_zones(conversion)
     for zone, zone_files in files_of_zones.items():
         options = ZoneOptions()
         if configuration:

@@ -32,6 +32,7 @@ NUMBER_AND_FLAG_FIELDS = frozenset(
     [
         *["ttl", "default_ttl", "weight", "port", "preference", "priority", "order", "svcpriority", "key_tag"],
         *["auto-ttl", "escaped_semicolons", "evaluate-target-health", "ignored", "proxied", "auto_arpa"],
+        *["disable_zonefile", "ignore_missing_zones"],
     ]
 )
 

@@ -14,11 +14,14 @@ from trunkline.documents.dns_name import normalize_name
 from trunkline.documents.zones.file_names import zone_before_suffix, zone_of_part
 from trunkline.importers.conversion import Conversion
 from trunkline.importers.export import ExportFile, refused
+from trunkline.importers.octodns.sources import YAML_CLASSES, missing_files
 from trunkline.importers.octodns.values import host_name
 from trunkline.importers.settings import Ledger, Settings, Unusable
 
 DEFAULT_TTL = 3600
 """Seconds; the default of octoDNS."""
+
+MAX_LISTED_FILES = 5
 
 FILE_NAMES = "files are named after their zone, such as example.com.yaml; otherwise name it with --zone"
 DUMP = "let octodns-dump write the zone from the provider, and import that file"
@@ -118,7 +121,8 @@ class Configuration:
     octoDNS, and the settings of providers are secret.
     """
 
-    def __init__(self, data: dict[str, Any]) -> None:
+    def __init__(self, data: dict[str, Any], path: Path) -> None:
+        self.path = path
         self._settings = Ledger().add(data, "the configuration of octoDNS")
 
     @property
@@ -148,10 +152,7 @@ class Configuration:
             if not source.text("class").endswith("YamlProvider"):
                 conversion.differs(zone, f"the records of its source {source_name} are missing", DUMP)
                 continue
-            shared_file = Path(source.text("shared_filename", "")).name
-            if shared_file and not any(Path(file.name).name == shared_file for file in files):
-                remedy = "import one zone at a time, with that file and --zone"
-                conversion.differs(zone, f"the records in {shared_file} are missing", remedy)
+            self._list_missing_files(zone, source_name, files, conversion)
             default_ttl = source.number("default_ttl", DEFAULT_TTL)
             escaped_semicolons = source.flag("escaped_semicolons", True)
             options.add((default_ttl, escaped_semicolons))
@@ -165,6 +166,29 @@ class Configuration:
             escaped_semicolons=escaped_semicolons,
             targets=entry.texts("targets"),
         )
+
+    def note_other_zones(self, conversion: Conversion) -> None:
+        """Notes the zones of the configuration that are not imported. Importing a few at a time is no difference."""
+        for zone, entry in self._entries.items():
+            if not zone.startswith("*") and zone not in conversion.zones:
+                remedy = "import the files of its source zone with --zone" if "alias" in entry else "name its files"
+                conversion.note(zone, f"is in the configuration of octoDNS, but not imported: {remedy}")
+
+    def _list_missing_files(self, zone: str, name: str, files: Sequence[ExportFile], conversion: Conversion) -> None:
+        """Lists what the zone's `files` may lack of the YAML source with this name."""
+        source = self._settings.child("providers").child(name)
+        if source.text("class") not in YAML_CLASSES:
+            difference = f"its source {name} is the plug-in {source.text('class')}, whose records may be missing"
+            conversion.differs(zone, difference, DUMP)
+            return
+        source_zone = _without_dot(self._entries[zone].text("alias", zone)) if zone in self._entries else zone
+        is_only_source = len(self._entry_of(zone).texts("sources")) == 1
+        if paths := missing_files(source, source_zone, files, self.path, is_only_source=is_only_source):
+            names = ", ".join(paths[:MAX_LISTED_FILES])
+            if len(paths) > MAX_LISTED_FILES:
+                names += f" and {len(paths) - MAX_LISTED_FILES:,} more files"
+            remedy = "name all its files; if zones share a file, import one zone at a time with --zone"
+            conversion.differs(zone, f"the records in {names} are missing, from its source {name}", remedy)
 
     @cached_property
     def _entries(self) -> dict[str, Settings]:
