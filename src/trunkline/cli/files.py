@@ -10,7 +10,8 @@ from pathlib import Path
 
 import typer
 
-from trunkline.cli.limited_file import STDIN, name_of, read_limited
+from trunkline.cli.folders import SUFFIXES, ZONE_SUFFIX, find_files
+from trunkline.cli.limited_file import name_of, read_limited
 from trunkline.cli.zone_files import merge_zone_settings, read_zone
 from trunkline.documents.config import Key
 from trunkline.documents.document import Document
@@ -25,20 +26,10 @@ from trunkline.errors import DocumentError, Problem
 from trunkline.reasons.reason import Reason, text
 from trunkline.runtime.memory import gc_paused
 
-ZONE_SUFFIX = ".zone"
-SUFFIXES = (".yaml", ".yml", ".json", ZONE_SUFFIX)
-
-MAX_LISTED_FILES = 5
-"""A warning lists at most this many ignored files."""
-
-SOA_SEARCH_BYTES = 65_536
-"""How many bytes at the start of a file are searched for an SOA record."""
-
 _RECORD_OR_DIRECTIVE = re.compile(
     r"^(\$(TTL|ORIGIN|INCLUDE|GENERATE)\s|[^#:{\n]*\s(IN|\d+)\s+[A-Z][A-Z0-9]*\s)", re.MULTILINE
 )
 """The start of a line of a zone file, such as `$TTL 300`, `www IN A ` or `www 300 A `."""
-_SOA = re.compile(rb"^[^;\n]*\sSOA\s", re.MULTILINE | re.IGNORECASE)
 _SECTION_START = re.compile(rf"""^\s*[{{"']*({"|".join(SECTIONS)})["']?\s*:""", re.MULTILINE)
 """The start of a section of documents in YAML or JSON, such as `pools:` or `{"pools":`."""
 
@@ -47,7 +38,7 @@ _SECTION_START = re.compile(rf"""^\s*[{{"']*({"|".join(SECTIONS)})["']?\s*:""", 
 def read_paths(paths: Sequence[Path], origin: str | None = None) -> tuple[ParsedDocument, ...]:
     """All documents in these files and folders; raises DocumentError with the problems of all files."""
     problems: list[Problem] = []
-    files = list(dict.fromkeys(_files(paths, problems)))
+    files, unread_warnings = find_files(paths, problems)
     zone_files = _zone_files(files, set(paths), origin)
     yaml_files = [path for path in files if path not in set(zone_files)]
     parsed = list(_read_yaml(yaml_files, problems))
@@ -66,7 +57,7 @@ def read_paths(paths: Sequence[Path], origin: str | None = None) -> tuple[Parsed
     if problems:
         problems += with_source_lines(_zone_problems(parsed), parsed)
         raise DocumentError(problems)
-    return _with_warnings(tuple(parsed), list(_ignored_zone_files(paths)))
+    return _with_warnings(tuple(parsed), unread_warnings)
 
 
 def documents_of(parsed: Iterable[ParsedDocument]) -> list[Document]:
@@ -86,51 +77,6 @@ def with_source_lines(problems: Iterable[Problem], parsed: Iterable[ParsedDocume
 def reading_warnings(parsed: Iterable[ParsedDocument]) -> list[Problem]:
     """Warnings about the files themselves: skipped records, a guessed encoding."""
     return [warning for item in parsed for warning in item.warnings]
-
-
-def _files(paths: Iterable[Path], problems: list[Problem]) -> Iterator[Path]:
-    """Yields the paths, with each folder replaced by its configuration files. An empty folder adds to `problems`."""
-    for path in paths:
-        if not (path == STDIN or path.exists()):
-            raise typer.BadParameter(f"there is no file or folder {path}")
-        if not path.is_dir():
-            yield path
-            continue
-        files = sorted(file for file in path.rglob("*") if file.suffix in SUFFIXES and file.is_file())
-        if not files:
-            reason = text(
-                "there are no configuration files in this folder", f"their names end in {', '.join(SUFFIXES)}"
-            )
-            problems.append(Problem(str(path), "", reason))
-        yield from files
-
-
-def _ignored_zone_files(paths: Iterable[Path]) -> Iterator[Problem]:
-    """Yields a warning for each folder that has zone files which are not read because they lack the suffix .zone."""
-    for folder in filter(Path.is_dir, paths):
-        unread_files = (file for file in sorted(folder.rglob("*")) if file.suffix not in SUFFIXES and file.is_file())
-        relative_paths = (file.relative_to(folder) for file in unread_files)
-        ignored_names = [str(name) for name in relative_paths if not _is_hidden(name) and _has_soa(folder / name)]
-        if not ignored_names:
-            continue
-        name_list = ", ".join(ignored_names[:MAX_LISTED_FILES])
-        if len(ignored_names) > MAX_LISTED_FILES:
-            name_list += f" … ({len(ignored_names)})"
-        reason = text(f"not read, because the name does not end in {ZONE_SUFFIX}: {name_list}", "rename zone files")
-        yield Problem(str(folder), "", reason)
-
-
-def _is_hidden(path: Path) -> bool:
-    return any(part.startswith(".") for part in path.parts)
-
-
-def _has_soa(path: Path) -> bool:
-    """Whether the start of the file has an SOA record. Zone files have one; files for $INCLUDE do not."""
-    try:
-        with path.open("rb") as file:
-            return bool(_SOA.search(file.read(SOA_SEARCH_BYTES)))
-    except OSError:
-        return False
 
 
 def _zone_files(files: Sequence[Path], named_paths: set[Path], origin: str | None) -> list[Path]:

@@ -1,0 +1,45 @@
+"""The usual layouts of repositories and mounted volumes."""
+
+from pathlib import Path
+
+import pytest
+
+from trunkline.cli.files import read_paths, reading_warnings
+
+POOL = "pools: [{name: Web}]"
+ZONE = "$TTL 60\n@ SOA ns.example.org. hostmaster 1 3600 600 86400 60\n@ NS ns.example.org.\n"
+
+
+@pytest.mark.parametrize(
+    ("entries", "zones", "warning"),
+    [
+        ({".gitlab-ci.yml": "stages: [a]", ".github/settings.yml": "teams: []\nlabels: []"}, [], ""),
+        ({"..1/a.test.zone": ZONE, "..data": Path("..1"), "a.test.zone": Path("..data/a.test.zone")}, ["a.test"], ""),
+        ({"../other/a.test.zone": ZONE, "zones": Path("../other"), "again": Path("zones")}, ["a.test"], ""),
+        ({"link.yaml": Path("web.yaml"), "loop": Path(), "up": Path(".."), "../other.yaml": "a: 1"}, [], ""),
+        ({"a.test.zone": ZONE, "b.test.zone": Path("a.test.zone")}, ["a.test", "b.test"], ""),
+        ({"../other/db.a": ZONE, "zones": Path("../other")}, [], "does not end in .zone: zones/db.a"),
+        ({"zones": Path("missing")}, [], "zones: not read: No such file"),
+        ({"self.yaml": Path("self.yaml")}, [], "self.yaml: not read"),
+        ({".more.yaml": POOL, ".old/a.test.zone": ZONE}, [], "hidden: .more.yaml, .old/a.test.zone"),
+    ],
+)
+def test_each_visible_file_is_read_once(tmp_path: Path, entries: dict, zones: list[str], warning: str) -> None:
+    folder = tmp_path / ".repository"
+    for name, content in {"web.yaml": POOL, **entries}.items():
+        path = folder / name
+        path.parent.mkdir(exist_ok=True)
+        if isinstance(content, Path):
+            path.symlink_to(content)
+        else:
+            path.write_text(content)
+    parsed = read_paths([folder])
+    assert [item.document.key for item in parsed] == ["Web", *zones]
+    assert [warning in str(problem) for problem in reading_warnings(parsed)] == [True] * bool(warning)
+
+
+def test_a_hidden_file_is_read_if_it_is_named(tmp_path: Path) -> None:
+    (tmp_path / ".web.yaml").write_text(POOL)
+    (tmp_path / "a.test.zone").write_text(ZONE)
+    parsed = read_paths([tmp_path, tmp_path / ".web.yaml"])
+    assert (len(parsed), reading_warnings(parsed)) == (2, [])
