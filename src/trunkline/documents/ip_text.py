@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import re
 from contextlib import suppress
+from functools import lru_cache
 from ipaddress import IPv4Address, IPv4Network, IPv6Address, IPv6Network, ip_address, ip_network
 
 from trunkline.reasons.reason import Reason
@@ -46,6 +47,13 @@ def is_internal(address: str) -> bool:
     """Whether the internet reaches this IP address only through NAT or a proxy."""
     parsed = ip_address(address)
     return any(parsed in network for network in _INTERNAL)
+
+
+@lru_cache(10_000)
+def is_internal_network(prefix: str) -> bool:
+    """Whether all IP addresses of a CIDR prefix are internal."""
+    parsed = ip_network(prefix)
+    return any(parsed[0] in network and parsed[-1] in network for network in _INTERNAL)
 
 
 def unmap_ipv4(address: IPAddress) -> IPAddress:

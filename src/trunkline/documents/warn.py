@@ -16,6 +16,7 @@ from trunkline.documents.field_problem import FieldProblem, FieldProblems, run_r
 from trunkline.documents.large_sort import sorted_in_steps
 from trunkline.documents.monitors.monitor import Monitor
 from trunkline.documents.pool import Address, Pool
+from trunkline.documents.private_addresses import private_address_warnings
 from trunkline.documents.reference import Share
 from trunkline.documents.settings import DEFAULT_SETTINGS, Settings
 from trunkline.documents.zones.host_warnings import HostWarnings, affected_through_hosts, unsteered_records
@@ -37,7 +38,8 @@ def warn(config: Config, changed: Iterable[Key] | None = None) -> list[Problem]:
     of_servers: set[Reason] = set()
     for document in _affected(config, changed):
         for warning in run_rule(_warnings_of_document, document, config, once_per_settings, host_warnings):
-            if warning.field == "server":  # it would be repeated for each address of the server
+            # These would be repeated for each address or name of the server.
+            if warning.field == "server" or warning.reason.code == "private_address":
                 if warning.reason in of_servers:
                     continue
                 of_servers.add(warning.reason)
@@ -161,6 +163,7 @@ def _warnings_of_steering(domain: SteeringSettings, config: Config) -> FieldProb
     if find_policy(domain.policy).keeps_active:
         yield from _warnings_of_standby_pools(domain, config)
     yield from _warnings_of_alerts(domain)
+    yield from private_address_warnings(domain, config)
     address_names = (ref.address for pool in pools if pool.enabled for ref in pool.addresses)
     if domain.enabled and not any(config.addresses[name].enabled for name in address_names):
         yield FieldProblem("pools", Reason("no_enabled_pool"))

@@ -183,6 +183,12 @@ TEXTS = {
         "add lines, such as default",
         "未设置线路的成员，仅在用户线路和全局默认线路的成员都不可用时使用 | 请设置线路，例如 default",
     ),
+    "private_address": Text(
+        "{name} has the private IP address {endpoint}, which users on the internet get but cannot reach | "
+        "set its endpoint to the public IP address, or use it only for a custom line of private networks",
+        "{name} 的 IP 地址 {endpoint} 是内网地址，公网用户会解析到该地址，但无法访问 | "
+        "请将其 endpoint 改为公网 IP 地址，或只将其用于内网网段的自定义线路",
+    ),
     "standbys_never_used": Text(
         "{name} has no monitors, so it always counts as up, and {standbys:, } will never be used | "
         "add monitors to {name}",
