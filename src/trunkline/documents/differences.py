@@ -7,6 +7,7 @@ If a secret changes, the difference says so, but shows neither value.
 from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Mapping, Sequence
+from datetime import UTC
 from typing import Any
 
 from pydantic import ValidationError
@@ -19,6 +20,7 @@ from trunkline.documents.reading.secret_values import HIDDEN
 from trunkline.documents.reference import Share
 from trunkline.documents.secrets import SECRET_FIELDS, is_secret_header, redact_field
 from trunkline.documents.zones.zone import RECORD_FIELDS, RecordSet, Zone, changed_records
+from trunkline.reasons.times import date_of
 
 NAME_FIELDS = ("group", "pool", "address", "monitor", "title")
 """Fields that identify the members of lists. A member that has none of these fields is identified by its position."""
@@ -49,6 +51,9 @@ def body_changes(kind: str, before: Mapping[str, Any] | None, after: Mapping[str
     ]
 
 
+TIME_FIELDS = ("since", "expires")
+"""Fields with seconds since the epoch."""
+
 MAX_LENGTH = 120
 """Values are cut off after this many characters."""
 
@@ -73,7 +78,18 @@ def change_text(field: str, before: Any, after: Any) -> str:
         return f"- {field}{_in_parentheses(before)}"
     if isinstance(before, list) and isinstance(after, list) and max(len(before), len(after)) > MAX_ENTRIES:
         return f"{field} {_added_and_removed_text(before, after)}"
-    return f"{field} {value_text(before)} → {value_text(after)}"
+    return f"{field} {_field_text(field, before)} → {_field_text(field, after)}"
+
+
+def with_date(field: str, value: Any) -> Any:
+    """The value of a field, as a date if it is a time."""
+    if field.rpartition(".")[2] in TIME_FIELDS and value and isinstance(value, int | float):
+        return f"{date_of(value, UTC):%Y-%m-%d %H:%M:%S} UTC"
+    return value
+
+
+def _field_text(field: str, value: Any) -> str:
+    return value_text(with_date(field, value))
 
 
 def new_value_text(change: FieldChange) -> str:
@@ -81,13 +97,13 @@ def new_value_text(change: FieldChange) -> str:
     if isinstance(change.before, Mapping) or isinstance(change.after, Mapping):
         return change_text(change.field, change.before, change.after)
     field = "TTL" if change.field == "ttl" else change.field
-    return f"{field} → {value_text(change.after)}"
+    return f"{field} → {_field_text(field, change.after)}"
 
 
 def value_text(value: Any) -> str:
     """A value as one line of plain text, without the brackets and quotes of YAML."""
     if isinstance(value, Mapping):
-        text = ", ".join(f"{name} {value_text(inner)}" for name, inner in value.items())
+        text = ", ".join(f"{name} {_field_text(name, inner)}" for name, inner in value.items())
     elif isinstance(value, list):
         text = ", ".join(map(value_text, value))
     elif isinstance(value, bool):

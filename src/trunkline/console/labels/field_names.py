@@ -13,7 +13,7 @@ from trunkline.console.labels.layout import LAYOUTS, Field
 from trunkline.console.locale_zh.fields import FIELDS
 from trunkline.console.parts.formatting import policy_name
 from trunkline.console.parts.state import BY_CODE
-from trunkline.documents.differences import change_text
+from trunkline.documents.differences import change_text, with_date
 from trunkline.documents.field_change import FieldChange
 from trunkline.documents.reading.secret_values import HIDDEN
 
@@ -49,7 +49,8 @@ def change_line(t: Translator, kind: str, change: FieldChange) -> str:
 def translated_change(t: Translator, kind: str, change: FieldChange) -> FieldChange:
     """The change with its field and values translated. Names that users chose are not translated, even if they equal
     the name of a field."""
-    sides = change.before, change.after
+    sides = with_date(change.field, change.before), with_date(change.field, change.after)
+    change = FieldChange(change.field, *sides)
     if kind == "zone" and " " in change.field:  # the names of record sets have a space
         return change
     # A path such as pools.North.weight has a top-level field, the name of a member, and a field of that member.
