@@ -14,6 +14,7 @@ from trunkline.documents.check import check, refused_names
 from trunkline.documents.config import Config
 from trunkline.documents.contact_group import ContactGroup
 from trunkline.documents.reading.long_texts import texts_too_long
+from trunkline.documents.reading.secret_values import HIDDEN
 from trunkline.documents.warn import warn
 from trunkline.documents.zones.secondary_zone import has_only_settings
 from trunkline.errors import DocumentError, Problem
@@ -44,7 +45,11 @@ def check_paths(
     # none, so all documents count as new.
     problems = texts_too_long(documents, {}) or refused_names(documents, {}) or problems
     if not problems:
-        problems = [problem for group in config.contact_groups.values() for problem in check_channels(group)]
+        problems = [
+            problem
+            for group in config.contact_groups.values()
+            for problem in _unless_hidden(check_channels(group), group)
+        ]
     if problems:
         raise DocumentError(with_source_lines(problems, parsed))
     config_warnings = [*missing_records_warnings, *warn(config), *warn_of_lines(config)]
@@ -56,6 +61,12 @@ def check_paths(
         print(escape(f"warning: {warning}"))
     summary = f", {count(len(warnings), 'warning')}" if warnings else ""
     print(f"{count(len(parsed), 'object')}, no errors{summary}")
+
+
+def _unless_hidden(problems: Iterable[Problem], group: ContactGroup) -> list[Problem]:
+    """Leaves out the problems of placeholders, which stand for the URLs that the node has stored."""
+    hidden_fields = {f"channels.{index}.url" for index, channel in enumerate(group.channels) if channel.url == HIDDEN}
+    return [problem for problem in problems if problem.field not in hidden_fields]
 
 
 def _split_off_zones_without_records(
