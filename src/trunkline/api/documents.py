@@ -63,8 +63,8 @@ Secrets = Annotated[
 Prune = Annotated[
     bool,
     Query(
-        description="delete all objects that are not sent, except overrides and tokens; for a member of teams, only "
-        "those of its teams that have an object in the body"
+        description="delete all objects that are not sent, except overrides, maintenance, silences and tokens; "
+        "for a member of teams, only those of its teams that have an object in the body"
     ),
 ]
 
@@ -141,7 +141,8 @@ def _encode_documents(config: Config, caller: Principal, scope: Scope | None, *,
 async def apply_documents(
     request: Writing, prune: Prune = False, teams: Teams = (), expected: Expected = None
 ) -> Response:
-    """Objects that are not sent stay as they are, unless `prune` is set."""
+    """Objects that are not sent stay as they are, unless `prune` is set. Exported overrides, silences and one-time
+    maintenance beside other objects are left out with a warning; to write them, omit their field `by`."""
     with operation(), gc_paused():
         change = await _read_apply(request.http, request.node, request.caller, teams, prune=prune)
         result = await request.submit(change, Precondition(store_revision=expected))
@@ -281,4 +282,4 @@ async def _read_apply(request: Request, node: Node, caller: Principal, teams: Se
     parsed = await asyncio.to_thread(read_sections, await take_bytes(request))
     documents = await parse_large_zones([entry.document for entry in parsed], node.stored)
     warnings = [warning for entry in parsed for warning in entry.warnings]
-    return apply(documents, prune=prune, warnings=warnings, teams=caller.teams, only_teams=teams)
+    return apply(documents, prune=prune, warnings=warnings, teams=caller.teams, only_teams=teams, may_be_old=True)

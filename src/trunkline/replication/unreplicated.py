@@ -192,7 +192,7 @@ def save_writes(folder: Path, writes: Sequence[Write], primary: str) -> None:
     path.touch(mode=0o600, exist_ok=False)  # documents can contain passwords
     lines = [
         "# Writes that only this node had when it took the configuration of the primary.",
-        f"# What they would change now: trunkline plan {path}",
+        f"# What they would change now: trunkline plan {path} --with-overrides",
         entries,
     ]
     try:

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import time
 from collections.abc import Callable, Iterator, Sequence
 from contextlib import contextmanager
 from functools import partial
@@ -33,7 +34,9 @@ Parsed = tuple["ParsedDocument", ...]
 
 Prune = Annotated[
     bool,
-    typer.Option("--prune", help="Delete all objects that the files do not contain, except overrides and tokens."),
+    typer.Option(
+        "--prune", help="Delete all objects that the files lack, except overrides, maintenance, silences and tokens."
+    ),
 ]
 Teams = Annotated[
     list[str] | None,
@@ -43,6 +46,10 @@ Teams = Annotated[
         "stay. Can be repeated.",
         autocompletion=names_of("team"),
     ),
+]
+WithOverrides = Annotated[
+    bool,
+    typer.Option("--with-overrides", help="Also restore the overrides, silences and maintenance of an export."),
 ]
 DetailedExitCode = Annotated[
     bool, typer.Option("--detailed-exitcode", help="Exit with code 10 if there are changes, and 0 if not.")
@@ -61,6 +68,7 @@ def apply(
     yes: Yes = False,
     refuse_harm: RefuseHarm = False,
     teams: Teams = None,
+    with_overrides: WithOverrides = False,
 ) -> None:
     """Create or replace the objects (zones, pools, addresses …) in these files: all, or none if there is an error.
 
@@ -78,7 +86,7 @@ def apply(
         with confirm_harm(make_plan, yes=yes, refuse=refuse_harm) as confirmed, waiting_for_node(len(documents)):
             return session.client.apply(documents, why=reason, prune=prune, expected=if_revision, teams=teams or ())
 
-    result, parsed = _send_files(session, paths, origin, send, is_part=bool(teams))
+    result, parsed = _send_files(session, paths, origin, send, is_part=bool(teams), with_overrides=with_overrides)
     locate = partial(with_source_lines, parsed=parsed)
     print_change(session, result, wait, partial(render_applied, locate=locate), confirmed)
 
@@ -92,6 +100,7 @@ def plan(
     origin: Origin = None,
     list_all: ListAll = False,
     teams: Teams = None,
+    with_overrides: WithOverrides = False,
 ) -> None:
     """Show what `apply` would change: objects, and the answer on each line.
 
@@ -101,7 +110,7 @@ def plan(
 
     session.refuse_without_token()
     send = partial(_plan, session, prune=prune, teams=teams)
-    result, parsed = _send_files(session, paths, origin, send, is_part=bool(teams))
+    result, parsed = _send_files(session, paths, origin, send, is_part=bool(teams), with_overrides=with_overrides)
     locate = partial(with_source_lines, parsed=parsed)
     print_harm(result.harm)
     session.print(result, render_plan(result, locate, list_all=list_all))
@@ -117,16 +126,21 @@ def _plan(session: Session, documents: list[Document], *, prune: bool, teams: Se
 
 
 def _send_files(
-    session: Session, paths: Sequence[Path], origin: str | None, send: Send[R], *, is_part: bool
+    session: Session, paths: Sequence[Path], origin: str | None, send: Send[R], *, is_part: bool, with_overrides: bool
 ) -> tuple[R, Parsed]:
     """Sends the objects in the files. Returns the node's result and the parsed objects. The caller needs the parsed
     objects to add file and line to warnings."""
     from trunkline.cli.files import read_paths, reading_warnings  # slow to import
     from trunkline.cli.zone_files import documents_to_apply
+    from trunkline.documents.operations import as_declared
 
     parsed = read_paths(paths, origin)
     with problems_located(parsed):
-        result = send(documents_to_apply(session.client, parsed, is_part=is_part))
+        documents = documents_to_apply(session.client, parsed, is_part=is_part)
+        if with_overrides:
+            now = time.time()
+            documents = [as_declared(document, now) for document in documents]
+        result = send(documents)
     warnings = (*reading_warnings(parsed), *result.warnings)
     return session.client.replace(result, warnings=warnings), parsed
 

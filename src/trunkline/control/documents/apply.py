@@ -3,12 +3,14 @@
 from __future__ import annotations
 
 import asyncio
+import time
 from collections.abc import Iterable, Sequence
 from dataclasses import replace
 
 import dns.name
 
 from trunkline.control.documents.change import Change, Draft
+from trunkline.control.documents.past_operations import without_past_operations
 from trunkline.control.documents.prune import pruned
 from trunkline.control.invitations import keys_of_member
 from trunkline.control.lookup import keys_to_change, references
@@ -38,12 +40,14 @@ def apply(
     warnings: Sequence[Problem] = (),
     teams: Sequence[str] = (),
     only_teams: Sequence[str] = (),
+    may_be_old: bool = False,
 ) -> Change:
     """Creates or replaces these objects. `prune` deletes all other objects that a configuration file can declare.
 
     `warnings` are about the text that the objects were parsed from. `teams` are the caller's teams: new objects are
     assigned to the caller's team, and `prune` deletes only objects of these teams. With `only_teams`, the objects stand
-    only for the part of those teams; see `Scope`. Call `parse_large_zones` first.
+    only for the part of those teams; see `Scope`. If the objects `may_be_old`, as those of a file, past operations
+    among them are left out. Call `parse_large_zones` first.
     """
 
     def derive(present: Config) -> Draft:
@@ -51,7 +55,10 @@ def apply(
         new_teams = () if "" in only_teams else only_teams or teams
         sent = with_teams(documents, present, new_teams)
         complete = [scope.completed(document) for document in sent] if scope else sent
-        draft = replace(draft_of(complete, present, warnings), as_sent=sent, has_whole_zones=scope is None)
+        skipped: Sequence[Problem] = ()
+        if may_be_old:
+            complete, skipped = without_past_operations(complete, present, time.time())
+        draft = replace(draft_of(complete, present, (*warnings, *skipped)), as_sent=sent, has_whole_zones=scope is None)
         return pruned(draft, present, teams, scope) if prune else draft
 
     has_only_overrides = {document.kind for document in documents} == {Override.kind}

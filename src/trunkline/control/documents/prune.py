@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Iterator, Sequence
 from dataclasses import replace
 
 from trunkline.control.documents.change import Draft
@@ -40,7 +40,18 @@ def pruned(draft: Draft, present: Config, own_teams: Sequence[str], scope: Scope
     if deleted and not draft.put:
         raise DocumentError([Problem("documents", "", Reason("prune_deletes_all", count=len(deleted)))])
     left_teams = [team for team in teams if scope and team not in scope.owners]
-    return replace(draft, deleted=deleted, warnings=(*draft.warnings, *_warn_of_left(missing, left_teams, present)))
+    warnings = (*_warn_of_left(missing, left_teams, present), *_warn_of_operations(draft, present, scope))
+    return replace(draft, deleted=deleted, warnings=(*draft.warnings, *warnings))
+
+
+def _warn_of_operations(draft: Draft, present: Config, scope: Scope | None) -> Iterator[Problem]:
+    """Names the operations that stay although the files lack them. An earlier file may have declared them."""
+    sent_keys = {key_of(document) for document in draft.as_sent if document.kind in OPERATIONS}
+    for kind in OPERATIONS:
+        keys = {key_of(stored) for stored in present.of_kind(kind).values() if not scope or scope.covers(stored)}
+        if left := sorted(keys - sent_keys):
+            command = f"trunkline delete {kind} NAME"
+            yield Problem("", "", Reason("prune_keeps_operations", names=name_documents(left), command=command))
 
 
 def _scope_of_member(draft: Draft, present: Config, teams: Sequence[str]) -> Scope:

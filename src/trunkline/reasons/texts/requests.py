@@ -127,6 +127,20 @@ TEXTS = {
         "another line table job is running; try again when it has finished",
         "另一个线路表任务正在运行；请在其完成后再试",
     ),
+    "operation_ended": Text(
+        "not applied, because it has ended | remove it from the file, or give it a later time",
+        "已经结束，因此不予应用 | 请将其从文件中删除，或填写更晚的时间",
+    ),
+    "operation_exported": Text(
+        "not applied, because it is from an export and may be outdated | remove it from the file; to apply it, use "
+        "`--with-overrides` or remove its field `by`",
+        "来自导出，可能已经过时，因此不予应用 | 请将其从文件中删除；如需应用，请使用 `--with-overrides` "
+        "或删去其 `by` 字段",
+    ),
+    "prune_keeps_operations": Text(
+        "not in the files, but not pruned: {names:, } | to end one, run `{command}`",
+        "不在文件中，但 prune 不会删除：{names:、} | 如需结束，请执行 `{command}`",
+    ),
     "prune_deletes_all": Text(
         "there are no objects to apply, so prune would delete all {count} objects of the node | "
         "leave out prune, or apply the objects to keep; `trunkline delete` deletes one",
