@@ -167,11 +167,29 @@ def capacity(reader: Reader) -> None:
     reader.write("gtm.yaml", reader.page.files()[0])
 
 
+def run_pipeline(reader: Reader) -> None:
+    """The export has a forced state, a secret, and objects that only admins may change."""
+    reader.paste_before("mkdir dns")
+    contacts = "contact_groups: [{name: ops, channels: [{title: hook, url: 'json://127.0.0.1:9/secret'}]}]"
+    reader.write("admin.yaml", contacts + "\nsettings: [{name: global, by_line: true}]")
+    reader.run("trunkline apply admin.yaml && trunkline override dc1 up --reason 'wrong check'")
+    reader.paste_before("trunkline check dns/")
+    reader.run("export COMMIT=1 && trunkline undrain dc1")
+    reader.write("dns/example.org.zone", ZONE_FILE)
+    reader.write("dns/.gitlab-ci.yml", "stages: [review, deploy]")
+    assert ": 1 created\n" in reader.paste("trunkline apply dns/").output
+    assert ": 1 created;" in (reader.folder / "plan.txt").read_text()
+    reader.run("rm dns/example.org.zone")
+    [deploy] = [command.text for command in reader.page.commands if command.text.startswith("trunkline apply dns/")]
+    assert "code 14" in reader.run(f"{deploy} || echo code $?").output
+
+
 @story
 def configuration(reader: Reader) -> None:
     example_node(reader, EXAMPLE.replace("server-unicom", "dc1"))
     reader.write("zones/example.net.zone", ZONE_FILE)
     reader.paste("trunkline delete pool Mobile", exit_code=5)
+    run_pipeline(reader)
     reader.paste("trunkline set settings global dns.nsid=null")
     reader.wait_for("trunkline export", "query_log: 1000")
     write_revisions(reader, 40)
