@@ -9,7 +9,7 @@ from trunkline.documents.warn import warn
 PUBLIC = "203.0.113.1"
 PRIVATE = "10.0.0.12"
 LINES = [
-    {"name": "office", "networks": ["10.1.0.0/16", "fd00::/8"]},
+    {"name": "office", "networks": ["10.1.0.0/16", "2001:db8:10::/48"]},
     {"name": "partner", "networks": ["198.51.100.0/24"]},
     {"name": "cloud", "asns": [64500]},
 ]

@@ -51,10 +51,11 @@ def _open_members(policy: str, members: Sequence[S], config: Config) -> Iterator
 
 
 def _is_public_line(code: str, config: Config) -> bool:
+    """One private network makes a custom line internal, because the line of an office has its public prefixes too."""
     line = config.lines.get(code)
     if line is None:
         return code != "default"
-    return bool(line.asns) or not all(map(is_internal_network, line.networks))
+    return bool(line.asns) or not any(map(is_internal_network, line.networks))
 
 
 def _is_private(address: Address) -> bool:
