@@ -177,7 +177,7 @@ def run_pipeline(reader: Reader) -> None:
     reader.run("export COMMIT=1 && trunkline undrain dc1")
     reader.write("dns/example.org.zone", ZONE_FILE)
     reader.write("dns/.gitlab-ci.yml", "stages: [review, deploy]")
-    assert ": 1 created\n" in reader.paste("trunkline apply dns/").output
+    assert ": 1 created;" in reader.paste("trunkline apply dns/").output
     assert ": 1 created;" in (reader.folder / "plan.txt").read_text()
     reader.run("rm dns/example.org.zone")
     [deploy] = [command.text for command in reader.page.commands if command.text.startswith("trunkline apply dns/")]
