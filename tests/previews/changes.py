@@ -81,6 +81,8 @@ class Operator:
 
     def put_domains(self) -> Change:
         name = self.random.choice([PARENT, *HOSTS, *WILDCARDS])
+        if self.random.random() < 0.15:
+            return apply(access_domains=[{"name": name, "type": "CNAME", "enabled": True, "pools": ["alias"]}])
         return apply(access_domains=company.random_domains(self.random, name))
 
     def put_pools(self) -> Change:

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import re
 from collections.abc import Iterable, Iterator
 
 from tests.previews.company import CHILD, CLIENTS, PARENT, VERSIONS, WILDCARDS, Json, is_within
@@ -18,6 +17,8 @@ def judge_answers(plan: Json, before: Scene, after: Scene) -> Iterator[str]:
         if old != new and is_known and not _is_told(plan, question, before, after):
             subject = "TTL" if old.data == new.data else "answer"
             yield f"untold {subject}: {question} went from {old} to {new}"
+        if old != new and _leaves_wildcard(question, before, after) and "wildcard" not in str(plan["warning_reasons"]):
+            yield f"no warning: {question} loses {old} of a wildcard"
     told_signing = {zone["zone"]: zone["dnssec"] for zone in plan["zones"]}
     for zone in filter(after.has_zone, (PARENT, CHILD)):
         is_signed = zone in after.signed
@@ -40,20 +41,17 @@ def _false_answers(plan: Json, before: Scene, after: Scene) -> Iterator[str]:
 
 
 def _false_records(plan: Json, before: Scene, after: Scene) -> Iterator[str]:
-    for zone in plan["zones"]:
-        for entry in zone["records"]:
-            question = Question(entry["name"], "A" if entry["type"] == "CNAME" else entry["type"])
-            for side, scene in (("before", before), ("after", after)):
-                is_delegated = zone["zone"] == PARENT and is_within(question.name, CHILD) and question.type != "DS"
-                if (
-                    not entry[side]
-                    or question not in scene.answers
-                    or (is_delegated and (CHILD, "NS") in scene.written)
-                ):
-                    continue
-                answer = scene.answers[question]
-                if _says(entry, side, answer) == entry["steered"] and not _entries(plan, question, [question.type]):
-                    yield f"false record: {question} gets {answer} {side}, but the preview has {entry}"
+    """A record is answered unless it is marked as steered, lies below a delegation, or `answers` says otherwise."""
+    for zone, entry in ((zone["zone"], entry) for zone in plan["zones"] for entry in zone["records"]):
+        question = Question(entry["name"], "A" if entry["type"] == "CNAME" else entry["type"])
+        if question not in before.answers or _entries(plan, question, [question.type, "CNAME"]):
+            continue
+        belongs_to_child = zone == PARENT and is_within(question.name, CHILD) and question.type != "DS"
+        for side, scene in (("before", before), ("after", after)):
+            is_hidden = belongs_to_child and (CHILD, "NS") in scene.written
+            answer = scene.answers[question]
+            if entry[side] and not is_hidden and _says(entry, side, answer) == entry["steered"]:
+                yield f"false record: {question} gets {answer} {side}, but the preview has {entry}"
 
 
 def _is_told(plan: Json, question: Question, before: Scene, after: Scene) -> bool:
@@ -70,15 +68,23 @@ def _is_told(plan: Json, question: Question, before: Scene, after: Scene) -> boo
         is_about_it = entry["name"] == question.name and entry["type"] in (question.type, "CNAME")
         if is_about_it and not entry["steered"] and _says(entry, "after", new):
             return True
-    for wildcard in WILDCARDS if question.type in VERSIONS else ():
-        covering = question._replace(name=wildcard)
-        if covering == question or not is_within(question.name, wildcard[2:]) or old != before.answers[covering]:
-            continue
-        if new == after.answers[covering] and (question.name, question.type) not in before.written ^ after.written:
-            return True
-        if not new.data and question.name in re.findall(r"[\w*.-]*\w", str(plan["warnings"])):
-            return True
-    return False
+    is_rewritten = (question.name, question.type) in before.written ^ after.written
+    wildcards = _wildcards_above(question)
+    return not is_rewritten and any((old, new) == (before.answers[above], after.answers[above]) for above in wildcards)
+
+
+def _leaves_wildcard(question: Question, before: Scene, after: Scene) -> bool:
+    """Whether the name loses the address of a wildcard because it begins to exist."""
+    is_new = after.has_name(question.name) and not before.has_name(question.name)
+    if not is_new or after.answers[question].data or (question.name, question.type) in after.written:
+        return False
+    old = before.answers[question]
+    return any(old.data and old == after.answers[above] for above in _wildcards_above(question))
+
+
+def _wildcards_above(question: Question) -> list[Question]:
+    names = [name for name in WILDCARDS if name != question.name and question.name.endswith(name[1:])]
+    return [question._replace(name=name) for name in names if question.type in VERSIONS]
 
 
 def _entries(plan: Json, question: Question, types: Iterable[str]) -> list[Json]:

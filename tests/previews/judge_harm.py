@@ -4,18 +4,20 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from tests.previews.company import CHILD, CLIENTS, PARENT, VERSIONS, Json, is_within
+from tests.previews.company import CHILD, CLIENTS, PARENT, VERSIONS, Json
 from tests.previews.scene import Question, Scene
 
+MAX_EXAMPLES = 20
 LOST_VALIDATION = {("secure", "insecure"), ("secure", "bogus"), ("insecure", "bogus")}
 
 
 def judge_harm(plan: Json, before: Scene, after: Scene) -> Iterator[str]:
     groups = plan["harm"]["groups"] if plan["harm"] else []
     named = {example.split("/")[0] for group in groups for example in group["examples"]}
+    is_cut_off = any(len(group["examples"]) == MAX_EXAMPLES for group in groups)
     for question in before.answers:
         loss = _loss(question, before, after)
-        if loss and _is_in_use(question, before, after) and not _is_named(question, named, before, after):
+        if loss and _is_in_use(question, before, after) and question.name not in named and not is_cut_off:
             old = sorted(before.resolve(question))
             new = sorted(after.resolve(question))
             yield f"{'unnamed' if groups else 'untold'} {loss}: {question} went from {old} to {new}"
@@ -52,20 +54,6 @@ def _is_in_use(question: Question, before: Scene, after: Scene) -> bool:
     if type_ not in VERSIONS:
         return type_ == "MX"
     return bool({(name, type_), (name, "CNAME")} & before.written) or name in before.targets & after.targets
-
-
-def _is_named(question: Question, named: set[str], before: Scene, after: Scene) -> bool:
-    """A wildcard stands for the names that it answers, and a name for the CNAME records that lead to it."""
-    if question.name in named:
-        return True
-    if question.type not in VERSIONS:
-        return False
-    old = before.answers[question]
-    wildcards = [name for name in named if name.startswith("*.") and is_within(question.name, name[2:])]
-    if any(old == before.answers[question._replace(name=name)] for name in wildcards):
-        return True
-    stays_alias = old.is_alias and old.data == after.answers[question].data
-    return stays_alias and _is_named(question._replace(name=min(old.data)), named, before, after)
 
 
 def _suffers(key: str, effect: str, before: Scene, after: Scene) -> bool:
