@@ -35,14 +35,18 @@ def _false_answers(plan: Json, before: Scene, after: Scene) -> Iterator[str]:
             if question not in before.answers:
                 yield f"unknown name: nobody asks for {question}"
                 continue
-            for side, answer in (("before", before.answers[question]), ("after", after.answers[question])):
+            for side, scene in (("before", before), ("after", after)):
+                answer = scene.answers[question]
+                if type_ == "CNAME" and not answer.data:  # such an entry stands for a query for any address
+                    answer = scene.answers[question._replace(type="AAAA")]
                 if not _says(entry, side, answer):
                     yield f"false answer: {question} gets {answer} {side}, not {entry[side]}"
 
 
 def _false_records(plan: Json, before: Scene, after: Scene) -> Iterator[str]:
     """A record is answered unless it is marked as steered, lies below a delegation, or `answers` says otherwise."""
-    for zone, entry in ((zone["zone"], entry) for zone in plan["zones"] for entry in zone["records"]):
+    listed = [(zone["zone"], entry) for zone in plan["zones"] for entry in zone["records"]]
+    for zone, entry in listed:
         question = Question(entry["name"], "A" if entry["type"] == "CNAME" else entry["type"])
         if question not in before.answers or _entries(plan, question, [question.type, "CNAME"]):
             continue
@@ -61,7 +65,7 @@ def _is_told(plan: Json, question: Question, before: Scene, after: Scene) -> boo
         return all(_says(entry, "before", old) and _says(entry, "after", new) for entry in entries)
     for entry in _entries(plan, question, [*VERSIONS, "CNAME"]):  # a CNAME record applies to all types
         begins = new.is_alias and _says(entry, "after", new)
-        ends = old.is_alias and _says(entry, "before", old) and not new.data
+        ends = old.is_alias and _says(entry, "before", old) and (not new.data or _says(entry, "after", new))
         if begins or ends:
             return True
     for entry in (entry for zone in plan["zones"] for entry in zone["records"]):
