@@ -98,6 +98,15 @@ async def test_report_at_one_node_reaches_all(tmp_path: Path, monkeypatch: pytes
         await wait_until(lambda: all(map(has_failure, nodes)))
 
 
+async def test_report_of_a_clone_does_not_replace_one_that_waits_to_be_passed_on(tmp_path: Path) -> None:
+    async with Cluster(tmp_path).running(*DOCUMENTS) as (member, *_):
+        queue = member.members.queue_for("ns2")
+        for sequence in (1, 2, 2**40):
+            queue.put([Report(TASK, "agent", TaskState.OK, text("connected"), 0, 0, sequence=sequence)])
+        (passed_on,) = queue.take(member.node.allowed)
+        assert [report.sequence for report in passed_on.reports] == [2, 2**40]
+
+
 @pytest.mark.parametrize("sequence", [1, 0], ids=["numbered", "from an older agent"])
 async def test_report_is_passed_on_once_and_not_to_its_sender(tmp_path: Path, sequence: int) -> None:
     async with Cluster(tmp_path).running(*DOCUMENTS) as (member, *_):

@@ -14,6 +14,7 @@ from trunkline.documents.host import Host
 from trunkline.health.address_status import endpoint_of
 from trunkline.health.lookup import Lookup, SerialOffset
 from trunkline.health.observation import Report, Task
+from trunkline.health.report_order import is_other_process
 from trunkline.node.health_checks import HealthChecks, News
 from trunkline.node.host_lookups import HostLookups
 from trunkline.results.checks import TaskState
@@ -31,6 +32,8 @@ class ReportQueue:
         self.due = TimedEvent()
         self._receiver = receiver
         self._reports: dict[tuple[str, Task], Report] = {}
+        self._twins: dict[tuple[str, Task], Report] = {}
+        """For a location that runs twice: the report of its other process. Each node must hear both."""
         self._lookups: dict[tuple[str, Host, str], Lookup] = {}
         self._serial_offsets: dict[str, int] = {}
 
@@ -43,13 +46,20 @@ class ReportQueue:
             match item:
                 case Report() if item.unable or item.state is not TaskState.NO_DATA:
                     if item.place != self._receiver:
-                        self._reports[item.place, item.task] = item
+                        self._put_report(item)
                 case Lookup() if item.location != self._receiver:
                     self._lookups[item.location, item.host, item.line] = item
                 case SerialOffset():
                     self._serial_offsets[item.zone] = item.offset
         if self._reports or self._lookups or self._serial_offsets:
             self.due.set_within(delay)
+
+    def _put_report(self, report: Report) -> None:
+        key = report.place, report.task
+        waiting = self._reports.get(key)
+        if waiting and is_other_process(report, waiting):
+            self._twins[key] = waiting
+        self._reports[key] = report
 
     def take(self, config: Config, sender: str = "") -> tuple[Reports, ...]:
         """Empties the queue, and returns its contents as one message for each location. The offsets of serials go into
@@ -80,13 +90,14 @@ class ReportQueue:
 
     def _take_reports(self, config: Config, now: float) -> Mapping[str, list[CheckReport]]:
         by_location: dict[str, list[CheckReport]] = defaultdict(list)
-        for (location, task), report in self._reports.items():
+        for (location, task), report in (*self._twins.items(), *self._reports.items()):
             with skipped_on_error("relaying a report"):
                 endpoint = endpoint_of(task, config)
                 if endpoint and len(by_location[location]) < MAX_REPORTS:
                     sent = replace(report, expires=_expiry_at_others(report, config))
                     by_location[location].append(CheckReport.of(sent, endpoint, now, with_reason=True))
         self._reports.clear()
+        self._twins.clear()
         return by_location
 
 
