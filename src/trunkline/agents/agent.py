@@ -22,6 +22,7 @@ from typing import Any
 
 import uvloop
 
+from trunkline.agents.further_ips import FurtherIps
 from trunkline.agents.joined_agent import JoinedAgent
 from trunkline.agents.learned_authority import learn_authority
 from trunkline.agents.learned_urls import UrlRules
@@ -170,6 +171,8 @@ class Agent:
         self._nodes = deque(nodes)
         self._scheduler = CheckScheduler(prober, location, self._put, at_once=checks_at_once)
         self._lookups = LookupScheduler(resolve, location, self._put_lookup)
+        self._assigned: Mapping[Task, Assignment] = {}
+        self._further_ips = FurtherIps(self._run_checks)
         self._etag = ""  # identifies the assignments in use
         self.contact_file: Path | None = None
         """Is touched whenever a node gives or confirms the assignments. The health check of a container reads it."""
@@ -241,7 +244,9 @@ class Agent:
     async def _follow_assignments(self, group: asyncio.TaskGroup) -> None:
         """Requests the assignments in a loop. The node responds when they change."""
         while True:
-            node = self._nodes[0]
+            node, *others = self._nodes
+            checks_ips = any(task.ip for task in self._assigned)
+            self._further_ips.follow(others if checks_ips else (), group)
             try:
                 response = await node.changed_assignments(self._etag)
             except NotFound as error:
@@ -325,11 +330,16 @@ class Agent:
         self._assign(assignments, hosts)
 
     def _assign(self, assignments: Mapping[Task, Assignment], hosts: Set[Host]) -> None:
-        for node in self._nodes:
-            node.outbox.keep(assignments, hosts)
-        self._scheduler.assign(assignments)
+        self._assigned = assignments
         for host in {*hosts, *self._lookups.hosts}:
             self._lookups.assign(host, [Question(host)] if host in hosts else [])
+        self._run_checks()
+
+    def _run_checks(self) -> None:
+        assignments = self._further_ips.added_to(self._assigned)
+        for node in self._nodes:
+            node.outbox.keep(assignments, set(self._lookups.hosts))
+        self._scheduler.assign(assignments)
 
     def _pause(self, error: NotFound) -> None:
         """Stops all checks, because the location was removed from the documents."""
@@ -446,20 +456,22 @@ class NodeLink:
     outbox: Outbox = field(default_factory=Outbox)
     _last_error: str = ""
     _last_refusal: Unauthorized | None = None
-    _long_poll: asyncio.Timeout | None = None
+    _long_polls: set[asyncio.Timeout] = field(default_factory=set)
 
     async def changed_assignments(self, etag: str) -> tuple[Json, str] | None:
         """Waits for other assignments. A silent node would keep the agent from them for half a minute, so this raises
         Unreachable as soon as reports do not get through."""
+        long_poll = asyncio.timeout(None)
+        self._long_polls.add(long_poll)
         try:
-            async with asyncio.timeout(None) as self._long_poll:
+            async with long_poll:
                 return await in_daemon_thread(
                     self.reading.assignments, self.location, known=etag, wait=LONG_POLL_TIMEOUT
                 )
         except TimeoutError:
             raise Unreachable(text(self._last_error)) from None
         finally:
-            self._long_poll = None
+            self._long_polls.remove(long_poll)
 
     async def send_reports(self) -> None:
         """Sends the reports that are due, many in one message, until cancelled."""
@@ -471,8 +483,9 @@ class NodeLink:
                 await in_daemon_thread(self.sending.report, self.location, reports, lookups)
             except TrunklineError as error:
                 self.outbox.put_back(tasks, hosts)
-                if self._long_poll and isinstance(error, Unreachable) and not self._last_error:
-                    self._long_poll.reschedule(0)
+                if isinstance(error, Unreachable) and not self._last_error:
+                    for long_poll in self._long_polls:
+                        long_poll.reschedule(0)
                 self.note_unreachable(error)
                 await asyncio.sleep(RETRY_DELAY)
             else:
