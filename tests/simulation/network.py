@@ -13,7 +13,7 @@ from tests.simulation.traffic import OVERLOAD_FAILURES
 from trunkline.checks.host_query import HostResponse, LookupFailed
 from trunkline.checks.local_cause import LocalCause
 from trunkline.documents.monitors.requests import PingReply, TcpReply
-from trunkline.errors import CannotProbe, Unreachable
+from trunkline.errors import CannotProbe, NotReady, Unreachable
 from trunkline.reasons.reason import Reason, text
 
 FIRST_RESEND = 0.2
@@ -118,7 +118,7 @@ class Network:
         return HostResponse(ips, self._ip_lifetime, ignores_subnet=bool(question.subnet))
 
     async def request(self, target, handle, seconds):
-        """Awaits `handle(process)` in the process of the machine `target`. Returns its result or raises Unreachable."""
+        """Awaits `handle(process)` in the process of the machine `target`. Returns its result or raises its error."""
         source = self._here
         client = self._timeline.current
         response = client.create_future()
@@ -143,7 +143,10 @@ class Network:
             send(self.processes.get(target), lambda: client.call_soon(finish, result))
 
         async def serve(process):
-            respond(await handle(process))
+            try:
+                respond(await handle(process))
+            except NotReady as error:
+                respond(error)
 
         def arrive():
             if process := self.processes.get(target):
@@ -160,7 +163,7 @@ class Network:
             result = await response
         finally:
             timer.cancel()
-        if isinstance(result, Unreachable):
+        if isinstance(result, Unreachable | NotReady):
             raise result
         return result
 

@@ -92,8 +92,8 @@ class CheckState:
         for awaited in self._awaited:
             awaited._heirs += (self,)
 
-    def begin_check(self, monitor: Monitor, now: float) -> None:
-        self.is_running = True
+    def note_gap(self, monitor: Monitor, now: float) -> None:
+        """Notices a time without checks. Call it when a check ends: the process may have been paused during it."""
         if self.tally and self.tally.checked and now - self.tally.checked > lasts(monitor):
             self.is_remembered = True
 

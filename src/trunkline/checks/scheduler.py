@@ -370,7 +370,7 @@ class CheckScheduler:
     async def _check(self, check: _Check, rules: Rules) -> list[_Check]:
         """Runs a check and counts its result. Returns the new IP addresses for which the result has counted too."""
         state = check.state
-        state.begin_check(check.assignment.monitor, self._now())
+        state.is_running = True
         try:
             result = await self._probe(check)
         finally:
@@ -379,11 +379,13 @@ class CheckScheduler:
             state.note_unable(result)
             return []
         now = self._now()
+        state.note_gap(check.assignment.monitor, now)
         state.count_own(result, rules, now)
         heirs = []
         for heir_state in heir_states:
             heir = self._assigned.get(heir_state.task)
             if heir and heir.state is heir_state:
+                heir_state.note_gap(check.assignment.monitor, now)
                 heir_state.count(result, rules, now)
                 heirs.append(heir)
         return heirs
@@ -414,7 +416,7 @@ class CheckScheduler:
     def _now(self) -> float:
         """The time in seconds since the epoch. If the clock has jumped, the times in all tallies are shifted first."""
         if step := self._clock_steps.take():
-            for state in self._states.values():
+            for state in {*self._states.values(), *self._succession.remembered()}:
                 state.tally = state.tally and state.tally.shifted(step)
         return time.time()
 

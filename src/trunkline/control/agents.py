@@ -9,7 +9,7 @@ from collections.abc import Callable, Iterable, Iterator, Sequence
 from trunkline.checks.agent_protocol import Assignments, CheckReport, Reports, encode_assignments
 from trunkline.documents.failover_time import lasts
 from trunkline.documents.monitors.monitor import Location
-from trunkline.errors import DocumentError, NotFound, Problem
+from trunkline.errors import DocumentError, NotFound, NotReady, Problem
 from trunkline.health.address_status import tasks_of
 from trunkline.health.assignment import assignment_of, assignments_of, runs_at
 from trunkline.health.by_line import lines_of_location
@@ -62,12 +62,13 @@ def with_reports(node: Node, assignments: Assignments) -> Assignments:
 
 def accept_reports(node: Node, message: Reports) -> AcceptedReports:
     """Accepts the reports of an agent, and passes them on to the other nodes. Raises the same errors as
-    `assignments_for`.
+    `assignments_for`, and NotReady right after a pause.
 
     Reports are ignored if the agent's location does not run the check, or if they are about a former endpoint.
     """
     _require_agent(node, message.place)
-    reports = list(_reports(node, message, time.time()))
+    _require_awake(node)
+    reports = list(_reports(node, message, node.checks.now()))
     node.checks.take([report for report in reports if not report.sequence or _is_new(node, report)])
     node.hosts.take(_host_news(node, message, time.time()))
     note_contact(node, message.place)
@@ -79,6 +80,7 @@ def accept_relayed(node: Node, messages: Iterable[Reports], sender: str) -> None
 
     Unknown locations are skipped, because the two nodes may be at different revisions.
     """
+    _require_awake(node)
     for message in messages:
         if message.place == node.place or message.place not in node.stored.locations:
             continue
@@ -91,6 +93,13 @@ def accept_relayed(node: Node, messages: Iterable[Reports], sender: str) -> None
         stored_reports = [report for report in reports if not _is_new(node, report)]
         node.checks.pass_on(stored_reports, sender, delay)
         node.checks.pass_on(host_news, sender)
+
+
+def _require_awake(node: Node) -> None:
+    """Messages state ages, so one that has waited during a pause would seem new. After an error, the sender repeats all
+    its current reports."""
+    if node.is_waking():
+        raise NotReady(Reason("reports_after_pause"))
 
 
 def _is_new(node: Node, report: Report) -> bool:

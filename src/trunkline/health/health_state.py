@@ -9,7 +9,6 @@ from __future__ import annotations
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from math import inf
-from typing import NamedTuple
 
 from trunkline.health.arrivals import Arrivals
 from trunkline.health.counting import next_review, with_lost_ups_expired
@@ -41,7 +40,8 @@ class ExpectedTask:
     """For an IP address of a flattened host: the lines that get it."""
 
 
-class _Results(NamedTuple):
+@dataclass(slots=True, eq=False)
+class _Results:
     """What a task passes on to a task that takes its place."""
 
     task: Task
@@ -77,6 +77,8 @@ class HealthState:
         """When `review` must be called next, in seconds since the epoch."""
         self._reviews: dict[Task, float] = {}
         self._succession = Succession(_Results.trouble)
+        self._clock_jumps = 0.0
+        """The sum of all jumps of the clock. Succession needs times without them."""
         self._early: dict[Task, dict[str, Report]] = {}
         """Reports on unknown IP addresses of hosts: another node may get the result of a lookup a moment earlier."""
 
@@ -96,7 +98,9 @@ class HealthState:
         replaced = self._expected.keys() if in_place_of is None else in_place_of
         former_tasks = {task: self._expected[task] for task in replaced}
         removed = former_tasks.keys() - expected.keys()
-        of_ips = self._succession.follow(self._known_ips(former_tasks), _lines_of_ips(expected), now)
+        of_ips = self._succession.follow(
+            self._known_ips(former_tasks), _lines_of_ips(expected), now - self._clock_jumps
+        )
         taken_over = {task: predecessor.state for task, predecessor in of_ips.items()}
         for task, predecessor in _predecessors(self._expected, expected, removed).items():
             if predecessor in self.reports:
@@ -181,7 +185,11 @@ class HealthState:
         stored reports.
         """
         for task, by_location in self.reports.items():
-            self.reports[task] = {location: report.shifted(step) for location, report in by_location.items()}
+            self.reports[task] = _shifted(by_location, step)
+        self._early = {task: _shifted(by_location, step) for task, by_location in self._early.items()}
+        for results in set(self._succession.remembered()):
+            results.reports = _shifted(results.reports, step)
+        self._clock_jumps += step
         self._reviews = {task: due + step for task, due in self._reviews.items()}
         self.review_at += step
         self.arrivals.follow_clock(step)
@@ -321,6 +329,10 @@ class HealthState:
         before = self.verdicts.get(task, UNKNOWN)
         self.verdicts[task] = voting.verdict(reports, now)
         return _outline(self.verdicts[task]) != _outline(before)
+
+
+def _shifted(reports: Mapping[str, Report], step: float) -> dict[str, Report]:
+    return {location: report.shifted(step) for location, report in reports.items()}
 
 
 def _lines_of_ips(tasks: Mapping[Task, ExpectedTask]) -> dict[Task, tuple[str, ...]]:

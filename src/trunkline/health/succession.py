@@ -93,6 +93,11 @@ class Succession(Generic[State]):
                 self._born_down.add(task)
         return predecessors
 
+    def remembered(self) -> list[State]:
+        """The states of IP addresses that have left, which others may still take over."""
+        of_ips = (entry for failed in self._failed_ips.values() for entry in failed.values())
+        return [known.state for _, known in (*of_ips, *self._vacant_lines.values())]
+
     def _trouble(self, known: Known[State]) -> Trouble:
         return self._trouble_of(known.state)
 
@@ -115,8 +120,14 @@ class Succession(Generic[State]):
     def _best_on(
         self, task: Task, lines: Iterable[str], best_by_line: _ByLine[State], now: float
     ) -> Known[State] | None:
+        """The healthiest state of these lines. It brings no other line back while its own checks fail."""
         last_states = (self._last_on(_host_of(task), line, best_by_line, now) for line in lines)
-        return min(filter(None, last_states), key=self._rank, default=None)
+        ranked = sorted(filter(None, last_states), key=self._rank)
+        if not ranked:
+            return None
+        best, worst = ranked[0], ranked[-1]
+        fails_alike = self._trouble(best).down_at < self._trouble(worst).down_at <= self._trouble(best).failures
+        return worst if fails_alike else best
 
     def _last_on(self, host: _Host, line: str, best_by_line: _ByLine[State], now: float) -> Known[State] | None:
         """The state of a host on a line. A line without IP addresses of its own had those of a wider line."""
@@ -147,12 +158,19 @@ class Succession(Generic[State]):
     def _note_vacancies(
         self, best_by_line: _ByLine[State], present: Mapping[Task, Collection[str]], now: float
     ) -> None:
+        """Remembers the lines that fail for themselves. One that fails like the wider line, whose IP addresses it gets
+        now, also recovers with it."""
         occupied = {(_host_of(task), line) for task, lines in present.items() for line in lines}
         for key in occupied:
             self._vacant_lines.pop(key, None)
-        for key in best_by_line.keys() - occupied:
-            if self._trouble(best_by_line[key]) != NO_TROUBLE:
-                self._vacant_lines[key] = now, best_by_line[key]
+        continued = occupied & best_by_line.keys()
+        for host, line in best_by_line.keys() - occupied:
+            last = best_by_line[host, line]
+            wider = next(
+                (best_by_line[host, code] for code in chain(*lines_in(line)) if (host, code) in continued), None
+            )
+            if self._trouble(last) > (self._trouble(wider) if wider else NO_TROUBLE):
+                self._vacant_lines[host, line] = now, last
 
     def _forget_old(self, now: float) -> None:
         if now < self._next_cleaning:

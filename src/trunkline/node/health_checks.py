@@ -159,7 +159,7 @@ class HealthChecks:
 
     def _use(self, basis: _Basis, tasks: _ChangedTasks) -> None:
         self._assigned = basis
-        _, changed = self.health.expect(tasks.expected, time.time(), tasks.former)
+        _, changed = self.health.expect(tasks.expected, self.now(), tasks.former)
         self.changed |= changed
         self.scheduler.assign(self._down_first(tasks.assignments), tasks.former)
 

@@ -304,6 +304,7 @@ class Node:
         self.alerts.on_alert = self._delivery.note_change
         self.cover_absence = self._event_log.cover_absence
         """Takes another node's word for the time in which this one did not run."""
+        self.is_waking = self._event_log.is_waking
         self.remind = self._event_log.remind
         """Sends the weekly reminder."""
         self._event_log.on_flapping = self._addresses_changed

@@ -56,6 +56,9 @@ PROBLEM_DELAY = 5.0
 WATCH_INTERVAL = 1.0
 """Seconds between two looks at the clocks."""
 
+WAKING_TIME = 1.0
+"""Seconds after a pause in which the process reads what has arrived during it."""
+
 FROM_BACKUP = "not sent, because it is from before a restore"
 
 
@@ -98,6 +101,7 @@ class EventLog:
         self._clock_steps = ClockSteps()
         self._last_awake: float | None = None
         """When the clocks were last looked at, on the monotonic one. None unless `watch_clocks` runs."""
+        self._waking_until = 0.0
         self._config = config
         self._problems = problems or Problems()
         self._node = node
@@ -165,6 +169,11 @@ class EventLog:
         finally:
             self._last_awake = None
 
+    def is_waking(self) -> bool:
+        """Whether a pause of this process has only just ended."""
+        self._look_at_clocks()
+        return time.monotonic() < self._waking_until
+
     def _look_at_clocks(self) -> bool:
         """Returns whether the clock has been set."""
         now = time.time()
@@ -176,6 +185,7 @@ class EventLog:
             pause = time.monotonic() - self._last_awake
             self._last_awake += pause
             if pause >= MIN_GAP:
+                self._waking_until = self._last_awake + WAKING_TIME
                 log.warning(f"this process was paused for {pause:.0f} s, so failures in that time are unknown")
                 self._log_incidents(self._incidents.note_pause(now - pause, now))
         return bool(seconds)

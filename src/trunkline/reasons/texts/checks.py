@@ -308,6 +308,10 @@ TEXTS = {
         "this process may not connect to {address}: {network} is denied by its start options",
         "本进程不得连接 {address}：启动选项禁止访问 {network}",
     ),
+    "reports_after_pause": Text(
+        "the node was paused, so these reports may be old: send the current ones in a second",
+        "节点刚才曾停顿，这些报告可能已过时：请在一秒后发送最新的报告",
+    ),
     "process_paused": Text("this process was paused during the check, and {cause}", "检查期间本进程曾停顿，且{cause}"),
     "resolver_busy": Text(
         "this machine is resolving too many slow names already",
