@@ -154,8 +154,8 @@ EXCEPTIONS = {
         (Voting._keeps_tie, "report.has_references", "False"),
         "the same, but that node has reference addresses",
     ),
-    "a held server keeps its users while the others have failed lately too": (
-        (held_out.tolerated_ranks, "median_high(replacements or [Rank.UP])", "Rank.UP"),
+    "a held server keeps its users while their replacement has failed lately too": (
+        (held_out.tolerated_rank, "return rank", "return Rank.UP"),
         "a failover overloads the next server",
     ),
     "a row of failures of an unsteady server may be chance": (

@@ -69,6 +69,8 @@ def servers(compiled, line):
         ("pe+", None, "mobile"),
         ("~e+", None, "telecom"),
         ("~j+", None, "mobile"),
+        ("~+j", None, "telecom"),
+        ("p+e", None, "telecom"),
         ("rjj", None, "telecom"),
         ("~p-", None, "mobile"),
         ("r~-", None, "telecom"),
@@ -82,6 +84,28 @@ def test_the_server_of_mobiles_users(all_down, grades, on_mobile, expected):
     installation = three_sites(Settings(by_line=True), all_down=all_down)
     availability = Availability.of(installation.config, verdicts(grades, on_mobile))
     assert servers(installation.compiler.compile(installation.config, availability), "mobile") == {expected}
+
+
+@pytest.mark.parametrize(
+    ("policy", "weights", "grades", "is_kept"),
+    [
+        ("sequence", (1, 1, 1), "~+j", False),
+        ("sequence", (1, 1, 1), "p+j", False),
+        ("sequence", (1, 1, 1), "~j+", True),
+        ("round_robin", (1, 1, 1), "~+j", True),
+        ("round_robin", (1, 1, 1), "~+e", False),
+        ("weight", (9, 9, 1), "~+j", False),
+        ("weight", (9, 1, 9), "~+j", True),
+    ],
+)
+def test_a_replacement_counts_with_the_share_of_users_that_it_would_get(policy, weights, grades, is_kept):
+    addresses = [given.address(name, f"192.0.2.{number}", monitors=["web"]) for number, name in enumerate(CARRIERS, 1)]
+    pools = [given.pool(name, [name]) for name in CARRIERS]
+    members = [{"pool": name, "weight": weight} for name, weight in zip(CARRIERS, weights, strict=True)]
+    domain = given.domain(pools=members, policy=policy)
+    config = given.config(given.zone(), given.monitor(), *addresses, *pools, domain)
+    choice = choose(domain, (), config, Availability.of(config, verdicts(grades)))
+    assert any(pool.name == "mobile" for pool in choice.pools) is is_kept
 
 
 def test_the_last_unsteady_server_is_no_working_server_for_operators():

@@ -29,6 +29,9 @@ of all that have failed with it, and be overloaded."""
 RECENT_CHECKS = 8
 """The number of checks that show how a server is doing now."""
 
+CALM_CHECKS = 2 * RECENT_CHECKS
+"""The number of checks that must pass until a server has not failed lately."""
+
 OUTAGE_ROW = 3
 """So many failed checks in a row look like an outage."""
 
@@ -97,7 +100,7 @@ class Steadiness:
     @property
     def has_failed_lately(self) -> bool:
         """It lasts longer than a failing server needs to pass again, so that users do not move in between."""
-        return self._failed_among(2 * RECENT_CHECKS) > 0
+        return self._failed_among(CALM_CHECKS) > 0
 
     @property
     def is_dead_now(self) -> bool:

@@ -15,7 +15,7 @@ from trunkline.health.by_line import ByLine, for_client
 from trunkline.health.counting import Deadlines, counting_reports
 from trunkline.health.observation import Report
 from trunkline.health.status import HELD_RANKS, Rank
-from trunkline.health.steadiness import Grade
+from trunkline.health.steadiness import CALM_CHECKS, Grade
 from trunkline.health.tally import NOT_CHECKED, RECOVERING
 from trunkline.lines.catalogue import ancestors
 from trunkline.reasons.reason import Reason
@@ -174,7 +174,7 @@ class Voting:
             reason = Reason("failing_at", cause=reason, failing=len(failed), count=len(voters))
         if is_down:
             return Verdict(TaskState.ALERT, reason, stale=not is_fresh, held_as=rank)
-        comparable_to = self._rank(voters, _comparable_rank) if self.avoids_unsteady else Rank.UP
+        comparable_to = self._rank(voters, self._comparable_rank) if self.avoids_unsteady else Rank.UP
         return Verdict(TaskState.OK, reason, stale=not is_fresh, comparable_to=comparable_to)
 
     def _rank(self, voters: Sequence[Report], rank_at: Callable[[Report], Rank]) -> Rank:
@@ -184,6 +184,16 @@ class Voting:
             if self._decides([voter for voter, given in ranks if given >= rank], voters) is not False:
                 return rank
         return Rank.UP
+
+    def _comparable_rank(self, voter: Report) -> Rank:
+        """What the last checks of one location show of a task that is up. Quick checks do not shorten the wait, because
+        the held server that it is compared with has none."""
+        steadiness = voter.steadiness
+        if not steadiness.calm_since:
+            return Rank.UP
+        wait = max(MIN_CALM, CALM_CHECKS * self.deadlines.interval)
+        has_just_failed = steadiness.has_failed_lately or voter.checked < steadiness.calm_since + wait
+        return Rank.FAILING_OFTEN if has_just_failed else Rank.PASSING
 
     def _decides(self, against: Sequence[Report], voters: Sequence[Report]) -> bool | None:
         """Whether these of the voters are enough to take a task out; None for a tie that changes nothing."""
@@ -228,15 +238,6 @@ def _held_rank(voter: Report, *, is_unsteady: bool) -> Rank:
     if voter.state is TaskState.ALERT and voter.reason.code not in RECOVERING and not was_passing:
         return Rank.FAILING_IN_A_ROW if is_unsteady and not voter.steadiness.is_dead_now else Rank.DOWN
     return Rank.FAILING_OFTEN if is_unsteady and not voter.steadiness.passes_now else Rank.PASSING
-
-
-def _comparable_rank(voter: Report) -> Rank:
-    """What the last checks of one location show of a task that is up."""
-    steadiness = voter.steadiness
-    if not steadiness.calm_since:
-        return Rank.UP
-    has_just_failed = steadiness.has_failed_lately or voter.checked < steadiness.calm_since + MIN_CALM
-    return Rank.FAILING_OFTEN if has_just_failed else Rank.PASSING
 
 
 def _first_reason(reports: Sequence[Report]) -> Reason:

@@ -50,7 +50,14 @@ from trunkline.steering.fallback import (
     fallback_choice,
     last_good_availability,
 )
-from trunkline.steering.held_out import keeps_active_members, tolerated_ranks, why_tolerated
+from trunkline.steering.held_out import (
+    LAST_RESORTS,
+    has_held_server,
+    has_non_preemptive_list,
+    keeps_active_members,
+    tolerated_rank,
+    why_tolerated,
+)
 
 Lines = Sequence[str]
 """The lines of a client, the most specific first."""
@@ -91,7 +98,8 @@ def split_lines(domain: AccessDomain, config: Config, availability: Availability
     """The lines on which an address of this access domain has a separate status. An address has such statuses while it
     is up for some lines and down for others."""
     lines: set[str] = set()
-    for rank in {Rank.UP, *tolerated_ranks(domain, config, availability)}:
+    held_ranks = HELD_RANKS if has_held_server(domain, availability) else ()
+    for rank in (Rank.UP, *held_ranks):
         for status in _statuses_by_line(domain, config, _for_type(domain, config, availability.tolerating(rank))):
             for code, _ in status.lines if status.is_split else ():
                 lines.update(lines_in(code))
@@ -119,16 +127,29 @@ def choose_for_each(
     `earlier` has choices that were made for the same configuration. With health by line, clients keep their earlier
     choice if the same addresses are still down for them.
     """
-    best_rank, *worse_ranks = tolerated_ranks(domain, config, availability)
-    if best_rank is Rank.UP:
-        choices = _choose_among_up(domain, views, config, availability, earlier)
-    else:
-        choices = _choose_tolerating(best_rank, domain, views, config, availability, UNSTEADY_KEPT)
-    for rank in worse_ranks:
+    choices = _choose_among_up(domain, views, config, availability, earlier)
+    if not has_held_server(domain, availability):
+        return choices
+    if not has_non_preemptive_list(domain, config):
+        choices |= _keep_held_servers(domain, choices, config, availability)
+    for rank in LAST_RESORTS:
         unserved = [view for view, choice in choices.items() if _shortfall(choice)]
         for view, choice in _choose_tolerating(rank, domain, unserved, config, availability, ONLY_UNSTEADY).items():
             if _shortfall(choice) < _shortfall(choices[view]) and keeps_active_members(choice, domain, config):
                 choices[view] = choice
+    return choices
+
+
+def _keep_held_servers(domain: AccessDomain, replacements: Choices, config: Config, real: Availability) -> Choices:
+    """New choices for the clients whose replacement is no better than a held server."""
+    views_by_rank: dict[Rank, list[Lines]] = {}
+    for view, replacement in replacements.items():
+        if not _shortfall(replacement):
+            views_by_rank.setdefault(tolerated_rank(replacement, view, real), []).append(view)
+    choices = Choices()
+    for rank, views in views_by_rank.items():
+        if rank is not Rank.UP:
+            choices |= _choose_tolerating(rank, domain, views, config, real, UNSTEADY_KEPT)
     return choices
 
 

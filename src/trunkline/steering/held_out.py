@@ -7,7 +7,7 @@ earlier checks, and it helps users only while their replacement is better.
 from __future__ import annotations
 
 from collections.abc import Sequence
-from statistics import median_high
+from math import isclose
 
 from trunkline.documents.access_domain import AccessDomain
 from trunkline.documents.config import Config
@@ -16,35 +16,48 @@ from trunkline.health.status import Rank, Status
 from trunkline.reasons.reason import Reason
 from trunkline.steering.candidates import Owner, active_member
 from trunkline.steering.choice import HELD_BUT_PASSING, Choice
+from trunkline.steering.shares import shares
+
+LAST_RESORTS = (Rank.FAILING_OFTEN, Rank.FAILING_IN_A_ROW)
+"""The ranks that are tolerated in turn for clients without a replacement. PASSING is not tried first: users who moved
+from one held server to another would overload each in turn for ever."""
 
 
 def has_held_server(domain: AccessDomain, availability: Availability) -> bool:
     return any(availability.pools[ref.pool].tolerated for ref in domain.pools)
 
 
-def tolerated_ranks(domain: AccessDomain, config: Config, availability: Availability) -> Sequence[Rank]:
-    """The worst rank that all clients may get, followed by those for the clients whom it leaves without a server.
+def tolerated_rank(replacement: Choice, lines: Sequence[str], availability: Availability) -> Rank:
+    """The worst rank with which a held server keeps the clients on these lines, who would otherwise get `replacement`.
 
-    A held server loses its users only while most of the servers that are up do better. One that has just failed may
-    have caused the trouble with the load of its users, or may be failing under that of the held one.
+    The replacement    | The held server                           | Result
+                       | passes now | fails often | fails in a row |
+    -------------------+------------+-------------+----------------+--------------
+    has not failed     | move       | move        | move           | UP
+    has failed earlier | stay       | move        | move           | PASSING
+    has just failed    | stay       | stay        | move           | FAILING_OFTEN
 
-    Users do not move from one held server to another, or they would overload each in turn for ever.
+    A replacement that has failed may have overloaded the held server with its users, or be overloaded by these clients.
+    If it has several servers, a row applies once half of the clients would get one of that row or a later one.
     """
-    if not has_held_server(domain, availability):
-        return (Rank.UP,)
-    if any(map(is_non_preemptive, _lists_of(domain, config))):
-        return Rank.UP, Rank.FAILING_OFTEN, Rank.FAILING_IN_A_ROW
-    pools = (config.pools[ref.pool] for ref in domain.pools if availability.pools[ref.pool].anywhere.available)
-    names = {member.address for pool in pools for member in pool.addresses}
-    statuses = [availability.addresses[name] for name in names]
-    replacements = [status.comparable_to for status in statuses if status.available]
-    replacements = replacements or [_rank_by_line(status) for status in statuses if status.anywhere.available]
-    return median_high(replacements or [Rank.UP]), Rank.FAILING_OFTEN, Rank.FAILING_IN_A_ROW
+    parts = [(_rank_of(availability.addresses[share.address], lines), share.part) for share in shares(replacement)]
+    for rank in (Rank.FAILING_OFTEN, Rank.PASSING):
+        no_better = sum(part for of_server, part in parts if of_server >= rank)
+        if no_better > 0.5 or isclose(no_better, 0.5):
+            return rank
+    return Rank.UP
 
 
-def _rank_by_line(status: Status) -> Rank:
-    """Of a server that is up only for some lines. If it is unsteady for the others, these have merely been lucky."""
-    return Rank.FAILING_OFTEN if status.unsteady else Rank.UP
+def _rank_of(replacement: Status, lines: Sequence[str]) -> Rank:
+    """The row of a server that is up for these lines. If it is unsteady for the others, these have only been lucky."""
+    if replacement.unsteady:
+        return Rank.FAILING_OFTEN
+    return max(replacement.comparable_to, replacement.on(lines).comparable_to)
+
+
+def has_non_preemptive_list(domain: AccessDomain, config: Config) -> bool:
+    """Such a list does not return to a server that it has left, so nothing is compared."""
+    return is_non_preemptive(domain) or any(is_non_preemptive(config.pools[ref.pool]) for ref in domain.pools)
 
 
 def keeps_active_members(choice: Choice, domain: AccessDomain, config: Config) -> bool:
@@ -53,10 +66,6 @@ def keeps_active_members(choice: Choice, domain: AccessDomain, config: Config) -
     for pool in choice.pools:
         chosen += ((config.pools[pool.name], address.name) for address in pool.addresses if pool.name)
     return all(active_member(owner, config) in (None, member) for owner, member in chosen)
-
-
-def _lists_of(domain: AccessDomain, config: Config) -> list[Owner]:
-    return [domain, *(config.pools[ref.pool] for ref in domain.pools)]
 
 
 def why_tolerated(choice: Choice, lines: Sequence[str], real: Availability, if_failing: Reason) -> tuple[Reason, ...]:

@@ -10,12 +10,12 @@ TEXTS = {
     "unsteady": Text("unsteady, many checks fail: {cause}", "不稳定，检查频繁失败：{cause}"),
     "only_unsteady": Text("only unsteady servers are left", "只剩不稳定的服务器"),
     "unsteady_kept": Text(
-        "an unsteady server is still used, because the others have just failed too",
-        "其他服务器刚刚也出现过失败，因此继续使用不稳定的服务器",
+        "an unsteady server is still used, because its replacement has just failed too",
+        "替代的服务器刚刚也出现过失败，因此继续使用不稳定的服务器",
     ),
     "held_but_passing": Text(
-        "a server is used before its wait has ended, because it passes its checks and the others have failed too",
-        "服务器的检查已恢复正常，而其他服务器也出现过失败，因此在等待期结束前提前启用",
+        "a server is used before its wait has ended, because it passes its checks and no replacement is better",
+        "服务器的检查已恢复正常，且没有更好的替代服务器，因此在等待期结束前提前启用",
     ),
     "failed_checks": Text("{failed} of the last {count} checks failed", "最近 {count} 次检查中 {failed} 次失败"),
     "unsteady_until": Text("unsteady[, at least until {at}]", "不稳定[，至少持续到 {at}]"),
