@@ -264,6 +264,30 @@ STORIES = {
         stops("mobile").at(40, 1),
         users_get=stay(70),
     ),
+    "reports wait at a frozen node while a server dies": story(
+        Installation(TWO_NODES, AGENTS[:1], by_line=True),
+        path_breaks("mobile", "ns1").at(0, 60),
+        freezes("ns2").at(14, 40),
+        loses_power(MOBILE).at(20, 40),
+        users_get=("unicom", UNICOM, 1, 60),
+    ),
+    "a node is frozen during its first check of a dead server": story(
+        Installation(TWO_NODES, within=90),
+        loses_power(MOBILE).at(20, 60),
+        freezes("ns2").at(27, 40),
+        users_get=("unicom", UNICOM, 1, 80),
+    ),
+    "a node loses a flattened host, and the node that assigns the agents' checks": story(
+        Installation(TWO_NODES, AGENTS[:2], CARRIERS[:2], ip_lifetime=20),
+        path_breaks("ns2", MOBILE, "ns1").at(10, 40),
+        users_get=("unicom", MOBILE, 1, 50),
+    ),
+    "a flattened host recovers while an agent is stopped": story(
+        Installation(TWO_NODES[:1], AGENTS[:1], CARRIERS[:2], ip_lifetime=5),
+        stops(MOBILE).at(5, 45),
+        stops("mobile").at(21, 60),
+        users_get=("mobile", MOBILE, 60, 90),
+    ),
     # Who decides
     "a server refuses 15 % of its connections, and five locations vote": story(
         replace(GOING_LIVE, by_line=False, avoid_unsteady=True),
@@ -337,6 +361,12 @@ STORIES = {
         users_get=("mobile", TELECOM, 115, 185),
     ),
     # What clients get
+    "a server that the users of an unsteady one do not get restarts": story(
+        ONE_NODE,
+        refuses_some(MOBILE, 0.5).at(10, 140),
+        stops(UNICOM).at(90, 15),
+        users_get=("mobile", TELECOM, 85, 150),
+    ),
     "a failover overloads the next server": story(
         ONE_NODE,
         reserves_are_small().at(0, 200),
