@@ -125,7 +125,8 @@ class Succession(Generic[State]):
         ranked = sorted(filter(None, last_states), key=self._rank)
         if not ranked:
             return None
-        best, worst = ranked[0], ranked[-1]
+        best = ranked[0]
+        worst = ranked[-1]
         fails_alike = self._trouble(best).down_at < self._trouble(worst).down_at <= self._trouble(best).failures
         return worst if fails_alike else best
 
