@@ -12,10 +12,20 @@ import math
 from collections import Counter
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
-from typing import NamedTuple, cast
+from typing import cast
 
+from trunkline.alerts.changes import (
+    addresses_of,
+    calm_since,
+    is_failure,
+    monitors_of,
+    remains_degraded,
+    was_delayed,
+    with_maintenance,
+)
 from trunkline.alerts.deaths import Dead, Deaths, where_dead, with_status
 from trunkline.alerts.text import Alert
+from trunkline.alerts.waits import Delayed, Wait
 from trunkline.documents.config import Config
 from trunkline.documents.contact_group import BAD, Event, Severity
 from trunkline.documents.failover_time import detection_time, monitor_detection_time
@@ -28,20 +38,15 @@ from trunkline.health.events import (
     Subject,
     SubjectKey,
     alert_event,
-    in_maintenance,
     is_degraded,
 )
 from trunkline.health.status import Health
-from trunkline.health.steadiness import HOLD
 from trunkline.reasons.flapping import Flaps
 from trunkline.reasons.reason import Reason
 from trunkline.runtime.supervise import skipped_on_error
 
 MAX_WAIT = 8.0
 """Seconds for which the first failure of an incident waits for other servers. The message is then out within 10 s."""
-
-MAX_SERVER_WAIT = 30.0
-"""If a round of checks takes at most this many seconds, the first failure also waits for the rest of its server."""
 
 SERVER_WAIT_STEP = 1.0
 """Seconds after which the rest of that server is looked at again."""
@@ -56,7 +61,6 @@ IncidentOf = Callable[[str], str]
 """Returns the ID of the incident of a failed address; empty if it has none."""
 
 _RECOVERIES = {"address": Event.ADDR_RESUME, "pool": Event.ADDR_POOL_AVAILABLE}
-_PARTIAL_TITLES = frozenset({"fails_for", "address_degraded", "address_fails_often"})
 
 
 @dataclass(frozen=True, slots=True)
@@ -93,38 +97,6 @@ class _Sent:
         return worst
 
 
-@dataclass(slots=True, eq=False)
-class _Wait:
-    """A time for which changes are held back. The failures of one incident share one."""
-
-    since: float
-    due: float
-    is_first: bool = True
-    """False if the beginning of the incident has been reported."""
-    round_ends: float = -math.inf
-    """When every location has checked the incident's servers once since its first failure."""
-    has_outage: bool = False
-    """Whether the incident has left a name without a working server."""
-    latest: float = math.inf
-    """Further failures do not prolong the wait beyond this time."""
-
-    def may_be_prolonged(self, now: float) -> bool:
-        """Whether this first wait has ended before a short round of checks."""
-        is_round_short = self.round_ends <= self.since + MAX_SERVER_WAIT
-        return self.is_first and is_round_short and self.due <= now < min(self.round_ends, self.latest)
-
-    def is_over(self, now: float) -> bool:
-        """A clock that is set back must not prolong the wait."""
-        return not self.since - 1 <= now < self.due
-
-
-class _Delayed(NamedTuple):
-    """The last change of a subject. It becomes an alert after the wait, unless another change comes first."""
-
-    wait: _Wait
-    change: StatusChange
-
-
 class Gate:
     """Delays and suppresses alerts.
 
@@ -134,11 +106,11 @@ class Gate:
 
     def __init__(self) -> None:
         self._sent: dict[SubjectKey, _Sent] = {}
-        self._delayed: dict[SubjectKey, _Delayed] = {}
+        self._delayed: dict[SubjectKey, Delayed] = {}
         """The changes that wait until other checks have had time to notice them."""
-        self._waits: dict[str, _Wait] = {}
+        self._waits: dict[str, Wait] = {}
         """The latest wait of each recent incident."""
-        self._flapping: dict[SubjectKey, _Delayed] = {}
+        self._flapping: dict[SubjectKey, Delayed] = {}
         """The last change of each flapping subject. It is sent when the subject has become stable."""
         self._deaths = Deaths()
         self._flaps: dict[SubjectKey, Flaps] = {}
@@ -172,7 +144,7 @@ class Gate:
     def holds_failure(self, kind: str, name: str) -> bool:
         """Whether this address or pool has failed, and its alert still waits. Any thread may ask."""
         delayed = self._delayed.get((cast(Subject, kind), name))
-        return delayed is not None and _is_failure(delayed.change)
+        return delayed is not None and is_failure(delayed.change)
 
     def ready(
         self,
@@ -213,7 +185,7 @@ class Gate:
         self.oldest_failure = min(held_times, default=math.inf)
         ready_changes += [change for change in due_changes if change.subject not in ready_subjects]
         self.look_for_deaths(availability, now, ready_changes)
-        return ready_changes + [_with_maintenance(death, config, availability) for death in self._deaths.take_due(now)]
+        return ready_changes + [with_maintenance(death, config, availability) for death in self._deaths.take_due(now)]
 
     def look_for_deaths(self, availability: Availability, now: float, undecided: Iterable[StatusChange] = ()) -> None:
         """Compares the present statuses with what was told."""
@@ -225,8 +197,8 @@ class Gate:
         for kind, name in self._delayed.keys() & self._deaths.watched.keys():
             wait, change = self._delayed[kind, name]
             present = availability.addresses[name]
-            if _is_failure(change) and where_dead(change.status) < where_dead(present) == Dead.EVERYWHERE:
-                self._delayed[kind, name] = _Delayed(wait, with_status(change, present))
+            if is_failure(change) and where_dead(change.status) < where_dead(present) == Dead.EVERYWHERE:
+                self._delayed[kind, name] = Delayed(wait, with_status(change, present))
                 wait.due = min(wait.due, now + MAX_WAIT)
 
     def _wait_for_servers(self, config: Config, now: float, is_in_doubt: Callable[[str], bool]) -> None:
@@ -266,17 +238,17 @@ class Gate:
             before = delayed.change.before
             event = alert_event(kind, before, change.status)
             has_ended = change.event not in BAD and not (event and change.status.lines)
-            if has_ended and _is_failure(delayed.change):
+            if has_ended and is_failure(delayed.change):
                 short_failure = [delayed.change]
             elif event:
                 change = replace(change, event=event, before=before)
             else:  # the subject is back in that status
                 return []
-        if _is_failure(change) and self._is_known_as_half_dead(change):
-            wait = delayed.wait if delayed else _Wait(now, now + MAX_LATER_WAIT, is_first=False)
-            self._delayed[change.subject] = _Delayed(wait, change)
+        if is_failure(change) and self._is_known_as_half_dead(change):
+            wait = delayed.wait if delayed else Wait(now, now + MAX_LATER_WAIT, is_first=False)
+            self._delayed[change.subject] = Delayed(wait, change)
             return []
-        if _is_failure(change):
+        if is_failure(change):
             return [] if self._hold_failure(change, config, now, incident_of) else [change]
         if change.status.lines and not short_failure:
             self._delay(change, now, config)
@@ -313,21 +285,21 @@ class Gate:
 
     def _delay(self, change: StatusChange, since: float, config: Config) -> None:
         """Holds a change back until all monitors have had time to notice it."""
-        monitors = _monitors_of(change.subject, config)
+        monitors = monitors_of(change.subject, config)
         times = (detection_time(monitor.interval, monitor.timeout, monitor.evaluation_count) for monitor in monitors)
-        self._delayed[change.subject] = _Delayed(_Wait(since, since + max(times, default=0.0)), change)
+        self._delayed[change.subject] = Delayed(Wait(since, since + max(times, default=0.0)), change)
 
     def _hold_failure(self, change: StatusChange, config: Config, now: float, incident_of: IncidentOf) -> bool:
         """Lets a failure wait with the others of its incident. Returns False for a pool that an operator has taken
         out, because no check has more to say about that."""
         kind, name = change.subject
         if kind == "address":
-            wait = self._wait_of(incident_of(name), _monitors_of(change.subject, config), now)
+            wait = self._wait_of(incident_of(name), monitors_of(change.subject, config), now)
         elif member := self._failed_member(change.subject, config):
             wait = self._delayed["address", member].wait
         else:
             return False
-        self._delayed[change.subject] = _Delayed(wait, change)
+        self._delayed[change.subject] = Delayed(wait, change)
         if flapping := self._flapping.get(change.subject):  # it must not be called stable meanwhile
             flapping.wait.due = max(flapping.wait.due, now + 2 * MAX_LATER_WAIT)
         return True
@@ -338,7 +310,7 @@ class Gate:
         """That a name has no working server is told as quickly as the beginning of its incident."""
         kind, name = change.subject
         delayed = self._delayed.get(change.subject)
-        if kind != "pool" or delayed is None or delayed.wait.has_outage or not _is_failure(change):
+        if kind != "pool" or delayed is None or delayed.wait.has_outage or not is_failure(change):
             return
         all_settings = {config.access_domains[key].settings for key in config.domains_of_pool.get(name, ())}
         if any(not any(availability.pools[pool].available for pool in used.pool_names) for used in all_settings):
@@ -348,10 +320,10 @@ class Gate:
 
     def _failed_member(self, pool: SubjectKey, config: Config) -> str | None:
         """The address of the pool whose failure waits for the shortest time."""
-        waiting = (name for name in _addresses_of(pool, config) if self.holds_failure("address", name))
+        waiting = (name for name in addresses_of(pool, config) if self.holds_failure("address", name))
         return min(waiting, key=lambda name: self._delayed["address", name].wait.due, default=None)
 
-    def _wait_of(self, incident: str, monitors: list[Monitor], now: float) -> _Wait:
+    def _wait_of(self, incident: str, monitors: list[Monitor], now: float) -> Wait:
         """The wait for a new failure in this incident.
 
         The first failure waits for the time that checks need to decide, but at most MAX_WAIT. With slow monitors,
@@ -361,9 +333,9 @@ class Gate:
         wait = self._waits.get(incident)
         if wait is None:
             one_round = max((detection_time(monitor.interval, monitor.timeout, 1) for monitor in monitors), default=0)
-            wait = _Wait(now, now + seconds, round_ends=now + one_round)
+            wait = Wait(now, now + seconds, round_ends=now + one_round)
         elif wait.is_over(now):
-            wait = _Wait(now, now, is_first=False, round_ends=wait.round_ends, has_outage=wait.has_outage)
+            wait = Wait(now, now, is_first=False, round_ends=wait.round_ends, has_outage=wait.has_outage)
         if not wait.is_first:
             wait.due = min(max(now + seconds, wait.round_ends), wait.since + MAX_LATER_WAIT, wait.latest)
         self._waits[incident] = wait
@@ -396,13 +368,13 @@ class Gate:
             del self._flapping[subject]
         for subject, change in (stable_changes | self._take_delayed(now)).items():
             is_stable = subject in stable_changes
-            at = change.status.at if _is_failure(change) and not is_stable else now
+            at = change.status.at if is_failure(change) and not is_stable else now
             due_change = replace(change, status=replace(change.status, at=at), is_stable=is_stable)
-            yield _with_maintenance(due_change, config, availability)
+            yield with_maintenance(due_change, config, availability)
 
     def _take_delayed(self, now: float) -> dict[SubjectKey, StatusChange]:
         """Removes and returns the delayed changes that are due, but only as many as a first message may have."""
-        counts: Counter[_Wait] = Counter()
+        counts: Counter[Wait] = Counter()
         due_changes = {}
         for subject, (wait, change) in self._delayed.items():
             if wait.is_over(now):
@@ -425,7 +397,7 @@ class Gate:
         waiting = [
             (incident_of(name), wait)
             for (kind, name), (wait, change) in self._delayed.items()
-            if kind == "address" and _is_failure(change)
+            if kind == "address" and is_failure(change)
         ]
         due_incidents = {incident for incident, wait in waiting if incident and wait.is_over(now)}
         for incident, wait in waiting:
@@ -455,16 +427,16 @@ class Gate:
             return Decision(severity, Reason("unsent_in_maintenance"))
         if change.stays_down:
             if flapping := self._flapping.get(change.subject):
-                self._flapping[change.subject] = _Delayed(flapping.wait, replace(change, stays_down=False))
+                self._flapping[change.subject] = Delayed(flapping.wait, replace(change, stays_down=False))
             self._deaths.note_sent(change, is_flapping=sent.is_flapping)
             return Decision(sent.note(is_problem, severity, at), is_flapping=sent.is_flapping, is_death=True)
         was_flapping = sent.is_flapping
-        is_new_failure = is_problem and sent.severity is None and not _remains_degraded(change, sent.recovered)
+        is_new_failure = is_problem and sent.severity is None and not remains_degraded(change, sent.recovered)
         is_relapse = is_new_failure and at - sent.recovered < window and not change.is_drill
         if is_relapse:
             sent.is_flapping = True
         if sent.is_flapping:
-            self._flapping[change.subject] = _Delayed(_Wait(at, _calm_since(change) + window), change)
+            self._flapping[change.subject] = Delayed(Wait(at, calm_since(change) + window), change)
         has_become_critical = is_problem and is_critical and sent.severity is not Severity.CRITICAL
         if was_flapping and not has_become_critical:
             self._deaths.note_flap(change)
@@ -509,63 +481,15 @@ class Gate:
             change = StatusChange(problem_event or _RECOVERIES[kind], subject, status, healthy_status)
             self._deaths.restore(change, logged_alerts, is_flapping=sent.is_flapping)
             if sent.is_flapping:
-                wait = _Wait(last_alert_at, last_alert_at + config.settings.alerts.flapping_seconds)
-                self._flapping[subject] = _Delayed(wait, replace(change, before=None))
-            elif problem_event and _was_delayed(change, logged_alerts, since):
+                wait = Wait(last_alert_at, last_alert_at + config.settings.alerts.flapping_seconds)
+                self._flapping[subject] = Delayed(wait, replace(change, before=None))
+            elif problem_event and was_delayed(change, logged_alerts, since):
                 self._delay(change, status.at, config)
-                if _is_failure(change):
+                if is_failure(change):
                     self._delayed[subject].wait.due = status.at
         self._config = None  # the log may have subjects that are disabled by now
 
 
-def _with_maintenance(change: StatusChange, config: Config, availability: Availability) -> StatusChange:
-    """A drain may have begun while the change waited."""
-    planned = in_maintenance(*change.subject, config, availability)
-    return replace(change, status=replace(change.status, planned=planned))
-
-
-def _was_delayed(problem: StatusChange, logged_alerts: Sequence[Alert], since: float) -> bool:
-    """Whether the last status that an earlier process has recorded was still waiting for its alert."""
-    status = problem.status
-    if not logged_alerts:
-        return since <= status.at
-    last = logged_alerts[-1]
-    if last.event not in BAD:
-        return last.at <= status.at
-    was_partial = last.reasons is not None and not last.reasons.title.codes.isdisjoint(_PARTIAL_TITLES)
-    return was_partial and _is_failure(problem) and last.at < status.at
-
-
-def _calm_since(change: StatusChange) -> float:
-    """When the subject last failed or recovered. One whose hold ends has already been calm for that long."""
-    ends_hold = change.event not in BAD and change.before is not None and "unsteady" in change.before.reason.codes
-    return change.status.at - HOLD if ends_hold else change.status.at
-
-
-def _is_recent(wait: _Wait, now: float) -> bool:
+def _is_recent(wait: Wait, now: float) -> bool:
     """Whether further failures may still follow that began with those of this wait."""
     return wait.since - 1 <= now < max(wait.round_ends, wait.due + MAX_WAIT)
-
-
-def _is_failure(change: StatusChange) -> bool:
-    """Whether the subject has gone down, at least for further lines."""
-    kind, _ = change.subject
-    return change.event in BAD and not is_degraded(kind, change.status)
-
-
-def _remains_degraded(change: StatusChange, recovered_at: float) -> bool:
-    """Whether the subject has been degraded ever since its recovery, so that this change is not a new failure."""
-    kind, _ = change.subject
-    return is_degraded(kind, change.status) and change.before is not None and change.before.at == recovered_at
-
-
-def _addresses_of(subject: SubjectKey, config: Config) -> list[str]:
-    """The address itself, or the addresses of a pool."""
-    kind, key = subject
-    is_pool = kind == "pool" and key in config.pools
-    return [ref.address for ref in config.pools[key].addresses] if is_pool else [key]
-
-
-def _monitors_of(subject: SubjectKey, config: Config) -> list[Monitor]:
-    addresses = (config.addresses[name] for name in _addresses_of(subject, config) if name in config.addresses)
-    return [config.monitors[ref.monitor] for address in addresses for ref in address.monitors]
