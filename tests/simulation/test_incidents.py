@@ -1,5 +1,6 @@
 """What a whole node records about a half-dead server, a frozen process and a clock that is set."""
 
+import re
 from dataclasses import replace
 
 import pytest
@@ -7,8 +8,9 @@ import pytest
 from tests.simulation.installation import Installation, on
 from tests.simulation.play import play
 from tests.simulation.processes import FIRST_DAY
-from tests.simulation.story import Story, clock_is_wrong, freezes, refuses_some, stops
+from tests.simulation.story import Story, clock_is_wrong, freezes, link_loses, refuses_some, reserves_are_small, stops
 from tests.simulation.written_stories import AGENTS, MOBILE, SERVERS
+from trunkline.client.incident_report import report_of
 
 ONE_NODE = Installation((on("", "ns1"),), AGENTS, by_line=True)
 
@@ -25,8 +27,25 @@ def test_a_half_dead_server_is_one_incident_from_its_first_failed_check(avoid_un
     (incident,) = incidents_after(200, refuses_some(MOBILE, 0.5).at(50, 150), installation=installation)
     assert incident.began.low <= FIRST_DAY + 50 <= incident.began.high <= FIRST_DAY + 80
     assert 35 <= incident.failed_percent <= 65
-    assert incident.summary.endswith(f"with {incident.failed_percent} % failed checks")
+    assert incident.summary.endswith(f"with {incident.failed_percent} % failed checks at 4 of 4 locations")
     assert incident.cause_kind == "server"
+
+
+def test_the_lossy_uplink_of_one_agent_is_not_called_an_outage():
+    installation = replace(ONE_NODE, avoid_unsteady=True, within=10)
+    incident, *_ = incidents_after(70, link_loses("mobile", 0.2).at(10, 50), installation=installation)
+    assert "may have had failed requests" in incident.summary
+    assert incident.summary.endswith("failed checks at 1 of 4 locations")
+    assert not re.search(r"no service|no connection|\d s to \d", str(report_of(incident)))
+
+
+def test_a_failover_that_overloads_the_next_server_has_no_upper_bound():
+    faults = reserves_are_small().at(0, 200), stops(MOBILE).at(10, 50)
+    incidents = incidents_after(130, *faults, installation=replace(ONE_NODE, avoid_unsteady=True, flapping_seconds=300))
+    report = str(report_of(min(incidents, key=lambda incident: incident.detected)))
+    assert "Without service, users on mobile: at least" in report
+    assert "also on other lines" in report
+    assert not re.search(r"up to|\d s to \d", report)
 
 
 def test_an_outage_that_began_while_the_node_was_frozen_may_have_begun_with_that():

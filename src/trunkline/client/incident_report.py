@@ -19,7 +19,7 @@ def report_of(incident: LoggedIncident) -> Reason:
     sentences = (
         Reason("report_title", id=incident.id, summary=incident.summary_reason),
         Reason("report_names", names=tuple(names), more=more_names or None),
-        *(Reason("report_users", users=users_of(line), length=length_of(line.seconds)) for line in timelines),
+        *(Reason("report_users", users=users_of(line), length=incident.length_on(line)) for line in timelines),
         *causes_of(incident),
         *course_of(incident),
         Reason("report_method"),
@@ -38,7 +38,9 @@ def causes_of(incident: LoggedIncident) -> Iterator[Reason]:
         yield Reason("report_cause", kind=kind, name=name, cause=cause.reason, beside=tuple(cause.beside) or None)
     if more := incident.further_causes:
         yield Reason("report_more_causes", count=more)
-    if incident.failed_percent:
+    if incident.partial_reason:
+        yield incident.partial_reason
+    elif incident.failed_percent:  # from a node of an earlier release
         yield Reason("report_failed_checks", percent=incident.failed_percent)
 
 

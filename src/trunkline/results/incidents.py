@@ -35,6 +35,11 @@ def length_of(seconds: Bounds) -> Reason:
     return most if least == most else Reason("between_lengths", least=least, most=most)
 
 
+def at_least(seconds: float) -> Reason:
+    """A length without an upper bound."""
+    return Reason("length_at_least", least=duration(math.floor(seconds))) if seconds >= 1 else Reason("length_unknown")
+
+
 @dataclass(frozen=True)
 class Period:
     """A time in which users had no service. `ended` is null while it lasts. `level` says why:
@@ -109,6 +114,7 @@ class LoggedIncident:
     `cause`           what the failures share: a server, an IP address, a carrier's view, a site, or a revision
     `revision`        the one that changed a failed object just before
     `failed_percent`  the share of failed checks, if only some have failed
+    `partial_reason`  what the checks saw, if any server failed only some. Upper bounds and lines are then estimates
     `clock_step`      the seconds by which the node's clock was set meanwhile; all times follow the new clock
 
     `names` has the busiest few of `name_count`, and `causes` the first few of `cause_count`. If several of them are
@@ -143,6 +149,11 @@ class LoggedIncident:
     failed_percent: int | None = None
     clock_step: float = 0.0
     server_causes: tuple[Cause, ...] = ()
+    partial_reason: Reason | None = None
+
+    def length_on(self, timeline: Timeline) -> Reason:
+        """The time without service on one of its lines, with the bounds that hold."""
+        return at_least(timeline.seconds.low) if self.partial_reason else length_of(timeline.seconds)
 
     @property
     def shown_causes(self) -> tuple[Cause, ...]:

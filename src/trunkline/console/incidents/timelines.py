@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 from typing import NamedTuple
 
-from trunkline.client.incident_report import length_of, users_of
+from trunkline.client.incident_report import users_of
 from trunkline.console.i18n import Translator
 from trunkline.console.parts.markup import Markup, html_tag, item, join_markup, span
 from trunkline.results.incidents import LoggedIncident, Timeline
@@ -30,7 +30,7 @@ def timelines(t: Translator, incident: LoggedIncident, now: float) -> Markup:
     """A row for each line, a row for the periods without reports, and the legend."""
     axis = Axis(incident.began.low, incident.caches_expired or now)
     rows = [
-        _row(_title(t, line), t.reason(length_of(line.seconds)), join_markup(*_bars(line, axis)))
+        _row(_title(t, line), t.reason(incident.length_on(line)), join_markup(*_bars(line, axis)))
         for line in incident.timelines
     ]
     for location in dict.fromkeys(gap.location for gap in incident.gaps):

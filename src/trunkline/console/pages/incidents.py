@@ -83,7 +83,8 @@ class _IncidentList(RefreshTask):
             names = _listed(t, incident.typed_names or incident.names, incident.name_count)
             causes = _listed(t, [cause.name for cause in incident.causes], incident.cause_count)
             for timeline in incident.timelines:
-                seconds = math.floor(timeline.seconds.low), math.ceil(timeline.seconds.high)
+                most = "" if incident.partial_reason else math.ceil(timeline.seconds.high)
+                seconds = math.floor(timeline.seconds.low), most
                 rows.append([incident.id, began, ended, names, causes, line_users(t, timeline.line), *seconds])
         if len(incidents) == MAX_LISTED:
             rows.append([t("Only the newest {count} incidents are listed.", count=MAX_LISTED)])

@@ -81,7 +81,8 @@ class Failure:
     `lines`           those that cannot reach the address, if others can
     `is_checked`      False if no check has found it, because an operator has taken the object out of service
     `revision`        the one that changed the object just before; 0 if none did
-    `failed_percent`  the share of failed checks; 0 unless only some have failed
+    `failed_percent`  the share of failed checks; 0 unless only some have failed. It is that at `failing_locations` of
+                      all `locations`; both are 0 in records of earlier releases
     `clock_step`      the seconds by which the clock was set meanwhile. All times but `logged_at` have moved with it
     """
 
@@ -101,6 +102,8 @@ class Failure:
     failed_percent: int = 0
     clock_step: float = 0.0
     logged_at: float | None = None
+    failing_locations: int = 0
+    locations: int = 0
 
     @property
     def id(self) -> FailureId:
@@ -149,7 +152,15 @@ class Failure:
         began = Bounds(min(self.began.low, onset.began.low), self.began.high)
         interruptions = tuple(map(widened, self.interruptions))
         lines = () if onset.is_widespread else self.lines
-        return replace(self, began=began, interruptions=interruptions, lines=lines, failed_percent=onset.failed_percent)
+        return replace(
+            self,
+            began=began,
+            interruptions=interruptions,
+            lines=lines,
+            failed_percent=onset.failed_percent,
+            failing_locations=onset.failing_locations,
+            locations=onset.locations,
+        )
 
 
 class Onset(NamedTuple):
@@ -159,6 +170,8 @@ class Onset(NamedTuple):
     failed_percent: int = 0
     is_widespread: bool = False
     """Whether most locations see the partial failure, so that no carrier is its cause."""
+    failing_locations: int = 0
+    locations: int = 0
 
 
 class _Finding(NamedTuple):
@@ -172,7 +185,7 @@ def onset_of(reports: Iterable[Report], gaps: Iterable[ReportGap], config: Confi
     began = _failure_time(counted, gaps, config, now)
     if partial := partial_failure(counted, config):
         began = Bounds(min(began.low, partial.earliest), min(began.high, partial.first_failed))
-        return Onset(began, partial.failed_percent, partial.is_widespread)
+        return Onset(began, partial.failed_percent, partial.is_widespread, partial.failing_locations, partial.locations)
     return Onset(began)
 
 

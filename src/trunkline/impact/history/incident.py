@@ -108,6 +108,12 @@ class Incident:
         shares = {failure.cause: failure.failed_percent for failure in self.failures if failure.failed_percent}
         return max(shares.values()) if len(shares) == len(self.objects) else None
 
+    @cached_property
+    def worst_partial_failure(self) -> Failure | None:
+        """The failure with the highest share of failed checks, among the last partial ones of each server."""
+        last = {failure.cause: failure for failure in self.failures if failure.failed_percent}
+        return max(last.values(), key=lambda failure: failure.failed_percent, default=None)
+
     def cause(self, config: Config) -> SharedCause:
         """What the failures share."""
         shared = self._shared_by(config)
@@ -128,7 +134,8 @@ class Incident:
             return SharedCause("configuration", Reason("cause_out_of_service", servers=listed, more=more))
         if all(failure.lines for failure in self.failures):
             lines = widest_lines(line for failure in self.failures for line in failure.lines)
-            return SharedCause("carrier", Reason("cause_carrier", lines=lines, servers=listed, more=more))
+            code = "cause_checks_from" if self.failed_percent else "cause_carrier"
+            return SharedCause("carrier", Reason(code, lines=lines, servers=listed, more=more))
         endpoint, *others = {failure.endpoint for failure in self.failures}
         if len(self.servers) > 1 and not (others or servers.of(self.servers[0]).is_named):
             return SharedCause("ip", Reason("cause_ip", endpoint=endpoint, count=len(self.servers)))

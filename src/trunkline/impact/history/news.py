@@ -138,8 +138,10 @@ class IncidentNews:
         incident = self.find(id)
         return described(incident, (), self._now, self._naming) if incident else None
 
-    def _find_last_outage_length(self, id: str) -> Reason:
+    def _find_last_outage_length(self, id: str) -> Reason | None:
         incident = self.find(id)
+        if incident and incident.worst_partial_failure:
+            return None
         return last_outage_length(incident.interruptions if incident else (), self._now)
 
     def _unite(self, groups: Iterable[frozenset[str]]) -> tuple[frozenset[str], list[str]]:

@@ -32,6 +32,8 @@ class PartialFailure(NamedTuple):
     failed_percent: int
     is_widespread: bool
     """Whether most locations have found failed checks."""
+    failing_locations: int
+    locations: int
 
 
 class _Trouble(NamedTuple):
@@ -73,7 +75,10 @@ def partial_failure(reports: Sequence[Report], config: Config) -> PartialFailure
     certain = (trouble.report.steadiness.first_failed for trouble in troubles if trouble.is_certain)
     percent = min(99, max(1, round(100 * share)))
     is_widespread = 2 * len(troubles) > len(reports)
-    return PartialFailure(first_failed - unnoticed, min(certain, default=math.inf), percent, is_widespread)
+    failing = len({trouble.report.place for trouble in troubles})
+    locations = len({report.place for report in reports})
+    certain_since = min(certain, default=math.inf)
+    return PartialFailure(first_failed - unnoticed, certain_since, percent, is_widespread, failing, locations)
 
 
 def fails_where_up(reports: Iterable[Report]) -> bool:

@@ -20,7 +20,17 @@ from trunkline.impact.typed_names import Naming
 from trunkline.lines.catalogue import DEFAULT
 from trunkline.reasons.durations import duration
 from trunkline.reasons.reason import Reason
-from trunkline.results.incidents import LEVELS, Bounds, Cause, LoggedIncident, Period, ReportGap, Timeline, length_of
+from trunkline.results.incidents import (
+    LEVELS,
+    Bounds,
+    Cause,
+    LoggedIncident,
+    Period,
+    ReportGap,
+    Timeline,
+    at_least,
+    length_of,
+)
 
 MAX_LISTED = 20
 """The number of causes and gaps that are listed for an incident."""
@@ -46,9 +56,10 @@ def described(incident: Incident, gaps: Iterable[ReportGap], now: float, naming:
     repeats = max(Counter(failure.cause for failure in failures).values())
     shown = naming.shown(frozenset(period.names for period in interruptions))
     timelines = _timelines(interruptions, now)
-    summary = _summary(interruptions, timelines, now, naming)
-    if incident.failed_percent:
-        summary = Reason("with_failed_checks", summary=summary, percent=incident.failed_percent)
+    partial = incident.worst_partial_failure
+    summary = _summary(interruptions, timelines, now, naming, has_upper_bound=partial is None)
+    if partial and incident.failed_percent:
+        summary = _about_checks("with_failed_checks", partial, summary=summary)
     elif repeats > 1:
         summary = Reason("in_failures", summary=summary, count=repeats)
     until = incident.ended.high if incident.ended else now
@@ -83,7 +94,14 @@ def described(incident: Incident, gaps: Iterable[ReportGap], now: float, naming:
         revision=incident.revision,
         failed_percent=incident.failed_percent,
         clock_step=max((failure.clock_step for failure in failures), key=abs),
+        partial_reason=_about_checks("report_partial", partial, name=partial.cause[1]) if partial else None,
     )
+
+
+def _about_checks(code: str, partial: Failure, **parameters: object) -> Reason:
+    """A sentence with the share of failed checks, and how many locations have seen them."""
+    failing = partial.failing_locations or None
+    return Reason(code, percent=partial.failed_percent, failing=failing, count=partial.locations or None, **parameters)
 
 
 def outage_spans(interruptions: Iterable[Interruption], now: float) -> list[Span]:
@@ -158,11 +176,17 @@ def _moves(failure: Failure) -> Iterator[float]:
 
 
 def _summary(
-    interruptions: Sequence[Interruption], timelines: Sequence[Timeline], now: float, naming: Naming
+    interruptions: Sequence[Interruption],
+    timelines: Sequence[Timeline],
+    now: float,
+    naming: Naming,
+    *,
+    has_upper_bound: bool,
 ) -> Reason:
     """One sentence about the worst that has happened. What still lasts comes before what is over.
 
-    Every length in it is the time without service, with both its bounds.
+    Every length in it is the time without service, with the bounds that hold. Checks can miss a partial failure for
+    any time and on any line, so it has no upper bound.
     """
 
     def rank(period: Interruption) -> tuple[bool, int]:
@@ -178,9 +202,17 @@ def _summary(
     is_down = worst[0].audience.level == "down"
     if not worst[0].ended:
         return about("down_for_users" if is_down else "users_get_failing_server", worst)
+    longest = max((timeline.seconds for timeline in timelines), key=lambda seconds: seconds.high)
+    if not has_upper_bound:
+        certain = [period for period in worst if seconds_without_service([period], 0.0, math.inf, now).low >= 1]
+        if not certain:
+            shown = naming.shown(frozenset(period.names for period in interruptions))
+            return with_subject("may_have_failed", shown.typed[0], shown.total)
+        least = min(timeline.seconds.low for timeline in _timelines(certain, now))
+        summary = about("was_down" if is_down else "had_no_service_for", certain, length=at_least(least))
+        return Reason("others_may_have_failed", summary=summary)
     if is_down:
         return about("was_down", worst, length=length_of(seconds_without_service(worst, 0.0, math.inf, now)))
-    longest = max((timeline.seconds for timeline in timelines), key=lambda seconds: seconds.high)
     if longest.low < 1:
         return about("had_no_service", interruptions, length=duration(math.ceil(longest.high)))
     return about("had_no_service_for", interruptions, length=length_of(longest))

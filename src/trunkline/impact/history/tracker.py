@@ -425,6 +425,8 @@ class IncidentTracker:
             is_checked=is_checked,
             revision=self._revision_before(cause, began, config, is_checked=is_checked),
             failed_percent=onset.failed_percent,
+            failing_locations=onset.failing_locations,
+            locations=onset.locations,
         )
         return self.incidents.add(failure, config.settings.alerts.flapping_seconds)
 

@@ -33,7 +33,16 @@ HALF_DEAD = "half_dead"
 CLOCK = "clock"
 DAY = "day"
 
-OPTIONAL_FIELDS = ("endpoint", "is_checked", "revision", "failed_percent", "clock_step", "logged_at")
+OPTIONAL_FIELDS = (
+    "endpoint",
+    "is_checked",
+    "revision",
+    "failed_percent",
+    "clock_step",
+    "logged_at",
+    "failing_locations",
+    "locations",
+)
 """Fields of a failure that are logged as they are. Entries of earlier releases lack them."""
 
 

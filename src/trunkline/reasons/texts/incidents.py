@@ -21,7 +21,7 @@ TEXTS = {
         "[{name} was][{names} were] down for {length}, for {users}",
         "[{name}][{names}] 曾对{users}不可用，历时 {length}",
     ),
-    "back_after": Text("[{name} is][{names} are] back after {length}", "[{name}][{names}] 已恢复，中断 {length}"),
+    "back_after": Text("[{name} is][{names} are] back[ after {length}]", "[{name}][{names}] 已恢复[，中断 {length}]"),
     "users_get_failing_server": Text(
         "[{name}][{names}]: {users} get a failing server",
         "[{name}][{names}]：{users}仍解析到异常的服务器",
@@ -34,6 +34,16 @@ TEXTS = {
     "had_no_service_for": Text(
         "[{name}][{names}]: {users} had no service for {length}",
         "[{name}][{names}]：{users}的服务中断 {length}",
+    ),
+    "may_have_failed": Text(
+        "[{name}][{names}]: some users may have had failed requests", "[{name}][{names}]：部分用户的请求可能曾失败"
+    ),
+    "others_may_have_failed": Text("{summary}; other requests may have failed too", "{summary}；其他请求也可能曾失败"),
+    "length_at_least": Text("at least {least}", "{least}以上"),
+    "length_unknown": Text("unknown", "未知"),
+    "cause_checks_from": Text(
+        "failed checks from {lines:, } to {servers:, }[ and {more:,} more]",
+        "从{lines:、}对 {servers:、}[ 及另外 {more:,} 个地址] 的部分检查失败",
     ),
     "cause_server": Text("failure of {name}", "{name} 故障"),
     "cause_on_server": Text("failure of {names} on {name}", "{name} 上的 {names} 故障"),
@@ -52,7 +62,10 @@ TEXTS = {
         "{servers:, }[ and {more:,} more] out of service", "{servers:、}[ 及另外 {more:,} 个] 不可用"
     ),
     "after_revision": Text("{cause}, just after revision {revision}", "{cause}，紧随配置版本 {revision} 之后"),
-    "with_failed_checks": Text("{summary}, with {percent} % failed checks", "{summary}，检查失败率 {percent}%"),
+    "with_failed_checks": Text(
+        "{summary}, with {percent} % failed checks[ at {failing} of {count:location|locations}]",
+        "{summary}，[{count} 个探测点中 {failing} 个的]检查失败率 {percent}%",
+    ),
     "in_failures": Text("{summary}, in {count} failures", "{summary}，共故障 {count} 次"),
     "users_first": Text("{headline} ({title})", "{headline}（{title}）"),
     "recovered_after": Text("{title} after {length}", "{title}，历时 {length}"),
@@ -73,6 +86,12 @@ TEXTS = {
     "report_shared_cause": Text("In short: {cause}", "概述：{cause}"),
     "report_failed_checks": Text(
         "Failed checks: {percent} %, so only some requests failed", "检查失败率：{percent}%，因此只有部分请求失败"
+    ),
+    "report_partial": Text(
+        "Failed checks of {name}: {percent} %[ at {failing} of {count:location|locations}]. Requests may have failed "
+        "also on other lines, or not at all if the fault was in a location's own network",
+        "{name} 的检查失败率：{percent}%[（{count} 个探测点中的 {failing} 个）]。其他线路的请求也可能曾失败；"
+        "如果故障出在探测点自身的网络，用户也可能未受影响",
     ),
     "report_clock_ahead": Text(
         "The clock of this node was set ahead by {length} meanwhile. All times follow the new clock",
@@ -106,7 +125,8 @@ TEXTS = {
         "本节点可能未在运行：{first} 起[，至 {last}]",
     ),
     "report_method": Text(
-        "The bounds follow from the health checks and the TTL. Resolvers that keep answers for longer are not covered",
-        "上下限根据健康检查和 TTL 推算，不包括缓存时间超过 TTL 的 Local DNS",
+        "The bounds follow from the health checks and the TTL. They do not cover failures that the checks missed, "
+        "or resolvers that keep answers for longer",
+        "上下限根据健康检查和 TTL 推算，不包括检查未发现的故障，以及缓存时间超过 TTL 的 Local DNS",
     ),
 }
