@@ -6,6 +6,7 @@ import sys
 from collections.abc import AsyncIterator
 from contextlib import asynccontextmanager
 from dataclasses import replace
+from pathlib import Path
 from typing import Any
 from urllib.parse import unquote
 
@@ -15,10 +16,20 @@ from apprise.plugins.opsgenie import OPSGENIE_API_LOOKUP
 from apprise.plugins.pagerduty import PAGERDUTY_API_LOOKUP
 
 from tests.alerts.sent_alerts import Results, alert, group, running
+from tests.support import given
+from tests.support.in_process_node import DOWN, UP, NodeHarness, web
+from tests.support.waiting import wait_until
 from trunkline.alerts.attempt import send_test
 from trunkline.alerts.delivery import Delivery
+from trunkline.alerts.pages import Pages
 from trunkline.alerts.text import AffectedUsers, Alert
-from trunkline.documents.contact_group import Event
+from trunkline.documents.contact_group import Event, Severity
+from trunkline.documents.node_documents import ClusterNode, Installation, NodeSchema
+from trunkline.documents.settings import AlertSettings, Settings
+from trunkline.health.events import AlertReasons
+from trunkline.node.loops.installation_id import key_scopes
+from trunkline.reasons.reason import Reason, text
+from trunkline.replication.schema import own_schema
 
 pytestmark = pytest.mark.anyio
 
@@ -32,13 +43,15 @@ class Service:
     def __init__(self) -> None:
         self.events: list[str] = []
         self.webhook_ids: list[str] = []
-        self._open: dict[object, int] = {}
+        self.open: dict[object, int] = {}
         self._count = 0
+        self.priorities: list[str] = []
+        self.may_close = True
 
     async def accept(self, reader: asyncio.StreamReader, writer: asyncio.StreamWriter) -> None:
         head = (await reader.readuntil(b"\r\n\r\n")).decode()
-        body = await reader.readexactly(int(head.lower().partition("content-length: ")[2].partition("\r\n")[0]))
-        status = 413 if len(body) > 100_000 else self._respond(head.split()[1], head, json.loads(body))
+        body = await reader.readexactly(int(head.lower().partition("content-length: ")[2].partition("\r\n")[0] or 0))
+        status = 413 if len(body) > 100_000 else self._respond(head.split()[1], head, json.loads(body or "{}"))
         content = '{"requestId": "1"}'
         writer.write(f"HTTP/1.1 {status} Status\r\nContent-Length: {len(content)}\r\n\r\n{content}".encode())
         writer.close()
@@ -46,6 +59,8 @@ class Service:
     def _respond(self, path: str, head: str, body: dict[str, Any]) -> int:
         if path == "/hook":
             self.webhook_ids += [entry["id"] for entry in body["alerts"]]
+        elif not self.may_close and ("/close" in path or body.get("event_action") == "resolve"):
+            return 403
         elif path == "/v2/enqueue":
             if body["routing_key"] != KEY or len(body.get("payload", {}).get("summary", "")) > 1024:
                 return 400
@@ -54,6 +69,9 @@ class Service:
             return 401
         elif path == "/v2/alerts":
             self._create(body.get("alias"))
+            self.priorities.append(body["priority"])
+        elif path == "/v2/alerts/requests/1":
+            return 200
         elif path.endswith("/close?identifierType=alias"):
             self._close(unquote(path.split("/")[3]))
         else:
@@ -61,14 +79,14 @@ class Service:
         return 202
 
     def _create(self, key: str | None) -> None:
-        if key not in self._open:
+        if key not in self.open:
             self._count += 1
-            self._open[key or object()] = self._count
+            self.open[key or object()] = self._count
             self.events.append(f"open {self._count}")
 
     def _close(self, key: str | None) -> None:
-        if key in self._open:
-            self.events.append(f"close {self._open.pop(key)}")
+        if key in self.open:
+            self.events.append(f"close {self.open.pop(key)}")
 
 
 @asynccontextmanager
@@ -85,9 +103,21 @@ async def serving(monkeypatch: pytest.MonkeyPatch) -> AsyncIterator[tuple[Servic
 
 
 def alert_of(word: str, number: int) -> Alert:
-    """`a1` is the failure of server a with cause 1, and `+a1` its end."""
-    event = Event.ADDR_RESUME if word[0] == "+" else Event.ADDR_ALERT
-    return replace(alert(number, event, body="why " * 500), key=word[-2], cause=int(word[-1]))
+    """`a1` is the failure of server a with cause 1, `!a1` a critical one, and `+a1` its end. With `-a1`, the server is
+    disabled. A capital letter is a pool."""
+    event = Event.ADDR_RESUME if word[0] in "+-" else Event.ADDR_ALERT
+    return replace(
+        alert(number, event, body="why " * 500),
+        kind="pool" if word[-2].isupper() else "address",
+        key=word[-2],
+        cause=int(word[-1]),
+        severity=Severity.CRITICAL if word[0] == "!" else Severity.WARNING,
+        reasons=AlertReasons(Reason("alert_disabled", address="a"), text("why")) if word[0] == "-" else None,
+    )
+
+
+PROCESSES = {"restart": ("production", ""), "staging": ("staging", ""), "older": ("",)}
+"""The `key_scopes` of the process that sends the following messages."""
 
 
 STORIES = {
@@ -96,6 +126,21 @@ STORIES = {
     "one of two servers fails anew": [("a1 b1", "open 1"), ("+a1", "-"), ("a2", "open 2"), ("+a2", "close 2")],
     "another process sends the end": [("b1 a1", "open 1"), ("restart", ""), ("+b7 +a7", "close 1")],
     "a failure is over before its message": [("a1 +a1", "")],
+    "the only server of a pool is disabled": [("a1 A1", "open 1"), ("-a1", "close 1"), ("a2", "open 2")],
+    "one of two servers is disabled": [("a1 b1", "open 1"), ("-a1", "-"), ("+b1", "close 1")],
+    "it fails anew before that is sent": [("a1", "open 1"), ("-a1 a1", "close 1,open 2")],
+    "an end was lost": [("a1", "open 1"), ("a2", "close 1,open 2"), ("+a2", "close 2")],
+    "an end was lost in a restart": [("a1", "open 1"), ("restart", ""), ("a1", "close 1,open 2")],
+    "a warning becomes critical": [("a1", "open 1"), ("!b1", "close 1,open 2"), ("!c1", "")],
+    "two installations": [("a1", "open 1"), ("staging", ""), ("a1", "open 2"), ("+a1", "close 2")],
+    "an upgrade": [("older", ""), ("a1", "open 1"), ("restart", ""), ("+a1", "close 1")],
+    "it gets worse after an upgrade": [
+        ("older", ""),
+        ("a1", "open 1"),
+        ("restart", ""),
+        ("a1", "open 2"),
+        ("+a1", "close 2,close 1"),
+    ],
 }
 """The alerts of each message, and what happens at the service. With `-`, it gets no request."""
 
@@ -107,11 +152,11 @@ async def test_one_incident_opens_and_closes_one_alert(
 ) -> None:
     monkeypatch.setattr("trunkline.alerts.pace.Pace.pause", lambda *arguments, **options: 0.0)
     results = Results()
-    delivery = Delivery(results)
+    delivery = Delivery(results, key_scopes=lambda: PROCESSES["restart"])
     async with serving(monkeypatch) as (service, _):
         for words, events in story:
-            if words == "restart":
-                delivery = Delivery(results)
+            if words in PROCESSES:
+                delivery = Delivery(results, key_scopes=lambda words=words: PROCESSES[words])
                 continue
             for number, word in enumerate(words.split()):
                 delivery.take(alert_of(word, number), [group(url.format(key=KEY))])
@@ -128,6 +173,69 @@ async def test_a_test_message_needs_the_right_key(url: str, monkeypatch: pytest.
         right, wrong = await send_test(group(url.format(key=KEY), url.format(key="wrong-key")))
     assert (right.detail, service.events) == ("sent", ["open 1"])
     assert wrong.detail.startswith("the service returned HTTP 40")
+
+
+async def deliver(word: str, url: str) -> None:
+    results = Results()
+    delivery = Delivery(results)
+    delivery.take(alert_of(word, 1), [group(url.format(key=KEY))])
+    async with running(delivery):
+        (outcome,) = await results.next()
+    assert outcome.ok
+
+
+@pytest.mark.parametrize("scheme", ["opsgenie", "jira"])
+async def test_a_critical_alert_is_p1_unless_the_url_has_a_priority(
+    scheme: str, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    async with serving(monkeypatch) as (service, _):
+        await deliver("a1", URLS[scheme])
+        await deliver("!b1", URLS[scheme])
+        await deliver("!c1", URLS[scheme] + "?priority=3")
+    assert service.priorities == ["P3", "P1", "P3"]
+
+
+@pytest.mark.parametrize("url", URLS.values(), ids=URLS)
+async def test_a_key_that_may_not_close_alerts_still_opens_them(url: str, monkeypatch: pytest.MonkeyPatch) -> None:
+    async with serving(monkeypatch) as (service, _):
+        service.may_close = False
+        await deliver("a1", url)
+    assert service.events == ["open 1"]
+
+
+@pytest.mark.parametrize("removal", ["disabled", "deleted"])
+async def test_a_node_closes_the_page_of_a_server_that_is_removed(
+    removal: str, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr("trunkline.alerts.gate.MAX_WAIT", 0.1)
+    server = given.address("a", "127.0.0.2", monitors=["web"])
+    settings = Settings(alert_groups=("ops",), alerts=AlertSettings(flapping_seconds=0))
+    harness = NodeHarness(tmp_path)
+    harness.prober.set_result(server.endpoint, UP)
+    await harness.put(web(), server, settings, group(URLS["pagerduty"].format(key=KEY)))
+    async with serving(monkeypatch) as (service, _), harness.running():
+        await wait_until(lambda: key_scopes(harness.node.stored)[0])
+        await harness.first_checks()
+        harness.prober.set_result(server.endpoint, DOWN)
+        await wait_until(lambda: service.events == ["open 1"])
+        assert key_scopes(harness.node.stored)[0] in str(service.open)
+        if removal == "deleted":
+            await harness.delete(server)
+        else:
+            await harness.put(server.model_copy(update={"enabled": False}))
+        await wait_until(lambda: service.events == ["open 1", "close 1"])
+
+
+@pytest.mark.parametrize(("kinds", "prefix"), [(["installation"], "trunkline-1234-"), ([], "trunkline-")])
+def test_keys_are_those_of_earlier_releases_until_all_nodes_know_the_id(kinds: list[str], prefix: str) -> None:
+    config = given.config(
+        Installation(id="1234"),
+        [ClusterNode(name=name, joined=0) for name in ("ns1", "ns2")],
+        NodeSchema(name="ns1", digest="", rules=own_schema().rules),
+        NodeSchema(name="ns2", digest="", rules=dict.fromkeys(kinds, ())),
+    )
+    change = Pages(lambda: key_scopes(config)).change_for([alert_of("a1", 1)])
+    assert change.page.key == prefix + "6aeb952cc906de857a96a03b21ac1c06"
 
 
 WITHOUT_INTERNALS = """

@@ -17,7 +17,7 @@ from trunkline.alerts.text import Alert, message_of_all
 from trunkline.documents.access_domain import AccessDomain
 from trunkline.documents.config import Config
 from trunkline.documents.contact_group import Channel, ContactGroup, Event
-from trunkline.documents.pool import Override
+from trunkline.documents.pool import Address, Override
 from trunkline.documents.settings import AlertSettings, Settings
 from trunkline.documents.silence import Silence
 from trunkline.health.address_status import tasks_of
@@ -70,6 +70,7 @@ class Site:
     def step(self, state: str) -> list[Alert]:
         """After a second, or `+seconds`: `a` is down, `a/http` fails one monitor, `~a` is drained, `!a` with alerts,
         `a@mobile` is down for that line, `-a` is disabled, `?a` is silenced, `*a` is in a drill.
+        `^a` is forced up, `=a` has no monitor, and `=a/tcp` only that one.
         `restart`: a new process takes over before. Failures get the time to wait for others, except with `briefly`."""
         words = state.split()
         if "restart" in words:
@@ -86,7 +87,12 @@ class Site:
         ]
         silences = [Silence(name=word[1:], reason="known", expires=9e9) for word in words if word[0] == "?"]
         drills = [Override(name=word[1:], state="down", reason="failover drill") for word in words if word[0] == "*"]
-        config = self.config.changed([*drains, *drills, *disabled, *silences], (), 2)
+        forced = [Override(name=word[1:], state="up", reason="seen") for word in words if word[0] == "^"]
+        edited = [
+            Address(name=name, endpoint=self.config.addresses[name].endpoint, monitors=monitors)
+            for name, *monitors in (word[1:].split("/") for word in words if word[0] == "=")
+        ]
+        config = self.config.changed([*drains, *drills, *disabled, *silences, *forced, *edited], (), 2)
         verdicts = {
             task: replace(UNKNOWN, state=TaskState.ALERT if fails else TaskState.OK, reason=text("seen"))
             for address in config.addresses.values()
@@ -118,6 +124,8 @@ class Site:
 
 NONE = ": no working server for 2 names"
 STABLE = "a is up again, and no longer flapping"
+UNCHECKED = "counts as up again, although no check has seen a recovery"
+DISABLED = "a is disabled, which ends its alert"
 DRILL = ["failover drill: pool A is no longer available", "failover drill: pool A is available again"]
 
 STORIES = {
@@ -165,13 +173,19 @@ STORIES = {
     "flapping ends in a drain": ("a,,a,,a,~a a,~a a +300", ["a is down", "a is up again", "a is flapping"]),
     "flapping is repaired while it is disabled": (
         "a,,a,-a a,-a,,+300",
-        ["a is down", "a is up again", "a is flapping", "pool A is available again, and no longer flapping"],
+        ["a is down", "a is up again", "a is flapping", DISABLED, "pool A is available again, and no longer flapping"],
     ),
     "a drain begins while the other monitor has time": ("a/http,~a a/http,~a a/http +60", []),
     "flapping ends degraded": (
         "a,,a,a/http,a/http +300",
         ["a is down", "a is up again", "a is flapping", "a is degraded (+1 more)"],
     ),
+    "a dead server loses its monitors": ("a,a =a", ["a is down", f"a {UNCHECKED}"]),
+    "it loses the monitor that fails": ("a/http,a/http +60,a/http =a/tcp", ["a is degraded", f"a {UNCHECKED}"]),
+    "a dead server is forced up": ("a,a ^a,^a", ["a is down", f"pool A {UNCHECKED}", "a is up again"]),
+    "a dead server is disabled, and enabled too early": ("a,a -a,a", ["a is down", DISABLED, "a is down"]),
+    "it is disabled after a restart": ("a,restart a -a,restart a -a", ["a is down", DISABLED]),
+    "a silenced server is disabled": ("?a a,?a a -a", ["pool A is no longer available"]),
     "a drill": ("*a,", DRILL),
     "a drill soon after a failure": ("a,,*a,,+300", ["a is down", "a is up again", *DRILL]),
     "two drills": ("*a,,*a,", DRILL * 2),
@@ -188,6 +202,24 @@ STORIES = {
 @pytest.mark.parametrize(("states", "titles"), STORIES.values(), ids=STORIES)
 def test_people_get_one_message_for_each_thing_that_they_must_know(states: str, titles: list[str]) -> None:
     assert Site().titles(states) == titles
+
+
+@pytest.mark.parametrize("edit", ["=a =b", "^a"])
+def test_no_server_is_said_to_work_because_of_an_edit(edit: str) -> None:
+    site = Site()
+    site.step("a b")
+    message = message_of_all(site.step(f"a b {edit}"), ROOMY)
+    assert UNCHECKED in message.title
+    assert not re.search("works again|is up again|available again|Resolved", message.body)
+
+
+def test_the_alert_about_a_dead_server_continues_under_its_new_name() -> None:
+    site = Site()
+    site.step("a")
+    renamed = site.config.addresses["a"].model_copy(update={"name": "c"})
+    site.config = site.config.changed([renamed, given.pool("A", ["c"])], [("address", "a")], 2)
+    titles = [alert.title for alert in site.step("c") if alert.groups]
+    assert titles == ["a was deleted or renamed, which ends its alert", "c is down"]
 
 
 @pytest.mark.parametrize(

@@ -8,7 +8,7 @@ from functools import cache, cached_property, partial
 from heapq import nsmallest
 from itertools import count
 
-from trunkline.alerts.gate import Gate
+from trunkline.alerts.gate import Gate, Withdrawal
 from trunkline.alerts.recipients import DNS_NAME, node_recipients, recipients
 from trunkline.alerts.servers import ServerPart
 from trunkline.alerts.text import REMINDER, AffectedUsers, Alert, IncidentTitle
@@ -94,6 +94,7 @@ def alerts_for(changes: Iterable[StatusChange], situation: Situation, gate: Gate
 
     An internal error in one alert does not prevent the others.
     """
+    alerts = [_withdrawal_alert(ended, situation.config, now) for ended in gate.withdraw(situation.config)]
     ready_changes = gate.ready(
         changes, situation.config, situation.availability, now, situation.incident_of, situation.is_in_doubt
     )
@@ -102,7 +103,6 @@ def alerts_for(changes: Iterable[StatusChange], situation: Situation, gate: Gate
     # The "users" of pools are the access domains that refer to them. Cached, because many addresses of a pool may fail
     # at once.
     users_of_pools = cache(partial(users_of, config=situation.config))
-    alerts = []
     for change in ready_changes:
         try:
             users = users_of_pools(pools_of(change.subject, situation.config))
@@ -111,6 +111,16 @@ def alerts_for(changes: Iterable[StatusChange], situation: Situation, gate: Gate
             log.exception(f"internal error: cannot create the alert {change.event} for {' '.join(change.subject)}")
     gate.look_for_deaths(situation.availability, now)
     return alerts
+
+
+def _withdrawal_alert(withdrawal: Withdrawal, config: Config, now: float) -> Alert:
+    """Ends an alert, for the contacts that its subject had before it was disabled or deleted."""
+    event, subject, severity, former_config, users = withdrawal
+    kind, key = subject
+    groups = _subscribed_groups(recipients(event, subject, users, former_config), event, severity, config)
+    title = Reason("alert_disabled" if subject in config.documents else "alert_deleted", **{kind: key})
+    message = AlertReasons(title, Reason("no_recovery"))
+    return Alert.of(next(_temporary_numbers), now, event, kind, key, message, groups, severity)
 
 
 def _with_brake(death: StatusChange, situation: Situation) -> StatusChange:
@@ -231,7 +241,7 @@ def _alert(change: StatusChange, users: Users, impacts: _Impacts, config: Config
     if news and event in BAD and news.incident.revision and news.incident.cause_reason:
         cause = Reason("cause_is", cause=news.incident.cause_reason)
         message = replace(message, body=Reason("message", sentences=(message.body, cause)))
-    if news:
+    if news and (event in BAD or not (change.is_unchecked or impact.unconfirmed_lines)):
         message = _users_first(message, news, change)
     if change.is_drill:
         message = replace(message, title=Reason("in_drill", title=message.title))

@@ -58,7 +58,7 @@ class Delivery:
 
     `gaps` are the seconds between attempts; there must be at least one. `limit` is the timeout of one attempt. Each
     attempt has its own thread, so that no channel can block the event loop. If `report` raises an error, it is only
-    logged. `attempted` is called after each attempt, with its error or None.
+    logged. `attempted` is called after each attempt, with its error or None. For `key_scopes`, see `Pages`.
     """
 
     def __init__(
@@ -71,6 +71,7 @@ class Delivery:
         monotonic: Callable[[], float] = time.monotonic,
         send: Send = send,
         attempted: Callable[[Channel, str | None], None] = lambda channel, error: None,
+        key_scopes: Callable[[], Sequence[str]] = lambda: ("",),
     ) -> None:
         self._attempted = attempted
         self._report = report
@@ -83,7 +84,7 @@ class Delivery:
         self._outboxes: dict[str, Outbox] = {}
         """The outboxes by destination. The key is the channel's URL. If the environment variable with the URL is not
         set, the key is a text that names this variable."""
-        self._pages: defaultdict[str, Pages] = defaultdict(Pages)
+        self._pages: defaultdict[str, Pages] = defaultdict(lambda: Pages(key_scopes))
         """What is open at each paging service, by URL."""
         self._due = asyncio.Event()
         self._start_lock = asyncio.Lock()
@@ -201,7 +202,8 @@ class Delivery:
             message = message_of_all(alerts, limit, batch[-1].language)
             if change is None:
                 return message
-            return replace(message, opens=change.page.key if change.opens else "", closes=change.closed)
+            opens = change.page.key if change.opens else ""
+            return replace(message, opens=opens, closes=change.closed, calls=change.calls)
 
         future = begin(self._send, url, write, _message_type(still_true(alerts)))
         return Attempt(future, batch, change)

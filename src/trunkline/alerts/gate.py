@@ -12,7 +12,8 @@ import math
 from collections import Counter
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
-from typing import cast
+from functools import cache, partial
+from typing import NamedTuple, cast
 
 from trunkline.alerts.changes import (
     addresses_of,
@@ -37,8 +38,11 @@ from trunkline.health.events import (
     StatusRecord,
     Subject,
     SubjectKey,
+    Users,
     alert_event,
     is_degraded,
+    pools_of,
+    users_of,
 )
 from trunkline.health.status import Health
 from trunkline.reasons.flapping import Flaps
@@ -76,6 +80,16 @@ class Decision:
     """Whether the subject is dead, and earlier alerts have said less."""
 
 
+class Withdrawal(NamedTuple):
+    """The end of an alert whose subject is disabled or deleted, with the configuration and its users until then."""
+
+    event: Event
+    subject: SubjectKey
+    severity: Severity
+    config: Config
+    users: Users
+
+
 @dataclass(slots=True)
 class _Sent:
     """The state of a subject according to the alerts that were sent."""
@@ -100,8 +114,9 @@ class _Sent:
 class Gate:
     """Delays and suppresses alerts.
 
-    Pass all changes to `ready`, pass each change that it returns to `decide`, and then call `look_for_deaths`. Even
-    without new changes, do so at the time `next_due` and, unless `is_empty` is true, after each publication.
+    Call `withdraw`, pass all changes to `ready`, pass each change that it returns to `decide`, and then call
+    `look_for_deaths`. Even without new changes, do so at the time `next_due` and, unless `is_empty` is true, after each
+    publication.
     """
 
     def __init__(self) -> None:
@@ -162,7 +177,6 @@ class Gate:
         for the others of its incident, and a server that is degraded or up again for only some lines waits for its
         other checks.
         """
-        self._forget_disabled(config)
         self._waits = {incident: wait for incident, wait in self._waits.items() if _is_recent(wait, now)}
         if not config.settings.alerts.flapping_seconds:  # the detection of flapping is off
             for delayed in self._flapping.values():
@@ -341,12 +355,23 @@ class Gate:
         self._waits[incident] = wait
         return wait
 
-    def _forget_disabled(self, config: Config) -> None:
-        """Forgets subjects that are disabled or deleted. No event reports their recovery, so the gate would
-        otherwise remember them forever."""
+    def withdraw(self, config: Config) -> list[Withdrawal]:
+        """Forgets subjects that are disabled or deleted, because no event reports their recovery. Returns those whose
+        failure was sent."""
         if config is self._config:
-            return
+            return []
+        former = self._config or config
         self._config = config
+        failing = {subject: sent.severity for subject, sent in self._sent.items() if sent.severity}
+        self._forget_disabled(config)
+        users_of_pools = cache(partial(users_of, config=former))
+        return [
+            Withdrawal(_RECOVERIES[subject[0]], subject, severity, former, users_of_pools(pools_of(subject, former)))
+            for subject, severity in failing.items()
+            if subject not in self._sent
+        ]
+
+    def _forget_disabled(self, config: Config) -> None:
         watched = self._deaths.watched
         for by_subject in (self._sent, self._delayed, self._flapping, watched, self._flaps, self._last_events):
             for subject in list(by_subject):
@@ -476,7 +501,11 @@ class Gate:
                 sent.is_flapping = alert.is_flapping
                 self._count(subject, alert.event, alert.at, config)
                 if not alert.not_sent:
-                    sent.note(alert.event in BAD, alert.severity, -math.inf if is_stable else alert.at)
+                    recovered_at = -math.inf if is_stable or alert.is_withdrawal else alert.at
+                    sent.note(alert.event in BAD, alert.severity, recovered_at)
+            is_old_failure = not logged_alerts and status.at < since and not status.planned
+            if is_old_failure and subject in config.documents:
+                self._sent[subject] = _Sent(Severity.WARNING)
             last_alert_at = logged_alerts[-1].at if logged_alerts else since
             change = StatusChange(problem_event or _RECOVERIES[kind], subject, status, healthy_status)
             self._deaths.restore(change, logged_alerts, is_flapping=sent.is_flapping)

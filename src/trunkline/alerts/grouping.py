@@ -370,6 +370,8 @@ def _note_recovery(cause: _Cause, alert: Alert, now: float) -> None:
     cause.flapping.discard(alert.id)
     cause.overdue_at.pop(alert.id, None)
     cause.recoveries[alert.id] = alert
+    if alert.is_withdrawal:
+        cause.told.pop(alert.id, None)
     if _is_consequence(alert) and cause.has_servers:
         cause.news.pop(alert.id, None)
     if alert.problem or alert.id not in cause.news:

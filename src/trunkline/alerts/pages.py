@@ -1,12 +1,15 @@
 """Paging services keep an alert open until it is closed by its key. One such *page* stands for all failures of a cause.
 
-Its key is made from the ID of one of these failures. So a node that has not opened the page, such as a restarted one,
-still closes it with the end of that failure.
+Its key is made from the IDs of the installation and of one of these failures. So a node that has not opened the page,
+such as a restarted one, still closes it with the end of that failure.
+
+A service calls nobody for a key that is open, and keeps its priority. So a page is closed and opened anew for a new
+cause, and when it becomes critical.
 """
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Callable, Sequence
 from dataclasses import dataclass
 from hashlib import sha256
 from typing import NamedTuple
@@ -16,31 +19,43 @@ from trunkline.documents.contact_group import BAD
 
 PAGING_SCHEMES = frozenset({"pagerduty", "opsgenie", "jira"})
 
-MAX_GUESSED_KEYS = 20
+MAX_GUESSED_PAGES = 20
 """If the page of some recoveries is unknown, the keys of this many are closed. Services ignore unknown keys."""
 
 
 @dataclass(frozen=True, slots=True)
 class _Page:
+    name: str
+    """The ID of the alert from which its key is made."""
     key: str
     cause: int
-    failing: frozenset[str]
+    failing: frozenset[str] = frozenset()
     """The IDs of its alerts that have not ended."""
+    is_critical: bool = False
 
 
 class PageChange(NamedTuple):
-    """What one message does: it may open or update the `page`, and close the pages with the keys in `closed`."""
+    """What one message does: it may open or update the `page`, and close the pages with the keys in `closed`.
+
+    If it `calls`, whatever is open under the key of the page must be closed first.
+    """
 
     page: _Page
     opens: bool
     closed: tuple[str, ...]
+    calls: bool
 
 
 class Pages:
-    """The pages that this process has opened through one channel."""
+    """The pages that this process has opened through one channel.
 
-    def __init__(self) -> None:
+    `key_scopes` returns the installation IDs under which pages may be open. New pages get the first.
+    """
+
+    def __init__(self, key_scopes: Callable[[], Sequence[str]]) -> None:
+        self._key_scopes = key_scopes
         self._open: dict[str, _Page] = {}
+        """By name."""
 
     def share_a_page(self, first: Alert, other: Alert) -> bool:
         """Whether two alerts belong in one message."""
@@ -50,35 +65,41 @@ class Pages:
     def change_for(self, alerts: Sequence[Alert]) -> PageChange:
         """What a message with these alerts does. They must share a page."""
         newest = still_true(alerts)
+        cause = alerts[-1].cause
         failed = {alert.id for alert in newest if alert.event in BAD}
         ended = {alert.id for alert in newest if alert.is_end}
-        page = self._page_of(alerts[0])
-        known = page.failing if page else frozenset()
-        key = page.key if page else self._unused_key(sorted(failed or {alerts[0].id}), alerts[-1].cause)
-        failing = (known | failed) - ended
-        guessed_keys = map(_key_of, sorted(ended - known)[:MAX_GUESSED_KEYS])
-        closed = [guessed for guessed in guessed_keys if guessed not in self._open]
-        if page and not failing:
-            closed.insert(0, key)
-        return PageChange(_Page(key, alerts[-1].cause, failing), bool(failed), tuple(closed))
+        withdrawn = {alert.id for alert in alerts if alert.is_withdrawal and alert.kind == "address"}
+        before = self._page_of(alerts[0]) or self._new_page(sorted(failed or {alerts[0].id}), cause)
+        remaining = before.failing - ended - withdrawn
+        if withdrawn and all(id.startswith("pool/") for id in remaining):  # a pool without servers never recovers
+            remaining = frozenset()
+        is_new = not remaining or cause != before.cause
+        is_critical = any(alert.is_critical for alert in newest)
+        calls = bool(failed) and (is_new or (is_critical and not before.is_critical))
+        page = _Page(before.name, before.key, cause, remaining | failed, is_critical if calls else before.is_critical)
+        guessed = sorted(ended - before.failing)[:MAX_GUESSED_PAGES]
+        closed = [key for name in guessed if name not in self._open for key in self._keys_of(name)]
+        if before.failing and not page.failing:
+            closed = [page.key, *self._keys_of(page.name), *closed]
+        return PageChange(page, bool(failed), tuple(dict.fromkeys(closed)), calls)
 
     def note_sent(self, change: PageChange) -> None:
         """Remembers what the service has accepted."""
         if change.page.failing:
-            self._open[change.page.key] = change.page
+            self._open[change.page.name] = change.page
         elif change.page.key in change.closed:
-            self._open.pop(change.page.key, None)
+            self._open.pop(change.page.name, None)
 
-    def _unused_key(self, alert_ids: Sequence[str], cause: int) -> str:
-        """A failure that returns may have given its key to a page that is still open for other failures."""
-        unused_keys = (key for key in map(_key_of, alert_ids) if key not in self._open)
-        return next(unused_keys, _key_of(f"{alert_ids[0]} {cause}"))
+    def _new_page(self, alert_ids: Sequence[str], cause: int) -> _Page:
+        """A failure that returns may have given its name to a page that is still open for other failures."""
+        name = next((id for id in alert_ids if id not in self._open), f"{alert_ids[0]} {cause}")
+        return _Page(name, self._keys_of(name)[0], cause)
 
     def _page_of(self, alert: Alert) -> _Page | None:
         with_subject = (page for page in self._open.values() if alert.id in page.failing)
         with_cause = (page for page in self._open.values() if page.cause == alert.cause)
         return next(with_subject, None) or next(with_cause, None)
 
-
-def _key_of(alert_id: str) -> str:
-    return f"trunkline-{sha256(alert_id.encode(errors='replace')).hexdigest()[:32]}"
+    def _keys_of(self, name: str) -> list[str]:
+        digest = sha256(name.encode(errors="replace")).hexdigest()[:32]
+        return [f"trunkline-{scope}-{digest}" if scope else f"trunkline-{digest}" for scope in self._key_scopes()]

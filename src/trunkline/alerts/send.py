@@ -52,6 +52,11 @@ _ASSET = AppriseAsset(
 SMTP_PERMANENT = 500
 """From this status on, a mail server will not accept a further attempt either."""
 
+CLOSING_PAUSES = (0.2, 0.4, 0.8, 1.6)
+"""Seconds between the questions whether Opsgenie has processed a request."""
+
+_PRIORITY = re.compile(r"[?&;]priority=[^&;]", re.IGNORECASE)
+
 _AUDIT_EVENTS = ("socket.connect", "socket.sendto")
 _DESTINATIONS: ContextVar[Destinations | None] = ContextVar("destinations", default=None)
 
@@ -71,6 +76,8 @@ def error_of(url: str, write: ComposeMessage, message_type: str) -> str | None:
     message = _plain_message(service, write, limit_of(plugin))
     if service == "DingTalk":
         _leave_signature_unencoded(plugin)
+    if service in ("Opsgenie", "Jira") and message_type == "failure" and not _PRIORITY.search(url):
+        _set_highest_priority(plugin)
     captured: list[Any] = []
     sending = _CAPTURED.set(captured)
     _EXTRA_FIELDS.set(_extra_fields(service, plugin, message))
@@ -94,6 +101,15 @@ def _notify(plugin: Any, message: Message, message_type: str) -> bool:
     return bool(channel.notify(message.body, message.title, NotifyType(message_type), body_format=NotifyFormat.TEXT))
 
 
+@contextmanager
+def _optional_step() -> Iterator[None]:
+    """A failure in this block neither prevents the message, nor is reported as its error."""
+    step = _CAPTURED.set([])
+    with suppress(Exception):
+        yield
+    _CAPTURED.reset(step)
+
+
 def _page_with_pagerduty(plugin: Any, message: Message, message_type: str) -> bool:
     """Sends an event for each key. A key in the URL replaces those of the message. A test has none."""
     events = [("resolve", key) for key in message.closes]
@@ -101,6 +117,11 @@ def _page_with_pagerduty(plugin: Any, message: Message, message_type: str) -> bo
         events.append(("trigger", message.opens))
     fixed_key = plugin.dedup
     plugin.request_rate_per_sec = 0
+    if message.calls and not fixed_key:
+        plugin.action = "resolve"
+        plugin.dedup = message.opens
+        with _optional_step():
+            _notify(plugin, message, message_type)
     for action, key in events:
         plugin.action = action
         plugin.dedup = fixed_key or key
@@ -115,22 +136,51 @@ def _page_with_opsgenie(urls_name: str, plugin: Any, message: Message, message_t
     `urls_name` names an internal of Apprise. It is imported only here, so that its loss stops no other message.
     """
     for key in message.closes:
-        api_urls = resolve_name(urls_name)
-        response = requests.post(
-            f"{api_urls[plugin.region_name]}/{quote(plugin.alias or key, safe='')}/close",
-            params={"identifierType": "alias"},
-            json={"source": _ASSET.app_id, "note": f"{message.title}\n{message.body}"},
-            headers={"Authorization": f"GenieKey {plugin.apikey}"},
-            verify=plugin.verify_certificate,
-            timeout=plugin.request_timeout,
-        )
-        if not response.ok:
+        if not _close_at_opsgenie(urls_name, plugin, plugin.alias or key, message).ok:
             return False
+    if message.calls and not plugin.alias:
+        with _optional_step():
+            _close_leftover(urls_name, plugin, message)
     if message.closes and not message.opens:
         return True
     plugin.action = "new"
     plugin.alias = plugin.alias or message.opens
     return _notify(plugin, message, message_type)
+
+
+def _close_leftover(urls_name: str, plugin: Any, message: Message) -> None:
+    """Opsgenie processes requests after it has accepted them. A late one could close the new alert."""
+    accepted = _close_at_opsgenie(urls_name, plugin, message.opens, message)
+    accepted.raise_for_status()
+    path = f"requests/{quote(accepted.json()['requestId'], safe='')}"
+    for pause in CLOSING_PAUSES:
+        if _ask_opsgenie(urls_name, plugin, "GET", path).ok:
+            return
+        time.sleep(pause)
+
+
+def _close_at_opsgenie(urls_name: str, plugin: Any, key: str, message: Message) -> requests.Response:
+    body = {"source": _ASSET.app_id, "note": f"{message.title}\n{message.body}"}
+    return _ask_opsgenie(urls_name, plugin, "POST", f"{quote(key, safe='')}/close?identifierType=alias", body)
+
+
+def _ask_opsgenie(
+    urls_name: str, plugin: Any, method: str, path: str, body: dict[str, str] | None = None
+) -> requests.Response:
+    api_urls = resolve_name(urls_name)
+    return requests.request(
+        method,
+        f"{api_urls[plugin.region_name]}/{path}",
+        json=body,
+        headers={"Authorization": f"GenieKey {plugin.apikey}"},
+        verify=plugin.verify_certificate,
+        timeout=plugin.request_timeout,
+    )
+
+
+def _set_highest_priority(plugin: Any) -> None:
+    """Apprise calls this value low, but sends it as P1."""
+    plugin.priority = 1
 
 
 _SENDERS: Mapping[str, Callable[[Any, Message, str], bool]] = {

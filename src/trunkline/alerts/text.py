@@ -132,6 +132,17 @@ class Alert:
         return self.event not in BAD and not is_partial
 
     @property
+    def is_withdrawal(self) -> bool:
+        """Whether the alert ends a failure because its subject is disabled or deleted."""
+        return self.reasons is not None and self.reasons.title.code in ("alert_disabled", "alert_deleted")
+
+    @property
+    def is_unchecked(self) -> bool:
+        """Whether the alert ends a failure, although no check has seen a recovery."""
+        codes = self.reasons.title.codes if self.reasons and self.event not in BAD else ()
+        return self.is_withdrawal or "up_unchecked" in codes or "used_unchecked" in codes
+
+    @property
     def id(self) -> str:
         """A failure and its end have the same ID."""
         return "/".join(filter(None, (self.kind, self.key, self.problem)))
@@ -322,9 +333,10 @@ def _joined(alerts: Sequence[Alert]) -> Alert:
 def _servers_of_first_incident(alerts: Sequence[Alert]) -> list[Alert]:
     """The alerts of the servers that have failed, or recovered, in the same incident as the first one."""
     first = alerts[0]
-    if first.kind != "address" or not (first.incident and first.incident.id):
+    if first.kind != "address" or first.is_unchecked or not (first.incident and first.incident.id):
         return []
-    return [alert for alert in alerts if alert.event is first.event and alert.incident_id == first.incident_id]
+    alike = (alert for alert in alerts if alert.event is first.event and not alert.is_unchecked)
+    return [alert for alert in alike if alert.incident_id == first.incident_id]
 
 
 def _title_of_servers(servers: Sequence[Alert]) -> Reason:
@@ -519,6 +531,8 @@ def _largest_fitting(limit: int, fits: Callable[[int], bool]) -> int:
 
 def _severity_and_time(alert: Alert, language: Language) -> str:
     """Severity and local time, such as `Critical, 2026-01-02 11:04:05 UTC+08:00`."""
+    if alert.is_unchecked:
+        return language(Reason("alert_ended_at", at=alert.at))
     if alert.event not in BAD:
         return language(Reason("checked_at" if alert.problem == REMINDER else "resolved_at", at=alert.at))
     return language(Reason("critical_at" if alert.is_critical else "warning_at", at=alert.at))

@@ -46,6 +46,7 @@ _MODELS: tuple[type[Document], ...] = (
     node_documents.BrakeRelease,
     node_documents.CookieSecret,
     node_documents.Authority,
+    node_documents.Installation,
     ZoneKeys,
     node_documents.ZoneDeletion,
     node_documents.EmptiedZone,

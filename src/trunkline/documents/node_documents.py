@@ -140,6 +140,15 @@ class CookieSecret(Document):
         return CookieSecret(present=self.present, made=self.made)
 
 
+class Installation(Document):
+    """Tells this installation from others that use the same paging service; the only document of its kind."""
+
+    kind: ClassVar[str] = "installation"
+
+    name: Literal["paging"] = Field("paging", description="always paging")
+    id: str = Field(description="a random text in the keys of its alerts")
+
+
 class Authority(Document):
     """The certificate authority with which each node signs its own certificate; the only document of its kind.
 

@@ -85,6 +85,8 @@ class StatusChange:
     """Whether the subject was flapping, and has been stable since this change."""
     stays_down: bool = False
     """Whether the subject was flapping or unsteady, and has now passed no check for some time."""
+    is_unchecked: bool = False
+    """Whether the status has improved without a check that has seen it, such as by the removal of a monitor."""
 
     @property
     def is_planned(self) -> bool:
@@ -133,7 +135,8 @@ class Users:
 class Message:
     """A message as text. `alerts` has its alerts as JSON objects, for webhooks.
 
-    At a paging service, it opens the alert with the key `opens`, and closes those with the keys in `closes`.
+    At a paging service, it opens the alert with the key `opens`, and closes those with the keys in `closes`. If it
+    `calls`, it first closes what is left under the key `opens`.
     """
 
     title: str
@@ -141,6 +144,7 @@ class Message:
     alerts: Sequence[Mapping[str, object]] = field(default=(), compare=False)
     opens: str = ""
     closes: tuple[str, ...] = ()
+    calls: bool = False
 
 
 @dataclass(frozen=True, slots=True)
@@ -254,7 +258,7 @@ def alert_message(
         sentences.append(Reason("unconfirmed_recovery", lines=impact.unconfirmed_lines))
     if impact.without_server and change.event in BAD:
         title = Reason("without_server", title=title, count=impact.without_server)
-    elif impact.without_server:
+    elif impact.without_server and not change.is_unchecked:
         sentences.append(Reason("with_server_again", count=impact.without_server))
     if flapping:
         sentences.append(Reason("flapping_pause", seconds=flapping))
@@ -287,6 +291,8 @@ def _title(change: StatusChange, impact: Impact) -> Reason:
         return Reason(code, lines=main_lines(lines), **{kind: key})
     if is_degraded(kind, change.status) and change.event in BAD:
         return Reason("address_degraded", address=key)
+    if change.is_unchecked and change.event not in BAD:
+        return Reason("up_unchecked", **{kind: key})
     return Reason(_TITLES[change.event], **{kind: key})
 
 

@@ -65,6 +65,7 @@ from trunkline.node.loops.emptied_zones import EmptiedZones
 from trunkline.node.loops.expired_sign_ins import ExpiredSignIns
 from trunkline.node.loops.hidden_clients import HiddenClientWatch
 from trunkline.node.loops.host_problems import HostProblems
+from trunkline.node.loops.installation_id import InstallationId, key_scopes
 from trunkline.node.loops.location_lines import LocationLines
 from trunkline.node.loops.loop import Loop, Trigger
 from trunkline.node.loops.overload import LostQueryWatch, OverloadWatch, lost_queries
@@ -278,7 +279,12 @@ class Node:
         # Alerts and logs
         self.send_alert = send_alert
         """Sends one alert to one contact."""
-        self._delivery = Delivery(self._note_delivered, send=send_alert, attempted=self.alert_watch.note)
+        self._delivery = Delivery(
+            self._note_delivered,
+            send=send_alert,
+            attempted=self.alert_watch.note,
+            key_scopes=lambda: key_scopes(self.stored),
+        )
         """Sends alerts, and repeats failed attempts."""
         name = platform.node() if place == "here" else place
         situation = live_situation(self.publisher, self.checks, self.queries, self.overload)
@@ -341,6 +347,7 @@ class Node:
             EmptiedZones(self.documents),
             self._serials,
             CookieRotation(self.documents),
+            InstallationId(self.documents),
             Retention(self.documents, self._event_log.expiry_time),
             ExpiredSignIns(self.documents),
             check_problems,

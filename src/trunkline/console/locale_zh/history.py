@@ -78,6 +78,7 @@ WORDS = {
     "Active member": "当前成员",
     "Last available addresses": "最后可用地址",
     "Certificate authority": "证书颁发机构",
+    "Installation ID": "部署 ID",
     "DNS secret": "DNS 密钥",
     "Release": "放行切换保护",
     "Contact": "联系人",

@@ -21,6 +21,7 @@ OTHER_KINDS: Mapping[str, str] = {
     "found_lines": "Lines of a location",
     "last_good": "Last available addresses",
     "cookie_secret": "DNS secret",
+    "installation": "Installation ID",
     "authority": "Certificate authority",
     "zone_keys": "Keys of a zone",
     "zone_deletion": "Deletion in a zone",

@@ -11,6 +11,7 @@ from typing import NamedTuple, cast
 
 from trunkline.alerts.deaths import where_dead
 from trunkline.documents.config import Config
+from trunkline.documents.contact_group import BAD
 from trunkline.documents.index import names_by_kind
 from trunkline.documents.pool import Address, Pool
 from trunkline.health.availability import Availability
@@ -19,6 +20,7 @@ from trunkline.health.status import Status
 from trunkline.health.tally import CANNOT_CHECK
 from trunkline.health.verdict import UNKNOWN
 from trunkline.node.engine_update import EngineUpdate
+from trunkline.node.events.edits import Edits
 from trunkline.results.answers import AnswerChange
 from trunkline.runtime.logs import log
 
@@ -37,6 +39,7 @@ class StatusTracker:
     def __init__(self) -> None:
         self.newest: Statuses = {}
         self._availability = Availability()
+        self._config = Config()
         self._held: frozenset[str] = frozenset()
         self._not_compared: set[SubjectKey] | None = set()
         """Subjects whose earlier status is only in the log; None after the log was read."""
@@ -49,6 +52,8 @@ class StatusTracker:
     def take(self, update: EngineUpdate) -> tuple[Statuses, list[StatusChange]]:
         """Returns the statuses that this update changed, and the changes that can cause alerts."""
         changed = changed_since(self._availability, self._held, update)
+        edits = Edits(self._config, update.config, update.current.addresses)
+        self._config = update.config
         self._availability = update.current
         self._held = frozenset(update.held)
         for kind, name in update.reevaluated:
@@ -57,13 +62,13 @@ class StatusTracker:
         _log_statuses(changed, self.newest, update.config)
         events = []
         for subject, status in changed.items():
-            if change := self._change(subject, status):
+            if change := self._change(subject, status, edits):
                 events.append(change)
         self.newest |= changed
         return changed, events
 
-    def _change(self, subject: SubjectKey, status: StatusRecord) -> StatusChange | None:
-        before = self.newest.get(subject)
+    def _change(self, subject: SubjectKey, status: StatusRecord, edits: Edits) -> StatusChange | None:
+        before = edits.status_before(subject, self.newest.get(subject), status)
         if self._not_compared is not None and (before is None or before.because == UNKNOWN.detail):
             self._not_compared.add(subject)
             return None
@@ -71,13 +76,14 @@ class StatusTracker:
         event = alert_event(kind, before, status)
         if event and self._not_compared:
             self._not_compared.discard(subject)
-        return StatusChange(event, subject, status, before) if event else None
+        return _marked(StatusChange(event, subject, status, before), edits) if event else None
 
     def missed(self, logged: Statuses) -> list[StatusChange]:
         """The changes that happened while the node was not running.
 
         For each subject that has not been compared with the log yet, its present status is compared with `logged`.
         """
+        edits = Edits(self._config, self._config, self._availability.addresses)
         changes = []
         for subject in sorted(self._not_compared or ()):
             status = self.newest.get(subject)
@@ -86,7 +92,7 @@ class StatusTracker:
             kind, _ = subject
             before = logged.get(subject)
             if event := alert_event(kind, before, status):
-                changes.append(StatusChange(event, subject, status, before))
+                changes.append(_marked(StatusChange(event, subject, status, before), edits))
         return changes
 
     def log_was_read(self, logged: Statuses) -> None:
@@ -94,6 +100,11 @@ class StatusTracker:
         if self._not_compared is not None:
             self._not_compared = None
             self.newest = logged | self.newest
+
+
+def _marked(change: StatusChange, edits: Edits) -> StatusChange:
+    is_unchecked = change.event not in BAD and edits.is_unchecked_recovery(change.subject)
+    return replace(change, is_unchecked=True) if is_unchecked else change
 
 
 def changed_since(before: Availability, held: Collection[str], update: EngineUpdate) -> Statuses:

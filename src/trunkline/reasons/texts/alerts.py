@@ -35,6 +35,19 @@ TEXTS = {
         "[{address}][pool {pool}] is used again for {lines:, }, without a successful check",
         "[{address}][地址池 {pool}] 重新用于{lines:、}，但未经该线路检查",
     ),
+    "up_unchecked": Text(
+        "[{address}][pool {pool}] counts as up again, although no check has seen a recovery",
+        "[{address}][地址池 {pool}] 重新被视为正常，但没有检查证实其已恢复",
+    ),
+    "alert_disabled": Text(
+        "[{address}][pool {pool}] is disabled, which ends its alert",
+        "[{address}][地址池 {pool}] 已停用，其告警随之结束",
+    ),
+    "alert_deleted": Text(
+        "[{address}][pool {pool}] was deleted or renamed, which ends its alert",
+        "[{address}][地址池 {pool}] 已删除或改名，其告警随之结束",
+    ),
+    "no_recovery": Text("This does not mean that it works again", "这并不表示故障已排除"),
     "unconfirmed_recovery": Text(
         "No location on {lines:, } has reached it since it failed. Other locations decide now",
         "自故障以来，{lines:、}上没有探测点访问成功。现在由其他探测点判定",
@@ -67,6 +80,7 @@ TEXTS = {
     "critical_at": Text("Critical, {at}", "严重，{at}"),
     "warning_at": Text("Warning, {at}", "警告，{at}"),
     "resolved_at": Text("Resolved, {at}", "已恢复，{at}"),
+    "alert_ended_at": Text("Alert ended, {at}", "告警结束，{at}"),
     "checked_at": Text("Checked, {at}", "已检查，{at}"),
     "title_of_several": Text("{title} (+{count} more)", "{title}（另有 {count} 条）"),
     "see_troubleshooting": Text("For details and remedies: trunkline status", "详情和处理方法：trunkline status"),

@@ -13,6 +13,7 @@ TEXTS = {
     "change_location_lines": Text("the lines of locations", "探测点所在的线路有变化"),
     "change_maintenance_starts": Text("planned maintenance starts", "计划内维护开始"),
     "change_fastest_members": Text("the fastest members", "最快的成员有变化"),
+    "change_installation_id": Text("installation ID for paging services", "用于值班呼叫服务的部署 ID"),
     "change_emptied_zones": Text("zones that have lost most of their names", "丢失大部分名称的区域有变化"),
     "change_serials": Text("serials of zones", "区域的序列号"),
     "change_renamed": Text("rename {kind} {name} to {new_name}", "将{kind} {name} 改名为 {new_name}"),
