@@ -30,7 +30,8 @@ def judge_answers(plan: Json, before: Scene, after: Scene) -> Iterator[str]:
 def _false_answers(plan: Json, before: Scene, after: Scene) -> Iterator[str]:
     for entry in plan["answers"]:
         name, type_ = entry["access_domain"].split("/")
-        for line in CLIENTS if entry["line"] == "any" else [entry["line"]]:
+        asked_lines = CLIENTS if type_ in (*VERSIONS, "CNAME") else ["default"]
+        for line in asked_lines if entry["line"] == "any" else [entry["line"]]:
             question = Question(name, "A" if type_ == "CNAME" else type_, line)
             if question not in before.answers:
                 yield f"unknown name: nobody asks for {question}"
