@@ -19,7 +19,7 @@ from typing import NamedTuple
 from trunkline.documents.access_domain import ANSWERS_WITH
 from trunkline.impact.affected_queries import Uses, WildcardChange, names_below, queries_of_records, uses_of
 from trunkline.impact.name_counts import names_of
-from trunkline.impact.services import UNANSWERED, Outcome, Outcomes, Service, Services
+from trunkline.impact.services import UNANSWERED, WORKING, Outcome, Outcomes, Service, Services
 from trunkline.impact.unresolved_hosts import may_change_hosts, new_uses, unresolved_hosts
 from trunkline.snapshot.sources import IP_TYPES
 from trunkline.snapshot.state import EngineState
@@ -58,7 +58,8 @@ def find_losses(
     search.compare(key for key in keys if key in before.compiled.choices or key in after.compiled.choices)
     for zone_name in zone_names:
         search.compare(queries_of_records(zone_name, before.config, after.config))
-    search.compare(change.query for change in wildcards if change.query in before.config.access_domains)
+    unmatched = (change.query for change in wildcards if change.old.wildcard)
+    search.compare(query for query in unmatched if query in before.config.access_domains)
     new_zones = [name for name in zone_names if name not in before.config.zones]
     if search.by_key or wildcards or new_zones:
         search.compare_names_in_use(uses_of(after.config), names_of(change.query for change in wildcards), new_zones)
@@ -96,10 +97,12 @@ class _Search:
             self.compare(query.removesuffix("CNAME") + type_ for type_ in IP_TYPES)
 
     def _compare(self, query: str) -> None:
+        new = self._new.of(query)
+        if new is WORKING:
+            return
         old = self._old.of(query)
         if old is UNANSWERED:
             return
-        new = self._new.of(query)
         name, _, type_ = query.rpartition("/")
         if new is UNANSWERED and type_ not in (*ANSWERS_WITH, "MX"):  # as when an address replaces a delegation
             if not self._new.sources.of(f"{name}/CNAME").answers:

@@ -68,7 +68,7 @@ class Services:
         self.sources = Sources(state.compiled)
         self._state = state
         self._known = known
-        self._steered: dict[tuple[int, str, int], Outcomes] = {}
+        self._outcomes: dict[tuple[int, str, int], Outcomes] = {}
         self._failing: Mapping[str, Status] | None = None
 
     def of(self, query: str, depth: int = 0) -> Outcomes:
@@ -77,12 +77,14 @@ class Services:
         if not source.answers or depth > MAX_CHAIN:
             return UNANSWERED
         type_ = query.rpartition("/")[2]
+        identity = id(source.records or source.choices), type_, depth
+        if identity in self._outcomes:
+            return self._outcomes[identity]
         if source.records:
-            return self._of_records(source.records, type_, depth)
-        identity = id(source.choices), type_, depth
-        if identity not in self._steered:
-            self._steered[identity] = self._of_choices(source.choices, type_, depth)
-        return self._steered[identity]
+            self._outcomes[identity] = self._of_records(source.records, type_, depth)
+        else:
+            self._outcomes[identity] = self._of_choices(source.choices, type_, depth)
+        return self._outcomes[identity]
 
     def _of_records(self, records: Sequence[Rdata], type_: str, depth: int) -> Outcomes:
         if records[0].rdtype == RdataType.CNAME:

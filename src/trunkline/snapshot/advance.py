@@ -31,9 +31,6 @@ from trunkline.steering.memory import documents_to_store
 MAX_CHANGES = 10_000
 """The maximum number of changed answers that a step lists. The others are only counted."""
 
-MAX_SETTLING_STEPS = 5
-"""One step is the rule. A further one follows only for lists that are tied through the names of a moved pool."""
-
 
 @dataclass
 class Step:
@@ -193,14 +190,14 @@ def advance_health(
 def settle(step: Step) -> Step:
     """The step together with those that follow by themselves: a node stores the active members that result from each
     publication, and publishes again. That can move further clients, such as those of the other IP version."""
-    keys = step.keys
-    for _ in range(MAX_SETTLING_STEPS):
+    keys = set(step.keys)
+    while keys:
         state = step.state
         documents, _ = documents_to_store(state.config, state.availability, keys, tidy=False, held=state.compiled.held)
         if not documents:
             break
         following = advance(state, config=state.config.changed(documents, (), state.config.revision))
-        keys = following.keys
+        keys = set(following.keys).difference(step.keys)
         step = Step(step.before, following.state, {*step.keys, *keys}, [*step.reevaluated, *following.reevaluated])
     return step
 

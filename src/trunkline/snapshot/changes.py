@@ -2,8 +2,8 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator, Sequence, Set
-from functools import cache, cached_property
+from collections.abc import Hashable, Iterable, Sequence, Set
+from functools import cache, cached_property, lru_cache
 from typing import NamedTuple
 
 from trunkline.documents.access_domain import AccessDomain
@@ -19,7 +19,7 @@ from trunkline.results.shares import ClientShare
 from trunkline.snapshot.compile import Compiled, Compiler
 from trunkline.snapshot.sources import Source, Sources
 from trunkline.snapshot.views import View, view_of
-from trunkline.steering.candidates import AnswerKey, answer_key
+from trunkline.steering.candidates import answer_key
 from trunkline.steering.choice import Choice
 from trunkline.steering.choose import configured_lines
 from trunkline.steering.shares import shares as shares_of
@@ -30,7 +30,8 @@ domains that share their settings; for all others, a larger cache would just tak
 
 Compilation = tuple[Compiler, Compiled]
 
-_Settings = tuple[AnswerKey, int, bool]
+
+_DELETED = Reason("deleted")
 
 
 class FirstChanges(NamedTuple):
@@ -99,11 +100,10 @@ class _Side:
         """The TTL of an access domain; None if it is not steered."""
         return self.config.access_domains[key].ttl if key in self.choices else None
 
-    def answer_key(self, source: Source) -> _Settings | None:
-        """The `answer_key` of the access domain, the id() of what the brake holds, and whether it answers with all its
-        choices; None if no access domain answers."""
+    def answer_key(self, source: Source) -> Hashable:
+        """Equal for sources with equal answers. An access domain may answer with only some of its choices."""
         if not source.key:
-            return None
+            return id(source.records), source.wildcard
         settings = answer_key(self.config.access_domains[source.key], self.config)
         return settings, id(self.held.get(source.key)), source.choices is self.choices[source.key]
 
@@ -130,7 +130,7 @@ class Comparison:
         self._after = _Side(*after)
         self._with_ttl = with_ttl
         self._with_shares = with_shares
-        self._switches_by_settings: dict[tuple[_Settings | None, _Settings | None], list[_Switch]] = {}
+        self._switches_by_settings: dict[Hashable, list[_Switch]] = {}
         self._view_pairs_by_lines: dict[tuple[frozenset[str], frozenset[str]], Iterable[tuple[View, View]]] = {}
         self._explanations: dict[int, tuple[Reason, str]] = {}
         """The reason and its sentence, by the id() of a choice."""
@@ -170,22 +170,18 @@ class Comparison:
 
     def _visible_switches(self, key: str, old: Source, new: Source) -> list[_Switch]:
         """The switches that clients notice. Where no access domain answers, records take the place of its choice."""
-        switches = self._switches(key, old, new)
-        if old.wildcard != new.wildcard and not (old.choices or new.choices):
-            switches = [_Switch("any", None, None, (), ())]
-        if not (switches and (old.records or new.records)):
-            return switches
-        if old.records:
-            switches = [switch._replace(old_addresses=old.shown_records) for switch in switches]
-        if new.records:
-            switches = [switch._replace(new_addresses=new.shown_records) for switch in switches]
-        return [switch for switch in switches if set(switch.old_addresses) != set(switch.new_addresses)]
+        settings = self._before.answer_key(old), self._after.answer_key(new)
+        if settings not in self._switches_by_settings:
+            if len(self._switches_by_settings) >= MAX_CACHED_SETTINGS:
+                self._switches_by_settings.clear()
+            switches = self._switches(key, old, new)
+            if old.wildcard != new.wildcard and not (old.choices or new.choices):
+                switches = [_Switch("any", None, None, (), ())]
+            self._switches_by_settings[settings] = _with_records(switches, old, new)
+        return self._switches_by_settings[settings]
 
     def _switches(self, key: str, before: Source, after: Source) -> list[_Switch]:
         """A switch for each line whose addresses change. With `with_ttl`, every line gets one if the TTL changes."""
-        settings = self._before.answer_key(before), self._after.answer_key(after)
-        if settings in self._switches_by_settings:
-            return self._switches_by_settings[settings]
         has_ttls = self._with_ttl and before.choices and after.choices
         has_new_ttl = has_ttls and self._before.ttl(before.key) != self._after.ttl(after.key)
         other_lines = DEFAULT if any(before.choices) or any(after.choices) else "any"
@@ -203,11 +199,8 @@ class Comparison:
             if has_new_ttl or has_new_shares or old_addresses != new_addresses:
                 line = _narrowest_line(old_view, new_view) or other_lines
                 switches[line, id(old), id(new)] = _Switch(line, old, new, old_addresses, new_addresses, *shares)
-        if len(self._switches_by_settings) >= MAX_CACHED_SETTINGS:
-            self._switches_by_settings.clear()
         left_out = self._following_regions(key, {switch.line for switch in switches.values()})
-        self._switches_by_settings[settings] = [switch for switch in switches.values() if switch.line not in left_out]
-        return self._switches_by_settings[settings]
+        return [switch for switch in switches.values() if switch.line not in left_out]
 
     def _following_regions(self, key: str, lines: Set[str]) -> Set[str]:
         """The regions of mainland China among these lines that an access domain for carriers does not use. Their health
@@ -221,29 +214,17 @@ class Comparison:
     def _explanation(self, key: str, old: Source, new: Source, choice: Choice | None) -> tuple[Reason, str]:
         """The reason for the new answer, and its sentence."""
         if choice is None or new.key != key:
-            reason = steps(*self._why_not_steered(key, old, new))
-            return reason, str(reason)
+            domain = self._after.config.access_domains.get(key)
+            cause = None
+            if domain is None and key in self._before.config.access_domains:
+                cause = _DELETED
+            elif domain and not self._after.choices.get(key):
+                cause = NO_ENABLED_ADDRESS if domain.enabled else DISABLED
+            return _why_not_steered(cause, old.wildcard, new.wildcard, new.key)
         if id(choice) not in self._explanations:
             reason = choice.reason
             self._explanations[id(choice)] = reason, str(reason)
         return self._explanations[id(choice)]
-
-    def _why_not_steered(self, key: str, old: Source, new: Source) -> Iterator[Reason]:
-        """The steps that explain why something else than the access domain `key` answers."""
-        domain = self._after.config.access_domains.get(key)
-        is_deleted = domain is None and key in self._before.config.access_domains
-        if is_deleted:
-            yield Reason("deleted")
-        elif domain and not self._after.choices.get(key):
-            yield NO_ENABLED_ADDRESS if domain.enabled else DISABLED
-        if new.wildcard:
-            yield Reason("wildcard_takes_over", wildcard=new.wildcard)
-        elif old.wildcard:
-            yield Reason("wildcard_ends", wildcard=old.wildcard)
-        elif new.key:
-            yield Reason("document", kind=AccessDomain.kind, name=new.key)
-        elif not is_deleted:
-            yield Reason("zone_records")
 
     def _view_pairs(self, before: Source, after: Source) -> Iterable[tuple[View, View]]:
         """The views that the same clients have before and after."""
@@ -274,6 +255,32 @@ class Comparison:
     @cached_property
     def _client_classes(self) -> Iterable[Labels]:
         return dict.fromkeys([*self._before.compiler.table.classes, *self._after.compiler.table.classes])
+
+
+def _with_records(switches: list[_Switch], old: Source, new: Source) -> list[_Switch]:
+    if not (old.records or new.records):
+        return switches
+    if old.records:
+        switches = [switch._replace(old_addresses=old.shown_records) for switch in switches]
+    if new.records:
+        switches = [switch._replace(new_addresses=new.shown_records) for switch in switches]
+    return [switch for switch in switches if set(switch.old_addresses) != set(switch.new_addresses)]
+
+
+@lru_cache(100)
+def _why_not_steered(cause: Reason | None, old_wildcard: str, new_wildcard: str, new_key: str) -> tuple[Reason, str]:
+    """Explains what answers in place of a name's own access domain. `cause` says why that does not, if there is one."""
+    reasons = [cause] if cause else []
+    if new_wildcard:
+        reasons.append(Reason("wildcard_takes_over", wildcard=new_wildcard))
+    elif old_wildcard:
+        reasons.append(Reason("wildcard_ends", wildcard=old_wildcard))
+    elif new_key:
+        reasons.append(Reason("document", kind=AccessDomain.kind, name=new_key))
+    elif cause != _DELETED:
+        reasons.append(Reason("zone_records"))
+    reason = steps(*reasons)
+    return reason, str(reason)
 
 
 @cache

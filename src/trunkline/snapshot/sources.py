@@ -65,6 +65,7 @@ class Sources:
         self._choices = compiled.choices
         self._wildcards: dict[str, str] = {}
         """For each name, the wildcard that matches the missing names directly below it."""
+        self._matched: dict[tuple[str, str], Source] = {}
         self._aliases: dict[int, Choices] = {}
         """The results of `_only_aliases`, by the id() of the choices."""
 
@@ -80,12 +81,13 @@ class Sources:
         contents = zone.contents
         if redirection := _redirection(name, contents):
             return redirection
-        own = self._at(name, type_, contents)
-        wildcard = "" if own.answers else self._wildcard_for(name, zone)
+        wildcard = self._wildcard_for(name, zone)
         if not wildcard:
-            return own
-        matched = self._at(wildcard, type_, contents)
-        return matched._replace(wildcard=wildcard) if matched.answers else NO_SOURCE
+            return self._at(name, type_, contents)
+        if (wildcard, type_) not in self._matched:
+            matched = self._at(wildcard, type_, contents)
+            self._matched[wildcard, type_] = matched._replace(wildcard=wildcard) if matched.answers else NO_SOURCE
+        return self._matched[wildcard, type_]
 
     def _at(self, owner: str, type_: str, contents: Contents) -> Source:
         types = IP_TYPES if type_ == "CNAME" else (type_,)

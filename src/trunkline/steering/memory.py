@@ -7,7 +7,7 @@ are the same servers, and if they have one owner: nothing that a team writes may
 
 from __future__ import annotations
 
-from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
+from collections.abc import Collection, Hashable, Iterable, Iterator, Mapping, Sequence
 from itertools import pairwise
 from typing import NamedTuple
 
@@ -58,21 +58,42 @@ def documents_to_store(
     def is_free(owner: Owner) -> bool:
         return owner.key not in (held_pools if isinstance(owner, Pool) else held)
 
+    decided: dict[Hashable, Mapping[str, str]] = {}
     for owner in filter(is_free, _lists(domains, config)):
         if (ActiveMember.kind, list_name(owner.kind, owner.key)) in wanted_documents:  # it has moved with another
             continue
-        lists = sorted(filter(is_free, _moving_with(owner, config)), key=lambda owner: owner.key)
-        for active in _next_for_all(lists, config, availability) or _next_active(owner, config, availability):
-            wanted_documents[active.kind, active.key] = active
+        situation, stem = _situation_of(owner, config, held)
+        if situation not in decided:
+            lists = sorted(filter(is_free, _moving_with(owner, config)), key=lambda owner: owner.key)
+            members = _next_for_all(lists, config, availability) or _next_active(owner, config, availability)
+            decided[situation] = {active.name.removeprefix(stem): active.member for active in members}
+        for ending, member in decided[situation].items():
+            active = config.active_members.get(stem + ending)
+            if active is None or active.member != member:
+                active = ActiveMember(name=stem + ending, member=member)
+            wanted_documents[active.kind, active.name] = active
     for domain in domains:
         if domain.all_down != "last_good":
             continue
         if addresses := _available_addresses(domain, config, availability):
             last_good = LastGood(name=domain.key, addresses=addresses)
-            wanted_documents[last_good.kind, last_good.key] = last_good
-    put = [document for key, document in wanted_documents.items() if document != config.documents.get(key)]
+            stored = config.last_good.get(domain.key)
+            wanted_documents[last_good.kind, last_good.key] = stored if stored and stored == last_good else last_good
+    put = [document for key, document in wanted_documents.items() if document is not config.documents.get(key)]
     deleted = [key for key in _obsolete(config) if key not in wanted_documents] if tidy else []
     return put, deleted
+
+
+def _situation_of(owner: Owner, config: Config, held: Collection[str]) -> tuple[Hashable, str]:
+    """All that decides the next member of a list, so that thousands of names with the same pools need one decision.
+    Also returns the beginning that the names of their lists do not have in common."""
+    if isinstance(owner, Pool):
+        return owner.name, ""
+    situation: Hashable = owner.type, owner.settings, active_member(owner, config)
+    twin = config.access_domains.get(f"{owner.name}/{_OTHER_TYPE.get(owner.type)}")
+    if twin and twin.enabled and twin.key not in held and config.team_of(twin) == config.team_of(owner):
+        situation = situation, twin.settings, active_member(twin, config)
+    return situation, list_name(owner.kind, owner.name)
 
 
 def inherited_members(before: Config, after: Config, keys: Iterable[str]) -> list[ActiveMember]:

@@ -51,7 +51,6 @@ from trunkline.results.traffic import Loads
 from trunkline.runtime.audit import audited
 from trunkline.snapshot.advance import Step
 from trunkline.snapshot.compile import Compiled
-from trunkline.snapshot.sources import Sources
 from trunkline.snapshot.state import EngineState
 
 MAX_NAMED_ADDRESSES = 5
@@ -110,7 +109,8 @@ def _plan(present: Present, prepared: PreparedChange, reports: ReportsByTask) ->
         *warn_of_weak_points(first, time.thread_time),
     )
     sides = [side.state.compiled for step in expected.transitions for side in (step.before, step.after)]
-    names_by_record = _server_names((*answers, *later_answers), *sides)
+    wildcards = {source.key for change in last.wildcards for source in (change.old, change.new) if source.wildcard}
+    names_by_record = _server_names((*answers, *later_answers), wildcards, *sides)
     return Plan(
         revision=prepared.before.revision,
         documents=changes,
@@ -193,13 +193,12 @@ def _warn_of_held_rollout(expected: Forecast, prepared: PreparedChange) -> list[
     return [Problem("", "", Reason("plan_meets_held_rollout", revision=expected.at_once.before.state.config.revision))]
 
 
-def _server_names(changes: Sequence[AnswerChange], *sides: Compiled) -> dict[str, str]:
+def _server_names(changes: Sequence[AnswerChange], wildcards: Iterable[str], *sides: Compiled) -> dict[str, str]:
     """The names of the addresses in the changed answers, by record. Addresses with the same record are all named."""
-    queries = {change.access_domain for change in changes}
+    keys = {change.access_domain for change in changes}.union(wildcards)
     names_by_record: dict[str, set[str]] = {}
     for compiled in sides:
-        sources = Sources(compiled)
-        all_choices = (compiled.choices.get(query) or sources.of(query).choices for query in queries)
+        all_choices = (compiled.choices.get(key, {}) for key in keys)
         distinct_choices = {id(choices): choices for choices in all_choices}  # equal access domains share one dict
         pools = (pool for choices in distinct_choices.values() for choice in choices.values() for pool in choice.pools)
         for address in {address for pool in pools for address in pool.addresses if address.name}:
@@ -224,8 +223,14 @@ def _warn_of_fallbacks(before: Compiled, after: Compiled) -> list[Problem]:
     The list of changed answers may not show this, because the fallback can be the same as the present answer. For
     example, an access domain whose only address is drained keeps answering with that address.
     """
-    recompiled = [key for key, choices in after.choices.items() if choices is not before.choices.get(key)]
-    keys = [key for key in recompiled if _fallback_lines(after, key) - _fallback_lines(before, key)]
+    recompiled: dict[tuple[int, int], list[str]] = {}  # equal access domains share their choices
+    for key, choices in after.choices.items():
+        if choices is not (former := before.choices.get(key)):
+            recompiled.setdefault((id(former), id(choices)), []).append(key)
+    keys = []
+    for alike in recompiled.values():
+        if _fallback_lines(after, alike[0]) - _fallback_lines(before, alike[0]):
+            keys += alike
     if not keys:
         return []
     count = len(names_of(keys))

@@ -35,10 +35,8 @@ def existing_name(name: str, hosted: HostedNames) -> str | None:
     """The name that makes `name` exist: it is at or below `name`, and has records or an enabled access domain. None if
     `name` does not exist."""
     zone = hosted.zone_of(name)
-    name_with_records = zone.contents.existing.get(parse_name(name)) if zone else None
-    if name_with_records:
-        return to_text(name_with_records)
-    return hosted.answered_names.get(name)
+    name_with_records = zone.contents.name_at_or_below(name) if zone else None
+    return name_with_records or hosted.answered_names.get(name)
 
 
 def look_up(hosted: HostedNames, steered: Steered, aliases: Steered, type_: str, name: str) -> Step:

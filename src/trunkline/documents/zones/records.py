@@ -16,7 +16,7 @@ import dns.rdatatype
 from dns.rdatatype import RdataType
 
 from trunkline.documents.copy_on_write import with_changes
-from trunkline.documents.dns_name import refuse_typographic_quotes, to_text
+from trunkline.documents.dns_name import parse_name, refuse_typographic_quotes, to_text
 from trunkline.documents.field_problem import FieldProblem, FieldProblems
 from trunkline.documents.zones import record_data
 from trunkline.documents.zones.alias import ALIAS, alias_problems, type_from_text
@@ -105,6 +105,17 @@ class Contents:
                     break
                 existing[ancestor] = name
         return existing
+
+    def name_at_or_below(self, name: str) -> str | None:
+        """Looks a normalized name up in `existing`. In a small zone it needs no parsed name, which is much faster."""
+        if len(self.sets) <= MANY_NAMES:
+            return self._existing_texts.get(name)
+        with_records = self.existing.get(parse_name(name))
+        return to_text(with_records) if with_records else None
+
+    @cached_per_object
+    def _existing_texts(self) -> Mapping[str, str]:
+        return {to_text(name): to_text(with_records) for name, with_records in self.existing.items()}
 
     @cached_per_object
     def dnames(self) -> frozenset[dns.name.Name]:

@@ -72,7 +72,8 @@ def wildcard_below(parent: str, config: Config) -> str | None:
 def gap_problems(domain: AccessDomain, zone: Zone, config: Config) -> FieldProblems:
     """Warns if an access domain causes a gap at one of its ancestors. For a wildcard access domain, also warns about
     the names that it does not answer."""
-    gap = gap_at(domain.name, config)
+    has_ancestors = domain.name.partition(".")[2] != zone.name
+    gap = gap_at(domain.name, config) if has_ancestors else None
     wildcard = config.access_domains.get(gap.wildcard) if gap else None
     if gap and wildcard and gap.name != domain.name and _is_queried(gap, wildcard):
         yield FieldProblem("name", gap.reason)
