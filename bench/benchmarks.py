@@ -93,6 +93,10 @@ BENCHMARKS = {
         "the CPU time and memory that each patch of a library saves; --instructions needs valgrind",
         "python -m patches",
     ),
+    "plans": Benchmark(
+        "the CPU time of plans for 10,000 names; with --old …/bin/trunkline as ratios, and fails above 1.2",
+        "python -m plans",
+    ),
     "probing": Benchmark(
         "the delay of health checks: 2,000 addresses, each checked every 2 s, on one core",
         "python -m probing",
