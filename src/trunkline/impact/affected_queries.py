@@ -17,7 +17,9 @@ from trunkline.documents.config import Config
 from trunkline.documents.dns_name import to_text, with_parents
 from trunkline.documents.monitors.host import host_for
 from trunkline.documents.zones.alias import ALIAS
+from trunkline.documents.zones.records import NamedSets
 from trunkline.documents.zones.zone import Zone, changed_names
+from trunkline.impact.name_counts import names_of
 from trunkline.snapshot.compile import Compiled
 from trunkline.snapshot.sources import IP_TYPES, Source, Sources
 
@@ -27,21 +29,33 @@ VITAL_TYPES = frozenset({RdataType.A, RdataType.AAAA, RdataType.CNAME, ALIAS, Rd
 CHALLENGE_PREFIX = "_acme-challenge."
 """TXT records with such names are needed only while a certificate is issued (RFC 8555)."""
 
+_QUERIED_AS: Mapping[RdataType, Sequence[str]] = {
+    RdataType.CNAME: IP_TYPES,
+    ALIAS: IP_TYPES,
+    RdataType.NS: (),
+    RdataType.DS: (),
+}
+"""The queries that show whether a delegation hides records, if they have another type. Its own records never are."""
+
 Uses = Mapping[str, Sequence[str]]
 """For each name that is known to be in use: the queries that are answered with a CNAME to it, which may be none."""
 
 
-class WildcardChange(NamedTuple):
-    """A query that a wildcard begins or ceases to answer, with its sources before and after."""
+class IndirectChange(NamedTuple):
+    """A query that a change affects through another name or type, with its sources before and after."""
 
     query: str
     old: Source
     new: Source
 
     @property
-    def has_steered_cname(self) -> bool:
-        """Whether the name has an access domain of the type CNAME on one side, whose key stands for this query."""
-        return f"{self.query.rpartition('/')[0]}/CNAME" in (self.old.key, self.new.key)
+    def is_implied(self) -> bool:
+        """Whether the changed answers of an access domain with this name say it all, because they have the CNAME."""
+        name, _, type_ = self.query.rpartition("/")
+        if self.old.key and self.old.key == self.new.key:
+            return True
+        has_steered_cname = f"{name}/CNAME" in (self.old.key, self.new.key)
+        return has_steered_cname and (type_ == "A" or not (self.old.has_addresses or self.new.has_addresses))
 
 
 def queries_of_records(zone_name: str, before: Config, after: Config) -> Iterator[str]:
@@ -52,11 +66,9 @@ def queries_of_records(zone_name: str, before: Config, after: Config) -> Iterato
         return
     old_sets = old_zone.contents.sets
     new_sets = new_zone.contents.sets if new_zone else {}
-    names: Iterable[Name] = old_sets
+    names = list(_below_changed_cuts(zone_name, before, after) if new_zone else old_sets)
     if new_zone and old_zone.name == zone_name:
-        names = _changed_or_hidden(old_zone, new_zone)
-    elif new_zone:
-        names = [name for name in old_sets if name.is_subdomain(new_zone.contents.origin)]
+        names += _with_other_records(old_zone, new_zone)
     for name in names:
         types = old_sets.get(name, {}).keys() - {RdataType.SOA}
         text = to_text(name) if types else ""
@@ -66,46 +78,87 @@ def queries_of_records(zone_name: str, before: Config, after: Config) -> Iterato
             yield f"{text}/{'A' if type_ == ALIAS else type_text(type_)}"
 
 
-def _changed_or_hidden(old_zone: Zone, new_zone: Zone) -> Iterator[Name]:
-    """The names that had other records, and those at or below a new delegation."""
-    old_sets = old_zone.contents.sets
-    new_sets = new_zone.contents.sets
-    cuts = set()
+def _with_other_records(old_zone: Zone, new_zone: Zone) -> Iterator[Name]:
+    """The names of which a record set is changed or deleted."""
     for name in changed_names(old_zone, new_zone):
-        old = old_sets.get(name, {})
-        new = new_sets.get(name, {})
-        if RdataType.NS in new and RdataType.NS not in old:
-            cuts.add(name)
+        old = old_zone.contents.sets.get(name, {})
+        new = new_zone.contents.sets.get(name, {})
         if any(type_ not in new or new[type_].rdatas != old[type_].rdatas for type_ in old):
             yield name
-    if cuts:
-        yield from (name for name in old_sets if new_zone.contents.delegation_above(name) in cuts)
 
 
-def wildcard_changes(
+def _below_changed_cuts(zone_name: str, before: Config, after: Config) -> NamedSets:
+    """The records that a child zone, a delegation or a DNAME record begins or ceases to hide."""
+    old_zone = before.zone_of(zone_name)
+    new_zone = after.zone_of(zone_name)
+    if old_zone is None or new_zone is None:
+        return {}
+    old = old_zone.contents
+    new = new_zone.contents
+    if old.origin != new.origin:
+        parent, child = (old, new) if new.origin.is_subdomain(old.origin) else (new, old)
+        return {name: sets for name, sets in parent.sets.items() if name.is_subdomain(child.origin)}
+    changed = changed_names(old_zone, new_zone)
+    cuts = {name for name in changed if old.has(name, RdataType.NS) != new.has(name, RdataType.NS)}
+    cut_names = {to_text(name) for name in cuts | (old.dnames ^ new.dnames)}
+    if not cut_names:
+        return {}
+    return {name: sets for name, sets in old.sets.items() if not cut_names.isdisjoint(with_parents(to_text(name)))}
+
+
+def indirect_changes(
     before: Compiled, after: Compiled, keys: Collection[str], zone_names: Collection[str]
-) -> list[WildcardChange]:
-    """The address queries that go to a wildcard or leave one, because a name begins or ceases to exist.
+) -> list[IndirectChange]:
+    """The queries that go to a wildcard or leave one, whose records are hidden or uncovered, or that get the
+    CNAME of the other IP version."""
+    old_sources = Sources(before)
+    new_sources = Sources(after)
 
-    Of the countless names below such a name, only those in use are examined.
-    """
+    def changes_of(names: Iterable[str], types: Sequence[str] = IP_TYPES) -> Iterator[IndirectChange]:
+        queries = (f"{name}/{type_}" for name in sorted(names) for type_ in types if _is_asked(name, type_))
+        return (IndirectChange(query, old_sources.of(query), new_sources.of(query)) for query in queries)
+
+    below_wildcards = changes_of(_names_below_wildcards(before, after, keys, zone_names))
+    changes = [change for change in below_wildcards if change.old.wildcard != change.new.wildcard]
+    for zone_name in zone_names:
+        for name, record_sets in _below_changed_cuts(zone_name, before.config, after.config).items():
+            types = {text for type_ in record_sets for text in _QUERIED_AS.get(type_, [type_text(type_)])}
+            changes += (change for change in changes_of([to_text(name)], sorted(types)) if change.old != change.new)
+    for change in changes_of(_names_with_aliases(before, after, keys, zone_names)):
+        is_borrowed = any(source.key not in ("", change.query) for source in (change.old, change.new))
+        if is_borrowed and change.old.answers and change.old.choices is not change.new.choices:
+            changes.append(change)
+    return list({change.query: change for change in changes}.values())
+
+
+def _names_with_aliases(
+    before: Compiled, after: Compiled, keys: Collection[str], zone_names: Collection[str]
+) -> set[str]:
+    """The changed names whose access domains may begin or cease to answer with a CNAME."""
+    if not (before.config.cname_addresses or after.config.cname_addresses):
+        return set()
+    with_aliases: set[str] = set()
+    for config in (before.config, after.config):
+        pools = (name for name, pool in config.pools.items() if pool.type == "domain")
+        with_aliases.update(key for pool in pools for key in config.domains_of_pool.get(pool, ()))
+    changed = with_aliases if zone_names else with_aliases.intersection(keys)
+    lasting = (key for key in changed if before.choices.get(key) and after.choices.get(key))
+    return names_of(changed.difference(key for key in lasting if key.endswith("/CNAME")))
+
+
+def _names_below_wildcards(
+    before: Compiled, after: Compiled, keys: Collection[str], zone_names: Collection[str]
+) -> set[str]:
+    """The names that may begin or cease to exist. Of the countless names below them, it has those in use."""
     domains = [key for key in keys if (key in before.choices) != (key in after.choices)]
-    if not (domains or zone_names):
-        return []
-    parents = _wildcard_parents(before) | _wildcard_parents(after)
+    parents = _wildcard_parents(before) | _wildcard_parents(after) if domains or zone_names else ()
     if not parents:
-        return []
-    changed = {key.rpartition("/")[0] for key in domains}
+        return set()
+    changed = names_of(domains)
     for zone_name in zone_names:
         changed.update(_added_and_removed(zone_name, before.config, after.config))
     names = {name for below in changed for name in _up_to_wildcards(below, parents)}
-    if names:
-        names.update(names_below(names, uses_of(after.config)))
-    old_sources = Sources(before)
-    new_sources = Sources(after)
-    queries = (f"{name}/{type_}" for name in sorted(names) if _is_host(name) for type_ in IP_TYPES)
-    changes = (WildcardChange(query, old_sources.of(query), new_sources.of(query)) for query in queries)
-    return [change for change in changes if change.old.wildcard != change.new.wildcard]
+    return names.union(names_below(names, uses_of(after.config))) if names else names
 
 
 def _wildcard_parents(compiled: Compiled) -> set[str]:
@@ -133,9 +186,9 @@ def _up_to_wildcards(name: str, parents: Collection[str]) -> Sequence[str]:
     return names
 
 
-def _is_host(name: str) -> bool:
+def _is_asked(name: str, type_: str) -> bool:
     """Nobody asks for the address of a name such as _dmarc.example.com."""
-    return not name.startswith("_") and "._" not in name
+    return type_ not in IP_TYPES or "._" not in f".{name}"
 
 
 def names_below(ancestors: Collection[str], names: Iterable[str]) -> list[str]:

@@ -12,7 +12,7 @@ from trunkline.documents.staged import must_wait, with_urgent_changes
 from trunkline.health.assignment import expected_of
 from trunkline.health.demand import Demand
 from trunkline.health.health_state import HealthState
-from trunkline.impact.affected_queries import WildcardChange, wildcard_changes
+from trunkline.impact.affected_queries import IndirectChange, indirect_changes
 from trunkline.impact.present import Present
 from trunkline.impact.ttl_effect import TtlEffect
 from trunkline.results.answers import AnswerChange
@@ -27,18 +27,18 @@ class Transition(NamedTuple):
     after: Present
     keys: Collection[str]
     zones: Collection[str] = ()
-    wildcards: Sequence[WildcardChange] = ()
+    indirect: Sequence[IndirectChange] = ()
 
     @classmethod
     def of(cls, before: Present, step: Step, health: HealthState, zones: Collection[str]) -> Transition:
         """The way to the answers at which the node settles after this step."""
         step = settle(step)
-        wildcards = wildcard_changes(before.state.compiled, step.state.compiled, step.keys, zones)
-        return cls(before, replace(before, state=step.state, health=health), step.keys, zones, wildcards)
+        indirect = indirect_changes(before.state.compiled, step.state.compiled, step.keys, zones)
+        return cls(before, replace(before, state=step.state, health=health), step.keys, zones, indirect)
 
     def answers(self) -> tuple[AnswerChange, ...]:
         """The changed answers, including those that only get another TTL."""
-        queries = [*self.keys, *(change.query for change in self.wildcards if not change.has_steered_cname)]
+        queries = [*self.keys, *(change.query for change in self.indirect if not change.is_implied)]
         return answer_changes(self.before.state.compilation, self.after.state.compilation, queries, with_ttl=True)
 
     def answers_when_up(self) -> tuple[AnswerChange, ...]:

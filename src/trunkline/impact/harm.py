@@ -57,8 +57,8 @@ def find_harm(transitions: Sequence[Transition], lost: Safeguards) -> Harm | Non
 
 
 def _losses_in(transition: Transition) -> Losses:
-    before, after, keys, zones, wildcards = transition
-    return find_losses(before.state, after.state, keys, zones, wildcards)
+    before, after, keys, zones, indirect = transition
+    return find_losses(before.state, after.state, keys, zones, indirect)
 
 
 def _groups_of_names(losses: Losses, before: Present) -> Iterator[HarmedNames]:

@@ -17,7 +17,7 @@ from dataclasses import dataclass, field
 from typing import NamedTuple
 
 from trunkline.documents.access_domain import ANSWERS_WITH
-from trunkline.impact.affected_queries import Uses, WildcardChange, names_below, queries_of_records, uses_of
+from trunkline.impact.affected_queries import IndirectChange, Uses, names_below, queries_of_records, uses_of
 from trunkline.impact.name_counts import names_of
 from trunkline.impact.services import UNANSWERED, WORKING, Outcome, Outcomes, Service, Services
 from trunkline.impact.unresolved_hosts import may_change_hosts, new_uses, unresolved_hosts
@@ -51,18 +51,18 @@ def find_losses(
     after: EngineState,
     keys: Iterable[str],
     zone_names: Collection[str] = (),
-    wildcards: Sequence[WildcardChange] = (),
+    indirect: Sequence[IndirectChange] = (),
 ) -> Losses:
     """The losses of a change. `keys` are the affected access domains, and `zone_names` are the affected zones."""
     search = _Search(before, after)
     search.compare(key for key in keys if key in before.compiled.choices or key in after.compiled.choices)
     for zone_name in zone_names:
         search.compare(queries_of_records(zone_name, before.config, after.config))
-    unmatched = (change.query for change in wildcards if change.old.wildcard)
+    unmatched = (change.query for change in indirect if change.old.wildcard)
     search.compare(query for query in unmatched if query in before.config.access_domains)
     new_zones = [name for name in zone_names if name not in before.config.zones]
-    if search.by_key or wildcards or new_zones:
-        search.compare_names_in_use(uses_of(after.config), names_of(change.query for change in wildcards), new_zones)
+    if search.by_key or indirect or new_zones:
+        search.compare_names_in_use(uses_of(after.config), names_of(change.query for change in indirect), new_zones)
     search.add_losses_of_hosts()
     unanswered = names_of(key for key, loss in search.by_key.items() if loss.service is Service.NO_ANSWER)
     return Losses(search.by_key, bool(unanswered) and all(map(search.keeps_address, unanswered)))
@@ -90,11 +90,13 @@ class _Search:
 
     def _compare_addresses(self, query: str) -> None:
         """Compares each IP version that the name is known to have had. A steered CNAME is named by its own key."""
+        versions = [query.removesuffix("CNAME") + type_ for type_ in IP_TYPES]
         is_unknown = any(outcome.ends_elsewhere for outcome in self._old.of(query).by_view.values())
-        if is_unknown or query in self._before.compiled.choices:
+        is_listed = any(version in self.by_key for version in versions)
+        if (is_unknown and not is_listed) or query in self._before.compiled.choices:
             self._compare(query)
         if not is_unknown and query not in self.by_key:
-            self.compare(query.removesuffix("CNAME") + type_ for type_ in IP_TYPES)
+            self.compare(versions)
 
     def _compare(self, query: str) -> None:
         new = self._new.of(query)
@@ -136,17 +138,21 @@ class _Search:
             self._views[lines] = list({view for views in sides for view in views})
         return self._views[lines]
 
-    def compare_names_in_use(self, uses: Uses, rematched: Collection[str], new_zones: Collection[str]) -> None:
-        """Compares the names that depend on others: those in use below a wildcard, and those that CNAME records lead
-        to a name with a loss. `rematched` are the names that go to a wildcard or leave one."""
-        self.compare(f"{name}/CNAME" for name in rematched if name in uses)
+    def compare_names_in_use(self, uses: Uses, indirect: Collection[str], new_zones: Collection[str]) -> None:
+        """Compares the names with an `indirect` change if they are in use, and those that lead to a loss."""
+        self._compare_if_used(indirect, uses)
         self.compare(query for name in names_below(new_zones, uses) for query in uses[name])
         followed: set[str] = set()
         while names := names_of(self.by_key) - followed:
             followed |= names
-            below = names_below([name[2:] for name in names if name.startswith("*.")], uses)
-            self.compare(f"{name}/CNAME" for name in below if self._old.sources.of(f"{name}/CNAME").wildcard)
-            self.compare(query for name in names for query in uses.get(name, ()))
+            aliases = [query for name in names for query in uses.get(name, ())]
+            self.compare(aliases)
+            self._compare_if_used(names | names_of(aliases), uses)
+
+    def _compare_if_used(self, names: Collection[str], uses: Uses) -> None:
+        """A wildcard stands for the names below it."""
+        below = names_below([name[2:] for name in names if name.startswith("*.")], uses)
+        self.compare(f"{name}/CNAME" for name in (*names, *below) if name in uses)
 
     def add_losses_of_hosts(self) -> None:
         """Adds the names that begin to use a host without IP addresses, and those that CNAME records lead to them."""
@@ -170,7 +176,7 @@ class _Search:
 
     def keeps_address(self, name: str) -> bool:
         """Whether the name has an IP version without a loss."""
-        others = (query for type_ in IP_TYPES if (query := f"{name}/{type_}") not in self.by_key)
+        others = (f"{name}/{type_}" for type_ in IP_TYPES if f"{name}/{type_}" not in self.by_key)
         outcomes = (outcome for query in others for outcome in self._new.of(query).by_view.values())
         return f"{name}/CNAME" not in self.by_key and any(outcome.service < Service.NO_ANSWER for outcome in outcomes)
 

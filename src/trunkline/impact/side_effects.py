@@ -24,10 +24,10 @@ def _warn_of_wildcards(transition: Transition, warnings: Iterable[Problem]) -> I
     """Names that lose a wildcard's address, unless `warnings` say so, and access domains that a wildcard replaces."""
     gaps = {dict(warning.reason.parameters)["name"] for warning in warnings if warning.reason.code == "wildcard_gap"}
     queries: dict[tuple[str, str], list[str]] = {}
-    for query, old, new in transition.wildcards:
+    for query, old, new in transition.indirect:
         if old.wildcard and not new.answers and query.rpartition("/")[0] not in gaps:
             queries.setdefault(("wildcard_lost", old.wildcard), []).append(query)
-        elif old.key and not old.wildcard:
+        elif old.key and new.wildcard and not old.wildcard:
             queries.setdefault(("wildcard_takes_name", new.wildcard), []).append(query)
     for (code, wildcard), affected in queries.items():
         more = len(affected[MAX_NAMED:]) or None

@@ -29,6 +29,8 @@ MAX_DEPTH = 32
 MAX_REPEATED_DEPTH = 4
 """The deepest nesting in a parameter that a template shows twice. Each such level doubles the sentence's length."""
 
+MAX_RECENT = 64
+
 _OPTIONAL = re.compile(r"\[([^\]{]*\{.*?)\]", re.DOTALL)
 """An optional part of a template: text in square brackets that contains a parameter."""
 
@@ -90,7 +92,7 @@ class Reason:
         """Makes pydantic use `as_json`."""
         from pydantic_core import core_schema  # imported late, so that a starting node answers DNS sooner
 
-        serializer = core_schema.plain_serializer_function_ser_schema(cls.as_json)
+        serializer = core_schema.plain_serializer_function_ser_schema(_shared_json)
         return core_schema.is_instance_schema(cls, serialization=serializer)
 
     @classmethod
@@ -98,6 +100,21 @@ class Reason:
         """The schema for OpenAPI."""
         code = {"type": "string", "description": "see docs/reference/reasons.json"}
         return {"type": "object", "properties": {"code": code}, "required": ["code"], "additionalProperties": True}
+
+
+_recent_json: dict[int, tuple[Reason, dict[str, Any]]] = {}
+"""By the id() of a reason, which stays valid because the entry holds the reason."""
+
+
+def _shared_json(reason: Reason) -> dict[str, Any]:
+    """`as_json`, made once for the thousands of rows that can share a reason. The result must not be changed."""
+    entry = _recent_json.get(id(reason))
+    if entry is None:
+        if len(_recent_json) >= MAX_RECENT:
+            _recent_json.clear()
+        entry = reason, reason.as_json()
+        _recent_json[id(reason)] = entry
+    return entry[1]
 
 
 def reasons_among(values: Iterable[Any]) -> list[Reason]:

@@ -95,6 +95,7 @@ class _Side:
         self.choices = compiled.choices
         self.held = compiled.held
         self.sources = Sources(compiled)
+        self._answer_keys: dict[tuple[int, int | None], Hashable] = {}
 
     def ttl(self, key: str) -> int | None:
         """The TTL of an access domain; None if it is not steered."""
@@ -103,9 +104,13 @@ class _Side:
     def answer_key(self, source: Source) -> Hashable:
         """Equal for sources with equal answers. An access domain may answer with only some of its choices."""
         if not source.key:
-            return id(source.records), source.wildcard
-        settings = answer_key(self.config.access_domains[source.key], self.config)
-        return settings, id(self.held.get(source.key)), source.choices is self.choices[source.key]
+            return id(source.records)
+        identity = id(source.choices), self.ttl(source.key)
+        if identity not in self._answer_keys:
+            settings = answer_key(self.config.access_domains[source.key], self.config)
+            has_all_choices = source.choices is self.choices[source.key]
+            self._answer_keys[identity] = settings, id(self.held.get(source.key)), has_all_choices
+        return self._answer_keys[identity]
 
     def deciding_lines(self, key: str) -> frozenset[str]:
         """The lines that make a difference to a steered access domain."""
@@ -175,7 +180,7 @@ class Comparison:
             if len(self._switches_by_settings) >= MAX_CACHED_SETTINGS:
                 self._switches_by_settings.clear()
             switches = self._switches(key, old, new)
-            if old.wildcard != new.wildcard and not (old.choices or new.choices):
+            if (old.records or new.records) and not (old.choices or new.choices):
                 switches = [_Switch("any", None, None, (), ())]
             self._switches_by_settings[settings] = _with_records(switches, old, new)
         return self._switches_by_settings[settings]

@@ -6,7 +6,7 @@
 4. the access domain for the other IP version, for the clients to whom it gives a CNAME
 
 If the name does not exist, a wildcard takes its place in steps 2 to 4 (RFC 4592). A query is written like the key of an
-access domain, such as www.example.com/A. The type CNAME stands for a query for any IP address.
+access domain, such as www.example.com/A. The type CNAME stands for A, or for AAAA if the name has only that.
 """
 
 from __future__ import annotations
@@ -47,6 +47,12 @@ class Source(NamedTuple):
     def answers(self) -> bool:
         """Whether the query gets records, a CNAME or a referral, unless all servers are down."""
         return bool(self.choices or self.records)
+
+    @property
+    def has_addresses(self) -> bool:
+        """Whether it answers for one IP version only."""
+        type_ = self.records[0].rdtype.name if self.records else self.key.rpartition("/")[2]
+        return type_ in IP_TYPES
 
     @property
     def shown_records(self) -> tuple[str, ...]:
@@ -90,12 +96,14 @@ class Sources:
         return self._matched[wildcard, type_]
 
     def _at(self, owner: str, type_: str, contents: Contents) -> Source:
-        types = IP_TYPES if type_ == "CNAME" else (type_,)
-        for steered_type in ("CNAME", *types):
+        if type_ == "CNAME":
+            of_ipv4 = self._at(owner, "A", contents)
+            return of_ipv4 if of_ipv4.answers else self._at(owner, "AAAA", contents)
+        for steered_type in ("CNAME", type_):
             if choices := self._choices.get(key := f"{owner}/{steered_type}"):
                 return Source(key, choices)
         if not contents.has_none_at(owner) and (record_sets := contents.sets.get(parse_name(owner))):
-            for record_type in _answering_types(types):
+            for record_type in _answering_types(type_):
                 if record_type in record_sets:
                     return Source(records=record_sets[record_type].rdatas)
         for other_type in IP_TYPES:
@@ -146,13 +154,13 @@ def _redirection(name: str, contents: Contents) -> Source | None:
 
 
 @cache
-def _answering_types(types: tuple[str, ...]) -> tuple[RdataType, ...]:
-    answering = (*map(from_text, types), RdataType.CNAME)
-    return (*answering, ALIAS) if types[0] in IP_TYPES else answering
+def _answering_types(type_: str) -> tuple[RdataType, ...]:
+    answering = from_text(type_), RdataType.CNAME
+    return (*answering, ALIAS) if type_ in IP_TYPES else answering
 
 
 def _shown(record: Rdata) -> str:
-    if record.rdtype in (RdataType.A, RdataType.AAAA):
+    if record.rdtype not in (RdataType.CNAME, ALIAS, RdataType.NS, RdataType.DNAME):
         return record.to_text()
     target = normalize_name(record.to_text())
     if record.rdtype in (RdataType.CNAME, ALIAS):

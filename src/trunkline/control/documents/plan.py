@@ -109,7 +109,7 @@ def _plan(present: Present, prepared: PreparedChange, reports: ReportsByTask) ->
         *warn_of_weak_points(first, time.thread_time),
     )
     sides = [side.state.compiled for step in expected.transitions for side in (step.before, step.after)]
-    wildcards = {source.key for change in last.wildcards for source in (change.old, change.new) if source.wildcard}
+    wildcards = {source.key for change in last.indirect for source in (change.old, change.new) if source.wildcard}
     names_by_record = _server_names((*answers, *later_answers), wildcards, *sides)
     return Plan(
         revision=prepared.before.revision,
