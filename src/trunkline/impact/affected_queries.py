@@ -51,11 +51,11 @@ class IndirectChange(NamedTuple):
     @property
     def is_implied(self) -> bool:
         """Whether the changed answers of an access domain with this name say it all, because they have the CNAME."""
-        name, _, type_ = self.query.rpartition("/")
+        name, _, _ = self.query.rpartition("/")
         if self.old.key and self.old.key == self.new.key:
             return True
         has_steered_cname = f"{name}/CNAME" in (self.old.key, self.new.key)
-        return has_steered_cname and (type_ == "A" or not (self.old.has_addresses or self.new.has_addresses))
+        return has_steered_cname and not (self.old.has_addresses or self.new.has_addresses)
 
 
 def queries_of_records(zone_name: str, before: Config, after: Config) -> Iterator[str]:
