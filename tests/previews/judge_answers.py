@@ -13,11 +13,12 @@ def judge_answers(plan: Json, before: Scene, after: Scene) -> Iterator[str]:
     yield from _false_records(plan, before, after)
     for question, old in before.answers.items():
         new = after.answers[question]
-        is_known = before.has_name(question.name) or after.has_name(question.name)
-        if old != new and is_known and not _is_told(plan, question, before, after):
+        if old == new or not (_is_known(question, before) or _is_known(question, after)):
+            continue
+        if not _is_told(plan, question, before, after):
             subject = "TTL" if old.data == new.data else "answer"
             yield f"untold {subject}: {question} went from {old} to {new}"
-        if old != new and _leaves_wildcard(question, before, after) and "wildcard" not in str(plan["warning_reasons"]):
+        if _leaves_wildcard(question, before, after) and "wildcard" not in str(plan["warning_reasons"]):
             yield f"no warning: {question} loses {old} of a wildcard"
     told_signing = {zone["zone"]: zone["dnssec"] for zone in plan["zones"]}
     for zone in filter(after.has_zone, (PARENT, CHILD)):
@@ -59,6 +60,13 @@ def _false_records(plan: Json, before: Scene, after: Scene) -> Iterator[str]:
                 yield f"false record: {question} gets {answer} {side}, but the preview has {entry}"
 
 
+def _is_known(question: Question, scene: Scene) -> bool:
+    """No preview can list all names below a wildcard, or all types that a CNAME record answers."""
+    return (
+        scene.has_name(question.name) if question.type in VERSIONS else (question.name, question.type) in scene.written
+    )
+
+
 def _is_told(plan: Json, question: Question, before: Scene, after: Scene) -> bool:
     old = before.answers[question]
     new = after.answers[question]
@@ -66,12 +74,14 @@ def _is_told(plan: Json, question: Question, before: Scene, after: Scene) -> boo
         return all(_says(entry, "before", old) and _says(entry, "after", new) for entry in entries)
     for entry in _entries(plan, question, [*VERSIONS, "CNAME"]):  # a CNAME record applies to all types
         begins = new.is_alias and _says(entry, "after", new)
-        ends = old.is_alias and _says(entry, "before", old) and (not new.data or _says(entry, "after", new))
-        if begins or ends:
+        ends = old.is_alias and _says(entry, "before", old)
+        has_other_addresses = question.type in VERSIONS and new.data and not _says(entry, "after", new)
+        if begins or (ends and not has_other_addresses):
             return True
     for entry in (entry for zone in plan["zones"] for entry in zone["records"]):
         is_about_it = entry["name"] == question.name and entry["type"] in (question.type, "CNAME")
-        if is_about_it and not entry["steered"] and _says(entry, "after", new):
+        left = Answer() if new.is_alias and entry["type"] not in (*VERSIONS, "CNAME") else new
+        if is_about_it and not entry["steered"] and _says(entry, "after", left):
             return True
     is_rewritten = (question.name, question.type) in before.written ^ after.written
     wildcards = _wildcards_above(question)

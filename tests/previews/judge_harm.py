@@ -52,7 +52,7 @@ def _loss(question: Question, before: Scene, after: Scene) -> str | None:
 def _is_in_use(question: Question, before: Scene, after: Scene) -> bool:
     name, type_, _ = question
     if type_ not in VERSIONS:
-        return type_ == "MX"
+        return type_ == "MX" and (name, type_) in before.written
     return bool({(name, type_), (name, "CNAME")} & before.written) or name in before.targets & after.targets
 
 

@@ -70,11 +70,7 @@ def _read(wire: bytes) -> Answer:
     has_answers = any(wire[6:8])
     if not has_answers:  # not parsed, because the serial in it is always new
         return Answer(frozenset([SERVFAIL] if wire[3] & 0xF == dns.rcode.SERVFAIL else []))
-    response = dns.message.from_wire(wire)
-    queried_type = response.question[0].rdtype
-    records = response.answer[0]
-    if records.rdtype != queried_type and queried_type.name not in VERSIONS:
-        return Answer()
+    records = dns.message.from_wire(wire).answer[0]
     return Answer(frozenset(record.to_text().rstrip(".") for record in records), records.ttl)
 
 

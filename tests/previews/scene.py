@@ -6,7 +6,7 @@ from dataclasses import dataclass
 from functools import cached_property
 from typing import NamedTuple
 
-from tests.previews.company import LAST_RESORTS, PARENT, Json, is_within
+from tests.previews.company import HOSTS, LAST_RESORTS, Json, is_within
 
 SERVFAIL = "SERVFAIL"
 
@@ -31,8 +31,8 @@ class Answer(NamedTuple):
 
     @property
     def is_alias(self) -> bool:
-        """For an answer to A or AAAA: whether it is a CNAME record."""
-        return any(text.endswith(PARENT) for text in self.data)
+        """Whether it is a CNAME record."""
+        return not self.data.isdisjoint(HOSTS)
 
 
 @dataclass(frozen=True)
@@ -90,8 +90,8 @@ class Scene:
 
     def resolve(self, question: Question, hops: int = 10) -> frozenset[str]:
         """The data at the end of all CNAME records."""
-        answer = self.answers[question]
-        if question.type not in ("A", "AAAA") or not answer.is_alias:
+        answer = self.answers.get(question, Answer())
+        if not answer.is_alias:
             return answer.data - {SERVFAIL}
         [target] = answer.data
         return self.resolve(question._replace(name=target), hops - 1) if hops else frozenset()
