@@ -8,6 +8,7 @@ import time
 from collections.abc import Callable, Collection
 from pathlib import Path
 
+from tests.guides.harm import unshown_harm
 from tests.guides.machine import Machine, Process
 from tests.guides.not_run import LISTED, bare
 from tests.guides.pages import ROOT, Command, Page
@@ -43,6 +44,8 @@ class Reader:
     def __init__(self, page: Page, machine: Machine, home: Path) -> None:
         self.page = page
         self.folder = home / "trunkline"
+        self.unexpected_harm: list[str] = []
+        """Each warning of harm that the page does not show, after its command."""
         self._machine = machine
         self._home = home
         self._left = [command for command in page.commands if bare(command.text) not in LISTED]
@@ -96,6 +99,10 @@ class Reader:
         """Repeats a command until it succeeds and prints this text."""
         self._repeat(command, lambda process, code: code == 0 and text in process.output)
 
+    def accept_harm(self, text: str) -> None:
+        """Accepts the warnings so far with this text in them or in their command: the story has caused that harm."""
+        self.unexpected_harm = [warning for warning in self.unexpected_harm if text not in warning]
+
     def stop_servers(self) -> None:
         while self._servers:
             self._servers.pop().interrupt()
@@ -127,6 +134,7 @@ class Reader:
             pause = min(2 * pause, 2)
             time.sleep(pause)
         print(f"$ {text}\n{process.output}", end="")
+        self.unexpected_harm += [f"$ {text}\n{line}" for line in unshown_harm(process.output, shown or "")]
         if code == 0:
             self.environment = dict(variable.split("=", 1) for variable in saved.read_text().split("\0") if variable)
         return process

@@ -35,6 +35,9 @@ CURL = f'curl --silent --fail --header "Authorization: Bearer $(cat {STATE}/toke
 ELSEWHERE = "--state elsewhere"
 """For a second node, which a reader has on another machine."""
 
+WITHOUT_RESOLVER = "will use a host that has no IP address"
+"""The harm of a flattened host in a story that runs no resolver."""
+
 ZONE_FILE = """$TTL 600
 @    SOA  ns1 hostmaster 1 3600 600 86400 60
 @    NS   ns1
@@ -133,6 +136,7 @@ def troubleshooting(reader: Reader) -> None:
     reader.paste("trunkline healthcheck")
     only_mobile = {"all_down": "servfail", "pools": [{"pool": "Mobile", "lines": ["default"]}]}
     reader.run(f"{CURL} -X PATCH 127.0.0.1:8300/v1/access_domains/gtm.example.com/A -d '{json.dumps(only_mobile)}'")
+    reader.accept_harm("2 names will stop resolving")  # for the SERVFAIL that the page explains
 
 
 @story
@@ -157,6 +161,7 @@ def host_names(reader: Reader) -> None:
     reader.run("trunkline apply gtm.yaml")
     reader.run("trunkline explain example.com --from 120.196.165.24")
     reader.run("trunkline show address cdn")
+    reader.accept_harm(WITHOUT_RESOLVER)
 
 
 @story
@@ -182,6 +187,7 @@ def run_pipeline(reader: Reader) -> None:
     reader.run("rm dns/example.org.zone")
     [deploy] = [command.text for command in reader.page.commands if command.text.startswith("trunkline apply dns/")]
     assert "code 14" in reader.run(f"{deploy} || echo code $?").output
+    reader.accept_harm("2 names will stop resolving")
 
 
 @story
@@ -349,6 +355,8 @@ def everyday_tasks(reader: Reader) -> None:
     assert "no changes" in reader.run("trunkline plan gtm.yaml").output
     reader.run("trunkline drain unicom-1 --reason test")
     require_shares({2: 1}, client=CLIENTS["unicom"])
+    reader.paste_rest()
+    reader.accept_harm("api.gtm.example.com will stop resolving")  # the page retires this name
 
 
 @story
@@ -411,6 +419,7 @@ def move_from_octodns(reader: Reader) -> None:
     reader.paste("trunkline import")
     start_node(reader, options="--resolver 127.0.0.1:9")
     reader.run("trunkline apply gtm.yaml")
+    reader.accept_harm(WITHOUT_RESOLVER)
 
 
 @story
@@ -421,6 +430,7 @@ def move_from_alibaba(reader: Reader) -> None:
     convert_samples(reader, samples, ("alidns records.json", "alidns gtm.json"))
     samples = {"records.json": "dnspod-records.json", "lines.json": "dnspod-lines.json"}
     convert_samples(reader, samples, ("dnspod records.json", "alidns records.csv", "dnspod records.csv"))
+    reader.accept_harm("trunkline apply")  # each sample replaces the zone of the previous one
 
 
 @story
@@ -430,6 +440,7 @@ def move_from_route53(reader: Reader) -> None:
     reader.paste("trunkline import")
     start_node(reader, options="--resolver 127.0.0.1:9")
     reader.run("trunkline apply gtm.yaml")
+    reader.accept_harm(WITHOUT_RESOLVER)
 
 
 def convert_samples(reader: Reader, samples: dict[str, str], imports: tuple[str, ...]) -> None:

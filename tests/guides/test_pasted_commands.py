@@ -13,7 +13,8 @@ from tests.guides.machine import Machine
 from tests.guides.not_run import LISTED, NOT_RUN, bare
 from tests.guides.pages import FILES, PAGES, PYTHON, ROOT, SHELL, Command, Page
 from tests.guides.reader import Reader
-from tests.guides.stories import STORIES, example_node
+from tests.guides.stories import STORIES, example_node, start_node
+from trunkline.reasons.texts.harm import TEXTS
 
 WITH_COMMANDS = [name for name, page in PAGES.items() if page.commands]
 
@@ -27,6 +28,21 @@ def test_the_commands_of_a_page_run_when_pasted(name: str, machine: Machine, tmp
         reader.paste_rest()
     finally:
         reader.stop_servers()
+    assert not reader.unexpected_harm, "\n".join(["the page does not show this harm:", *reader.unexpected_harm])
+
+
+@pytest.mark.needs_root
+def test_harm_is_noticed_unless_the_page_shows_it(machine: Machine, tmp_path: Path) -> None:
+    command = "trunkline set settings global by_line=false --dry-run"
+    warning = f"warning: {TEXTS['by_line_lost'].en}"
+    blocks = (("sh", command), ("console", f"$ {command}\n…\n"), ("console", f"$ {command}\n…\n{warning}\n…\n"))
+    reader = Reader(Page("page", blocks), machine, tmp_path)
+    try:
+        start_node(reader, "settings: [{name: global, by_line: true}]")
+        reader.paste_rest()
+    finally:
+        reader.stop_servers()
+    assert reader.unexpected_harm == 2 * [f"$ {command}\n{warning}"]
 
 
 def test_every_block_is_marked_as_commands_or_as_a_file() -> None:
