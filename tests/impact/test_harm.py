@@ -10,6 +10,9 @@ import pytest
 from tests.support import given
 from tests.support.given import address, domain, override, pool, records, zone
 from trunkline.documents.dns_name import text_to_wire
+from trunkline.documents.line import CustomLine
+from trunkline.documents.monitors.monitor import Location
+from trunkline.documents.rename import renamed
 from trunkline.documents.zones.keys import ZoneKeys
 from trunkline.documents.zones.public_key import ds_text
 from trunkline.impact.forecast import forecast
@@ -175,3 +178,51 @@ def family(key, is_signed):
 )
 def test_the_chain_of_trust_from_a_hosted_parent(before, after, codes):
     assert [reason.code for reason in lost_safeguards(family(*before), family(*after)).values()] == codes
+
+
+@pytest.mark.parametrize(
+    ("name", "type_", "data"),
+    [("s1._domainkey", "TXT", "key"), ("7", "PTR", "example.org."), ("_sip._tcp", "SRV", "0 0 1 ns1")],
+)
+def test_a_cname_to_a_name_without_an_address_is_in_use_too(name, type_, data):
+    target = records("store", type_, data)
+    other = records("other", type_, data)
+    documents = [home(target, other, records(name, "CNAME", "store"))]
+    assert effects(preview(documents, [home(target, other)])[1]) == [("no_answer", 1)]
+    assert preview(documents, [home(target, other, records(name, "CNAME", "other"))])[1] is None
+
+
+@pytest.mark.parametrize("type_", ["NS", "DNAME"])
+def test_ending_a_redirection_harms_the_names_that_lead_below_it(type_):
+    documents = [
+        home(records("sub", type_, "example.org.")),
+        zone("example.net", records("www", "CNAME", "app.sub.example.com.")),
+    ]
+    own = records("sub", "A", "192.0.2.7")
+    _, harm, _ = preview(documents, [home(own)])
+    assert "www.example.net/CNAME" in harm.groups[0].examples
+    assert preview(documents, [home(own, records("app.sub", "A", "192.0.2.7"))])[1] is None
+
+
+def test_a_line_loses_its_last_location_by_a_deletion_but_not_by_its_new_name(monkeypatch):
+    office = CustomLine(name="office", networks=["10.0.0.0/8"])
+    before = given.config(SERVERS, office, Location(name="desk", lines=["office"]))
+    present = given.present(before)
+    monkeypatch.setattr(present.health, "reporting_locations", lambda now: {"desk"})
+    deleted = before.changed((), [(Location.kind, "desk")], 2)
+    assert list(lost_safeguards(before, deleted, present)) == [("no_location", "office")]
+    key = office.kind, office.name
+    _, documents = renamed(before, key, "branch")
+    assert not lost_safeguards(before, before.changed(documents.values(), [key], 2), present)
+
+
+@pytest.mark.parametrize("down", ["a", "b"])
+def test_the_clients_of_a_renamed_line_lose_nothing(down):
+    office = CustomLine(name="office", networks=["10.0.0.0/8"])
+    members = [{"address": "a", "lines": ["office"]}, {"address": "b", "lines": ["default"]}]
+    by_line = pool("Four", members, policy="source_nearest")
+    before = given.config(home(), SERVERS, office, by_line, STEERED, override(down, "up"))
+    key = office.kind, office.name
+    _, documents = renamed(before, key, "branch")
+    expected = forecast(given.present(before, [down]), before.changed(documents.values(), [key], 2))
+    assert find_harm(expected.transitions, {}) is None

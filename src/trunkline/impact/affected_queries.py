@@ -58,23 +58,27 @@ class IndirectChange(NamedTuple):
         return has_steered_cname and not (self.old.has_addresses or self.new.has_addresses)
 
 
-def queries_of_records(zone_name: str, before: Config, after: Config) -> Iterator[str]:
-    """The queries that were answered by records which the change of this zone deletes, changes or hides."""
-    old_zone = before.zone_of(zone_name)  # for a new zone, this is its parent
-    new_zone = after.zones.get(zone_name)
-    if old_zone is None:
-        return
-    old_sets = old_zone.contents.sets
-    new_sets = new_zone.contents.sets if new_zone else {}
-    names = list(_below_changed_cuts(zone_name, before, after) if new_zone else old_sets)
-    if new_zone and old_zone.name == zone_name:
-        names += _with_other_records(old_zone, new_zone)
+def queries_of_records(zone_names: Collection[str], before: Config, after: Config) -> Iterator[str]:
+    """The queries that were answered by records which the change of these zones deletes, changes or hides."""
+    for zone_name, names in _below_changed_cuts(zone_names, before, after).items():
+        if zone_name in before.zones:
+            yield from _queries_at(names, before.zones[zone_name], after)
+    for old_zone in filter(None, map(before.zones.get, zone_names)):
+        new_zone = after.zones.get(old_zone.name)
+        changed = _with_other_records(old_zone, new_zone) if new_zone else old_zone.contents.sets
+        yield from _queries_at(changed, old_zone, after)
+
+
+def _queries_at(names: Iterable[Name], old_zone: Zone, after: Config) -> Iterator[str]:
     for name in names:
-        types = old_sets.get(name, {}).keys() - {RdataType.SOA}
-        text = to_text(name) if types else ""
+        types = old_zone.contents.sets.get(name, {}).keys() - {RdataType.SOA}
+        if not types:
+            continue
+        text = to_text(name)
         if text.startswith(CHALLENGE_PREFIX):
             types.discard(RdataType.TXT)
-        for type_ in types & VITAL_TYPES if name in new_sets else types:
+        new_zone = after.zone_of(text)
+        for type_ in types & VITAL_TYPES if new_zone and name in new_zone.contents.sets else types:
             yield f"{text}/{'A' if type_ == ALIAS else type_text(type_)}"
 
 
@@ -87,23 +91,36 @@ def _with_other_records(old_zone: Zone, new_zone: Zone) -> Iterator[Name]:
             yield name
 
 
-def _below_changed_cuts(zone_name: str, before: Config, after: Config) -> NamedSets:
-    """The records that a child zone, a delegation or a DNAME record begins or ceases to hide."""
-    old_zone = before.zone_of(zone_name)
-    new_zone = after.zone_of(zone_name)
+def changed_cuts(zone_name: str, before: Config, after: Config) -> set[str]:
+    """The names at which the change of this zone begins or ends a zone, a delegation or a DNAME record."""
+    old_zone = before.zones.get(zone_name)
+    new_zone = after.zones.get(zone_name)
     if old_zone is None or new_zone is None:
-        return {}
+        return {zone_name}
     old = old_zone.contents
     new = new_zone.contents
-    if old.origin != new.origin:
-        parent, child = (old, new) if new.origin.is_subdomain(old.origin) else (new, old)
-        return {name: sets for name, sets in parent.sets.items() if name.is_subdomain(child.origin)}
     changed = changed_names(old_zone, new_zone)
     cuts = {name for name in changed if old.has(name, RdataType.NS) != new.has(name, RdataType.NS)}
-    cut_names = {to_text(name) for name in cuts | (old.dnames ^ new.dnames)}
-    if not cut_names:
-        return {}
-    return {name: sets for name, sets in old.sets.items() if not cut_names.isdisjoint(with_parents(to_text(name)))}
+    return {to_text(name) for name in cuts | (old.dnames ^ new.dnames)}
+
+
+def _below_changed_cuts(zone_names: Collection[str], before: Config, after: Config) -> Mapping[str, NamedSets]:
+    """The records that a child zone, a delegation or a DNAME record begins or ceases to hide, by their zone.
+
+    A parent is searched once for all its children, of which there may be thousands.
+    """
+    cuts_by_zone: defaultdict[tuple[str, bool], set[str]] = defaultdict(set)
+    for zone_name in zone_names:
+        is_deleted = zone_name not in after.zones
+        zone = (after if is_deleted else before).zone_of(zone_name)
+        if zone and (cuts := changed_cuts(zone_name, before, after)):
+            cuts_by_zone[zone.name, is_deleted] |= cuts
+    below: dict[str, NamedSets] = {}
+    for (zone_name, is_uncovered), cuts in cuts_by_zone.items():
+        all_sets = (after if is_uncovered else before).zones[zone_name].contents.sets
+        found = {name: sets for name, sets in all_sets.items() if not cuts.isdisjoint(with_parents(to_text(name)))}
+        below[zone_name] = {**below.get(zone_name, {}), **found}
+    return below
 
 
 def indirect_changes(
@@ -120,8 +137,8 @@ def indirect_changes(
 
     below_wildcards = changes_of(_names_below_wildcards(before, after, keys, zone_names))
     changes = [change for change in below_wildcards if change.old.wildcard != change.new.wildcard]
-    for zone_name in zone_names:
-        for name, record_sets in _below_changed_cuts(zone_name, before.config, after.config).items():
+    for named_sets in _below_changed_cuts(zone_names, before.config, after.config).values():
+        for name, record_sets in named_sets.items():
             types = {text for type_ in record_sets for text in _QUERIED_AS.get(type_, [type_text(type_)])}
             changes += (change for change in changes_of([to_text(name)], sorted(types)) if change.old != change.new)
     for change in changes_of(_names_with_aliases(before, after, keys, zone_names)):

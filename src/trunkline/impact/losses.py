@@ -17,7 +17,15 @@ from dataclasses import dataclass, field
 from typing import NamedTuple
 
 from trunkline.documents.access_domain import ANSWERS_WITH
-from trunkline.impact.affected_queries import IndirectChange, Uses, names_below, queries_of_records, uses_of
+from trunkline.documents.config import Config
+from trunkline.impact.affected_queries import (
+    IndirectChange,
+    Uses,
+    changed_cuts,
+    names_below,
+    queries_of_records,
+    uses_of,
+)
 from trunkline.impact.name_counts import names_of
 from trunkline.impact.services import UNANSWERED, WORKING, Outcome, Outcomes, Service, Services
 from trunkline.impact.unresolved_hosts import may_change_hosts, new_uses, unresolved_hosts
@@ -36,6 +44,9 @@ class Loss(NamedTuple):
 
 
 TOTAL_LOSS = Loss(Service.NO_ANSWER)
+
+_UNDERSCORE_TYPES = ("TXT", "SRV", "TLSA")
+"""What clients ask for at names such as s1._domainkey.example.com."""
 
 
 @dataclass
@@ -56,13 +67,12 @@ def find_losses(
     """The losses of a change. `keys` are the affected access domains, and `zone_names` are the affected zones."""
     search = _Search(before, after)
     search.compare(key for key in keys if key in before.compiled.choices or key in after.compiled.choices)
-    for zone_name in zone_names:
-        search.compare(queries_of_records(zone_name, before.config, after.config))
+    search.compare(queries_of_records(zone_names, before.config, after.config))
     unmatched = (change.query for change in indirect if change.old.wildcard)
     search.compare(query for query in unmatched if query in before.config.access_domains)
-    new_zones = [name for name in zone_names if name not in before.config.zones]
-    if search.by_key or indirect or new_zones:
-        search.compare_names_in_use(uses_of(after.config), names_of(change.query for change in indirect), new_zones)
+    cuts = [cut for name in zone_names for cut in changed_cuts(name, before.config, after.config)]
+    if search.by_key or indirect or cuts:
+        search.compare_names_in_use(uses_of(after.config), names_of(change.query for change in indirect), cuts)
     search.add_losses_of_hosts()
     unanswered = names_of(key for key, loss in search.by_key.items() if loss.service is Service.NO_ANSWER)
     return Losses(search.by_key, bool(unanswered) and all(map(search.keeps_address, unanswered)))
@@ -78,6 +88,7 @@ class _Search:
         self._new = Services(after, known=before)
         self._compared: dict[tuple[Outcomes, Outcomes, int], Loss | None] = {}
         self._views: dict[frozenset[str], Sequence[View]] = {}
+        self._renamed_lines = _renamed_lines(before.config, after.config)
         self.by_key: dict[str, Loss] = {}
 
     def compare(self, queries: Iterable[str]) -> None:
@@ -97,6 +108,9 @@ class _Search:
             self._compare(query)
         if not is_unknown and query not in self.by_key:
             self.compare(versions)
+        if self._old.of(query) is UNANSWERED and self._old.sources.of(query).records:
+            types = _UNDERSCORE_TYPES if "._" in f".{query}" else ("PTR",)  # RFC 2317
+            self.compare(query.removesuffix("CNAME") + type_ for type_ in types)
 
     def _compare(self, query: str) -> None:
         new = self._new.of(query)
@@ -107,7 +121,7 @@ class _Search:
             return
         name, _, type_ = query.rpartition("/")
         if new is UNANSWERED and type_ not in (*ANSWERS_WITH, "MX"):  # as when an address replaces a delegation
-            if not self._new.sources.of(f"{name}/CNAME").answers:
+            if self._new.of(f"{name}/CNAME") is UNANSWERED:
                 self.by_key[query] = TOTAL_LOSS
         elif old is not new:
             choices = self._before.compiled.choices.get(query)
@@ -135,13 +149,16 @@ class _Search:
         """The views of both line tables, which differ if custom lines change."""
         if lines not in self._views:
             sides = (state.compiler.transient_views(lines).distinct for state in (self._before, self._after))
-            self._views[lines] = list({view for views in sides for view in views})
+            self._views[lines] = list({self._with_both_names(view) for views in sides for view in views})
         return self._views[lines]
 
-    def compare_names_in_use(self, uses: Uses, indirect: Collection[str], new_zones: Collection[str]) -> None:
+    def _with_both_names(self, view: View) -> View:
+        return tuple(name for line in view for name in self._renamed_lines.get(line, (line,)))
+
+    def compare_names_in_use(self, uses: Uses, indirect: Collection[str], cuts: Collection[str]) -> None:
         """Compares the names with an `indirect` change if they are in use, and those that lead to a loss."""
         self._compare_if_used(indirect, uses)
-        self.compare(query for name in names_below(new_zones, uses) for query in uses[name])
+        self.compare(query for name in names_below(cuts, uses) for query in uses[name])
         followed: set[str] = set()
         while names := names_of(self.by_key) - followed:
             followed |= names
@@ -179,6 +196,14 @@ class _Search:
         others = (f"{name}/{type_}" for type_ in IP_TYPES if f"{name}/{type_}" not in self.by_key)
         outcomes = (outcome for query in others for outcome in self._new.of(query).by_view.values())
         return f"{name}/CNAME" not in self.by_key and any(outcome.service < Service.NO_ANSWER for outcome in outcomes)
+
+
+def _renamed_lines(before: Config, after: Config) -> dict[str, tuple[str, str]]:
+    """The new and the old name of each custom line that keeps its clients under another name, by either of them."""
+    removed = {(line.networks, line.asns): name for name, line in before.lines.items() if name not in after.lines}
+    added = {(line.networks, line.asns): name for name, line in after.lines.items() if name not in before.lines}
+    pairs = ((added[clients], removed[clients]) for clients in added.keys() & removed.keys())
+    return {name: pair for pair in pairs for name in pair}
 
 
 def _loss_of_client(old: Outcome, new: Outcome) -> Service:

@@ -15,6 +15,7 @@ from trunkline.documents.zones.zone import Zone
 from trunkline.errors import Problem
 from trunkline.health.assignment import runs_at
 from trunkline.health.by_line import lines_of_location, locations_by_line, main_lines
+from trunkline.impact.affected_queries import names_below
 from trunkline.impact.incidents import widest_lines
 from trunkline.impact.present import Present
 from trunkline.reasons.reason import Reason
@@ -39,7 +40,7 @@ def lost_safeguards(before: Config, after: Config, present: Present | None = Non
     zones = _changed_zones(before, after)
     has_same_checks = before.location_documents is after.location_documents and before.monitors is after.monitors
     reporting = present.health.reporting_locations(present.now) if present and not has_same_checks else ()
-    signed = sorted(before.zones.keys() & after.zones.keys()) if before.zones is not after.zones else ()
+    signed = _with_changed_chain(before, after)
 
     def listed(config: Config) -> _Listed:
         for name in signed:
@@ -51,6 +52,8 @@ def lost_safeguards(before: Config, after: Config, present: Present | None = Non
 
     kept = dict(listed(after))
     lost = {safeguard: reason for safeguard, reason in listed(before) if safeguard not in kept}
+    for line in before.lines.keys() - after.lines.keys() if lost else ():  # renamed or deleted: nobody is on it
+        lost.pop(Safeguard("no_location", line), None)
     for name in signed if lost else ():
         if Safeguard("no_validation", name) in lost:  # rejected answers are the worse news
             lost.pop(Safeguard("no_validation", f"{name}/DS"), None)
@@ -69,6 +72,12 @@ def warn_of_fewer_partners(before: Config, after: Config) -> Iterator[Problem]:
 def _changed_zones(before: Config, after: Config) -> list[str]:
     """The zones that change and stay. Deleting a zone is judged by its names."""
     return [name for name in changed_zones(before, after) if name in before.zones and name in after.zones]
+
+
+def _with_changed_chain(before: Config, after: Config) -> list[str]:
+    """The zones that stay, and whose chain of trust may change: they are at or below a changed zone."""
+    changed = changed_zones(before, after)
+    return sorted(name for name in names_below(changed, before.zones) if name in after.zones)
 
 
 def _of_signing(name: str, config: Config, before: Config, parent_has_ds: Mapping[str, bool]) -> _Listed:
