@@ -226,3 +226,21 @@ def test_the_clients_of_a_renamed_line_lose_nothing(down):
     _, documents = renamed(before, key, "branch")
     expected = forecast(given.present(before, [down]), before.changed(documents.values(), [key], 2))
     assert find_harm(expected.transitions, {}) is None
+
+
+def test_a_steered_cname_hides_the_mail_servers_of_its_name():
+    documents = [home(MX, WILDCARD), address("c", "app.example.com"), pool("C", ["c"], type="domain")]
+    _, harm, _ = preview(documents, [domain(STORE, ["C"], type="CNAME")])
+    assert harm.groups[0].examples == (f"{STORE}/MX",)
+
+
+def test_a_name_that_a_new_zone_hides_goes_to_a_wildcard_with_both_versions():
+    documents = [home(records("app.store", "A", "192.0.2.7")), domain(f"*.{STORE}", ["Six"], type="AAAA")]
+    answers, _, _ = preview(documents, [zone(STORE)])
+    assert {f"app.{STORE}/A", f"app.{STORE}/AAAA"} <= {row.access_domain for row in answers}
+
+
+def test_a_hosted_name_that_gets_its_first_address_is_no_dead_server():
+    steered = domain(STORE, ["C", "Four"], policy="sequence")
+    documents = [address("c", "app.example.com"), pool("C", ["c"], type="domain"), steered]
+    assert preview(documents, [home(records("app", "A", "192.0.2.7"))])[1] is None

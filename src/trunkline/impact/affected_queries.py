@@ -135,9 +135,10 @@ def indirect_changes(
         queries = (f"{name}/{type_}" for name in sorted(names) for type_ in types if _is_asked(name, type_))
         return (IndirectChange(query, old_sources.of(query), new_sources.of(query)) for query in queries)
 
-    below_wildcards = changes_of(_names_below_wildcards(before, after, keys, zone_names))
+    below_cuts = _below_changed_cuts(zone_names, before.config, after.config).values()
+    below_wildcards = changes_of(_names_below_wildcards(before, after, keys, zone_names, below_cuts))
     changes = [change for change in below_wildcards if change.old.wildcard != change.new.wildcard]
-    for named_sets in _below_changed_cuts(zone_names, before.config, after.config).values():
+    for named_sets in below_cuts:
         for name, record_sets in named_sets.items():
             types = {text for type_ in record_sets for text in _QUERIED_AS.get(type_, [type_text(type_)])}
             changes += (change for change in changes_of([to_text(name)], sorted(types)) if change.old != change.new)
@@ -164,7 +165,11 @@ def _names_with_aliases(
 
 
 def _names_below_wildcards(
-    before: Compiled, after: Compiled, keys: Collection[str], zone_names: Collection[str]
+    before: Compiled,
+    after: Compiled,
+    keys: Collection[str],
+    zone_names: Collection[str],
+    below_cuts: Iterable[NamedSets],
 ) -> set[str]:
     """The names that may begin or cease to exist. Of the countless names below them, it has those in use."""
     domains = [key for key in keys if (key in before.choices) != (key in after.choices)]
@@ -172,6 +177,7 @@ def _names_below_wildcards(
     if not parents:
         return set()
     changed = names_of(domains)
+    changed.update(to_text(name) for named_sets in below_cuts for name in named_sets)
     for zone_name in zone_names:
         changed.update(_added_and_removed(zone_name, before.config, after.config))
     names = {name for below in changed for name in _up_to_wildcards(below, parents)}

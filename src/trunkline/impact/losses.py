@@ -16,6 +16,8 @@ from collections.abc import Collection, Iterable, Iterator, Sequence
 from dataclasses import dataclass, field
 from typing import NamedTuple
 
+from dns.rdatatype import RdataType
+
 from trunkline.documents.access_domain import ANSWERS_WITH
 from trunkline.documents.config import Config
 from trunkline.impact.affected_queries import (
@@ -96,6 +98,7 @@ class _Search:
         for query in queries:
             if query.endswith("/CNAME"):
                 self._compare_addresses(query)
+                self._compare_hidden_mail(query)
             else:
                 self._compare(query)
 
@@ -111,6 +114,14 @@ class _Search:
         if self._old.of(query) is UNANSWERED and self._old.sources.of(query).records:
             types = _UNDERSCORE_TYPES if "._" in f".{query}" else ("PTR",)  # RFC 2317
             self.compare(query.removesuffix("CNAME") + type_ for type_ in types)
+
+    def _compare_hidden_mail(self, key: str) -> None:
+        """A steered CNAME that begins to answer takes the place of its name's own MX records."""
+        if self._after.compiled.choices.get(key) and not self._before.compiled.choices.get(key):
+            query = key.removesuffix("CNAME") + "MX"
+            old = self._old.sources.of(query)
+            if old.records and old.records[0].rdtype == RdataType.MX and not old.wildcard:
+                self._compare(query)
 
     def _compare(self, query: str) -> None:
         new = self._new.of(query)

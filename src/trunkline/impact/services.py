@@ -12,6 +12,7 @@ from dns.rdatatype import RdataType
 from trunkline.documents.dns_name import normalize_name
 from trunkline.documents.endpoint import endpoint_type
 from trunkline.documents.line_names import lines_in
+from trunkline.documents.pool import Address
 from trunkline.documents.zones.hosts import MAX_CHAIN
 from trunkline.health.status import Health, Status
 from trunkline.health.verdict import UNKNOWN
@@ -140,7 +141,8 @@ class Services:
         """The latest that checks have said about an address, or else about its endpoint."""
         for state in (self._state, self._known):
             status = state.current.addresses.get(address.name)
-            if status and _is_checked(status) and state.config.addresses[address.name].endpoint == address.endpoint:
+            stored = state.config.addresses.get(address.name)
+            if status and stored and _is_checked(stored, status) and stored.endpoint == address.endpoint:
                 return status
         return self._status_of_endpoint(address.endpoint)
 
@@ -173,9 +175,11 @@ def _failing_endpoints(state: EngineState) -> dict[str, Status]:
     """The endpoints at which all checked addresses fail. If only some do, an application is down, not the machine."""
     addresses = state.config.addresses
     statuses = state.current.addresses.items() if state.config.monitors else ()
-    failing = {addresses[name].endpoint: status for name, status in statuses if _fails(status)}
+    failing = {
+        addresses[name].endpoint: status for name, status in statuses if _fails(status) and addresses[name].monitors
+    }
     for name, status in statuses if failing else ():
-        if _is_checked(status) and not _fails(status):
+        if _is_checked(addresses[name], status) and not _fails(status):
             failing.pop(addresses[name].endpoint, None)
     return failing
 
@@ -184,5 +188,7 @@ def _fails(status: Status) -> bool:
     return status.health is Health.EXCEPTIONAL or bool(status.lines)
 
 
-def _is_checked(status: Status) -> bool:
+def _is_checked(address: Address, status: Status) -> bool:
+    if not address.monitors:  # it can be down all the same, as a hosted name without an IP address is
+        return False
     return status.health is not Health.OK_NO_MONITOR and status.reason.code != UNKNOWN.reason.code
