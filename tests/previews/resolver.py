@@ -18,7 +18,7 @@ from trunkline.engine import Engine
 NAMES = (PARENT, CHILD, *HOSTS, *WILDCARDS, *ALIASES)
 QUESTIONS = (
     *map(Question._make, product(NAMES, VERSIONS, CLIENTS)),
-    *(Question(name, "MX") for name in (PARENT, *HOSTS)),
+    *(Question(name, "MX") for name in NAMES),
     *(Question(name, "TXT") for name in (*TEXT_NAMES, *HOSTS)),
     Question(CHILD, "NS"),
     Question(CHILD, "DS"),

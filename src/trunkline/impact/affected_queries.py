@@ -7,6 +7,7 @@ from __future__ import annotations
 
 from collections import defaultdict
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
+from itertools import product
 from typing import NamedTuple
 
 from dns.name import Name
@@ -132,7 +133,8 @@ def indirect_changes(
     new_sources = Sources(after)
 
     def changes_of(names: Iterable[str], types: Sequence[str] = IP_TYPES) -> Iterator[IndirectChange]:
-        queries = (f"{name}/{type_}" for name in sorted(names) for type_ in types if _is_asked(name, type_))
+        pairs = product(sorted(names), types)
+        queries = (f"{name}/{type_}" for name, type_ in pairs if type_ not in IP_TYPES or is_host(name))
         return (IndirectChange(query, old_sources.of(query), new_sources.of(query)) for query in queries)
 
     below_cuts = _below_changed_cuts(zone_names, before.config, after.config).values()
@@ -209,9 +211,9 @@ def _up_to_wildcards(name: str, parents: Collection[str]) -> Sequence[str]:
     return names
 
 
-def _is_asked(name: str, type_: str) -> bool:
+def is_host(name: str) -> bool:
     """Nobody asks for the address of a name such as _dmarc.example.com."""
-    return type_ not in IP_TYPES or "._" not in f".{name}"
+    return "._" not in f".{name}"
 
 
 def names_below(ancestors: Collection[str], names: Iterable[str]) -> list[str]:

@@ -21,9 +21,11 @@ from dns.rdatatype import RdataType
 from trunkline.documents.access_domain import ANSWERS_WITH
 from trunkline.documents.config import Config
 from trunkline.impact.affected_queries import (
+    CHALLENGE_PREFIX,
     IndirectChange,
     Uses,
     changed_cuts,
+    is_host,
     names_below,
     queries_of_records,
     uses_of,
@@ -111,9 +113,17 @@ class _Search:
             self._compare(query)
         if not is_unknown and query not in self.by_key:
             self.compare(versions)
-        if self._old.of(query) is UNANSWERED and self._old.sources.of(query).records:
-            types = _UNDERSCORE_TYPES if "._" in f".{query}" else ("PTR",)  # RFC 2317
-            self.compare(query.removesuffix("CNAME") + type_ for type_ in types)
+        source = self._old.sources.of(query)
+        if source.records and not source.wildcard and self._old.of(query) is UNANSWERED:
+            self._compare_other_types(query)
+
+    def _compare_other_types(self, alias: str) -> None:
+        """For a CNAME record whose target has no address. That of a challenge has records only now and then."""
+        name, _, _ = alias.rpartition("/")
+        if name.startswith(CHALLENGE_PREFIX) and not self._new.sources.of(f"{name}/TXT").answers:
+            self.by_key[alias] = TOTAL_LOSS
+        types = ("MX", "PTR") if is_host(name) else _UNDERSCORE_TYPES
+        self.compare(f"{name}/{type_}" for type_ in types)
 
     def _compare_hidden_mail(self, key: str) -> None:
         """A steered CNAME that begins to answer takes the place of its name's own MX records."""
@@ -132,7 +142,7 @@ class _Search:
             return
         name, _, type_ = query.rpartition("/")
         if new is UNANSWERED and type_ not in (*ANSWERS_WITH, "MX"):  # as when an address replaces a delegation
-            if self._new.of(f"{name}/CNAME") is UNANSWERED:
+            if not is_host(name) or self._new.of(f"{name}/CNAME") is UNANSWERED:
                 self.by_key[query] = TOTAL_LOSS
         elif old is not new:
             choices = self._before.compiled.choices.get(query)
