@@ -165,8 +165,8 @@ def family(key, is_signed):
 @pytest.mark.parametrize(
     ("before", "after", "codes"),
     [
-        ((KEY, True), (KEY, False), ["trust_chain_broken"]),
-        ((KEY, True), (None, False), ["trust_chain_broken"]),  # caches still have the DS record
+        ((KEY, True), (KEY, False), ["signing_lost"]),
+        ((KEY, True), (None, False), ["signing_lost"]),  # caches still have the DS record
         ((KEY, True), (new_key(0), True), ["trust_chain_broken"]),
         ((None, False), (KEY, False), ["trust_chain_broken"]),
         ((KEY, True), (None, True), ["validation_lost"]),
@@ -244,3 +244,11 @@ def test_a_hosted_name_that_gets_its_first_address_is_no_dead_server():
     steered = domain(STORE, ["C", "Four"], policy="sequence")
     documents = [address("c", "app.example.com"), pool("C", ["c"], type="domain"), steered]
     assert preview(documents, [home(records("app", "A", "192.0.2.7"))])[1] is None
+
+
+@pytest.mark.parametrize(
+    ("kept", "deleted"),
+    [(MX, TO_STORE), (MX, records("_acme-challenge", "CNAME", "store")), (WILDCARD, records("_dmarc", "TXT", "x"))],
+)
+def test_names_without_an_address_can_stop_resolving(kept, deleted):
+    assert effects(preview([home(kept, deleted)], [home(kept)])[1]) == [("no_answer", 1)]

@@ -57,6 +57,8 @@ def lost_safeguards(before: Config, after: Config, present: Present | None = Non
     for name in signed if lost else ():
         if Safeguard("no_validation", name) in lost:  # rejected answers are the worse news
             lost.pop(Safeguard("no_validation", f"{name}/DS"), None)
+            if before.zones[name].dnssec and not after.zones[name].dnssec and hosted_ds(name, before):
+                lost[Safeguard("no_validation", name)] = Reason("signing_lost", zone=name)
     return lost
 
 

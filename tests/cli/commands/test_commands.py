@@ -245,7 +245,7 @@ def test_a_plan_says_that_a_new_access_domain_is_not_enabled(run: Run) -> None:
     typed = {enabled: f'access_domains: [{{name: "new.example.com", {enabled}}}]' for enabled in ("", "enabled: true")}
     planned = {enabled: run("plan", "-", typed=text).stdout for enabled, text in typed.items()}
     title = "+ access domain new.example.com/A"
-    assert f"{title}: not enabled, so the records of its zone are the answer\n" in planned[""]
+    assert f"{title}: not enabled, so only records or a wildcard can answer\n" in planned[""]
     assert f"{title}: caches follow later changes within 60 s\n" in planned["enabled: true"]
 
 

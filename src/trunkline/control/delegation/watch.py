@@ -111,8 +111,8 @@ class DelegationWatch(Loop):
 
     def status(self, zone: str) -> WatchedDelegation | None:
         """The last result for a zone; None if it is not watched, or has not been checked yet."""
-        is_watched = zone in self._watched and self._watched[zone].watch_delegation
-        state = self._states.get(zone) if is_watched else None
+        stored = self._documents.config.zones.get(zone)
+        state = self._states.get(zone) if stored and stored.watch_delegation else None
         return WatchedDelegation(state.checked, state.in_order, str(state.reason), state.reason) if state else None
 
     async def step(self, now: Now) -> Outcome:
@@ -163,6 +163,9 @@ class DelegationWatch(Loop):
             needs_no_query = not zone.watch_delegation and hosted_ds(name, config) is not None
             if needs_no_query or zone.watch_delegation != former.watch_delegation or not _checks_alike(zone, former):
                 self._changed.add(name)
+        for name in (self._watched.keys() - watched.keys()) & zones.keys():
+            if zones[name].dnssec and not self._watched[name].watch_delegation:  # it is signed again, which repairs it
+                self._states.pop(name, None)
         self._all_zones = config.zones
         self._all_keys = config.zone_keys
         self._watched = watched

@@ -121,7 +121,8 @@ def _record_change(difference: RecordDifference, before: Compiled, after: Compil
     record_type = difference.type.name
     old = difference.old
     new = difference.new
-    is_steered = _is_steered(before, name, record_type) and _is_steered(after, name, record_type)
+    sides = (compiled for compiled, record_set in ((before, old), (after, new)) if record_set)
+    is_steered = all(_is_steered(compiled, name, record_type) for compiled in sides)
     return RecordChange(
         name=name,
         type=record_type,

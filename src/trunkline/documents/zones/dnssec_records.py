@@ -79,7 +79,7 @@ def _position(field: str) -> int:
 def signing_problems(zone: Zone, parent: Zone | None, config: Config) -> FieldProblems:
     """Problems with the signing and the DS records of a zone. `parent` is its parent zone, if that is hosted too."""
     keys = config.zone_keys.get(zone.name)
-    if keys and not zone.dnssec:
+    if keys and not zone.dnssec and not (parent and parent.dnssec and hosted_ds(zone.name, config)):
         yield FieldProblem("dnssec", Reason("signing_ended", name=zone.name))
     yield from _delegation_problems(zone)
     if parent and parent.dnssec and not zone.move:  # during a move, the other provider needs its DS record

@@ -11,8 +11,8 @@ TEXTS = {
     "selected": Text("{name}", "{name}"),
     "first_available": Text("first available: {name}", "首个可用：{name}"),
     "stays_active": Text(
-        "{name} stays active, though {other} comes first",
-        "{name} 仍为当前成员，虽然 {other} 排在前面",
+        "{name} is active, though {other} comes first",
+        "{name} 是当前成员，虽然 {other} 排在前面",
     ),
     "fastest": Text("fastest[ from {line}]: {name}", "[{line}]访问最快：{name}"),
     "not_measured": Text(

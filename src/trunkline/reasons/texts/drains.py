@@ -37,8 +37,8 @@ TEXTS = {
         "用户仍会通过 {names:、} 解析到 {endpoint} | 如需一并摘除：{command}",
     ),
     "drain_same_server": Text(
-        "users can still get the server {server} through {names:, } | to drain these too: {command}",
-        "用户仍可能通过 {names:、} 解析到服务器 {server} | 如需一并摘除：{command}",
+        "only a part of the server {server} is drained, and not {names:, } | to drain these too: {command}",
+        "服务器 {server} 只摘除了一部分，{names:、} 未摘除 | 如需一并摘除：{command}",
     ),
     "drain_one_version": Text(
         "the answers for {version} are unchanged: {names:, }[ and {more} more] | if one of these is the same machine, "

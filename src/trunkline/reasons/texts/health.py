@@ -76,7 +76,9 @@ TEXTS = {
         "故障切换最多需要 {seconds} 秒；要缩短到 30 秒，请设置 ttl 15，并在其监控中设置 interval 5、timeout 2、"
         "evaluation_count 3 和 retry_interval 1",
     ),
-    "not_enabled": Text("not enabled, so the records of its zone are the answer", "未启用，仍由区域的记录应答"),
+    "not_enabled": Text(
+        "not enabled, so only records or a wildcard can answer", "未启用，只能由区域的记录或泛域名应答"
+    ),
     "caches_follow": Text("caches follow within {ttl} s", "缓存在 {ttl} 秒内更新"),
     "caches_follow_later": Text("caches follow later changes within {ttl} s", "今后的变更在 {ttl} 秒内到达缓存"),
     "failover_within": Text(
