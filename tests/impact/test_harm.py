@@ -252,3 +252,8 @@ def test_a_hosted_name_that_gets_its_first_address_is_no_dead_server():
 )
 def test_names_without_an_address_can_stop_resolving(kept, deleted):
     assert effects(preview([home(kept, deleted)], [home(kept)])[1]) == [("no_answer", 1)]
+
+
+def test_a_host_whose_use_begins_with_its_address_loses_nothing_of_a_wildcard():
+    added = records("store", "AAAA", "2001:db8::9"), records("@", "MX", "10 store")
+    assert preview([home(WILDCARD)], [home(WILDCARD, *added)])[1:] == (None, ["wildcard_lost"])

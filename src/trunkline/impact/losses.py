@@ -76,7 +76,9 @@ def find_losses(
     search.compare(query for query in unmatched if query in before.config.access_domains)
     cuts = [cut for name in zone_names for cut in changed_cuts(name, before.config, after.config)]
     if search.by_key or indirect or cuts:
-        search.compare_names_in_use(uses_of(after.config), names_of(change.query for change in indirect), cuts)
+        former_uses = uses_of(before.config)
+        lasting_uses = {name: aliases for name, aliases in uses_of(after.config).items() if name in former_uses}
+        search.compare_names_in_use(lasting_uses, names_of(change.query for change in indirect), cuts)
     search.add_losses_of_hosts()
     unanswered = names_of(key for key, loss in search.by_key.items() if loss.service is Service.NO_ANSWER)
     return Losses(search.by_key, bool(unanswered) and all(map(search.keeps_address, unanswered)))
