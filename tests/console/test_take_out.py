@@ -130,6 +130,6 @@ def test_a_server_is_silenced_drained_and_put_back_from_its_page(
     reason.press("Enter")
     button(page, t("Put back …")).click()
     assert client.get("override", "server-unicom").body["reason"] == "new cable"
-    agree(page, t)
+    agree(page, t, "twin.example.com")  # the server is still down, and no monitor keeps the twin out
     expect(button(page, t("Drain …"))).to_be_visible()
     assert not client.list("override").body  # the twin was drained with it
