@@ -241,5 +241,6 @@ def _listens(address: str, port: int) -> bool:
 
 
 def environment() -> dict[str, str]:
-    """The environment without the TRUNKLINE_ variables of the user who runs the tests."""
-    return {name: value for name, value in os.environ.items() if not name.startswith("TRUNKLINE_")}
+    """The environment without the TRUNKLINE_ variables of the user who runs the tests. The resolver stays."""
+    names = (name for name in os.environ if name == "TRUNKLINE_RESOLVER" or not name.startswith("TRUNKLINE_"))
+    return {name: os.environ[name] for name in names}
