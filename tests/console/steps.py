@@ -59,7 +59,8 @@ def serious(page: Page, within: str = "html") -> list[str]:
     return findings(page, within)
 
 
-ENGLISH_SENTENCE = re.compile(r"`|(?<![\w./:=-])[a-zA-Z]+,? [a-z]+,? [a-z]+(?![\w./=-])")
+ENGLISH_SENTENCE = re.compile(r"`|(?<![\w./:=-])(?!\w+, \w+,)[a-zA-Z]+,? [a-z]+,? [a-z]+(?![\w./=-])")
+"""Three words, unless they are a list of names, such as those of locations."""
 COMMAND = re.compile(r"“[^”]*”|\btrunkline [ -~]*")
 
 
