@@ -116,3 +116,20 @@ async def test_forced_promotion_keeps_the_backup_everywhere(
     await second.catch_up()
     assert await pools(first) == await pools(second) == sorted([1, 4, *own])
     assert sum(saved_writes(second.local.path.parent).values()) == 2
+
+
+async def test_a_promotion_just_after_the_search_for_one_saves_only_real_writes(restored, monkeypatch) -> None:
+    first, second = restored
+    give_up_own_writes = roles.give_up_own_writes
+
+    async def too_early(store, primary):
+        monkeypatch.setattr(roles, "give_up_own_writes", give_up_own_writes)
+        await first.roles.promote(promotion("ns1", 3))
+        return False
+
+    async with second.not_following():
+        await write(first, 5)
+        monkeypatch.setattr(roles, "give_up_own_writes", too_early)
+        await second.roles.copy_next()
+    assert await pools(second) == [1, 5]
+    assert sum(saved_writes(second.local.path.parent).values()) == 2

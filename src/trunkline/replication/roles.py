@@ -295,7 +295,8 @@ class NodeRoles:
         copy = await self.primary.copy()
         if _promotion_in(copy.contents) != announced:  # the new primary has not written it yet
             return False
-        await self.store.local_copy.replace(copy)
+        if not await give_up_own_writes(self.store, self.primary):  # it may have been written only a moment ago
+            await self.store.local_copy.replace(copy)
         return True
 
     async def _take_promotion(self) -> None:
