@@ -64,7 +64,7 @@ class SteeringSettings(Part):
         False,
         description="with source_nearest, true: if a line's pools are down, wider lines are tried before default",
     )
-    all_down: Literal["all_addresses", "last_good", "records", "servfail", "empty", "as_if_up"] = Field(
+    all_down: Literal["all_addresses", "last_good", "records", "servfail", "empty", "as_if_up", "responding"] = Field(
         "all_addresses",
         description="what is answered when no pool is available; as_if_up also replaces the pools of other lines",
     )

@@ -103,6 +103,9 @@ def address_status(
     if status.is_available_everywhere:
         return status
     by_task = {task: verdicts.get(task, UNKNOWN) for task in tasks_of(address, config, resolutions)}
+    if any(verdict.responding for verdict in by_task.values()):
+        lenient = {task: verdict.responding or verdict for task, verdict in by_task.items()}
+        status = replace(status, responding=_health_of(address, config, lenient, resolutions))
     if not any(verdict.is_held_somewhere for verdict in by_task.values()):
         return status
     tolerant = ({task: verdict.tolerating(rank) for task, verdict in by_task.items()} for rank in HELD_RANKS)

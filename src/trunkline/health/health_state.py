@@ -15,6 +15,7 @@ from trunkline.health.counting import next_review, with_lost_ups_expired
 from trunkline.health.observation import Report, Task, predecessors
 from trunkline.health.recent import Recent
 from trunkline.health.report_delay import allowed_delay
+from trunkline.health.responding import verdict_with_responses
 from trunkline.health.succession import Known, Succession, Trouble
 from trunkline.health.verdict import UNKNOWN, Verdict, Voting
 from trunkline.reasons.reason import Reason
@@ -233,7 +234,7 @@ class HealthState:
         expected = self._expected.get(task)
         if not (reports and expected):
             return UNKNOWN
-        return expected.voting.verdict(tuple(reports.values()), now)
+        return verdict_with_responses(expected.voting, tuple(reports.values()), now)
 
     def times(self, task: Task, now: float) -> Mapping[str, float]:
         """The response time of the task in seconds, for each location whose report counts.
@@ -327,7 +328,7 @@ class HealthState:
         else:
             self._reviews.pop(task, None)
         before = self.verdicts.get(task, UNKNOWN)
-        self.verdicts[task] = voting.verdict(reports, now)
+        self.verdicts[task] = verdict_with_responses(voting, reports, now)
         return _outline(self.verdicts[task]) != _outline(before)
 
 
@@ -354,7 +355,7 @@ def _predecessors(
 
 def _outline(verdict: Verdict) -> tuple[object, ...]:
     """The parts of a verdict whose change must be published: the state, the kind of a failure, whether a minority of
-    the locations sees a failure, and the outline of each line's verdict."""
+    the locations sees a failure, for whom the server still responds, and the outline of each line's verdict."""
     if verdict.unsteady:
         kind: object = verdict.reason.code  # its failures are of many kinds
     elif verdict.state is TaskState.ALERT:
@@ -362,7 +363,8 @@ def _outline(verdict: Verdict) -> tuple[object, ...]:
     else:
         kind = verdict.reason.code == "failing_at"  # a minority of the locations sees a failure
     of_lines = ((line, _outline(on_line)) for line, on_line in verdict.lines)
-    return verdict.state, verdict.rank, verdict.comparable_to, kind, *of_lines
+    responding = _outline(verdict.responding) if verdict.responding else None
+    return verdict.state, verdict.rank, verdict.comparable_to, kind, responding, *of_lines
 
 
 def _kind_of(reason: Reason) -> tuple[object, ...]:

@@ -61,6 +61,8 @@ class Status:
     """For an address that is up but has failed lately: the rank of the held servers that are doing no worse."""
     tolerated: tuple[Status, ...] = ()
     """If a server is held out: for each of HELD_RANKS, the status if servers up to that rank count as up."""
+    responding: Status | None = None
+    """For an address whose checks fail with an HTTP response: its status if those checks passed."""
 
     def tolerating(self, rank: Rank) -> Status:
         """The status if servers of this rank or a better one count as up."""

@@ -46,6 +46,8 @@ class Verdict:
     unsteady: bool = False
     held_as: Rank = Rank.DOWN
     comparable_to: Rank = Rank.UP
+    responding: Verdict | None = None
+    """The verdict if any HTTP response passed; see `health.responding`. None if no check has failed with one."""
 
     @property
     def rank(self) -> Rank:

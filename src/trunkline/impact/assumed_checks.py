@@ -14,6 +14,7 @@ from trunkline.health.by_line import lines_of_location
 from trunkline.health.health_state import ExpectedTask, ReportsByTask
 from trunkline.health.observation import Report, Task
 from trunkline.health.resolution import Resolutions
+from trunkline.health.responding import verdict_with_responses
 from trunkline.health.verdict import Verdict
 from trunkline.lines.catalogue import DEFAULT
 from trunkline.reasons.reason import Reason
@@ -62,7 +63,7 @@ class AssumedChecks:
                 if cut_location_lines := cut_lines.keys() & location_lines:
                     by_location[location] = self._failure(task, location, by_location.get(location))
                     checked_lines |= cut_location_lines
-            verdicts[task] = expectation.voting.verdict(by_location.values(), self.now)
+            verdicts[task] = verdict_with_responses(expectation.voting, by_location.values(), self.now)
             reports[task] = by_location
         unchecked_lines = tuple(line for line in cut_lines if line not in checked_lines) if verdicts else ()
         return Cut(verdicts, reports, unchecked_lines)

@@ -9,7 +9,7 @@ from trunkline.documents.pool import Address
 from trunkline.health.assignment import runs_at
 from trunkline.health.blind_spots import MIN_UNREACHED
 
-_WITHOUT_STANDBY = ("all_addresses", "last_good", "as_if_up", "empty")
+_WITHOUT_STANDBY = ("all_addresses", "last_good", "as_if_up", "responding", "empty")
 """The values of `all_down` that answer with the servers that are down, or with those of the other IP version."""
 
 

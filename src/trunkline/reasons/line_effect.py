@@ -18,6 +18,7 @@ ALL_DOWN_RULES = (
     "servfail",
     "empty",
     "as_if_up",
+    "responding",
 )
 """The rules that give a fallback answer when everything is down for a line."""
 

@@ -73,6 +73,8 @@ def _monitor(scenario: ServerScenario, ipv4: AccessDomain, planned: Config, conf
         is_as_fast = not scenario.within or monitor_detection_time(existing) <= monitor_detection_time(new)
         if has_host and is_as_fast and not existing.ip_version and not scenario.differences_from_check(existing):
             return existing
+    if threshold := scenario.following([ipv4], config).status_threshold:
+        new = new.model_copy(update={"status_threshold": threshold})
     return new.model_copy(update={"name": scenario.prefixed("check", "AAAA")})
 
 

@@ -14,12 +14,14 @@ from typing import Annotated, Any, ClassVar, Literal, Self, cast
 from pydantic import Field, PrivateAttr, model_validator
 
 from trunkline.documents.access_domain import AccessDomain, RecordType
+from trunkline.documents.config import Config
 from trunkline.documents.dns_name import DomainName, with_parents
 from trunkline.documents.document import Document, Name, Part, Weight
 from trunkline.documents.endpoint import Endpoint, endpoint_type
 from trunkline.documents.failover_time import monitor_detection_time
 from trunkline.documents.kinds import SECTIONS
 from trunkline.documents.monitors.host import host_for
+from trunkline.documents.monitors.http import WebMonitor
 from trunkline.documents.monitors.monitor import Monitor
 from trunkline.documents.reading.read import read_document
 from trunkline.documents.reference import DEFAULT_POLICY, Judgement
@@ -287,6 +289,11 @@ class ServerScenario(Scenario):
         description="the name that users type, which http and https checks send as Host and in TLS handshakes; "
         "default: the domain name; empty: each server's own address",
     )
+    status_threshold: Literal[400, 500] | None = Field(
+        None,
+        description="lowest status that fails an http or https check: 400 or 500. With 400, users leave a server "
+        "whose page turns to 404; default: 500",
+    )
     interval: float | None = Field(
         None, strict=True, description="seconds between checks; default: 10, or a longer timeout"
     )
@@ -298,6 +305,11 @@ class ServerScenario(Scenario):
         None, strict=True, description="seconds from a failed check to the next; default: the interval"
     )
     judgement: Judgement = Field(Judgement.ANY_OK, description="how many addresses of a pool must be available")
+    all_down: Literal["all_addresses", "responding", "last_good", "as_if_up", "servfail", "empty"] | None = Field(
+        None,
+        description="what is answered when all servers are down. With responding, users are steered among those that "
+        "fail with an HTTP status. AAAA beside A is always empty; default: all_addresses",
+    )
 
     prefix: Name | None = Field(
         None, description="beginning of the objects' names; default: the first label of the domain name"
@@ -316,6 +328,23 @@ class ServerScenario(Scenario):
             raise ValueError(f"there are {numbers}: give one for each of {', '.join(titles)}")
         return self
 
+    @model_validator(mode="after")
+    def _threshold_needs_web_check(self) -> Self:
+        if self.status_threshold and self.protocol not in ("http", "https"):
+            raise ValueError(Reason("setting_needs", field="status_threshold", other="protocol: http / https"))
+        return self
+
+    def following(self, domains: Sequence[AccessDomain], config: Config) -> Self:
+        """If these access domains have `all_down: responding`, a copy with that and with the threshold of their checks,
+        unless the user has given other values. Without it, a lower threshold would be a risk that nobody chose."""
+        if not any(domain.all_down == "responding" for domain in domains):
+            return self
+        values: dict[str, Any] = {"all_down": "responding"}
+        monitors = [monitor for monitor in config.monitors_of(domains) if isinstance(monitor, WebMonitor)]
+        if monitors and self.protocol in ("http", "https"):
+            values["status_threshold"] = monitors[0].status_threshold
+        return self.model_copy(update=values | self._given(*values), deep=True)
+
     def differences_from(self, document: Document, *fields: str) -> list[str]:
         """The `fields` that the user has given with another value than the document has."""
         given = self._given(*(field for field in fields if field in self.model_fields_set))
@@ -324,7 +353,7 @@ class ServerScenario(Scenario):
     def differences_from_check(self, monitor: Monitor) -> list[str]:
         """The given parameters of the check that an existing monitor does not fulfil, apart from the host."""
         port = [] if self.port in (None, monitor.port_for(None)) else ["port"]
-        return self.differences_from(monitor, "protocol", "path", *TIMING_FIELDS) + port
+        return self.differences_from(monitor, "protocol", "path", "status_threshold", *TIMING_FIELDS) + port
 
     @property
     def types(self) -> tuple[RecordType, ...]:
@@ -348,7 +377,7 @@ class ServerScenario(Scenario):
     def access_domain_fields(self, record_type: RecordType) -> Mapping[str, Any]:
         """The policy, and a reference to each pool. While only IPv6 is down, an empty answer makes clients use IPv4."""
         pools = [{"pool": name, **plan.reference} for name, plan in self._named_pools(record_type)]
-        all_down = {"all_down": "empty"} if record_type != self.types[0] else {}
+        all_down = {"all_down": "empty"} if record_type != self.types[0] else self._given("all_down")
         return {"policy": self.policy, "pools": pools, **all_down}
 
     def backend_documents(self, *, is_apex: bool) -> tuple[Document, ...]:
@@ -399,7 +428,7 @@ class ServerScenario(Scenario):
                 yield name, replace(plan, servers=servers)
 
     def _monitor(self, name: str) -> Document:
-        fields = self._given("protocol", "port", "path") | self._timing() | dict(AVOID_UNSTEADY)
+        fields = self._given("protocol", "port", "path", "status_threshold") | self._timing() | dict(AVOID_UNSTEADY)
         if host := self._checked_host():
             fields["host"] = host
         if self.protocol in ("http", "https"):

@@ -34,7 +34,7 @@ def with_servers(scenario: ServerScenario, given: str, config: Config) -> Server
         reason = Reason("servers_of_out_of_service", names=tuple(names))
     else:
         paths = (monitor.path for monitor in config.monitors_of(domains) if isinstance(monitor, WebMonitor))
-        return scenario.fitted(copied_pools=plans, copied_path=next(paths, None))
+        return scenario.following(domains, config).fitted(copied_pools=plans, copied_path=next(paths, None))
     raise DocumentError([scenario.problem("servers_of", reason)])
 
 

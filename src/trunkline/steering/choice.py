@@ -23,7 +23,7 @@ RULE_NAMES: Mapping[str, str] = {
 }
 """The names of the rules that have short codes (docs/reference/steering-rules.md). Other codes are their own names."""
 
-FALLBACK_RULES = ("F2", "F3", "last_good", "given_records", "servfail", "empty", "as_if_up")
+FALLBACK_RULES = ("F2", "F3", "last_good", "given_records", "servfail", "empty", "as_if_up", "responding")
 """The rules for when nothing is available. `as_if_up` can also apply to the clients of single lines."""
 
 FALLBACK_TO_OTHER_LINES = frozenset(("parent_line", "F1", "Q2", "Q3"))

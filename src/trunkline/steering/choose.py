@@ -44,11 +44,14 @@ from trunkline.steering.choice import (
     Down,
 )
 from trunkline.steering.fallback import (
+    AMONG_RESPONDING,
     AS_IF_UP,
     NOTHING_AVAILABLE,
     all_up_availabilities,
     fallback_choice,
     last_good_availability,
+    responding_availability,
+    responding_statuses,
 )
 from trunkline.steering.held_out import (
     LAST_RESORTS,
@@ -96,13 +99,15 @@ def deciding_lines(domain: AccessDomain, config: Config, availability: Availabil
 
 def split_lines(domain: AccessDomain, config: Config, availability: Availability) -> set[str]:
     """The lines on which an address of this access domain has a separate status. An address has such statuses while it
-    is up for some lines and down for others."""
-    lines: set[str] = set()
+    is up for some lines and down for others, or if `all_down: responding` applies and it responds only for some."""
+    statuses = list(responding_statuses(domain, config, availability).values())
     held_ranks = HELD_RANKS if has_held_server(domain, availability) else ()
     for rank in (Rank.UP, *held_ranks):
-        for status in _statuses_by_line(domain, config, _for_type(domain, config, availability.tolerating(rank))):
-            for code, _ in status.lines if status.is_split else ():
-                lines.update(lines_in(code))
+        statuses += _statuses_by_line(domain, config, _for_type(domain, config, availability.tolerating(rank)))
+    lines: set[str] = set()
+    for status in statuses:
+        for code, _ in status.lines if status.is_split else ():
+            lines.update(lines_in(code))
     return lines
 
 
@@ -128,6 +133,8 @@ def choose_for_each(
     choice if the same addresses are still down for them.
     """
     choices = _choose_among_up(domain, views, config, availability, earlier)
+    if responding := responding_statuses(domain, config, availability):
+        choices |= _choose_responding(domain, choices.keys(), config, responding)
     if not has_held_server(domain, availability):
         return choices
     if not has_non_preemptive_list(domain, config):
@@ -339,6 +346,21 @@ def _choose_fallback(
     members = pool_members(domain, config, last_available.pools)
     choices = _choose_available(domain, members, views, config, last_available)
     return _as_fallback(choices, "last_good", (NOTHING_AVAILABLE, Reason("last_available")))
+
+
+def _choose_responding(
+    domain: AccessDomain, views: Iterable[Lines], config: Config, statuses: Mapping[str, Status]
+) -> Choices:
+    """For `all_down: responding`: the usual choices among the servers that respond. Empty if there are none."""
+    views_by_silent: dict[Down, list[Lines]] = {}
+    for view in views:
+        views_by_silent.setdefault(_down_for(view, statuses), []).append(view)
+    choices = Choices()
+    for similar_views in views_by_silent.values():
+        if assumed := responding_availability(domain, similar_views[0], config, statuses):
+            members = pool_members(domain, config, assumed.pools)
+            choices |= _choose_available(domain, members, similar_views, config, assumed)
+    return _as_fallback(choices, "responding", (NOTHING_AVAILABLE, AMONG_RESPONDING))
 
 
 def _replace_other_lines(domain: AccessDomain, choices: Choices, config: Config, availability: Availability) -> Choices:

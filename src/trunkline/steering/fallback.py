@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator, Mapping
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 
 from trunkline.documents.access_domain import AccessDomain
 from trunkline.documents.config import Config
@@ -17,10 +17,13 @@ from trunkline.reasons.reason import Reason
 from trunkline.steering.candidates import active_member
 from trunkline.steering.choice import Choice, ChosenAddress, ChosenPool, Draw
 from trunkline.steering.flatten import flattened_addresses
+from trunkline.steering.held_out import has_non_preemptive_list
 
 WAS_UP = Status(Health.OK, True, Reason("available_last"))
 WAS_DOWN = Status(Health.EXCEPTIONAL, False, Reason("down_last"))
 NOTHING_AVAILABLE = Reason("nothing_available")
+
+AMONG_RESPONDING = Reason("among_responding")
 
 AS_IF_UP = Reason("as_if_up")
 ASSUMED_UP = Status(Health.OK, True, AS_IF_UP)
@@ -79,10 +82,44 @@ def all_up_availabilities(domain: AccessDomain, config: Config, real: Availabili
     }
     serving = all_up | without_ips | taken_out
     yield _with_pools(serving, pools, config)
-    lenient_pools = [pool.model_copy(update={"judgement": Judgement.ANY_OK}) for pool in pools]
+    lenient_pools = _lenient(pools)
     yield _with_pools(serving, lenient_pools, config)
     yield _with_pools(all_up | without_ips, lenient_pools, config)
     yield _with_pools(all_up, lenient_pools, config)
+
+
+def responding_statuses(domain: AccessDomain, config: Config, real: Availability) -> Mapping[str, Status]:
+    """The status of each address of an access domain if any HTTP response passed. Empty unless `all_down: responding`
+    applies. It never does in a non-preemptive list, which leaves its active member only for one that is up."""
+    if domain.all_down != "responding" or any(real.pools[ref.pool].anywhere.available for ref in domain.pools):
+        return {}
+    names = (member.address for ref in domain.pools for member in config.pools[ref.pool].addresses)
+    statuses = {name: real.addresses[name] for name in names}
+    if has_non_preemptive_list(domain, config) or not any(status.responding for status in statuses.values()):
+        return {}
+    return {name: (status.responding or status).of_type(domain.type) for name, status in statuses.items()}
+
+
+def responding_availability(
+    domain: AccessDomain, lines: Sequence[str], config: Config, statuses: Mapping[str, Status]
+) -> Availability | None:
+    """What `responding_statuses` offer a client on these lines; None if no pool has a server that responds.
+
+    Servers that respond on the client's lines come first, and then pools in which enough respond for their judgement.
+    """
+    pools = [config.pools[ref.pool] for ref in domain.pools]
+    responding = Availability(statuses)
+    for seen in (responding.seen_from(lines), responding.anywhere):
+        for judged_pools in (pools, _lenient(pools)):
+            availability = _with_pools(seen.addresses, judged_pools, config)
+            if any(status.available for status in availability.pools.values()):
+                return availability
+    return None
+
+
+def _lenient(pools: Iterable[Pool]) -> list[Pool]:
+    """Copies of the pools for which one available address is enough."""
+    return [pool.model_copy(update={"judgement": Judgement.ANY_OK}) for pool in pools]
 
 
 def _with_pools(addresses: Mapping[str, Status], pools: Iterable[Pool], config: Config) -> Availability:

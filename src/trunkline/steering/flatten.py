@@ -69,7 +69,9 @@ def lines_of_ips(hosts: Hosts, availability: Availability) -> frozenset[str]:
     for name, host in hosts.items():
         codes.update(line for line, _ in availability.resolutions.of(host).results)
         status = availability.addresses.get(name)
-        for _, ip_status in status.down_ips if status else ():
+        down_ips = status.down_ips if status else ()
+        silent_ips = status.responding.down_ips if status and status.responding else ()
+        for _, ip_status in (*down_ips, *silent_ips):
             codes.update(code for code, _ in ip_status.lines)
     return frozenset(line for code in codes for line in lines_in(code)) - {DEFAULT}
 
@@ -109,7 +111,10 @@ def _status(address: ChosenAddress, choice: Choice, availability: Availability) 
     """The status that decides about the IP addresses. An address that the brake holds keeps those that it had."""
     if choice.hold and address.name in choice.hold.servers:
         return choice.hold.status_of(address.name)
-    return availability.addresses.get(address.name)
+    status = availability.addresses.get(address.name)
+    if status and choice.rule == "responding":
+        return status.responding or status
+    return status
 
 
 def answered_ips(

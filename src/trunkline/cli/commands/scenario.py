@@ -94,7 +94,7 @@ def _option(name: str, schema: Mapping[str, Any]) -> inspect.Parameter:
 
 
 def _type(name: str, schema: Mapping[str, Any]) -> Any:
-    if "enum" in schema:
+    if "enum" in schema and schema["type"] == "string":
         return StrEnum(name, {value: value for value in schema["enum"]})
     return list[str] if schema["type"] == "array" else _TYPES[schema["type"]]
 

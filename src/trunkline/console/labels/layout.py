@@ -148,6 +148,7 @@ ACCESS_DOMAIN = Layout(
             "Answer if all pools are down",
             choices={
                 "all_addresses": "All addresses, although they are down",
+                "responding": "The servers that still respond, although with an error",
                 "last_good": "The last answer with an address that was up",
                 "as_if_up": "As if all servers were up, never a pool of another line",
                 "records": "Other records",

@@ -131,6 +131,7 @@ WORDS = {
     "Answer if all pools are down": "地址池全部不可用时返回",
     "All addresses, although they are down": "全部地址（不论健康状态）",
     "The last answer with an address that was up": "最后可用时的解析结果",
+    "The servers that still respond, although with an error": "仍有响应的服务器，即使响应的是错误",
     "As if all servers were up, never a pool of another line": "按全部服务器正常应答，不使用其他线路的地址池",
     "Other records": "指定记录",
     "SERVFAIL": "SERVFAIL",

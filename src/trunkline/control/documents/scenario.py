@@ -167,6 +167,9 @@ def notes(config: Config, scenario: Scenario, created: Sequence[Document]) -> tu
     reasons = list(notes_on(Config.of(created), config.changed(created, (), config.revision)))
     if scenario.pools_of:
         reasons.append(Reason("shares_checks", name=scenario.pools_of))
+    ipv4 = config.access_domains.get(f"{scenario.name}/A")
+    if ipv4 and isinstance(scenario, ServerScenario) and scenario.all_down not in (None, ipv4.all_down):
+        reasons.append(Reason("all_down_not_changed", name=ipv4.key, setting=f"all_down={scenario.all_down}"))
     return tuple(map(str, reasons))
 
 

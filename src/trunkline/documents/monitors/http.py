@@ -50,6 +50,27 @@ REFRESH_TIME = 60
 TURNED_AWAY = frozenset({"http_rate_limited", "http_challenged"})
 """The reason codes of checks that say nothing, because a rate limit or a firewall has responded."""
 
+RESPONSES = TURNED_AWAY | {
+    "http_ok",
+    "http_status",
+    "http_status_unlisted",
+    "http_retry_later",
+    "http_without_text",
+    "http_with_text",
+    "http_text_late",
+    "http_without_pattern",
+    "http_with_pattern",
+    "http_encoded",
+    "http_body_late",
+    "http_no_body",
+    "redirects",
+    "redirect_invalid",
+}
+"""The reason codes of checks that have got an HTTP status."""
+
+REFUSALS = (HTTPStatus.FORBIDDEN, HTTPStatus.TOO_MANY_REQUESTS)
+"""The statuses with which firewalls and rate limits refuse a client."""
+
 HEADER_VARIABLES = "TRUNKLINE_HEADER_"
 """The prefix of the environment variables that headers may use. Any operator can write a monitor, so without this limit
 an operator could send a node's other variables, which may be secret, to any server."""
@@ -225,9 +246,12 @@ class WebMonitor(PatternMonitor):
             return None
         if status == HTTPStatus.SERVICE_UNAVAILABLE and "retry-after" in reply.headers:
             return Reason("http_retry_later")  # a failure all the same: users may get the same response
+        refusal = status if status in REFUSALS else None
         if self.status_codes:
-            return Reason("http_status_unlisted", status=status, codes=tuple(map(str, self.status_codes)))
-        return Reason("http_status", status=status, threshold=self.status_threshold)
+            return Reason(
+                "http_status_unlisted", status=status, codes=tuple(map(str, self.status_codes)), refusal=refusal
+            )
+        return Reason("http_status", status=status, threshold=self.status_threshold, refusal=refusal)
 
     def _text_failure(self, reply: HttpReply) -> Reason | None:
         status = reply.status

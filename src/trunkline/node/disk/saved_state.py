@@ -227,6 +227,8 @@ def status_json(status: Status) -> dict[str, Any]:
         body["down_ips"] = {ip: status_json(of_ip) for ip, of_ip in status.down_ips}
     if status.types:
         body["types"] = {type_: status_json(of_type) for type_, of_type in status.types}
+    if status.responding:
+        body["responding"] = status_json(status.responding)
     return body
 
 
@@ -236,7 +238,10 @@ def read_status(row: Mapping[str, Any]) -> Status:
     down_ips = tuple((ip, read_status(of_ip)) for ip, of_ip in row.get("down_ips", {}).items())
     types = tuple((type_, read_status(of_type)) for type_, of_type in row.get("types", {}).items())
     is_unsteady = row.get("unsteady", False)
-    return Status(Health(row["health"]), bool(row["available"]), _reason(row), lines, down_ips, types, is_unsteady)
+    responding = read_status(row["responding"]) if "responding" in row else None
+    health = Health(row["health"])
+    is_available = bool(row["available"])
+    return Status(health, is_available, _reason(row), lines, down_ips, types, is_unsteady, responding=responding)
 
 
 def _reason(row: Mapping[str, Any]) -> Reason:

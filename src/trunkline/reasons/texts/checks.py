@@ -98,7 +98,10 @@ TEXTS = {
         "exempt the locations' IP addresses or the monitor's path from the challenge",
         "HTTP {status}：防火墙要求检查请求通过人机验证 | 请将探测点的 IP 地址或监控的 path 加入防火墙白名单",
     ),
-    "http_status": Text("HTTP {status} (expected below {threshold})", "HTTP {status}（预期低于 {threshold}）"),
+    "http_status": Text(
+        "HTTP {status} (expected below {threshold})[; {refusal} probably comes from a firewall or a rate limit]",
+        "HTTP {status}（预期低于 {threshold}）[；{refusal} 很可能来自防火墙或限流]",
+    ),
     "http_without_text": Text(
         "HTTP {status}, but the text {wanted} is not in the first 64 KiB",
         "HTTP {status}，但前 64 KiB 中没有文本 {wanted}",
@@ -107,7 +110,10 @@ TEXTS = {
         "HTTP {status}, but the text {wanted} is not in the part of the page that arrived within {seconds} s",
         "HTTP {status}，但 {seconds} 秒内收到的内容中没有文本 {wanted}",
     ),
-    "http_status_unlisted": Text("HTTP {status} (expected {codes:, })", "HTTP {status}（预期：{codes:、}）"),
+    "http_status_unlisted": Text(
+        "HTTP {status} (expected {codes:, })[; {refusal} probably comes from a firewall or a rate limit]",
+        "HTTP {status}（预期：{codes:、}）[；{refusal} 很可能来自防火墙或限流]",
+    ),
     "http_with_text": Text(
         "HTTP {status}, but the body contains {unwanted}, which must be absent",
         "HTTP {status}，但正文中有不应出现的文本 {unwanted}",

@@ -33,6 +33,10 @@ TEXTS = {
         "the monitor has no {fields:, }, because a node is too old for it | set it after you have upgraded all nodes",
         "有节点版本过旧，因此监控未设置 {fields:、} | 请在升级所有节点后再设置",
     ),
+    "all_down_not_changed": Text(
+        "{name} exists, and keeps its all_down | to change it, run `trunkline set domain {name} {setting}`",
+        "{name} 已存在，其 all_down 保持不变 | 如需修改，请运行 `trunkline set domain {name} {setting}`",
+    ),
     "server_left_out": Text(
         "the addresses have no `server`, because a node is too old for it | until you have upgraded all nodes and set "
         "it, drain both addresses of a machine",

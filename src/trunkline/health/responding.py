@@ -1,0 +1,43 @@
+"""Tells a server whose page fails from one that is silent, for `all_down: responding`.
+
+The locations vote a second time, with any HTTP response as a pass. That never changes who is down.
+"""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Collection
+from dataclasses import replace
+
+from trunkline.documents.monitors.http import RESPONSES
+from trunkline.health.observation import Report
+from trunkline.health.verdict import Verdict, Voting
+from trunkline.reasons.reason import Reason
+from trunkline.results.checks import TaskState
+
+_RESPONSE_AS_TEXT = re.compile(r"HTTP [0-9]{3}\b")
+"""Early releases report only sentences."""
+
+
+def verdict_with_responses(voting: Voting, reports: Collection[Report], now: float) -> Verdict:
+    """The verdict on these reports, which includes the second vote if a location has failed with a response."""
+    verdict = voting.verdict(reports, now)
+    is_down_somewhere = verdict.state is TaskState.ALERT or verdict.lines
+    if not (is_down_somewhere and any(map(_fails_with_response, reports))):
+        return verdict
+    lenient = [replace(report, state=TaskState.OK) if _fails_with_response(report) else report for report in reports]
+    return replace(verdict, responding=replace(voting, avoids_unsteady=False).verdict(lenient, now))
+
+
+def _fails_with_response(report: Report) -> bool:
+    """A location that cannot check now keeps the result of its last check."""
+    if report.state is not TaskState.ALERT:
+        return False
+    last_failure = report.steadiness.cause if report.unable else None
+    return _is_response(report.reason) or (last_failure is not None and _is_response(last_failure))
+
+
+def _is_response(result: Reason) -> bool:
+    if result.code == "text":
+        return _RESPONSE_AS_TEXT.match(str(result)) is not None
+    return not result.codes.isdisjoint(RESPONSES)

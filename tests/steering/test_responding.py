@@ -1,0 +1,150 @@
+"""`all_down: responding`, from the reports of locations to the published answers."""
+
+import random
+
+import pytest
+
+from tests.support import given
+from tests.support.three_carriers import CARRIERS
+from trunkline.documents.host import Host
+from trunkline.documents.monitors.monitor import Location
+from trunkline.documents.monitors.requests import HttpReply
+from trunkline.documents.settings import Settings
+from trunkline.health.assignment import expected_of
+from trunkline.health.health_state import HealthState
+from trunkline.health.observation import Report
+from trunkline.health.resolution import NOTHING_RESOLVED, HostResult, Resolution, Resolutions
+from trunkline.lines.catalogue import chain
+from trunkline.reasons.reason import Reason, text
+from trunkline.results.checks import TaskState
+from trunkline.snapshot.advance import advance, advance_health
+from trunkline.snapshot.state import EngineState
+from trunkline.snapshot.views import view_of
+from trunkline.steering.flatten import flatten, resolved_hosts
+
+KEY = "gtm.example.com/A"
+MONITOR = given.monitor(protocol="http", status_threshold=400, places=list(CARRIERS))
+BY_LINE = Settings(by_line=True)
+OWN_POOLS = [{"pool": line, "lines": [line]} for line in (*CARRIERS, "default")]
+RESULTS = {
+    **{str(status): MONITOR.judge(HttpReply(status, 0.003)).reason for status in (200, 403, 404, 429, 502)},
+    "off": Reason("no_answer", seconds=2),
+    "refused": Reason("refused"),
+    "later": Reason("http_retry_later"),
+    "sentence": text("HTTP 502 (expected below 400)"),
+}
+
+
+class Site:
+    """The servers 1, 2 and 3, and a location on each carrier."""
+
+    def __init__(self, *more, resolutions=NOTHING_RESOLVED):
+        self.config = given.config(
+            MONITOR,
+            given.zone(),
+            [Location(name=carrier, lines=(carrier,)) for carrier in CARRIERS],
+            given.addresses(*"123", monitors=["web"]),
+            [given.pool(carrier, [server]) for carrier, server in zip(CARRIERS, "123", strict=True)],
+            given.pool("default", "123", policy="sequence"),
+            given.domain(pools=OWN_POOLS, policy="source_nearest", all_down="responding"),
+            more,
+        )
+        self.now = 1000.0
+        self.health = HealthState()
+        self.health.expect(expected_of(self.config, "here", resolutions=resolutions), self.now)
+        self.state = advance(EngineState.empty(given.carriers()), config=self.config, resolutions=resolutions).state
+
+    def check(self, usual, **by_location):
+        """Each argument has the results of the three servers. Returns the servers that each carrier then gets."""
+        self.now += 1
+        reports = []
+        for task in self.health.expected:
+            position = int((task.ip or task.address)[-1]) - 1
+            for location in CARRIERS:
+                result = by_location.get(location, usual).split()[position]
+                state = TaskState.OK if result == "200" else TaskState.ALERT
+                reports.append(Report(task, location, state, RESULTS[result], 0, self.now + 100, checked=self.now))
+        changed = self.health.add_reports(reports, self.now)
+        self.state = advance_health(self.state, self.health.verdicts, changed, now=self.now, monotonic=self.now).state
+        return " ".join(map(self._servers_for, CARRIERS))
+
+    def choice(self, carrier):
+        choices = self.state.compiled.choices[KEY]
+        return choices[view_of(chain(carrier), frozenset().union(*choices))]
+
+    def _servers_for(self, carrier):
+        availability = self.state.availability
+        hosts = resolved_hosts(self.config.access_domains[KEY], self.config, availability)
+        choice = flatten(self.choice(carrier), hosts, chain(carrier), availability)
+        return "".join(endpoint[-1] for endpoint in choice.endpoints)
+
+
+def one_pool(*members, **fields):
+    return given.pool("all", members or "123", **fields), given.domain(pools=["all"], all_down="responding")
+
+
+@pytest.mark.parametrize(
+    ("more", "results", "answers"),
+    [
+        ((), "502 502 off", "1 2 1"),
+        ((), "502 refused off", "1 1 1"),
+        ((), "403 429 404", "1 2 3"),
+        ((), "off later sentence", "2 2 3"),
+        ((), "off refused off", "123 123 123"),
+        ((), "404 200 502", "2 2 2"),
+        ([given.domain(pools=OWN_POOLS, policy="source_nearest")], "502 502 off", "123 123 123"),
+        ([given.override("1", "drain")], "502 502 off", "2 2 2"),
+        ([given.override("1", "drain")], "200 off off", "23 23 23"),
+        ([given.address("1", monitors=["web"], enabled=False)], "502 off 502", "3 3 3"),
+        (one_pool(judgement="all_ok"), "502 off 502", "13 13 13"),
+        (one_pool(judgement="all_ok"), "200 off off", "123 123 123"),
+        (one_pool(policy="sequence"), "off 502 502", "2 2 2"),
+        (one_pool(policy="sequence", sequence_mode="non_preemptive"), "off 502 502", "1 1 1"),
+    ],
+)
+def test_users_are_steered_among_the_servers_that_respond(more, results, answers):
+    assert Site(*more).check(results) == answers
+
+
+@pytest.mark.parametrize(
+    ("more", "by_location", "answers"),
+    [
+        ((), {"mobile": "off 502 502"}, "1 2 3"),
+        ((), {"telecom": "off 502 502", "unicom": "off 502 502"}, "2 2 3"),
+        ([BY_LINE], {"mobile": "off 502 502"}, "2 2 3"),
+        ([BY_LINE], {"telecom": "off 502 502", "unicom": "off 502 502"}, "1 2 3"),
+        ([BY_LINE], {"unicom": "off off off"}, "1 2 3"),
+        ([BY_LINE, *one_pool()], {"unicom": "502 off 502"}, "123 123 13"),
+    ],
+)
+def test_the_locations_that_decide_who_is_down_also_decide_who_responds(more, by_location, answers):
+    site = Site(*more)
+    site.check("502 502 502")
+    assert site.check("502 502 502", **by_location) == answers
+
+
+def test_a_flattened_host_gives_only_its_ip_addresses_that_respond():
+    result = HostResult(ips=("192.0.2.1", "192.0.2.2", "192.0.2.3"), ttl=60)
+    resolutions = Resolutions({Host("cdn.example.net", "A"): Resolution((("default", result),))})
+    cdn = given.address("cdn", "cdn.example.net", flatten=True, monitors=["web"])
+    site = Site(BY_LINE, cdn, *one_pool("cdn"), resolutions=resolutions)
+    assert site.check("502 off 502") == "13 13 13"
+    assert site.check("502 off 502", unicom="off off 502") == "13 13 3"
+
+
+def test_the_answer_is_explained_and_still_counts_as_an_outage():
+    site = Site()
+    site.check("502 502 off")
+    choice = site.choice("unicom")
+    assert (choice.rule, choice.lacks_server) == ("responding", True)
+    assert {"nothing_available", "among_responding", "no_answer"} <= choice.reason.codes
+
+
+@pytest.mark.parametrize("more", [(), [BY_LINE], [BY_LINE, *one_pool()]])
+def test_answers_follow_from_the_last_reports_whatever_came_before(more):
+    chance = random.Random(1)
+    site = Site(*more)
+    results = dict.fromkeys(CARRIERS, "502 502 502")
+    for _ in range(40):
+        results[chance.choice(CARRIERS)] = " ".join(chance.choices(["200", "502", "off"], [1, 6, 6], k=3))
+        assert site.check("", **results) == Site(*more).check("", **results), results
