@@ -262,7 +262,9 @@ class Installation:
             self.command("ns1", "scenario", "multi-isp", STEERED_NAME, *options)
             return
         servers += [f"--{carrier}={ipv6_of(address)}" for carrier, address in SERVERS.items()]
-        for name, options in ((NAME, [*zone, *servers]), (SHOP, ["--servers-of", NAME])):
+        has_advised_options = all(_scenario_has("--all-down", self._program_of(node)) for node in nodes)
+        advised = ["--status-threshold", "400", "--all-down", "responding"] if has_advised_options else []
+        for name, options in ((NAME, [*zone, *servers, *advised]), (SHOP, ["--servers-of", NAME])):
             checks = ["--host", name, "--protocol", "https", "--within", f"{within}s"]
             self.command("ns1", "scenario", "multi-isp", STEERED_NAMES[name], *options, *checks, "--enable")
         if _scenario_has("--pools-of", self._programs.primary):

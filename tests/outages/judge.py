@@ -91,6 +91,8 @@ def _judge_user(step, moves_before, carrier, requests, start, promise):
             outcome.problems.append(f"{carrier} is without service for too long")
     if step.ends_on_ipv6 is not None and (last.is_served, last.is_ipv6) != (True, step.ends_on_ipv6):
         outcome.problems.append(f"{carrier} does not end on {'IPv6' if step.ends_on_ipv6 else 'IPv4'}")
+    if step.ends_at_home and last.servers != (carrier,):
+        outcome.problems.append(f"{carrier} does not end on its own server")
     if step.counts_moves:
         outcome.moved = [request.servers != (carrier,) for request in requests]
         if failures:

@@ -57,7 +57,7 @@ class Step:
     In a step that `counts_moves`, all servers work, and the share of the requests that go to another carrier is noted.
 
     Users whose habit the step does not `hit` must notice nothing. `ends_on_ipv6`, unless it is None, says which IP
-    version the others must have at its end.
+    version the others must have at its end. If it `ends_at_home`, they must then have only their carrier's server.
     """
 
     act: Callable
@@ -73,6 +73,7 @@ class Step:
     counts_moves: bool = False
     hit: Callable = lambda habit: True
     ends_on_ipv6: bool | None = None
+    ends_at_home: bool = False
 
 
 @dataclass(frozen=True)
@@ -137,6 +138,25 @@ def leave_cdn(act, *carriers):
 
 def answer_502(world, _):
     (world.folder / "server-mobile" / "broken").touch()
+
+
+def answer_404(world, _):
+    (world.folder / "server-mobile" / "missing").touch()
+
+
+def refuse_checks(mark, carriers, moves=None, **fields):
+    """A step in which these servers refuse only the checks. No request may fail, and `status` must name the cause."""
+
+    def act(world, installation):
+        def names_cause():
+            words = installation.command("ns2", "status", accepted=range(256)).split()
+            return "a firewall or a rate limit" in " ".join(words)
+
+        for carrier in carriers:
+            (world.folder / f"server-{carrier}" / mark).touch()
+        wait_until(names_cause, "the likely cause in the status")
+
+    return Step(act, moves, is_planned=True, counts_moves=True, **fields)
 
 
 def break_shop(world, _):
@@ -350,6 +370,23 @@ ROWS = {
         Step(break_shop, MOBILE_MOVES, hit=lambda habit: habit.name == SHOP),
     ),
     "502": Row("a server answers 502 for the users' name", (Step(answer_502, MOBILE_MOVES),)),
+    "404": of_going_live("a server's site turns to 404", Step(answer_404, MOBILE_MOVES)),
+    "403": of_going_live("a server's firewall refuses the checks", refuse_checks("firewall", ["mobile"], MOBILE_MOVES)),
+    "403-all": of_going_live(
+        "all firewalls refuse the checks", refuse_checks("firewall", SERVERS, ends_at_home=True, ends_on_ipv6=False)
+    ),
+    "403-off": of_going_live(
+        "the same, and then a server is powered off",
+        refuse_checks("firewall", SERVERS),
+        Step(power_off("server-mobile"), None, served_after=30),
+        longest_promise=30,
+    ),
+    "429": of_going_live(
+        "a server's rate limit refuses most checks", refuse_checks("strict-limit", ["mobile"], longer_by=30)
+    ),
+    "429-all": of_going_live(
+        "all rate limits refuse most checks", refuse_checks("strict-limit", SERVERS, longer_by=30)
+    ),
     "site-primary": Row("site lost: server and primary", (Step(power_off("server-mobile", "ns1"), MOBILE_MOVES),)),
     "site-replica": Row("site lost: server and replica", (Step(power_off("server-telecom", "ns2"), TELECOM_MOVES),)),
     "site-agent": Row(

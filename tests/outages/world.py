@@ -73,15 +73,22 @@ http {{
   geo $is_check {{ default 1; {users} }}
   split_clients $request_id $is_unlucky {{ 5% 1; * ""; }}
   map $is_check$is_unlucky $chance {{ 11 unlucky-checks; default none; }}
+  map $is_check $check_address {{ "" ""; default $binary_remote_addr; }}
+  limit_req_zone $check_address zone=checks:32k rate=2r/m;
   server {{
     {listen_plain} listen 443 ssl; listen [::]:443 ssl; server_name {names};
     ssl_certificate {certificate}; ssl_certificate_key {certificate};
     if (-f {folder}/broken) {{ return 502; }}
     if (-f {folder}/broken-$host) {{ return 502; }}
+    if (-f {folder}/missing) {{ return 404; }}
+    if (-f {folder}/firewall) {{ rewrite ^ /guarded last; }}
+    if (-f {folder}/strict-limit) {{ rewrite ^ /limited last; }}
     if (-f {folder}/$chance) {{ return 502; }}
     if (-f {folder}/half-broken) {{ rewrite ^ /balanced last; }}
     if (-f {folder}/lose-$remote_addr) {{ rewrite ^ /lost last; }}
     location / {{ {page} }}
+    location /guarded {{ if ($is_check) {{ return 403; }} return 200 "welcome"; }}
+    location /limited {{ limit_req zone=checks; limit_req_status 429; proxy_pass http://127.0.0.1:8081; }}
     location /lost {{ proxy_pass http://unix:{folder}/lost; }}
     location /balanced {{ proxy_pass http://back_ends; proxy_next_upstream off; }}
   }}
@@ -89,15 +96,17 @@ http {{
 """
 """Nothing listens at the port of the second back end."""
 
+FAILURE_MARKS = ("broken", f"broken-{SHOP}", "half-broken", "unlucky-checks", "missing", "firewall", "strict-limit")
+"""The files that make a server fail while they exist."""
+
 REDIRECT = f"server {{ listen 80; server_name {NAME}; return 301 https://$host$request_uri; }}"
 
 PAGE = 'return 200 "welcome";'
 LIMITED_PAGE = "limit_req zone=clients burst=5 nodelay; proxy_pass http://127.0.0.1:8081;"
 """`return` would respond before the limit is applied."""
 
-EXEMPT = " ".join(f'{address} "";' for address in USERS.values())
-RATE_LIMIT = 'map $is_check $client { "" ""; default $binary_remote_addr; }'
-RATE_LIMIT += " limit_req_zone $client zone=clients:32k rate=30r/m;"
+EXEMPT = " ".join(f'{address} ""; {ipv6_of(address)} "";' for address in USERS.values())
+RATE_LIMIT = "limit_req_zone $check_address zone=clients:32k rate=30r/m;"
 """The usual 12 checks a minute pass it. Users are exempt, because those of one carrier share an IP address."""
 
 UNBOUND = """\
@@ -308,7 +317,7 @@ class World:
     def repair(self):
         """Ends all failures."""
         for carrier in SERVERS:
-            for mark in ("broken", f"broken-{SHOP}", "half-broken", "unlucky-checks"):
+            for mark in FAILURE_MARKS:
                 (self.folder / f"server-{carrier}" / mark).unlink(missing_ok=True)
         _change_rules("delete", self._cuts)
         self._cuts.clear()
