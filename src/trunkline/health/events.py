@@ -56,11 +56,13 @@ class StatusRecord:
     """Whether the status is due to maintenance, or silenced; see `in_maintenance`."""
     lines: ByLine[Status] = field(default=(), compare=False)
     """The status for each line, as in `Status`. Comparisons ignore this field too."""
+    responding: Status | None = field(default=None, compare=False)
+    """As in `Status`."""
 
     @property
     def status(self) -> Status:
         """The record as a status, without the fields that only the log has."""
-        return Status(self.health, self.available, self.reason, self.lines)
+        return Status(self.health, self.available, self.reason, self.lines, responding=self.responding)
 
     @property
     def down_lines(self) -> tuple[str, ...]:

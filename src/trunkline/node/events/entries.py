@@ -131,6 +131,7 @@ def _status(entry: LogEntry) -> StatusRecord:
         at=entry.at,
         planned=body.get("planned", False),
         lines=status.lines,
+        responding=status.responding,
     )
 
 

@@ -7,6 +7,7 @@ from __future__ import annotations
 
 from collections.abc import Collection, Mapping, Sequence
 from dataclasses import replace
+from functools import cache
 from typing import NamedTuple, cast
 
 from trunkline.alerts.deaths import where_dead
@@ -116,11 +117,15 @@ def changed_since(before: Availability, held: Collection[str], update: EngineUpd
     current = update.current
     reevaluated = names_by_kind(update.reevaluated)
     hold_changed = set(held) ^ set(update.held)
-    records: dict[tuple[int, bool, bool, bool], StatusRecord] = {}
+    records: dict[tuple[int, bool, bool, bool, bool], StatusRecord] = {}
 
-    def record_of(status: Status, enabled: bool, is_held: bool, planned: bool) -> StatusRecord:
+    @cache
+    def steers_by_responses(pool: str) -> bool:
+        return any(config.access_domains[key].all_down == "responding" for key in config.domains_of_pool.get(pool, ()))
+
+    def record_of(status: Status, enabled: bool, is_held: bool, planned: bool, may_steer: bool = False) -> StatusRecord:
         """Subjects with the same status object share one record, as the addresses of a large import do."""
-        key = id(status), enabled, is_held, planned
+        key = id(status), enabled, is_held, planned, may_steer
         if key not in records:
             records[key] = StatusRecord(
                 health=status.health,
@@ -131,6 +136,7 @@ def changed_since(before: Availability, held: Collection[str], update: EngineUpd
                 at=update.at,
                 planned=planned,
                 lines=status.lines,
+                responding=status.responding if may_steer else None,
             )
         return records[key]
 
@@ -139,7 +145,10 @@ def changed_since(before: Availability, held: Collection[str], update: EngineUpd
         status = current.addresses.get(name)
         if status and (_differs(before.addresses.get(name), status) or name in hold_changed):
             planned = in_maintenance("address", name, config, current)
-            changed["address", name] = record_of(status, config.addresses[name].enabled, name in update.held, planned)
+            is_enabled = config.addresses[name].enabled
+            pools = config.pools_of_address.get(name, ()) if status.responding else ()
+            may_steer = any(map(steers_by_responses, pools))
+            changed["address", name] = record_of(status, is_enabled, name in update.held, planned, may_steer)
     for name in sorted(reevaluated.get(Pool.kind, ())):
         status = current.pools.get(name)
         if status and _differs(before.pools.get(name), status):
@@ -156,15 +165,21 @@ def worth_logging(before: StatusRecord | None, now: StatusRecord) -> bool:
     """Whether to log a status. A new reason alone is not logged, because reasons change too often.
 
     But "not checked yet" must not stay the last entry, and the log must show when an address could not be checked, and
-    when an unsteady one has died.
+    when an unsteady one has died. Past answers of `all_down: responding` depend on when a server fell silent.
     """
     if before is None or replace(before, reason=now.reason) != now or before.down_lines != now.down_lines:
         return True
     if before.reason.codes.isdisjoint(CANNOT_CHECK) != now.reason.codes.isdisjoint(CANNOT_CHECK):
         return True
+    if (before.responding or now.responding) and not _if_responses_pass(before).steers_as(_if_responses_pass(now)):
+        return True
     if "unsteady" in before.reason.codes and where_dead(before) < where_dead(now):
         return True
     return before.because == UNKNOWN.detail and now.because != UNKNOWN.detail
+
+
+def _if_responses_pass(record: StatusRecord) -> Status:
+    return record.responding or record.status
 
 
 def not_logged(statuses: Statuses, logged: Mapping[SubjectKey, StatusRecord]) -> Statuses:
