@@ -91,7 +91,11 @@ def listed(documents: Config, down: Iterable[str], flapping: Mapping[str, Flaps]
         (
             [*names(1, "U"), override("u", "drain", "disks")],
             "",
-            ["n0.example.com is down", "outage: no working server for n0.example.com: u drained (disks)"],
+            [
+                "n0.example.com is down",
+                "outage: no working server for n0.example.com: u drained (disks); "
+                "no check fails on u, so `trunkline undrain u` would help",
+            ],
         ),
         (
             names(2, T, U, all_down="as_if_up"),
@@ -243,3 +247,9 @@ def test_a_cname_that_leads_nowhere_beside_one_that_works_is_no_outage() -> None
     (row,) = listed(documents, "")
     assert "edge down (" in row
     assert not row.startswith("outage")
+
+
+@pytest.mark.parametrize(("down", "is_advised"), [("ud", True), ("tud", False)])
+def test_an_outage_names_a_drained_server_that_would_help(down: str, is_advised: bool) -> None:
+    _, row = listed(config(SERVERS, names(1, T, U, D), override("t", "drain")), down)
+    assert ("`trunkline undrain t` would help" in row) == is_advised

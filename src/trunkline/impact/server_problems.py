@@ -154,8 +154,15 @@ class _Rows:
         failures = {incident.name: incident.reason for incident in incidents if incident.kind == "address"}
         if note := only_checked(failures, self._config):
             summary = several([summary, note])
+        if idle := self._config.servers.names(_addresses([*filter(self._works_while_drained, incidents)])):
+            summary = several([summary, Reason("drained_would_help", servers=first_names(idle), name=idle[0])])
         subject = incidents[0].name if incidents else examples[0]
         return self._problem(kinds.OUTAGE, subject, summary, incidents, extent)
+
+    def _works_while_drained(self, incident: Incident) -> bool:
+        reason = incident.reason
+        is_drained_without_failure = reason.code == "set_by_hand" and "cause" not in dict(reason.parameters)
+        return is_drained_without_failure and bool(self._config.addresses[incident.name].monitors)
 
     def of_flapping(self, names: Sequence[str]) -> ListedProblem:
         """The row for the flapping addresses of a server that are up at the moment. It has no cause, and so no grid."""

@@ -14,6 +14,10 @@ TEXTS = {
         "no working server for {name}[ and {more:,} more][ over {version}][ on {lines:, }][: {causes:; }]",
         "{name} [及另外 {more:,} 个域名][通过 {version} 访问时][对{lines:、}]没有可用的服务器[：{causes:；}]",
     ),
+    "drained_would_help": Text(
+        "no check fails on {servers}, so `trunkline undrain {name}` would help",
+        "{servers} 的检查没有失败，可运行 `trunkline undrain {name}` 恢复服务",
+    ),
     "users_get_failing": Text(
         "users of {count:name|names} get a failing server: {cause}",
         "{count} 个域名的用户仍解析到故障服务器：{cause}",
