@@ -127,6 +127,8 @@ def test_the_tutorial_takes_at_most_ten_clicks_on_an_empty_node(page: Page, t: T
             create(page, t)
             assert len(client.history()) == writes_before + 1
             assert not client.get("access_domain", f"{NAME}/A").body["enabled"]
+            assert client.get("access_domain", f"{NAME}/A").body["all_down"] == "responding"
+            assert client.get("monitor", "www check").body["status_threshold"] == 400
             expect(page.locator(".chip.state-ok")).to_have_count(3)
             button(page, t("Enable {name}", name=NAME)).click()
 
@@ -350,6 +352,7 @@ def test_a_name_is_created_while_an_older_node_is_in_the_cluster(page: Page, t: 
             field(page, t("Primary addresses")).fill("127.0.1.1")
             field(page, t("Standby addresses")).fill("127.0.1.2")
             expect(page.locator(".promise")).to_contain_text("33")
+            expect(page.locator(".new-objects")).to_contain_text("all_down: responding")
             create(page, t)
         with node.client() as client:
             monitor = client.get("monitor", "www check").body

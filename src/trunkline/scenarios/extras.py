@@ -13,14 +13,17 @@ service, says nothing about the checked server."""
 
 AVOID_UNSTEADY: Mapping[str, bool] = {"avoid_unsteady": True}
 
+ADVISED_THRESHOLD = 400
+"""What the console proposes, with `all_down: responding`. A proxy answers 404 when its application has gone."""
+
 EXTRAS = frozenset({"server", "public_names", "same_host_only", *AVOID_UNSTEADY})
 """These fields are left out while a node of an earlier release refuses them. The printed failover time still holds."""
 
 
 def fields_too_new(error: TrunklineError) -> frozenset[str]:
-    """The fields that were refused because a node of an earlier release does not know them."""
+    """The fields that were refused because a node of an earlier release does not know them or their values."""
     problems = error.problems if isinstance(error, DocumentError) else ()
-    return frozenset(problem.field for problem in problems if "field_too_new" in problem.reason.codes)
+    return frozenset(problem.field for problem in problems if problem.reason.codes & {"field_too_new", "value_too_new"})
 
 
 def notes_on_left_out(fields: Set[str]) -> Iterator[Reason]:

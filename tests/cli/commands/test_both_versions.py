@@ -265,3 +265,33 @@ def test_the_preview_of_a_drain_is_short_with_traffic(run, gtm, node, option, co
         return output.splitlines() if "QUERIES/S" in output else []
 
     assert len(eventually(preview_with_traffic)) <= 15
+
+
+ADVISED = "--status-threshold 400 --all-down responding"
+
+
+def thresholds(gtm):
+    return {body["name"]: body["status_threshold"] for body in gtm.list("monitor").body}
+
+
+def test_further_names_and_ipv6_follow_the_advised_options(run, gtm):
+    create(run, "www", f"--mobile 127.1.1.1 --evaluation-count 3 --interval 60 {ADVISED}")
+    create(run, "www", f"{MOBILE} --path /six")
+    create(run, "shop", "--pools-of www.example.com")
+    create(run, "pay", "--servers-of www.example.com")
+    create(run, "api", "--servers-of www.example.com --status-threshold 500")
+    assert thresholds(gtm) == {"www check": 400, "www AAAA check": 400, "pay check": 400, "api check": 500}
+    assert run("unshare", "shop.example.com").exit_code == 0
+    assert thresholds(gtm)["shop check"] == 400
+    fallbacks = {(body["type"], body["all_down"]) for body in gtm.list("access_domain").body}
+    assert fallbacks == {("A", "responding"), ("AAAA", "empty")}
+
+
+def test_advised_options_that_cannot_apply_are_not_ignored(run, gtm):
+    create(run, "www", "--mobile 127.1.1.1")
+    assert thresholds(gtm) == {"www check": 500}
+    assert "keeps its all_down" in create(run, "www", f"{MOBILE} --all-down responding").stdout
+    for options in ("400 --pools-of www.example.com", f"404 {MOBILE}", f"400 {MOBILE} --protocol tcp"):
+        done = run("scenario", "multi-isp", "shop.example.com", "--status-threshold", *options.split())
+        assert done.exit_code != 0
+        assert "status_threshold" in done.output

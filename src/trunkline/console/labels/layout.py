@@ -13,7 +13,7 @@ from trunkline.documents.monitors.monitor import PROTOCOLS
 from trunkline.documents.monitors.tls import TLS_FIELDS
 from trunkline.policies import all_policies
 from trunkline.reasons.reason import JUDGEMENT
-from trunkline.scenarios.extras import AVOID_UNSTEADY, OWN_REDIRECTS
+from trunkline.scenarios.extras import ADVISED_THRESHOLD, AVOID_UNSTEADY, OWN_REDIRECTS
 from trunkline.scenarios.within import TIMINGS, USUAL_CHOICE
 
 Values = Mapping[str, Json]
@@ -112,6 +112,10 @@ EVENTS = {
 ENABLED = Field("enabled", "Enabled", only_new=True)
 REMARK = Field("remark", "Remark")
 TEAM = Field("team", "Team")
+STATUS_THRESHOLD = Field(
+    "status_threshold", "Status codes that fail", choices={500: "500 and above", 400: "400 and above"}
+)
+
 SEQUENCE_MODE = Field(
     "sequence_mode",
     "When an earlier one recovers",
@@ -275,11 +279,7 @@ MONITOR = Layout(
         Field("failure_rate", "Locations that must find it down", "0: one is enough", unit="%"),
         Field("places", "Locations that check it", "none: all", referenced_kind="place"),
         Field("ip_version", "IP version", choices={None: "Any", "IPv4": "IPv4", "IPv6": "IPv6"}),
-        Field(
-            "status_threshold",
-            "Status codes that fail",
-            choices={500: "500 and above", 400: "400 and above"},
-        ),
+        STATUS_THRESHOLD,
         Field("status_codes", "Only status codes that pass", "for example 200, 300-399; empty: as chosen above"),
         Field("body_text", "Text that the response must contain"),
         Field("absent_text", "Text that the response must not contain"),
@@ -342,6 +342,12 @@ NEW_LABELS = {
 
 DEFAULTS: Mapping[str, Values] = {
     "pool": {"type": "IPv4"},
-    "monitor": {"protocol": "http", **TIMINGS[USUAL_CHOICE].monitor_fields(), **OWN_REDIRECTS, **AVOID_UNSTEADY},
+    "monitor": {
+        "protocol": "http",
+        "status_threshold": ADVISED_THRESHOLD,
+        **TIMINGS[USUAL_CHOICE].monitor_fields(),
+        **OWN_REDIRECTS,
+        **AVOID_UNSTEADY,
+    },
 }
 """The initial values in the form of a new document, for fields whose own default is less useful."""

@@ -8,11 +8,12 @@ from nicegui import ui
 
 from trunkline.client import Json
 from trunkline.console.i18n import Translator
+from trunkline.console.labels.layout import STATUS_THRESHOLD
 from trunkline.console.parts.fields import Fields, read_number
 from trunkline.console.parts.widgets import Text, named
 from trunkline.documents.monitors.host import host_for
 from trunkline.documents.monitors.monitor import Monitor
-from trunkline.scenarios.extras import AVOID_UNSTEADY, OWN_REDIRECTS
+from trunkline.scenarios.extras import ADVISED_THRESHOLD, AVOID_UNSTEADY, OWN_REDIRECTS
 from trunkline.scenarios.notes import price
 from trunkline.scenarios.within import TIMINGS, USUAL_CHOICE, Timing
 
@@ -35,6 +36,9 @@ class CheckInputs:
                 self._path = fields.text("path", t("Path"), value="/")
                 hint = t("Checks ask for it. With a CNAME, enter the name that has the CNAME.")
                 self._host = fields.text("host", t("Name that users type"), hint=hint)
+                choices = {status: t(label) for status, label in STATUS_THRESHOLD.choices.items()}
+                threshold = ui.select(choices, label=t(STATUS_THRESHOLD.label), value=ADVISED_THRESHOLD)
+                self._threshold = fields.add(STATUS_THRESHOLD.name, threshold)
             with ui.element("div") as self._speed:
                 title = t("After a failure, users move within")
                 Text("h2", title)
@@ -42,7 +46,7 @@ class CheckInputs:
                     self._buttons = {seconds: self._draw_choice(seconds) for seconds in TIMINGS}
         self._suggested_request = [self._protocol.value, self._port.value, self._path.value]
         self._mark_choice()
-        for control in (self._protocol, self._port, self._path, self._host):
+        for control in (self._protocol, self._port, self._path, self._host, self._threshold):
             control.on_value_change(changed)
 
     def _draw_choice(self, seconds: int) -> ui.element:
@@ -102,7 +106,7 @@ class CheckInputs:
         """Shows the inputs that the protocol has. `has_failover` says whether failed checks change answers."""
         protocol = self._protocol.value
         self._port.set_visibility(protocol not in ("", "ping"))
-        for control in (self._path, self._host):
+        for control in (self._path, self._host, self._threshold):
             control.set_visibility(protocol in ("http", "https"))
         self._speed.set_visibility(has_failover and bool(protocol))
 
@@ -115,4 +119,5 @@ class CheckInputs:
             values["port"] = read_number(self._port.value)
         if self._path.visible:
             values |= {"path": self._path.value.strip(), "host": self.host, **OWN_REDIRECTS}
+            values["status_threshold"] = self._threshold.value
         return {name: value for name, value in values.items() if value != ""}

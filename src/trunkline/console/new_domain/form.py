@@ -61,6 +61,7 @@ class NewDomainForm:
         self._scenario = ""
         self._has_input = False
         self._keeps_check = False  # IPv6 that is added to a name gets the check of its IPv4
+        self._lacks_responding = False  # a node of an earlier release has refused `all_down: responding`
         self._shows_errors = False  # errors appear only after an attempt to create
         self._creating = asyncio.Lock()
         self._refresh = RefreshTask(self._update_after_pause)
@@ -120,7 +121,7 @@ class NewDomainForm:
     async def _accepted_draft(self) -> Draft:
         """All objects to create, in a form that the node accepts. Raises TrunklineError.
 
-        While a node of an earlier release is in the cluster, the monitor gets no fields that this node refuses.
+        While a node of an earlier release is in the cluster, the objects get nothing that this node refuses.
         """
         await self._suggest_check()
         check = self._check.monitor_fields()
@@ -128,9 +129,12 @@ class NewDomainForm:
             draft = await self._draft(check)
             await self._ctx.call(self._ctx.client.plan, draft.documents())
         except TrunklineError as error:
-            refused = fields_too_new(error) & {*EXTRAS, "retry_interval"}
+            refused = fields_too_new(error) & {*EXTRAS, "retry_interval", "all_down"}
             if not refused:
                 raise
+            if "all_down" in refused:
+                self._lacks_responding = True
+                self._own_pools.withdraw_responding()
             check = {name: value for name, value in check.items() if name not in refused}
             draft = await self._draft(check)
             await self._ctx.call(self._ctx.client.plan, draft.documents())
@@ -158,6 +162,8 @@ class NewDomainForm:
                 return draft
         self._set_keeps_check(False)
         ttl = {"ttl": self._check.timing.ttl} if self._check.has_choice else {}
+        if "status_threshold" in check and not self._lacks_responding:
+            domain["all_down"] = "responding"
         return await self._scenario_inputs.draft(ttl | domain, check) | new_zone
 
     def _set_keeps_check(self, keeps_check: bool) -> None:
@@ -209,6 +215,8 @@ class NewDomainForm:
         if self._scenario != EMPTY:
             for note in self._scenario_inputs.notes:
                 Text("p", t.reason(note), "quiet")
+        if self._lacks_responding:
+            Text("p", t.reason(Reason("responding_left_out")), "quiet")
         if others := [document_title(t, *id) for id in draft.changes if id.kind in ("zone", "monitor")]:
             Text("p", t("Also new: {objects}", objects=t(", ").join(others)))
         Text("p", t("The access domain stays disabled until you enable it in the next step."), "quiet")

@@ -31,6 +31,7 @@ class OwnPools:
         self._suggested_ttl = TIMINGS[USUAL_CHOICE].ttl
         self.values: dict[str, Json] = {"enabled": False, "policy": "source_nearest", "type": "A"}
         self.values["ttl"] = self._suggested_ttl
+        self.values["all_down"] = "responding"
         self._related = RelatedDocuments(ctx.state, Draft())
         create = partial(create_related, ctx, ctx.state, self._related, self.values)
         with ui.element("div") as self.box:
@@ -43,6 +44,12 @@ class OwnPools:
             self.values["ttl"] = ttl
             self.controls.draw()
         self._suggested_ttl = ttl
+
+    def withdraw_responding(self) -> None:
+        """Returns to the default of `all_down`, which a node of an earlier release accepts."""
+        if self.values.get("all_down") == "responding":
+            del self.values["all_down"]
+            self.controls.draw()
 
     def _created(self) -> Draft:
         return self._related.created_for(references(KIND, self.values), Draft())

@@ -37,6 +37,11 @@ TEXTS = {
         "{name} exists, and keeps its all_down | to change it, run `trunkline set domain {name} {setting}`",
         "{name} 已存在，其 all_down 保持不变 | 如需修改，请运行 `trunkline set domain {name} {setting}`",
     ),
+    "responding_left_out": Text(
+        "the name has no `all_down: responding`, because a node is too old for it | "
+        "set it after you have upgraded all nodes",
+        "有节点版本过旧，因此域名未设置 `all_down: responding` | 请在升级所有节点后再设置",
+    ),
     "server_left_out": Text(
         "the addresses have no `server`, because a node is too old for it | until you have upgraded all nodes and set "
         "it, drain both addresses of a machine",
