@@ -18,7 +18,7 @@ def test_the_warning_follows_the_status(open_page: Open, console: TutorialConsol
         monitor = given.monitor("site", protocol="http", port=port, interval=1, timeout=1)
         client.apply([monitor, given.address("shop", "127.0.0.1", monitors=["site"])])
         page = open_page("/", locale=t.language)
-        expect(page.locator(".problem-list li").filter(has_text=t("Doubtful check"))).to_contain_text("HTTP 404")
+        expect(page.locator(".problem-list li").filter(has_text=t("Unexpected status"))).to_contain_text("HTTP 404")
 
         console.go(page, "/addresses/shop")
         expect(page.locator(".check-warning")).to_contain_text("status_codes")

@@ -169,7 +169,7 @@ async def test_an_agent_that_reports_only_sentences_is_understood() -> None:
     watch = Watch()
     watch.report(text("HTTP 404 in 3.1 ms"), location="beijing")
     assert "HTTP 404" in await watch.warning()
-    assert await watch.warning(NOW + LIFETIME) == ""
+    assert "when last seen up" in await watch.warning(NOW + LIFETIME)
 
 
 async def test_the_warning_outlasts_one_failed_check_and_ends_with_another_status() -> None:

@@ -69,7 +69,7 @@ LABELS = {
     "alerts": State("partly", "error", "Alerts missed"),
     "dnstap": State("partly", "error", "Log incomplete"),
     "delegation": State("partly", "error", "Delegation"),
-    "unexpected_status": State("partly", "error", "Doubtful check"),
+    "unexpected_status": State("partly", "error", "Unexpected status"),
     "flapping": FLAPPING,
     "failover": FAILED_OVER,
     "spill_over": SPILLING,

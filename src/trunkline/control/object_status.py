@@ -24,7 +24,7 @@ from trunkline.health.address_status import Verdicts, checked_endpoints, tasks_o
 from trunkline.health.observation import Report, Task
 from trunkline.health.status import Health, Status
 from trunkline.health.tally import CANNOT_CHECK
-from trunkline.health.unexpected_status import find_unexpected, warning_of
+from trunkline.health.unexpected_status import warning_of
 from trunkline.health.utilisation import figure_of
 from trunkline.health.verdict import UNKNOWN
 from trunkline.impact.analyses import dead_ends_of, domain_statuses_of, once_per_state
@@ -123,7 +123,7 @@ def check_warning(node: Node, name: str) -> Reason | None:
     published = node.published
     config = published.compiled.config
     tasks = tasks_of(config.addresses[name], config, published.availability.resolutions)
-    return warning_of(find_unexpected(tasks, node.health, config, time.time()))
+    return warning_of(node.status_watch.faults.seen_now(tasks, node.health, config, time.time()))
 
 
 def _other_endpoint(task: Task, endpoint: str, address: Address) -> str | None:

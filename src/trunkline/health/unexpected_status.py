@@ -8,10 +8,11 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterable, Mapping
+from http import HTTPStatus
 from typing import NamedTuple
 
 from trunkline.documents.config import Config
-from trunkline.documents.monitors.http import REDIRECTS, WebMonitor
+from trunkline.documents.monitors.http import REDIRECTS, REFUSALS, WebMonitor
 from trunkline.health.health_state import HealthState
 from trunkline.health.observation import Report, Task
 from trunkline.reasons.reason import Reason
@@ -35,6 +36,10 @@ class UnexpectedStatus(NamedTuple):
     """Whether the status is a redirect, and the monitor follows none."""
     is_expired_copy: bool = False
     """Whether the status itself is expected, but comes from a cache in which it has expired."""
+    is_failure: bool = False
+    """Whether the same check has got a 2xx, so that the site has failed; see `status_faults`."""
+    is_stale: bool = False
+    """Whether no location finds the server up now, so that the status is the last known one."""
 
 
 def find_unexpected(
@@ -65,15 +70,30 @@ def warning_of(statuses_by_task: Mapping[Task, Iterable[UnexpectedStatus]]) -> R
             addresses_by_status.setdefault(status, set()).add(task.address)
     if not addresses_by_status:
         return None
-    statuses = sorted(addresses_by_status)
+    statuses = sorted(addresses_by_status, key=lambda status: (not status.is_failure, status))
     causes = tuple(_cause(status, addresses_by_status[status]) for status in statuses[:MAX_NAMED])
     first = statuses[0]
-    warning = Reason("unexpected_status", causes=causes, more=len(statuses[MAX_NAMED:]) or None, status=first.status)
+    more = len(statuses[MAX_NAMED:]) or None
+    if first.is_failure:
+        return Reason("failed_site_passes", causes=causes, more=more, name=first.monitor)
+    warning = Reason("unexpected_status", causes=causes, more=more, status=first.status)
     if first.is_expired_copy:
         return warning.with_remedy(Reason("bypass_cache"))
     if first.can_follow:
         return warning.with_remedy(Reason("follow_redirect", name=first.monitor, status=first.status))
-    return warning
+    remedy = remedy_for_obstacle(first)
+    return warning.with_remedy(remedy) if remedy else warning
+
+
+def remedy_for_obstacle(unexpected: UnexpectedStatus) -> Reason | None:
+    """What to do if a login or a firewall may have responded in place of the application; otherwise None."""
+    if unexpected.status in REFUSALS:
+        return Reason("pass_firewall", status=unexpected.status)
+    if unexpected.status == HTTPStatus.UNAUTHORIZED:
+        return Reason("pass_login", status=unexpected.status)
+    if unexpected.status in REDIRECTS and not unexpected.can_follow:
+        return Reason("avoid_other_host", status=unexpected.status)
+    return None
 
 
 def named_servers(addresses: Iterable[str]) -> Reason:
@@ -83,12 +103,31 @@ def named_servers(addresses: Iterable[str]) -> Reason:
 
 
 def _cause(unexpected: UnexpectedStatus, addresses: Iterable[str]) -> Reason:
+    if unexpected.is_stale:
+        return Reason("last_known_status", cause=_cause(unexpected._replace(is_stale=False), addresses))
     servers = named_servers(addresses)
     locations = unexpected.locations or None
     if unexpected.is_expired_copy:
         return Reason("passes_with_copy", monitor=unexpected.monitor, servers=servers, places=locations)
     status = unexpected.status
+    if unexpected.is_failure:
+        return failure_of(unexpected, servers)
     return Reason("passes_with_status", monitor=unexpected.monitor, status=status, servers=servers, places=locations)
+
+
+def failure_of(unexpected: UnexpectedStatus, servers: Reason | str) -> Reason:
+    """Says that the site has failed on these servers."""
+    status = unexpected.status
+    refusal = status if status in REFUSALS else None
+    locations = unexpected.locations or None
+    return Reason(
+        "site_fails_with_status",
+        monitor=unexpected.monitor,
+        status=status,
+        servers=servers,
+        places=locations,
+        refusal=refusal,
+    )
 
 
 def reports_of_up(task: Task, health: HealthState, now: float) -> list[Report]:

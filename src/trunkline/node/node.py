@@ -45,6 +45,7 @@ from trunkline.node.disk.journal import last_written
 from trunkline.node.disk.name_faults_file import NAME_FAULTS
 from trunkline.node.disk.restart_state import RestartState
 from trunkline.node.disk.state_file import STATE, HealthChange
+from trunkline.node.disk.status_faults_file import STATUS_FAULTS
 from trunkline.node.disk.unwritten_file import UNWRITTEN, UnwrittenFile
 from trunkline.node.engine_update import EngineUpdate
 from trunkline.node.events.alert_situation import live_situation
@@ -261,6 +262,14 @@ class Node:
             self._owns_state_folder,
         )
         """Asks servers for the names that no monitor asks for."""
+        self.status_watch = UnexpectedStatusWatch(
+            self.health,
+            lambda: self.answering,
+            self._addresses_changed,
+            saved.with_name(STATUS_FAULTS),
+            self._owns_state_folder,
+        )
+        """Finds checks that pass with an unexpected status."""
         self._disabled_names = DisabledNameWatch(lambda: self.answering)
         self.hidden_clients = HiddenClientWatch(engine.queries_by_line, self._engine_state)
         """Finds out whether the node sees the addresses of resolvers."""
@@ -363,7 +372,7 @@ class Node:
             ),
             self.shared_names,
             ServerCertificateWatch(self.health, lambda: self.answering, lambda: self.shared_names.problems),
-            UnexpectedStatusWatch(self.health, lambda: self.answering, self._addresses_changed),
+            self.status_watch,
             self.stated_loads,
             QueryReadings(self.queries),
             DemandSteps(

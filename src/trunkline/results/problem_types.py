@@ -82,6 +82,11 @@ MONITORS_SKIPPED = ProblemType("monitors_skipped", kinds.UNCHECKED, shared=True)
 UNEXPECTED_STATUS = ProblemType("unexpected_status", kinds.UNEXPECTED_STATUS, shared=True)
 """HTTP checks pass with a 3xx or 4xx status that their monitors do not ask for."""
 
+FAILED_SITE_PASSES = ProblemType(
+    "unexpected_status", kinds.UNEXPECTED_STATUS, shared=True, title="fault_failed_site_passes"
+)
+"""One of these statuses is a 4xx in place of a 2xx. The code is the same, so that getting worse resolves nothing."""
+
 SERVER_CERTIFICATE_EXPIRED = ProblemType("server_certificate_expired", kinds.NOTICE, shared=True)
 """Servers pass their checks with an expired certificate."""
 

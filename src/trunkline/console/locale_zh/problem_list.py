@@ -11,7 +11,7 @@ WORDS = {
     "Answers affected": "解析结果受影响",
     "Failing server": "故障但仍在使用",
     "Overloaded": "过载",
-    "Doubtful check": "检查存疑",
+    "Unexpected status": "状态码异常",
     "Load unknown": "负载未知",
     "Alerts missed": "告警未送达",
     "Has problems": "存在问题",

@@ -234,6 +234,10 @@ class WebMonitor(PatternMonitor):
         load = load_text(reply, self.load_header) if self.load_header else None
         return CheckResult(True, reason, load)
 
+    def accepts(self, status: int) -> bool:
+        """Whether a response with this status can pass."""
+        return is_listed(status, self.status_codes) if self.status_codes else status < self.status_threshold
+
     def passes_unasked(self, status: int) -> bool:
         """Whether this is a 3xx or 4xx status that passes, although neither `status_codes` nor `pattern` names it."""
         is_asked_for = bool(self.status_codes) or str(status) in (self.pattern or "")
@@ -241,8 +245,7 @@ class WebMonitor(PatternMonitor):
 
     def _status_failure(self, reply: HttpReply) -> Reason | None:
         status = reply.status
-        passes = is_listed(status, self.status_codes) if self.status_codes else status < self.status_threshold
-        if passes:
+        if self.accepts(status):
             return None
         if status == HTTPStatus.SERVICE_UNAVAILABLE and "retry-after" in reply.headers:
             return Reason("http_retry_later")  # a failure all the same: users may get the same response

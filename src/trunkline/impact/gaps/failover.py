@@ -13,7 +13,7 @@ from trunkline.documents.monitors.http import WebMonitor
 from trunkline.documents.monitors.monitor import Monitor
 from trunkline.documents.pool import Address
 from trunkline.documents.zones.zone import Zone
-from trunkline.health.unexpected_status import UnexpectedStatus
+from trunkline.health.unexpected_status import UnexpectedStatus, failure_of, remedy_for_obstacle
 from trunkline.impact.gaps.installation import (
     Finding,
     Findings,
@@ -108,17 +108,27 @@ def _passes_unasked(installation: Installation, codes: range, remedy_code: str) 
     for task, statuses in installation.unexpected_statuses.items():
         unasked = [unexpected for unexpected in statuses if not unexpected.is_expired_copy]
         for case in ((task.address, unexpected) for unexpected in unasked if unexpected.status in codes):
-            first_cases[task.monitor] = min(case, first_cases.get(task.monitor, case))
+            first_cases[task.monitor] = min(case, first_cases.get(task.monitor, case), key=_failures_first)
     for name, (address, unexpected) in sorted(first_cases.items()):
         monitor = config.monitors[name]
         assert isinstance(monitor, WebMonitor)
+        if unexpected.is_failure:
+            stricter = FieldChange(Monitor.kind, name, {"status_threshold": 400})
+            yield Finding(name, failure_of(unexpected, address), Reason("close_failed_site_passes"), [stricter])
+            continue
         summary = Reason("passes_with_status", monitor=name, servers=address, status=unexpected.status)
-        # No remedy makes the status a failure: that would take the servers out of the answers.
+        # No remedy makes the status a failure: that could take all servers out of the answers.
         fields: dict[str, Any] = {} if monitor.host else {"host": _host_of(config.addresses[address], config)}
         if unexpected.can_follow:
             fields |= OWN_REDIRECTS
         step = FieldChange(Monitor.kind, name, fields) if fields else set_command(Monitor.kind, name, path="PATH")
-        yield Finding(name, summary, Reason(remedy_code, status=unexpected.status), [step])
+        remedy = remedy_for_obstacle(unexpected) or Reason(remedy_code, status=unexpected.status)
+        yield Finding(name, summary, remedy, [step])
+
+
+def _failures_first(case: tuple[str, UnexpectedStatus]) -> tuple[bool, str, UnexpectedStatus]:
+    address, unexpected = case
+    return not unexpected.is_failure, address, unexpected
 
 
 def slow_failover(installation: Installation) -> Findings:

@@ -1,17 +1,20 @@
-"""Reports HTTP checks that pass with a status that nobody asked for; see `health.unexpected_status`."""
+"""Reports HTTP checks that pass with a status that nobody asked for; see `health.status_faults`."""
 
 from __future__ import annotations
 
-from collections.abc import Callable, Mapping, Sequence, Set
+import asyncio
+from collections.abc import Callable, Set
+from pathlib import Path
 
 from trunkline.documents.config import Config
 from trunkline.documents.pool import Address
 from trunkline.health.health_state import HealthState
-from trunkline.health.observation import Task
-from trunkline.health.unexpected_status import UnexpectedStatus, find_unexpected, has_just_failed, warning_of
+from trunkline.health.status_faults import StatusFaults
+from trunkline.health.unexpected_status import warning_of
+from trunkline.node.disk.status_faults_file import read_status_faults, write_status_faults
 from trunkline.node.loops.loop import WATCH_CPU_SHARE, Loop, Now, Outcome
 from trunkline.node.problems import Finding
-from trunkline.results.problem_types import UNEXPECTED_STATUS
+from trunkline.results.problem_types import FAILED_SITE_PASSES, UNEXPECTED_STATUS
 from trunkline.runtime.threads import off_loop
 
 
@@ -23,30 +26,40 @@ class UnexpectedStatusWatch(Loop):
     max_cpu_share = WATCH_CPU_SHARE
 
     def __init__(
-        self, health: HealthState, config: Callable[[], Config], on_change: Callable[[Set[str]], None]
+        self,
+        health: HealthState,
+        config: Callable[[], Config],
+        on_change: Callable[[Set[str]], None],
+        file: Path | None = None,
+        may_save: Callable[[], bool] = lambda: True,
     ) -> None:
         super().__init__()
+        self.faults = StatusFaults()
         self._health = health
         self._config = config
         self._on_change = on_change
-        self._unexpected: Mapping[Task, Sequence[UnexpectedStatus]] = {}
-        self._reported: Mapping[Task, Sequence[UnexpectedStatus]] = {}
+        self._file = file
+        self._may_save = may_save
+        self._is_restored = False
 
     async def step(self, now: Now) -> Outcome:
-        """Reads the latest reports. One failed check does not end the problem, which would cause a second alert."""
-        health = self._health
+        """Reads the latest reports. With the first configuration, it continues from the saved faults."""
         config = self._config()
-        tasks = tuple(health.reports)
-        unexpected = await off_loop(lambda: find_unexpected(tasks, health, config, now.wall), len(tasks))
-        before = self._unexpected
-        changed = [task for task in unexpected.keys() | before.keys() if unexpected.get(task) != before.get(task)]
-        if changed:
+        if self._file and config.addresses and not self._is_restored:
+            self.faults.present = await asyncio.to_thread(read_status_faults, self._file)
+            self._is_restored = True
+        before = self.faults.present
+        tasks = tuple(self._health.reports)
+        await off_loop(lambda: self.faults.update(tasks, self._health, config, now.wall), len(tasks))
+        present = self.faults.present
+        if changed := [task for task in {*present, *before} if present.get(task) != before.get(task)]:
             self._on_change({task.address for task in changed})
-        ended = self._reported.keys() - unexpected.keys()
-        unknown = [task for task in ended if has_just_failed(task, health, now.wall)]
-        self._unexpected = unexpected
-        self._reported = unexpected | {task: self._reported[task] for task in unknown}
-        warning = warning_of(self._reported)
-        addresses = {task.address for task in self._reported}
-        objects = {Address.kind: addresses}
-        return Outcome(findings=[Finding(UNEXPECTED_STATUS, warning, addresses, objects=objects)] if warning else ())
+            if self._file and self._may_save():
+                await asyncio.to_thread(write_status_faults, self._file, present)
+        warning = warning_of(present)
+        if warning is None:
+            return Outcome()
+        has_failure = any(found.is_failure for statuses in present.values() for found in statuses)
+        problem_type = FAILED_SITE_PASSES if has_failure else UNEXPECTED_STATUS
+        addresses = {task.address for task in present}
+        return Outcome(findings=[Finding(problem_type, warning, addresses, objects={Address.kind: addresses})])

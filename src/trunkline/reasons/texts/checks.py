@@ -65,6 +65,37 @@ TEXTS = {
         "请将监控的 host 设为用户访问的域名，path 设为可正常访问的页面；"
         "如果 {status} 符合预期，请将其列入 status_codes",
     ),
+    "failed_site_passes": Text(
+        "{causes:; }[; and {more} more] | "
+        "repair the site; `trunkline set monitor {name} status_threshold=400` moves users to servers that work",
+        "{causes:；}[；另有 {more} 项] | "
+        "请修复网站；运行 `trunkline set monitor {name} status_threshold=400` 可将用户切换到正常的服务器",
+    ),
+    "site_fails_with_status": Text(
+        "the site fails on {servers} with HTTP {status}[ (from {places:, })], but monitor {monitor} accepts that and "
+        "moves no users[; {refusal} probably comes from a firewall or a rate limit]",
+        "{servers} 上的网站故障，返回 HTTP {status}[（探测点：{places:、}）]，但监控 {monitor} 仍判为正常，"
+        "不会切换用户[；{refusal} 很可能来自防火墙或限流]",
+    ),
+    "last_known_status": Text("when last seen up: {cause}", "最后一次判为正常时：{cause}"),
+    "pass_login": Text(
+        "give the monitor credentials in its headers, or the path of a page without a login; "
+        "with {status} in its status_codes, it may check only the proxy",
+        "请在监控的 headers 中提供凭据，或将 path 设为无需登录的页面；"
+        "如果将 {status} 列入 status_codes，可能只检查到代理",
+    ),
+    "pass_firewall": Text(
+        "let the locations through the firewall or rate limit, or give the monitor credentials or the host and path "
+        "of a page without a login; with {status} in its status_codes, it may check only the proxy",
+        "请在防火墙或限流中放行探测点，或为监控提供凭据，或将 host 和 path 设为无需登录的页面；"
+        "如果将 {status} 列入 status_codes，可能只检查到代理",
+    ),
+    "avoid_other_host": Text(
+        "set the monitor's host to the name that users end up on; if the redirect leads to a login, give it "
+        "credentials or the path of a page without one; with {status} in its status_codes, it may check only the proxy",
+        "请将监控的 host 设为用户最终访问的域名；如果重定向到登录页，请提供凭据，或将 path 设为无需登录的页面；"
+        "如果将 {status} 列入 status_codes，可能只检查到代理",
+    ),
     "follow_redirect": Text(
         "check the page behind the redirect: `trunkline set monitor {name} follow_redirects=true same_host_only=true`, "
         "or list {status} in the monitor's status_codes if the redirect is all that you want to check",

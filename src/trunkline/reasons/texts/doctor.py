@@ -128,6 +128,9 @@ TEXTS = {
         "check the name that users type and a page that works; if {status} is expected, list it in status_codes",
         "请检查用户实际访问的域名和一个正常的页面；如果 {status} 符合预期，请将其列入 status_codes",
     ),
+    "close_failed_site_passes": Text(
+        "repair the site, and let a 4xx status fail the check", "请修复网站，并让 4xx 状态码判为检查失败"
+    ),
     "gap_weak_point": Text("if the server {name} fails: {effect}", "一旦服务器 {name} 故障：{effect}"),
     "because_of_weak_point": Text("the failure of one server reaches users", "一台服务器故障就会影响用户"),
     "close_weak_point": Text(

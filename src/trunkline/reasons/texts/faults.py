@@ -26,6 +26,9 @@ TEXTS = {
     "fault_unexpected_status": Text(
         "health checks pass with an unexpected response", "健康检查收到非预期的响应，但仍判为正常"
     ),
+    "fault_failed_site_passes": Text(
+        "a server's site fails, but passes its checks", "服务器上的网站故障，但仍判为正常"
+    ),
     "fault_server_certificate_expired": Text("a server's certificate has expired", "服务器证书已过期"),
     "fault_server_certificate_expires": Text("a server's certificate expires soon", "服务器证书即将过期"),
     "fault_server_certificate_refused": Text("browsers refuse a server's certificate", "浏览器会拒绝服务器的证书"),

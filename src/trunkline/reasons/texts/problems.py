@@ -254,8 +254,8 @@ TEXTS = {
         "{field} 需要 `{other}` | 请同时设置该项，或删除 {field}",
     ),
     "two_status_rules": Text(
-        "status_codes replaces status_threshold | remove one of them",
-        "status_codes 会取代 status_threshold | 请只保留其中一项",
+        "status_codes replaces status_threshold | remove one of them, or set status_threshold=500, its default",
+        "status_codes 会取代 status_threshold | 请只保留其中一项，或将 status_threshold 设为默认值 500",
     ),
     "invalid_status_code": Text(
         "{given} is not a status code or a range of them | write 200, 200-299 or 2xx, from 100 to 599",
