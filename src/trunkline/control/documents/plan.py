@@ -11,12 +11,12 @@ from operator import attrgetter
 from trunkline.control.delegation.parent_zone import parents_have_ds
 from trunkline.control.dns_client import DnsClient
 from trunkline.control.documents.change import Change
-from trunkline.control.documents.changed_endpoints import warn_of_changed_endpoints
 from trunkline.control.documents.differences import document_changes
 from trunkline.control.documents.new_hosts import warn_of_unknown_hosts, with_new_hosts
 from trunkline.control.documents.prepare import PreparedChange, prepare, with_serials
 from trunkline.control.documents.record_changes import zone_changes
 from trunkline.control.documents.rename import rename
+from trunkline.control.documents.trial import warn_of_changed_endpoints
 from trunkline.control.documents.warnings import (
     find_warnings,
     warn_of_ipv6,

@@ -22,11 +22,11 @@ from dataclasses import replace
 from functools import partial
 
 from trunkline.control.documents.change import NO_PRECONDITION, Change
-from trunkline.control.documents.changed_endpoints import warn_of_changed_endpoints
 from trunkline.control.documents.differences import document_changes, written_changes
 from trunkline.control.documents.new_problems import check_again, work_for
 from trunkline.control.documents.plan import refuse_harm, with_consequences, with_lookups
 from trunkline.control.documents.prepare import PreparedChange, key_of, prepare, with_serials
+from trunkline.control.documents.trial import warn_of_changed_endpoints
 from trunkline.control.documents.warnings import find_warnings, warn_of_internal_ips, warn_of_unresolved_hosts
 from trunkline.control.present import present_without_queries
 from trunkline.control.roles import Principal, authorise, is_owned
