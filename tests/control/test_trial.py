@@ -1,72 +1,217 @@
-"""A plan and a write warn of a changed endpoint that the node does not reach."""
+"""Every change is tried at the servers, and compared with what users get now. `tests/previews` has real machines."""
 
+import asyncio
+from contextlib import asynccontextmanager
 from dataclasses import replace
 
 import pytest
 
 from tests.support import given
-from tests.support.changes import apply, plan
-from tests.support.in_process_node import DOWN, UP, NodeHarness
+from tests.support.changes import apply, plan, request
+from tests.support.in_process_node import NodeHarness, NodeWithoutLoops
+from tests.support.waiting import TIMEOUT, wait_until
 from trunkline.control.documents import apply as applying
 from trunkline.control.documents import plan as planning
+from trunkline.control.documents import trial
+from trunkline.documents.pool import Override
 from trunkline.documents.role import Role
+from trunkline.errors import CannotProbe, Forbidden, HarmRefused
+from trunkline.health.observation import Observation
+from trunkline.reasons.reason import Reason, several, text
 
 pytestmark = pytest.mark.anyio
 
-OLD, MISTYPED, NEW = "192.0.2.1", "192.0.2.11", "192.0.2.2"
+FIRST, SECOND, NEW = "127.0.2.1", "127.0.2.2", "127.0.2.3"
+WWW, PAY = "www.example.com", "pay.example.com"
+VIEWER = replace(given.ANN, role=Role.VIEWER)
+CERTIFICATES = {
+    "private": Reason("browsers_refuse", cause=Reason("certificate_self_signed")),
+    "expired": Reason("certificate_expired", date="2020-01-01"),
+}
 
 
-def server(endpoint):
-    return given.address("left", endpoint, monitors=["web"])
+class Servers(dict):
+    """What is not 200: by endpoint, host or path, or by an endpoint with one of these. A list is used up."""
 
+    def __init__(self, responses):
+        super().__init__(responses)
+        self.asked = []
 
-def warnings_of(result):
-    return [warning.reason.parts[0] for warning in result.warnings if warning.reason.code == "endpoint_unreachable"]
-
-
-async def test_a_changed_endpoint_is_tested_without_a_request_and_not_for_viewers(tmp_path):
-    harness = NodeHarness(tmp_path)
-    for endpoint, result in {OLD: UP, NEW: UP, MISTYPED: DOWN}.items():
-        harness.prober.set_result(endpoint, result)
-    await harness.put(given.monitor("web", protocol="http", port=8080, headers={"X-Api-Key": "secret"}), server(OLD))
-    expected = [f"node here does not reach {MISTYPED} on port 8080: refused; users get it until its checks have failed"]
-    async with harness.running():
-        node = harness.node
-        await harness.first_checks()
-        assert warnings_of(await plan(node, [server(NEW)])) == []
-        assert warnings_of(await plan(node, [server(MISTYPED)])) == expected
-        await planning.plan(node, applying.apply([server(MISTYPED)]), replace(given.ANN, role=Role.VIEWER))
-        assert [monitor.protocol for endpoint, monitor in harness.prober.checks if endpoint == MISTYPED] == ["tcp"]
-        assert warnings_of(await apply(node, [server(MISTYPED)])) == expected
+    async def check(self, monitor, endpoint, port, ip=""):
+        self.asked.append((endpoint, monitor))
+        parts = getattr(monitor, "path", ""), getattr(monitor, "host", "")
+        keys = *((endpoint, part) for part in parts), *parts, endpoint
+        response = next((self[key] for key in keys if key in self), 200)
+        if isinstance(response, list):
+            response = response.pop(0) if response else 200
+        if isinstance(response, asyncio.Event):
+            await response.wait()
+            response = 200
+        if response == "no route":
+            raise CannotProbe(Reason("no_route", address=endpoint))
+        if response == "off" or monitor.protocol == "tcp":
+            return Observation(response != "off", text("refused" if response == "off" else "connected"))
+        if response in CERTIFICATES:
+            return Observation(True, several([Reason("http_ok", status=200, milliseconds=1), CERTIFICATES[response]]))
+        if response >= monitor.status_threshold and not monitor.status_codes:
+            return Observation(False, Reason("http_status", status=response, threshold=monitor.status_threshold))
+        return Observation(True, Reason("http_ok", status=response, milliseconds=len(self.asked)))
 
 
 def web(**fields):
-    return given.monitor("web", **{"protocol": "http", "port": 8080} | fields)
+    usual = {"protocol": "https", "port": 443, "host": WWW, "interval": 1, "timeout": 1, "evaluation_count": 1}
+    return given.monitor("web", **usual | fields)
 
 
-def checked_by(*references):
-    return given.address("left", OLD, monitors=list(references))
+def address(name, endpoint):
+    return given.address(name, endpoint, monitors=["web"])
 
 
-@pytest.mark.parametrize(
-    ("change", "target"),
-    [
-        ([web(port=81)], f"{OLD} on port 81"),
-        ([given.monitor("web", protocol="ping")], f"{OLD} for"),
-        ([checked_by({"monitor": "web", "port": 81})], f"{OLD} on port 81"),
-        ([checked_by({"monitor": "web", "endpoint": MISTYPED})], f"{MISTYPED} on port 8080"),
-        ([given.monitor("tls", port=443), checked_by("web", "tls")], f"{OLD} on port 443"),
-        ([web(path="/health", interval=7)], None),
-        ([given.monitor("tcp", port=8080), checked_by("tcp")], None),
-    ],
-)
-async def test_a_check_that_connects_elsewhere_is_tried(tmp_path, change, target):
-    harness = NodeHarness(tmp_path)
-    for endpoint in (OLD, MISTYPED):
-        harness.prober.set_result(endpoint, DOWN)
-    await harness.put(web(), server(OLD))
-    async with harness.running():
-        await harness.first_checks()
-        for result in (await plan(harness.node, change), await apply(harness.node, change)):
-            messages = [warning.message for warning in result.warnings if warning.reason.code == "check_unreachable"]
-            assert [f"does not reach {target}" in message for message in messages] == ([True] if target else [])
+def pool(*addresses):
+    return given.pool("Web", list(addresses), policy="sequence")
+
+
+def domain(name):
+    return given.domain(name, ["Web"], public_names=[name])
+
+
+def guarded(documents, confirmed=""):
+    return replace(applying.apply(documents), refuses_harm=True, confirmed_harm=confirmed)
+
+
+@pytest.fixture
+def company(tmp_path, monkeypatch):
+    """Users get `first`, and `second` is its standby. `servers.asked` has only the requests of trials."""
+    monkeypatch.setattr(trial, "MAX_SECONDS", TIMEOUT)
+    monkeypatch.setattr(trial, "URGENT_SECONDS", TIMEOUT)
+    monkeypatch.setattr(trial, "RATE_LIMIT_PAUSE", 0)
+
+    @asynccontextmanager
+    async def running(responses, *further):
+        harness = NodeHarness(tmp_path, node_type=NodeWithoutLoops)
+        harness.prober.check = Servers(responses).check
+        node = harness.node
+        node.prober = servers = Servers(responses)
+        await harness.put(web(), address("first", FIRST), address("second", SECOND), pool("first", "second"))
+        await harness.put(given.zone("example.com"), domain(WWW), domain(PAY), *further)
+        async with harness.running():
+            await harness.first_checks()
+            await wait_until(lambda: not (node.health.pending or node.checks.changed) and node.publishing.idle.is_set())
+            yield node, servers
+
+    return running
+
+
+def outcome(result):
+    """The trial's warnings, and each effect with its number of names."""
+    codes = {warning.reason.code for warning in result.warnings}
+    words = sorted(code.removeprefix("trial_") for code in codes if code.startswith("trial_"))
+    return " ".join(
+        [*words, *(f"{group.effect}:{group.count}" for group in result.harm.groups)] if result.harm else words
+    )
+
+
+MOVED = [address("first", NEW)]
+DRAINED = [Override(name="first", state="drain", reason="disks")]
+CASES = {
+    "a working machine": ({}, MOVED, ""),
+    "a dead machine": ({NEW: "off"}, MOVED, "worse dead_server:2"),
+    "one lost check": ({NEW: ["off"]}, MOVED, ""),
+    "a new address in the pool": ({NEW: 502}, [address("new", NEW), pool("new")], "worse dead_server:2"),
+    "no site": ({NEW: 404}, MOVED, "worse dead_server:2"),
+    "no site, in place of a dead server": ({FIRST: "off", NEW: 404}, MOVED, "worse dead_server:2"),
+    "dead, in place of a dead server": ({FIRST: "off", NEW: "off"}, MOVED, "worse"),
+    "a standby gets no users": ({(NEW, PAY): 502}, [address("second", NEW)], "worse"),
+    "a shared name fails": ({(NEW, PAY): 502}, MOVED, "worse dead_server:1"),
+    "a shared name fails everywhere": ({PAY: 502}, MOVED, "failed"),
+    "404 everywhere": ({"/": 404}, MOVED, ""),
+    "an untrusted certificate": ({NEW: "private"}, MOVED, "worse dead_server:2"),
+    "a private CA": ({"/": "private"}, MOVED, ""),
+    "expired beside a private CA": ({"/": "private", (NEW, "/"): "expired"}, MOVED, "worse dead_server:2"),
+    "no route": ({NEW: "no route"}, MOVED, "incomplete"),
+    "a rate limit": ({NEW: 429}, [*MOVED, web(status_threshold=400)], "incomplete"),
+    "a rate limit with 503": ({(NEW, PAY): [503, 503]}, MOVED, ""),
+    "a mistyped path": ({"/helth": 404}, [web(path="/helth")], "worse no_server:2"),
+    "a mistyped host": ({"wwww.example.com": "off"}, [web(host="wwww.example.com")], "worse no_server:2"),
+    "a status that is asked for": ({"/office": 401}, [web(path="/office", status_codes=[401])], ""),
+    "a page that one server lacks": ({(FIRST, "/health"): 502}, [web(path="/health")], "worse"),
+    "a check that hides a failure": ({FIRST: 502}, [given.monitor("web", port=443)], "worse dead_server:2"),
+    "a drain onto a failing name": ({(SECOND, PAY): 502}, DRAINED, "worse dead_server:1"),
+    "a drain onto a 404": ({SECOND: 404}, DRAINED, "worse dead_server:2"),
+    "an unused address": ({NEW: "off"}, [address("new", NEW)], "failed"),
+}
+
+
+@pytest.mark.parametrize(("responses", "change", "expected"), CASES.values(), ids=CASES)
+async def test_a_plan_and_both_kinds_of_write_agree(company, responses, change, expected):
+    async with company(responses) as (node, _):
+        planned = await plan(node, change)
+        assert outcome(planned) == expected
+        if planned.harm:
+            with pytest.raises(HarmRefused, match=r" at 127\.0\.2\."):
+                await request(node, guarded(change))
+            written = await apply(node, change)
+            assert written.harm.digest == planned.harm.digest
+        else:
+            written = await request(node, guarded(change))
+        assert outcome(written) == expected
+
+
+async def test_a_confirmed_harm_is_written_after_one_trial(company):
+    async with company({NEW: 404}) as (node, servers):
+        harm = (await plan(node, MOVED)).harm
+        servers.asked.clear()
+        assert (await request(node, guarded(MOVED, harm.digest))).documents
+        assert len(servers.asked) == 1
+
+
+async def test_viewers_and_plans_without_a_trial_connect_nowhere(company):
+    async with company({NEW: "off"}) as (node, servers):
+        planned = await planning.plan(node, applying.apply(MOVED), VIEWER)
+        assert outcome(planned) == "incomplete"
+        assert "1 check and 2 names at 127.0.2.3: a viewer's plan" in str(planned.warnings[0])
+        with pytest.raises(Forbidden):
+            await request(node, guarded(MOVED), by=VIEWER)
+        assert outcome(await planning.plan(node, applying.apply(MOVED), given.ANN, is_tried=False)) == ""
+        assert servers.asked == []
+
+
+@pytest.mark.parametrize(("response", "expected"), [(200, "incomplete"), ("off", "worse dead_server:2")])
+async def test_no_request_has_credentials(company, response, expected):
+    async with company({NEW: response}, web(headers={"X-Api-Key": "secret"})) as (node, servers):
+        assert outcome(await plan(node, MOVED)) == expected
+        assert not any(getattr(monitor, "headers", None) for _, monitor in servers.asked)
+
+
+async def test_a_trial_holds_up_neither_a_drain_nor_a_plain_write(company):
+    response = asyncio.Event()
+    async with company({NEW: response}) as (node, servers):
+        waiting = asyncio.create_task(request(node, guarded(MOVED)))
+        await wait_until(lambda: servers.asked)
+        drained = await apply(node, [Override(name="second", state="drain", reason="disks")])
+        assert drained.undoable
+        plain = asyncio.create_task(apply(node, [address("new", NEW)]))
+        await wait_until(lambda: "new" in node.answering.addresses)
+        assert node.stored.addresses["first"].endpoint == FIRST
+        response.set()
+        assert [outcome(await write) for write in (waiting, plain)] == ["", ""]
+
+
+async def test_running_out_of_time_is_no_failure(company, monkeypatch):
+    monkeypatch.setattr(trial, "MAX_SECONDS", 0.01)
+    async with company({NEW: asyncio.Event()}) as (node, _):
+        assert outcome(await request(node, guarded(MOVED))) == "incomplete"
+
+
+async def test_a_large_change_tries_first_what_gets_users_and_counts_the_rest(company):
+    unused = [address(f"a{number}", f"127.3.{number // 250}.{number % 250}") for number in range(10_000)]
+    async with company({NEW: 404}) as (node, servers):
+        planned = await plan(node, [*unused, *MOVED])
+        assert outcome(planned) == "incomplete worse dead_server:2"
+        assert len(servers.asked) == trial.MAX_REQUESTS
+        assert f"{10_001 - trial.MAX_REQUESTS} checks" in str(planned.warnings[1]).replace(",", "")
+
+
+async def test_the_names_beyond_the_bound_are_counted(company):
+    async with company({}, *(domain(f"n{number}.example.com") for number in range(70))) as (node, _):
+        assert "could not try 9 names at 127.0.2.3" in str((await plan(node, MOVED)).warnings[0])

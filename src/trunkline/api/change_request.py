@@ -68,6 +68,11 @@ async def _read_idempotency_key(
     return key
 
 
+def wants_trial(request: Request) -> bool:
+    """False for a plan with `Prefer: no-trial`. It is a header (RFC 7240), as older nodes refuse unknown parameters."""
+    return "no-trial" not in request.headers.get("prefer", "")
+
+
 @dataclass(frozen=True)
 class ChangeRequest:
     """A request that changes the configuration."""

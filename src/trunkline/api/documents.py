@@ -13,7 +13,7 @@ from pydantic import BaseModel, ConfigDict, create_model
 
 from trunkline.api.access import Caller, ThisNode
 from trunkline.api.bodies import encode, json_response, read_json, respond, respond_in_parts, take_bytes
-from trunkline.api.change_request import Writing
+from trunkline.api.change_request import Writing, wants_trial
 from trunkline.api.document_sections import read_sections
 from trunkline.api.resources import Resource, WithUnused, shown_to
 from trunkline.api.router import JSON, Revision, V1Router, schema_reference
@@ -154,9 +154,11 @@ async def plan_documents(
     request: Request, node: ThisNode, caller: Caller, prune: Prune = False, teams: Teams = ()
 ) -> Response:
     """Nothing is written. The ETag is the revision that the plan was compared with. A team may assume the planned
-    maintenance of others: it sends a drain with the reason of that maintenance."""
+    maintenance of others: it sends a drain with the reason of that maintenance. With the header `Prefer: no-trial`, no
+    server is asked."""
     with operation():
-        result = await plan(node, await _read_apply(request, node, caller, teams, prune=prune), caller)
+        change = await _read_apply(request, node, caller, teams, prune=prune)
+        result = await plan(node, change, caller, is_tried=wants_trial(request))
         return await respond_in_parts(result, etag=result.revision)
 
 

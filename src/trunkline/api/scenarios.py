@@ -5,16 +5,18 @@ from __future__ import annotations
 import asyncio
 from collections import defaultdict
 from collections.abc import Collection, Sequence
+from contextlib import suppress
 from typing import Annotated, Any
 
 from fastapi import Query, Response
 from pydantic import BaseModel, ConfigDict, create_model
 
 from trunkline.api.bodies import read_json, respond
-from trunkline.api.change_request import Writing
+from trunkline.api.change_request import Writing, wants_trial
 from trunkline.api.documents import Documents
 from trunkline.api.nodes import members_of
 from trunkline.api.router import JSON, V1Router
+from trunkline.control.documents.plan import try_change
 from trunkline.control.documents.prepare import key_of, prepare
 from trunkline.control.documents.scenario import (
     advising_on_within,
@@ -25,12 +27,13 @@ from trunkline.control.documents.scenario import (
     with_name_servers,
 )
 from trunkline.control.documents.scenario_names import fitted
+from trunkline.control.documents.trial import Trial
 from trunkline.control.price import price_of_change
 from trunkline.control.roles import VIEWERS
 from trunkline.documents.config import Config
 from trunkline.documents.document import Document
 from trunkline.documents.kind_names import SECTION_OF
-from trunkline.errors import DocumentError
+from trunkline.errors import DocumentError, NotReady, Problem
 from trunkline.results.documents import ApplyResult, Preset
 from trunkline.scenarios.extras import EXTRAS, fields_too_new, notes_on_left_out
 from trunkline.scenarios.presets import SCENARIOS, read_scenario
@@ -77,32 +80,38 @@ def _add_scenario(code: str, model: type[Scenario]) -> None:
         scenario, zone_notes = with_name_servers(scenario, given, node.stored, members_of(request.http).present())
         with advising_on_within(scenario):
             try:
-                created, after, result = await _create(request, scenario, dry_run=dry_run)
+                created, after, result, tried = await _create(request, scenario, dry_run=dry_run)
             except DocumentError as error:
                 refused = fields_too_new(error) & EXTRAS
                 if not refused:
                     raise
-                created, after, result = await _create(request, scenario, refused, dry_run=dry_run)
+                created, after, result, tried = await _create(request, scenario, refused, dry_run=dry_run)
                 zone_notes += tuple(map(str, notes_on_left_out(refused)))
         price = await price_of_change(node, after, map(key_of, created), request.caller)
-        return _respond(node.stored, scenario, created, (*map(str, price), *zone_notes), result)
+        return _respond(node.stored, scenario, created, (*map(str, tried), *map(str, price), *zone_notes), result)
 
 
 async def _create(
     request: Writing, scenario: Scenario, without: Collection[str] = (), *, dry_run: bool
-) -> tuple[Sequence[Document], Config, ApplyResult | None]:
-    """The objects of the scenario, the configuration with them, and the result of the write."""
+) -> tuple[Sequence[Document], Config, ApplyResult | None, Sequence[Problem]]:
+    """The objects of the scenario, the configuration with them, the result of the write, and the warnings of a dry
+    run's trial."""
     node = request.node
     change = set_up(scenario, request.caller.teams, without)
     if dry_run:
         prepared = await asyncio.to_thread(prepare, node.cluster, change, request.caller, node.stored)
-        return prepared.draft.put, prepared.after, None
+        warnings = []
+        if wants_trial(request.http):
+            with suppress(NotReady):
+                findings = await try_change(node, prepared, Trial(node, change, request.caller))
+                warnings = findings.warnings()
+        return prepared.draft.put, prepared.after, None, warnings
     result = await request.submit(change)
     order = {key_of(new): position for position, new in enumerate(scenario.documents(node.stored.zones))}
     written = [(change.kind, change.key) for change in result.documents if change.kind in SECTION_OF]
     written.sort(key=lambda key: order.get(key, len(order)))
     stored = node.stored.documents  # the stored objects have their team
-    return [stored[key] for key in written if key in stored], node.stored, result
+    return [stored[key] for key in written if key in stored], node.stored, result, ()
 
 
 def _respond(

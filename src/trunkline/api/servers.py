@@ -10,7 +10,7 @@ from fastapi import Query, Request, Response
 
 from trunkline.api.access import Caller, ThisNode
 from trunkline.api.bodies import read_json, respond_in_parts
-from trunkline.api.change_request import Writing
+from trunkline.api.change_request import Writing, wants_trial
 from trunkline.api.router import JSON, V1Router
 from trunkline.control.documents.add_server import add_server
 from trunkline.control.documents.change import Change
@@ -61,14 +61,14 @@ def _add_routes(verb: str, model: type[Body], make_change: Callable[[Body, Colle
 
     @router.add(f"POST /servers/{verb}", OPERATORS, summary, teams=True, response_model=ApplyResult, body=schema)
     async def write_server(request: Writing, caller: Caller) -> Response:
-        """It is one write, which one undo takes back. New IP addresses that fail their checks get a warning."""
+        """It is one write, which one undo takes back."""
         result = await request.submit(await read_change(request.http, caller.teams))
         return await respond_in_parts(result, etag=result.revision)
 
     @router.add(f"POST /plan/servers/{verb}", VIEWERS, f"Plan to {verb} a server", response_model=Plan, body=schema)
     async def plan_server(request: Request, node: ThisNode, caller: Caller) -> Response:
         """Nothing is written. The ETag is the revision that the plan was compared with."""
-        result = await plan(node, await read_change(request, caller.teams), caller)
+        result = await plan(node, await read_change(request, caller.teams), caller, is_tried=wants_trial(request))
         return await respond_in_parts(result, etag=result.revision)
 
 

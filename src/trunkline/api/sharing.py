@@ -10,7 +10,7 @@ from fastapi import Request, Response
 
 from trunkline.api.access import Caller, ThisNode
 from trunkline.api.bodies import read_json, respond_in_parts
-from trunkline.api.change_request import Writing
+from trunkline.api.change_request import Writing, wants_trial
 from trunkline.api.router import JSON, V1Router
 from trunkline.control.documents.change import Change
 from trunkline.control.documents.plan import plan
@@ -69,7 +69,7 @@ async def unshare_pools(request: Writing) -> Response:
 async def plan_unshare(request: Request, node: ThisNode, caller: Caller) -> Response:
     """Nothing is written. The ETag is the revision that the plan was compared with."""
     change = await _read_change(Unshare, request, node)
-    result = await plan(node, change, caller)
+    result = await plan(node, change, caller, is_tried=wants_trial(request))
     prepared = await asyncio.to_thread(prepare, node.cluster, change, caller, node.stored, is_plan=True)
     price = Price.of(await price_of_change(node, prepared.after, prepared.changed_keys, caller))
     return await respond_in_parts(replace(result, price=price), etag=result.revision)

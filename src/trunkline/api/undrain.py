@@ -8,7 +8,7 @@ from fastapi import Request, Response
 
 from trunkline.api.access import Caller, ThisNode
 from trunkline.api.bodies import read_json, respond_in_parts
-from trunkline.api.change_request import Writing
+from trunkline.api.change_request import Writing, wants_trial
 from trunkline.api.router import JSON, V1Router
 from trunkline.control.documents.change import Change
 from trunkline.control.documents.plan import plan
@@ -43,7 +43,7 @@ async def undrain_addresses(request: Writing) -> Response:
 @router.add("POST /plan/undrain", VIEWERS, "Plan putting addresses back", response_model=Plan, body=_body_schema)
 async def plan_undrain(request: Request, node: ThisNode, caller: Caller) -> Response:
     """Nothing is written. The ETag is the revision that the plan was compared with."""
-    result = await plan(node, await _read_change(request), caller)
+    result = await plan(node, await _read_change(request), caller, is_tried=wants_trial(request))
     return await respond_in_parts(result, etag=result.revision)
 
 

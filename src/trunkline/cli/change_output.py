@@ -35,6 +35,8 @@ MAX_SIMILAR = 2
 
 ANSWER_TITLES = ("now", "then")
 
+WHEN_UP = "If the next checks of the changed servers succeed:"
+
 AFTER_ROLLOUT = "When the staged rollout continues:"
 
 AFTER_ROLLOUT_TITLES = ("without this change", "with it")
@@ -115,7 +117,7 @@ def render_plan(plan: Plan, locate: Locate = list, *, list_all: bool = False) ->
     yield from render_loads(plan.traffic)
     if plan.answers_when_up:
         yield ""
-        yield "If the next checks of the changed servers succeed:"
+        yield WHEN_UP
         yield from changed_answers(plan.answers_when_up, list_all=list_all)
     if plan.answers_after_rollout:
         yield from ("", AFTER_ROLLOUT)
@@ -144,7 +146,10 @@ def render_moves(plan: Plan) -> Output:
     if plan.answers:
         yield from move_lines(plan.answers, plan)
     else:
-        yield "no DNS answers change"
+        yield "no DNS answers change at once" if plan.answers_when_up else "no DNS answers change"
+    if plan.answers_when_up:
+        yield WHEN_UP
+        yield from move_lines(plan.answers_when_up, plan)
     yield from render_loads(plan.traffic)
     yield from brief_warnings(plan.warnings)
     if plan.answers_after_rollout:

@@ -8,7 +8,7 @@ from __future__ import annotations
 import os
 import sys
 from collections.abc import Callable, Iterator
-from contextlib import contextmanager, nullcontext, suppress
+from contextlib import AbstractContextManager, contextmanager, nullcontext, suppress
 from typing import TYPE_CHECKING, Annotated
 
 import typer
@@ -34,7 +34,9 @@ RefuseHarm = Annotated[
 
 
 @contextmanager
-def confirm_harm(make_plan: Callable[[], Plan], *, yes: bool, refuse: bool = False) -> Iterator[Harm | None]:
+def confirm_harm(
+    make_plan: Callable[[], Plan], *, yes: bool, refuse: bool = False, first: Plan | None = None
+) -> Iterator[Harm | None]:
     """On a terminal, plans the change, and asks for confirmation if it does harm. Yields the confirmed harm. The node
     refuses a write in the block that does any other harm, as it may after the write of another user.
 
@@ -44,25 +46,37 @@ def confirm_harm(make_plan: Callable[[], Plan], *, yes: bool, refuse: bool = Fal
     The user may take long to answer, so the change is planned again after the answer. If the harm is different then,
     the user must confirm again.
 
-    With `refuse`, nothing is asked: the command ends unless the change is harmless.
+    With `refuse`, nothing is asked: the command ends unless the change is harmless. `first` is a plan that the
+    command has already made.
     """
     from trunkline.client.harm import refusing_harm  # slow to import
 
     confirmed = None
     is_previewed = False
     if refuse:
-        _refuse(make_plan().harm)
+        _refuse((first or make_plan()).harm)
         is_previewed = True
     elif not yes and is_interactive():
         with suppress(NotFound, NotReady):
-            while (harm := make_plan().harm) and not _is_same(harm, confirmed):
+            harm = (first or make_plan()).harm
+            while harm and not _is_same(harm, confirmed):
                 if confirmed:
                     print_error("the effect of this change is different now")
                 _ask(harm)
                 confirmed = harm
+                harm = make_plan().harm
             is_previewed = True
     with refusing_harm(confirmed, is_previewed=True) if is_previewed else nullcontext():
         yield confirmed
+
+
+def previewing(*, yes: bool, refuse: bool, dry_run: bool = False) -> AbstractContextManager[None]:
+    """For the preview that a command prints before its write. If no result of the trial could stop the write, the
+    preview does not wait for one: the write is tried afterwards."""
+    from trunkline.client.harm import without_trial  # slow to import
+
+    may_stop = dry_run or refuse or (not yes and is_interactive())
+    return nullcontext() if may_stop else without_trial()
 
 
 def _refuse(harm: Harm | None) -> None:
@@ -101,8 +115,10 @@ def agrees(question: str) -> bool:
 
 
 def _is_same(harm: Harm, other: Harm | None) -> bool:
-    """Whether both harms are the same. Older nodes send no digest, so the numbers of names are compared too."""
-    if other is None or (other.digest, other.confirmation) != (harm.digest, harm.confirmation):
+    """Whether both harms are the same. Older nodes send no digest, so the numbers of names are compared instead."""
+    if other is None or harm.digest:
+        return other is not None and other.digest == harm.digest
+    if other.confirmation != harm.confirmation:
         return False
     counts = {group.effect: group.count for group in harm.groups}
     other_counts = {group.effect: group.count for group in other.groups}

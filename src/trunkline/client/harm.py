@@ -1,4 +1,5 @@
-"""Makes the node judge the harm of a change within the write, where no other writer can come in between."""
+"""Makes the node judge the harm of a change within the write, where no other writer can come in between, and lets a
+plan do without its trial."""
 
 from __future__ import annotations
 
@@ -22,6 +23,8 @@ class _Guard(NamedTuple):
 
 _guard: ContextVar[_Guard | None] = ContextVar("harm_guard", default=None)
 
+skips_trial: ContextVar[bool] = ContextVar("skips_trial", default=False)
+
 
 @contextmanager
 def refusing_harm(confirmed: Harm | None = None, *, is_previewed: bool = False) -> Iterator[None]:
@@ -38,6 +41,16 @@ def refusing_harm(confirmed: Harm | None = None, *, is_previewed: bool = False) 
         yield
     finally:
         _guard.reset(token)
+
+
+@contextmanager
+def without_trial() -> Iterator[None]:
+    """A plan in this block asks no server, and so waits for none. Older nodes ignore that."""
+    token = skips_trial.set(True)
+    try:
+        yield
+    finally:
+        skips_trial.reset(token)
 
 
 def send_guarded(send: Callable[[Mapping[str, str]], T]) -> T:

@@ -17,7 +17,7 @@ import httpx
 from pydantic_core import from_json
 
 from trunkline.client.decode import decode, read_problems, rows_of
-from trunkline.client.harm import send_guarded
+from trunkline.client.harm import send_guarded, skips_trial
 from trunkline.client.json_results import register_with_yaml, with_json
 from trunkline.client.keywords import also_named
 from trunkline.client.node_trust import NodeTrust
@@ -195,6 +195,8 @@ class HttpConnection:
 
     def request(self, method: str, path: str, **options: Any) -> httpx.Response:
         """Sends a request, and returns the response or raises the node's error. `options` are passed to httpx."""
+        if skips_trial.get():
+            options["headers"] = {"Prefer": "no-trial", **options.get("headers", {})}
         if ONCE not in options.get("headers", {}):
             return self._request(method, path, **options)
         query = httpx.QueryParams(options.pop("params", None))

@@ -34,10 +34,11 @@ def _fails_with_response(report: Report) -> bool:
     if report.state is not TaskState.ALERT:
         return False
     last_failure = report.steadiness.cause if report.unable else None
-    return _is_response(report.reason) or (last_failure is not None and _is_response(last_failure))
+    return is_response(report.reason) or (last_failure is not None and is_response(last_failure))
 
 
-def _is_response(result: Reason) -> bool:
+def is_response(result: Reason) -> bool:
+    """Whether this result of a check has an HTTP status."""
     if result.code == "text":
         return _RESPONSE_AS_TEXT.match(str(result)) is not None
     return not result.codes.isdisjoint(RESPONSES)

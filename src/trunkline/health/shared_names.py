@@ -44,7 +44,7 @@ def name_checks(config: Config) -> dict[str, list[NameCheck]]:
     web_tasks = cache(lambda pools: list(_web_tasks(pools, config)))
     checks: dict[str, list[NameCheck]] = {}
     for domain in config.access_domains.values():
-        for name in _permitted_names(domain, config) if domain.enabled and domain.public_names else ():
+        for name in permitted_names(domain, config) if domain.enabled and domain.public_names else ():
             host = host_for(name)
             for task, checked_hosts in web_tasks(domain.settings.pool_names):
                 if host and host not in checked_hosts:
@@ -53,7 +53,7 @@ def name_checks(config: Config) -> dict[str, list[NameCheck]]:
     return {server: sorted(of_server) for server, of_server in checks.items()}
 
 
-def _permitted_names(domain: AccessDomain, config: Config) -> list[str]:
+def permitted_names(domain: AccessDomain, config: Config) -> list[str]:
     """One team must not cause requests for the names of another, nor messages about them."""
     team = config.team_of(domain)
     return [name for name in domain.public_names if not team or config.name_owners.team_of(name) in (None, team)]

@@ -18,6 +18,7 @@ from trunkline.impact.ttl_effect import TtlEffect
 from trunkline.results.answers import AnswerChange
 from trunkline.snapshot.advance import Step, advance, advance_health, settle
 from trunkline.snapshot.changes import answer_changes
+from trunkline.snapshot.compile import Compiled
 
 
 class Transition(NamedTuple):
@@ -41,15 +42,16 @@ class Transition(NamedTuple):
         queries = [*self.keys, *(change.query for change in self.indirect if not change.is_implied)]
         return answer_changes(self.before.state.compilation, self.after.state.compilation, queries, with_ttl=True)
 
-    def answers_when_up(self) -> tuple[AnswerChange, ...]:
-        """The further changes if servers that are down now pass the checks of their new endpoint or monitor."""
+    def when_up(self) -> tuple[tuple[AnswerChange, ...], Compiled]:
+        """The further changes if servers that are down now pass the checks of their new endpoint or monitor, and
+        all answers then."""
         health = self.after.health
         unconfirmed = self.before.health.unconfirmed(health.expected)
         if not unconfirmed:
-            return ()
+            return (), self.after.state.compiled
         confirmed = {task: verdict for task, verdict in health.verdicts.items() if task not in unconfirmed}
         step = settle(advance(self.after.state, verdicts=confirmed, changed={task.address for task in unconfirmed}))
-        return answer_changes(step.before.compilation, step.state.compilation, step.keys)
+        return answer_changes(step.before.compilation, step.state.compilation, step.keys), step.state.compiled
 
 
 class Forecast(NamedTuple):

@@ -15,6 +15,7 @@ from trunkline.impact.present import Present
 from trunkline.impact.safeguards import Safeguards
 from trunkline.impact.services import Service
 from trunkline.impact.traffic import queries_with_views
+from trunkline.impact.trial.findings import Findings
 from trunkline.reasons.reason import Reason
 from trunkline.results.harm import LOST_SETTINGS, Effect, Harm, HarmedNames
 from trunkline.results.traffic import rate_text
@@ -44,16 +45,25 @@ _CODES: Mapping[Effect, tuple[str, str]] = {
 }
 """For each effect, two reason codes: the sentence about one name, and the sentence about several names."""
 
+_TRIAL_CODES: Mapping[Effect, tuple[str, str]] = {
+    "no_server": ("trial_name_loses_check", "trial_names_lose_check"),
+    "dead_server": ("trial_name_gets_worse", "trial_names_get_worse"),
+}
+"""The same for what a trial has found."""
 
-def find_harm(transitions: Sequence[Transition], lost: Safeguards) -> Harm | None:
+
+def find_harm(transitions: Sequence[Transition], lost: Safeguards, trial: Findings | None = None) -> Harm | None:
     """The harm of a change that causes these transitions, and loses these safeguards; None if there is none."""
+    trial = trial or Findings()
     losses = _worst([_losses_in(transition) for transition in transitions])
-    if not (losses.by_key or lost):
+    if not (losses.by_key or trial.losses or lost):
         return None
     groups = list(_groups_of_names(losses, transitions[0].before)) if losses.by_key else []
+    if trial.losses:
+        groups += _groups_of_names(Losses(_without_names(trial.losses, losses.by_key)), transitions[0].before, trial)
     count = sum(group.count for group in groups)
     confirmation = groups[0].examples[0].rpartition("/")[0] if count == 1 else str(count or LOST_SETTINGS)
-    return Harm(count, confirmation, (*groups, *_groups_of_safeguards(lost)), _digest(losses, lost))
+    return Harm(count, confirmation, (*groups, *_groups_of_safeguards(lost)), _digest(losses, lost, trial))
 
 
 def _losses_in(transition: Transition) -> Losses:
@@ -61,14 +71,19 @@ def _losses_in(transition: Transition) -> Losses:
     return find_losses(before.state, after.state, keys, zones, indirect)
 
 
-def _groups_of_names(losses: Losses, before: Present) -> Iterator[HarmedNames]:
+def _groups_of_names(losses: Losses, before: Present, trial: Findings | None = None) -> Iterator[HarmedNames]:
     remaining = losses.by_key
     for service, effect in _EFFECTS.items():
         if worst := {key: loss for key, loss in remaining.items() if loss.service is service}:
             lists_types = service is Service.NO_ANSWER and losses.keep_other_types
-            yield _group(effect, worst, before.state, before.counted, lists_types=lists_types)
-            names = names_of(worst)
-            remaining = {key: loss for key, loss in remaining.items() if key.rpartition("/")[0] not in names}
+            cause = trial.cause_of(service) if trial else None
+            yield _group(effect, worst, before.state, before.counted, cause, lists_types=lists_types)
+            remaining = _without_names(remaining, worst)
+
+
+def _without_names(losses: Mapping[str, Loss], listed: Mapping[str, Loss]) -> dict[str, Loss]:
+    names = names_of(listed)
+    return {key: loss for key, loss in losses.items() if key.rpartition("/")[0] not in names}
 
 
 def _groups_of_safeguards(lost: Safeguards) -> Iterator[HarmedNames]:
@@ -81,10 +96,12 @@ def _groups_of_safeguards(lost: Safeguards) -> Iterator[HarmedNames]:
         yield from (HarmedNames(effect, 0, (), 0, (), None, str(reason), reason) for reason in reasons)
 
 
-def _digest(losses: Losses, lost: Safeguards) -> str:
+def _digest(losses: Losses, lost: Safeguards, trial: Findings) -> str:
     """Differs if any name, type, line or effect does. The number of queries is left out, as it changes all the time."""
     texts = {loss: f"{loss.service.name} {sorted(loss.lines)}" for loss in set(losses.by_key.values())}
     lines = [*(f"{key} {texts[loss]}" for key, loss in losses.by_key.items()), *map(" ".join, lost)]
+    for service in {loss.service for loss in trial.losses.values()}:
+        lines.append(f"trial {service.name} {trial.endpoints_behind(service)}")
     return sha256("\n".join(sorted(lines)).encode()).hexdigest()[:32]
 
 
@@ -99,9 +116,16 @@ def _worst(all_losses: Sequence[Losses]) -> Losses:
 
 
 def _group(
-    effect: Effect, losses: Mapping[str, Loss], before: EngineState, counted: Counted, *, lists_types: bool = False
+    effect: Effect,
+    losses: Mapping[str, Loss],
+    before: EngineState,
+    counted: Counted,
+    cause: Reason | None,
+    *,
+    lists_types: bool = False,
 ) -> HarmedNames:
-    """The names with these losses. With `lists_types`, the sentence says which record types are affected."""
+    """The names with these losses. With `lists_types`, the sentence says which record types are affected. Only the
+    losses of a trial have a `cause`."""
     names = names_of(losses)
     partial_names = names - names_of(key for key, loss in losses.items() if not loss.lines)
     lines = widest_lines(line for loss in set(losses.values()) for line in loss.lines) if partial_names else ()
@@ -114,7 +138,7 @@ def _group(
 
     is_only_partial = len(partial_names) == len(names)
     is_one_name = len(names) == 1
-    single_code, plural_code = _CODES[effect]
+    single_code, plural_code = _TRIAL_CODES[effect] if cause else _CODES[effect]
     reason = Reason(
         single_code if is_one_name else plural_code,
         name=min(names) if is_one_name else None,
@@ -125,6 +149,7 @@ def _group(
         partly=len(partial_names) if partial_names and not is_only_partial else None,
         rate=rate_text(rate) if rate is not None and not is_lower_bound else None,
         least_rate=rate_text(rate) if rate and is_lower_bound else None,
+        cause=cause,
     )
     examples = nsmallest(MAX_EXAMPLES, losses, key=lambda key: (-queries.get(key, 0), key))
     return HarmedNames(effect, len(names), tuple(examples), len(partial_names), lines, rate, str(reason), reason)

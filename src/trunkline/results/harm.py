@@ -32,8 +32,9 @@ class HarmedNames:
     """Names on which a change has the same `effect`:
 
     no_answer    they stop resolving: NXDOMAIN, NODATA, SERVFAIL or REFUSED, or a CNAME that leads to one of these
-    no_server    they lose their last working server, so that clients get the fallback
-    dead_server  they begin to be answered with a server that is known to be down
+    no_server    they lose their last working server, so that clients get the fallback; or a changed monitor does
+                 worse on all its servers
+    dead_server  they begin to be answered with a server that is known to be down, or that does worse in the trial
     no_host      they begin to use a flattened host that has no IP address
 
     The other effects are lost settings, and have no names: no_validation, no_location, no_updates, no_secondaries,
@@ -66,7 +67,8 @@ class Harm:
     `confirmation` is what a user types to agree: the name if there is only one, the number of names if there are
     several, and "settings" if there is none.
 
-    `digest` identifies the harm with all its names, record types, lines and effects. Older nodes leave it empty.
+    `digest` identifies the harm with all its names, record types, lines and effects. Of the harm that a trial has
+    found, it has only the effects and endpoints, because a trial may not reach all names. Older nodes leave it empty.
     """
 
     count: int

@@ -26,7 +26,7 @@ from trunkline.cli.addresses import (
 )
 from trunkline.cli.change_output import print_warnings, render_moves
 from trunkline.cli.errors import DRAIN_UNCERTAIN, print_error
-from trunkline.cli.harm import RefuseHarm, Yes, confirm_harm, print_harm
+from trunkline.cli.harm import RefuseHarm, Yes, confirm_harm, previewing, print_harm
 from trunkline.cli.hints import hint
 from trunkline.cli.node_client import NodeClient
 from trunkline.cli.options import DryRun, read_duration
@@ -166,7 +166,8 @@ def _previewed(
     make a preview, the drain still goes ahead, unless harm is to be refused.
     """
     try:
-        preview = preview_drain(session.client, names, schedule)
+        with previewing(yes=yes, refuse=refuse):
+            preview = preview_drain(session.client, names, schedule)
     except NotReady as error:
         if refuse:
             raise
@@ -181,9 +182,9 @@ def _previewed(
         session.print(None, _render_preview(preview, schedule))
 
     def make_plan() -> Plan:
-        return preview_drain(session.client, names, schedule).plan if preview.plan.harm else preview.plan
+        return preview_drain(session.client, names, schedule).plan
 
-    with confirm_harm(make_plan, yes=yes, refuse=refuse) as confirmed:
+    with confirm_harm(make_plan, yes=yes, refuse=refuse, first=preview.plan) as confirmed:
         if not confirmed:
             print_harm(preview.plan.harm)
         yield confirmed or preview.plan.harm, preview.plan.warnings

@@ -12,8 +12,7 @@ import typer
 from rich.text import Text
 
 from trunkline.cli.change_output import effect_of, print_change, print_warnings, render_moves
-from trunkline.cli.errors import NOT_CONFIRMED, print_error
-from trunkline.cli.harm import RefuseHarm, Yes, agrees, confirm_harm, is_interactive, print_harm
+from trunkline.cli.harm import RefuseHarm, Yes, confirm_harm, previewing, print_harm
 from trunkline.cli.options import AllNodes, DryRun, Reason
 from trunkline.cli.output import Output, count
 from trunkline.cli.servers import show_servers
@@ -24,9 +23,6 @@ from trunkline.errors import DocumentError
 
 if TYPE_CHECKING:
     from trunkline.results.documents import ApplyResult, Plan
-
-DOUBTS = frozenset({"new_endpoint_fails", "new_endpoint_untested"})
-"""The codes of the warnings that a new IP address is not known to work."""
 
 USAGE_ERRORS = frozenset({"server_exists", "no_pool_suits", "server_name_is_ip"})
 """The codes of the refusals for which scripts expect the exit code of a usage error."""
@@ -148,7 +144,8 @@ def carry_out(
     refuse: bool,
 ) -> None:
     """Prints the preview of a change of a server, and then writes it. Without `write`, it is a dry run."""
-    plan = make_plan()
+    with previewing(yes=yes, refuse=refuse, dry_run=write is None):
+        plan = make_plan()
     preview = [Text(title), *render_moves(plan)] if plan.documents else []
     if write is None:
         print_harm(plan.harm)
@@ -158,20 +155,10 @@ def carry_out(
     if not session.as_json:
         session.print(plan, preview)
     sys.stdout.flush()  # the warnings come before the write, also in a log
-    _confirm_doubts(plan, yes=yes, refuse=refuse)
-    unused_plans = [plan]
-    with confirm_harm(lambda: unused_plans.pop() if unused_plans else make_plan(), yes=yes, refuse=refuse) as confirmed:
+    with confirm_harm(make_plan, yes=yes, refuse=refuse, first=plan) as confirmed:
         result = write()
     print_warnings(result, shown=plan.warnings)
     print_change(session, result, wait, _render_result, confirmed)
-
-
-def _confirm_doubts(plan: Plan, *, yes: bool, refuse: bool) -> None:
-    if not any(warning.reason.code in DOUBTS for warning in plan.warnings):
-        return
-    if refuse or (not yes and is_interactive() and not agrees("The server is not known to work. Send users to it?")):
-        print_error("the server is not known to work: nothing was changed")
-        raise typer.Exit(NOT_CONFIRMED)
 
 
 def _render_result(result: ApplyResult) -> Output:

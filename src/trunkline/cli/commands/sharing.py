@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from functools import partial
 from itertools import chain
 from typing import TYPE_CHECKING, Annotated
 
@@ -9,7 +10,7 @@ import typer
 from rich.text import Text
 
 from trunkline.cli.change_output import effect_of, print_change, print_plan, render_applied, render_price
-from trunkline.cli.harm import print_harm
+from trunkline.cli.harm import RefuseHarm, Yes, confirm_harm, previewing, print_harm
 from trunkline.cli.options import DryRun, Reason
 from trunkline.cli.output import Output, count
 from trunkline.cli.session import Session
@@ -29,6 +30,8 @@ def share(
     ] = False,
     dry_run: DryRun = False,
     reason: Reason = "",
+    yes: Yes = False,
+    refuse_harm: RefuseHarm = False,
 ) -> None:
     """Let names use the pools and checks of another name, and delete their copies. No answer changes.
 
@@ -36,15 +39,17 @@ def share(
 
     For example: trunkline share --pools-of www.example.com --dry-run
     """
+    make_plan = partial(session.client.plan_share, pools_of, names or (), drop_checks=drop_checks)
     if dry_run:
-        plan = session.client.plan_share(pools_of, names or (), drop_checks=drop_checks)
+        plan = make_plan()
         print_harm(plan.harm)
         summary = f"compared with revision {plan.revision}: {count(len(plan.answers), 'steered answer')} would change"
         session.print(plan, _render(plan, summary))
         return
-    result = session.client.share(pools_of, names or (), drop_checks=drop_checks, why=reason)
+    with confirm_harm(make_plan, yes=yes, refuse=refuse_harm) as confirmed:
+        result = session.client.share(pools_of, names or (), drop_checks=drop_checks, why=reason)
     summary = f"revision {result.revision}: {effect_of(result) if result.documents else 'no changes'}"
-    print_change(session, result, False, lambda written: _render(written, summary))
+    print_change(session, result, False, lambda written: _render(written, summary), confirmed)
 
 
 def _render(result: ApplyResult | Plan, summary: str) -> Output:
@@ -64,6 +69,8 @@ def unshare(
     path: Annotated[str | None, typer.Option(help="The path to check; default: that of the shared check.")] = None,
     dry_run: DryRun = False,
     reason: Reason = "",
+    yes: Yes = False,
+    refuse_harm: RefuseHarm = False,
 ) -> None:
     """Give a name its own checks, so that it leaves a server on which only this name fails.
 
@@ -71,9 +78,12 @@ def unshare(
 
     For example: trunkline unshare pay.example.com --path /health
     """
-    plan = session.client.plan_unshare(name, path=path)
+    make_plan = partial(session.client.plan_unshare, name, path=path)
+    with previewing(yes=yes, refuse=refuse_harm, dry_run=dry_run):
+        plan = make_plan()
     if dry_run:
         print_plan(session, plan)
         return
-    result = session.client.unshare(name, path=path, why=reason)
-    print_change(session, result, False, lambda written: chain(render_price(plan), render_applied(written)))
+    with confirm_harm(make_plan, yes=yes, refuse=refuse_harm, first=plan) as confirmed:
+        result = session.client.unshare(name, path=path, why=reason)
+    print_change(session, result, False, lambda written: chain(render_price(plan), render_applied(written)), confirmed)

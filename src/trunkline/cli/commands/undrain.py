@@ -21,7 +21,7 @@ from trunkline.cli.addresses import (
     title_of,
 )
 from trunkline.cli.change_output import brief_warnings, effect_of, print_change, render_moves
-from trunkline.cli.harm import RefuseHarm, Yes, confirm_harm, print_harm
+from trunkline.cli.harm import RefuseHarm, Yes, confirm_harm, previewing, print_harm
 from trunkline.cli.options import AllNodes, DryRun
 from trunkline.cli.options import Reason as ReasonOption
 from trunkline.cli.output import Output
@@ -72,7 +72,8 @@ def undrain(
         require_address(client, name)
     make_plan = partial(client.plan_undrain, names, planned=planned, series=series, tag=tag, untagged=untagged)
     try:
-        plan = make_plan()
+        with previewing(yes=yes, refuse=refuse_harm, dry_run=dry_run):
+            plan = make_plan()
     except NotFound as error:
         if refuse_harm or tag or untagged or not str(error).startswith(MISSING_ROUTE):
             raise
@@ -93,7 +94,7 @@ def undrain(
         yield f"revision {result.revision}: {effect_of(result)}"
         yield from _render_remaining(client, selection, is_in_effect=result.published)
 
-    with confirm_harm(make_plan, yes=yes, refuse=refuse_harm) as confirmed:
+    with confirm_harm(make_plan, yes=yes, refuse=refuse_harm, first=plan) as confirmed:
         result = client.undrain(names, planned=planned, series=series, tag=tag, untagged=untagged, why=reason)
     print_change(session, result, wait, render, confirmed)
 

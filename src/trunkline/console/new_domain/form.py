@@ -9,6 +9,7 @@ from functools import partial
 from nicegui import ui
 
 from trunkline.client import Json
+from trunkline.client.harm import without_trial
 from trunkline.console.console_state import ConsoleState, DocumentId
 from trunkline.console.drafts.draft import Draft, members
 from trunkline.console.drafts.session import apply_draft
@@ -173,7 +174,8 @@ class NewDomainForm:
     async def _preview(self) -> tuple[Draft, ConsoleState] | None:
         """Shows what would be created, or the errors. Returns the draft and the existing objects that it uses."""
         try:
-            draft = await self._accepted_draft()
+            with without_trial():  # the last step has the trial
+                draft = await self._accepted_draft()
             state = await self._ctx.read_documents(draft.used())
         except TrunklineError as error:
             self._summary.clear()

@@ -41,7 +41,7 @@ def add_server(request: AddServer, teams: Collection[str]) -> Change:
             server.warnings.append(Reason("server_lacks_version", name=request.name, version=missing))
         changed = server.serve_lines(suitable) if request.lines else server.join(suitable)
         warnings = tuple(Problem("", "", reason) for reason in dict.fromkeys(server.warnings))
-        return Draft(put=[*server.addresses.values()], carried_over=changed, warnings=warnings, tries_checks=True)
+        return Draft(put=[*server.addresses.values()], carried_over=changed, warnings=warnings)
 
     return Change(derive, reason=str(Reason("change_server_added", name=request.name)), covers_all=True)
 

@@ -38,8 +38,6 @@ class Draft:
     """For objects from the history: who owned the DNS names at that time."""
     has_whole_zones: bool = False
     """Whether it is from files that stand for all records of their zones, and not for the part of a team."""
-    tries_checks: bool = False
-    """Whether new endpoints are tried with their health checks, and not only with a connection."""
     is_renaming: bool = False
     """Whether the deleted objects remain under other names."""
 

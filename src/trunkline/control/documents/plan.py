@@ -16,21 +16,20 @@ from trunkline.control.documents.new_hosts import warn_of_unknown_hosts, with_ne
 from trunkline.control.documents.prepare import PreparedChange, prepare, with_serials
 from trunkline.control.documents.record_changes import zone_changes
 from trunkline.control.documents.rename import rename
-from trunkline.control.documents.trial import warn_of_changed_endpoints
+from trunkline.control.documents.trial import MAX_REQUESTS, Trial
 from trunkline.control.documents.warnings import (
     find_warnings,
     warn_of_ipv6,
     warn_of_other_ways,
     warn_of_unresolved_hosts,
 )
-from trunkline.control.present import read_present
+from trunkline.control.present import present_without_queries, read_present
 from trunkline.control.roles import Principal
 from trunkline.documents.config import Key, affected_domains, changed_zones
 from trunkline.documents.pool import Address
-from trunkline.documents.role import Role
 from trunkline.documents.staged import staged_changes
 from trunkline.errors import Forbidden, HarmRefused, Problem
-from trunkline.health.assignment import may_change_verdicts
+from trunkline.health.assignment import addresses_with_changed_checks, may_change_verdicts
 from trunkline.health.health_state import ReportsByTask
 from trunkline.impact.analyses import dead_ends_of
 from trunkline.impact.dead_ends import causes
@@ -41,6 +40,7 @@ from trunkline.impact.name_counts import names_of
 from trunkline.impact.present import Present
 from trunkline.impact.safeguards import lost_safeguards
 from trunkline.impact.side_effects import with_side_effects
+from trunkline.impact.trial.findings import Findings
 from trunkline.impact.weak_points.created import WEAK_POINT_CODES, warn_of_weak_points
 from trunkline.node.node import Node
 from trunkline.reasons.reason import Reason, several
@@ -57,7 +57,7 @@ MAX_NAMED_ADDRESSES = 5
 """The maximum number of addresses that a warning lists by name."""
 
 
-async def plan(node: Node, change: Change, principal: Principal) -> Plan:
+async def plan(node: Node, change: Change, principal: Principal, *, is_tried: bool = True) -> Plan:
     """Compiles the answers that the change would give with the current health, and compares them with today's answers.
 
     Raises the same errors as `submit`, except that every role may plan. Raises NotReady before the node answers.
@@ -73,11 +73,9 @@ async def plan(node: Node, change: Change, principal: Principal) -> Plan:
             entry.dry_run = True
             raise
     present = await with_lookups(present, node, prepared)
-    result = await asyncio.to_thread(_plan, present, prepared, node.health.reports.copy())
-    if principal.role is Role.VIEWER:  # a viewer must not make the node connect to a server
-        return result
-    unreachable = await warn_of_changed_endpoints(node.prober, node.place, prepared)
-    return replace(result, warnings=(*unreachable, *result.warnings))
+    expected = await asyncio.to_thread(forecast, present, prepared.after)
+    findings = await Trial(node, change, principal).run(expected.transitions) if is_tried else Findings()
+    return await asyncio.to_thread(_plan, present, prepared, expected, findings, node.health.reports.copy())
 
 
 async def plan_rename(node: Node, key: Key, new_name: str, principal: Principal) -> Plan:
@@ -88,14 +86,16 @@ async def plan_rename(node: Node, key: Key, new_name: str, principal: Principal)
     return replace(result, traffic=Loads(), warnings=warnings)
 
 
-def _plan(present: Present, prepared: PreparedChange, reports: ReportsByTask) -> Plan:
+def _plan(
+    present: Present, prepared: PreparedChange, expected: Forecast, findings: Findings, reports: ReportsByTask
+) -> Plan:
     changes = document_changes(prepared.before, prepared.after)
-    expected = forecast(present, prepared.after)
     first = expected.first_effect
     last = expected.transitions[-1]
     answers = expected.at_once.answers()
     later_answers = _without(answers, expected.after_rollout.answers()) if expected.after_rollout else ()
     warnings = (
+        *findings.warnings(),
         *prepared.draft.warnings,
         *_warn_of_held_rollout(expected, prepared),
         *_warn_of_fallbacks(first.before.state.compiled, first.after.state.compiled),
@@ -110,18 +110,19 @@ def _plan(present: Present, prepared: PreparedChange, reports: ReportsByTask) ->
     )
     sides = [side.state.compiled for step in expected.transitions for side in (step.before, step.after)]
     wildcards = {source.key for change in last.indirect for source in (change.old, change.new) if source.wildcard}
-    names_by_record = _server_names((*answers, *later_answers), wildcards, *sides)
+    answers_when_up, compiled_when_up = last.when_up()
+    names_by_record = _server_names((*answers, *later_answers, *answers_when_up), wildcards, *sides, compiled_when_up)
     return Plan(
         revision=prepared.before.revision,
         documents=changes,
         answers=answers,
         warnings=with_side_effects(warnings, expected.transitions),
-        answers_when_up=last.answers_when_up(),
+        answers_when_up=answers_when_up,
         zones=zone_changes(prepared.before.zones, changes, last.before.state.compiled, last.after.state.compiled),
         traffic=changed_loads(present.counted, first.before.state, first.after.state, present.learned),
         servers=names_by_record,
         server_of=_servers_of((name for names in names_by_record.values() for name in names.split("/")), prepared),
-        harm=find_harm(expected.transitions, lost_safeguards(prepared.before, prepared.after, present)),
+        harm=find_harm(expected.transitions, lost_safeguards(prepared.before, prepared.after, present), findings),
         answers_after_rollout=later_answers,
     )
 
@@ -135,31 +136,50 @@ async def with_lookups(present: Present, node: Node, prepared: PreparedChange) -
     return replace(present, parent_has_ds=await parents_have_ds(ending, prepared.before, DnsClient(node.network)))
 
 
-async def refuse_harm(node: Node, prepared: PreparedChange, confirmed: str) -> None:
+async def try_change(node: Node, prepared: PreparedChange, trial: Trial) -> Findings:
+    """Runs the trial of a change that is not written yet. Raises NotReady before the node answers."""
+    present = await with_new_hosts(present_without_queries(node), node.hosts, prepared)
+    _, transitions = await asyncio.to_thread(_foresee, present, prepared)
+    return await trial.run(transitions)
+
+
+async def refuse_harm(node: Node, prepared: PreparedChange, trial: Trial, confirmed: str) -> None:
     """Raises HarmRefused if the change does harm, unless `confirmed` is the digest or the confirmation of that harm.
-    Raises NotReady before the node answers."""
+    The `trial` has run before. Raises NotReady before the node answers."""
     present = await with_lookups(await read_present(node), node, prepared)
-    harm = await asyncio.to_thread(_harm_of, present, prepared)
+    harm = await asyncio.to_thread(_harm_of, present, prepared, trial)
     if harm and confirmed not in (harm.digest, harm.confirmation):
         raise HarmRefused(Reason("harm_refused", cause=several([group.reason for group in harm.groups])))
 
 
-def _harm_of(present: Present, prepared: PreparedChange) -> Harm | None:
-    before = prepared.before
-    after = prepared.after
-    if present.waiting is None and present.state.config is not before:  # the last write is not published yet
-        present = forecast(present, before).at_once.after
-    return find_harm(forecast(present, after).transitions, lost_safeguards(before, after, present))
+def _harm_of(present: Present, prepared: PreparedChange, trial: Trial) -> Harm | None:
+    present, transitions = _foresee(present, prepared)
+    return find_harm(transitions, lost_safeguards(prepared.before, prepared.after, present), trial.judge(transitions))
 
 
-def with_consequences(
-    result: ApplyResult, prepared: PreparedChange, earlier: Present | None, node: Node
+def _foresee(present: Present, prepared: PreparedChange) -> tuple[Present, Sequence[Transition]]:
+    """The node just before the change, and the transitions that the change causes."""
+    if present.waiting is None and present.state.config is not prepared.before:  # the last write is not published yet
+        present = forecast(present, prepared.before).at_once.after
+    return present, forecast(present, prepared.after).transitions
+
+
+async def with_consequences(
+    result: ApplyResult, prepared: PreparedChange, earlier: Present | None, node: Node, trial: Trial
 ) -> ApplyResult:
-    """The result of a write, with its harm and side effects. `earlier` is the node before the write, if it answered
-    then. Call it in a thread."""
-    transitions = _transitions_of_write(earlier, node.published, prepared, result) if earlier else ()
-    harm = find_harm(transitions, lost_safeguards(prepared.before, prepared.after, earlier))
-    return replace(result, harm=harm, warnings=with_side_effects(result.warnings, transitions))
+    """The result of a write, with its trial, harm and side effects. `earlier` is the node before the write, if it
+    answered then."""
+    transitions: Sequence[Transition] = ()
+    if earlier:
+        transitions = await asyncio.to_thread(_transitions_of_write, earlier, node.published, prepared, result)
+    findings = await trial.run(transitions)
+
+    def describe() -> ApplyResult:
+        harm = find_harm(transitions, lost_safeguards(prepared.before, prepared.after, earlier), findings)
+        warnings = with_side_effects(result.warnings, transitions)
+        return replace(result, harm=harm, warnings=(*findings.warnings(), *warnings))
+
+    return await asyncio.to_thread(describe)
 
 
 def _transitions_of_write(
@@ -169,7 +189,9 @@ def _transitions_of_write(
     before = prepared.before
     after = prepared.after
     has_further_steps = earlier.waiting is not None or earlier.state.held or may_change_verdicts(before, after)
-    if has_further_steps or not result.published:
+    # A few new checks can have results within milliseconds, and `published` would then hide what users got first.
+    may_have_results = 0 < len(addresses_with_changed_checks(before, after)) <= MAX_REQUESTS
+    if has_further_steps or may_have_results or not result.published:
         return forecast(earlier, after).transitions
     keys = (
         affected_domains(before, after)

@@ -35,7 +35,7 @@ def change_server(request: ChangeServer, teams: Collection[str]) -> Change:
             if not lists:
                 raise refusal(Reason("server_takes_no_share", name=server.name))
             changed += lists
-        return Draft(carried_over=changed, warnings=tuple(_warn_of_records(moves, present)), tries_checks=True)
+        return Draft(carried_over=changed, warnings=tuple(_warn_of_records(moves, present)))
 
     return Change(derive, reason=str(Reason("change_server_changed", name=request.name)), covers_all=True)
 

@@ -7,6 +7,7 @@
 The rights of teams depend on each object, and plans need them too, so `prepare` checks them.
 
 A change that refuses harm is judged after it is authorised. Its write succeeds only if no other write came in between.
+Its trial runs before the lock for writes, so that it delays no other change. All other changes are tried afterwards.
 
 Asking the other nodes for their newest writes ("catching up") takes a request to another machine. So the first attempt
 uses the configuration that this node has, and the node catches up only if that attempt fails or changes nothing.
@@ -24,9 +25,9 @@ from functools import partial
 from trunkline.control.documents.change import NO_PRECONDITION, Change
 from trunkline.control.documents.differences import document_changes, written_changes
 from trunkline.control.documents.new_problems import check_again, work_for
-from trunkline.control.documents.plan import refuse_harm, with_consequences, with_lookups
+from trunkline.control.documents.plan import refuse_harm, try_change, with_consequences, with_lookups
 from trunkline.control.documents.prepare import PreparedChange, key_of, prepare, with_serials
-from trunkline.control.documents.trial import warn_of_changed_endpoints
+from trunkline.control.documents.trial import Trial
 from trunkline.control.documents.warnings import find_warnings, warn_of_internal_ips, warn_of_unresolved_hosts
 from trunkline.control.present import present_without_queries
 from trunkline.control.roles import Principal, authorise, is_owned
@@ -88,6 +89,8 @@ async def _submit(node: Node, change: Change, principal: Principal, entry: Entry
     submission = _Submission(node, change, principal, entry)
     if change.revision_only:
         return await submission.store()
+    if change.refuses_harm:
+        await submission.try_out()
     earlier = _present_if_published(node)
     result = await submission.store()
     if node.ready and not result.published:
@@ -106,9 +109,7 @@ async def _submit(node: Node, change: Change, principal: Principal, entry: Entry
         counted = submission.counted or await asyncio.to_thread(node.queries.read)
         earlier = replace(earlier, counted=counted)
     if prepared and result.documents:
-        result = await asyncio.to_thread(with_consequences, result, prepared, earlier, node)
-        unreachable = await warn_of_changed_endpoints(node.prober, node.place, prepared)
-        result = replace(result, warnings=(*unreachable, *result.warnings))
+        result = await with_consequences(result, prepared, earlier, node, submission.trial)
     return replace(result, undoable=change.is_undoable and submission.is_stored and bool(result.documents))
 
 
@@ -137,6 +138,7 @@ class _Submission:
         # has not seen yet.
         self._change = replace(change, overwrites=False) if principal.teams else change
         self._principal = principal
+        self.trial = Trial(node, change, principal)
         self.prepared: PreparedChange | None = None
         """The change of the latest attempt, once it is valid and authorised."""
         self.counted: Counted | None = None
@@ -145,6 +147,16 @@ class _Submission:
         """False if the change has taken effect without the store, and so has no revision of its own yet."""
         self._has_caught_up = False
         """Whether the node has asked the other nodes for their newest writes since the request arrived."""
+
+    async def try_out(self) -> None:
+        """Runs the trial. If the change is invalid or forbidden, `store` says so, or finds its first result."""
+        if not self._change.is_urgent:  # it may refer to what another node has just written
+            with suppress(StoreUnreadable):
+                await catch_up(self._node)
+        with suppress(TrunklineError):
+            prepared = await asyncio.to_thread(self._derive_validate_authorise, self._node.stored)
+            if prepared.changed_keys:
+                await try_change(self._node, prepared, self.trial)
 
     async def store(self) -> ApplyResult:
         """Stores the change. If the store fails, the change takes effect only if it consists of overrides, or is an
@@ -244,15 +256,15 @@ class _Submission:
         if changes_access_domain and self._node.ready and not self._change.revision_only:
             self.counted = await asyncio.to_thread(self._node.queries.read)
 
-    async def _prepare(self, present: Config) -> PreparedChange:
-        def derive_validate_authorise() -> PreparedChange:
-            prepared = prepare(self._node.cluster, self._change, self._principal, present)
-            authorise(self._principal, prepared.changed_keys)
-            return with_serials(prepared)
+    def _derive_validate_authorise(self, present: Config) -> PreparedChange:
+        prepared = prepare(self._node.cluster, self._change, self._principal, present)
+        authorise(self._principal, prepared.changed_keys)
+        return with_serials(prepared)
 
-        prepared = await asyncio.to_thread(derive_validate_authorise)
+    async def _prepare(self, present: Config) -> PreparedChange:
+        prepared = await asyncio.to_thread(self._derive_validate_authorise, present)
         if self._change.refuses_harm and prepared.changed_keys:
-            await refuse_harm(self._node, prepared, self._change.confirmed_harm)
+            await refuse_harm(self._node, prepared, self.trial, self._change.confirmed_harm)
         return prepared
 
     async def _describe(self, prepared: PreparedChange) -> ApplyResult:

@@ -1,193 +1,213 @@
-"""Tests the changed endpoints and checks of a change. Users get a mistyped endpoint until its checks have failed, and a
-check with a mistyped port takes working servers out.
+"""Sends the requests of a change's trial, within its bounds. `impact/trial` says which they are, and judges them.
 
-The test sends no request, so the monitor's credentials do not reach a server that was only typed into a preview.
-Only the changes of a whole server run the checks themselves, and only those without credentials.
+An endpoint may be mistyped, so it gets no credentials, and no request that changes something.
 """
 
 from __future__ import annotations
 
 import asyncio
-from collections.abc import Iterable, Iterator
-from itertools import islice
-from typing import NamedTuple
+from collections import defaultdict
+from collections.abc import Awaitable, Callable, Sequence
+from contextlib import suppress
+from http import HTTPStatus
 
-from trunkline.checks.prober import Prober
-from trunkline.control.documents.prepare import PreparedChange
+from trunkline.checks.name_request import ask_for_name
+from trunkline.control.documents.change import Change
 from trunkline.control.price import is_plain_request
-from trunkline.documents.config import Config
+from trunkline.control.roles import Principal
+from trunkline.documents.monitors.dns import DnsMonitor
+from trunkline.documents.monitors.grpc import GrpcMonitor
+from trunkline.documents.monitors.http import REDIRECTS, WebMonitor
 from trunkline.documents.monitors.monitor import Monitor
-from trunkline.documents.monitors.requests import PingRequest, UdpRequest
+from trunkline.documents.monitors.ping import PingMonitor
+from trunkline.documents.monitors.requests import UdpRequest
 from trunkline.documents.monitors.tcp import TcpMonitor
-from trunkline.documents.pool import Address
-from trunkline.errors import CannotProbe, Problem
+from trunkline.documents.role import Role
+from trunkline.errors import CannotProbe
 from trunkline.health.assignment import runs_at
+from trunkline.impact.forecast import Transition
+from trunkline.impact.trial.comparison import Comparison, Page
+from trunkline.impact.trial.findings import Findings
+from trunkline.impact.trial.responses import Request, Response, Result
+from trunkline.node.node import Node
 from trunkline.reasons.reason import Reason, reason_of
 
-MAX_TESTED = 64
-"""The maximum number of tests for one change."""
+MAX_REQUESTS = 64
+"""The most distinct requests of one trial. One that fails is sent a second time."""
 
-TEST_TIMEOUT = 1.5
-"""Seconds within which an endpoint has to respond."""
+MAX_SECONDS = 6.0
+"""How long a trial may take. That is enough for two overlapping checks with the default timeout of 5 s."""
 
-MAX_DELAY = 2.0
-"""Seconds for which the tests delay a change. After a silent test, the prober may still examine the node's uplink."""
+URGENT_SECONDS = 2.0
+"""How long the trial of a drain or another override may take."""
 
+SECOND_CHECK_DELAY = 0.5
+"""Seconds after which the second check of a silent server begins, beside the first."""
 
-class _Target(NamedTuple):
-    """What a check connects to. Only a ping has no port."""
+PAGES_AT_ONCE = 8
+"""For how many names an endpoint is asked at the same time."""
 
-    endpoint: str
-    port: int | None
-    ip_version: object
-
-
-class _Trial(NamedTuple):
-    """A test of one address. `monitor` sends no request, and has the name of the monitor that it stands for."""
-
-    address: Address
-    monitor: Monitor
-    target: _Target
-    is_new_endpoint: bool
+RATE_LIMIT_PAUSE = 1.1
+"""Seconds before a request is repeated after a 503, which is also what the rate limit of nginx responds."""
 
 
-async def warn_of_changed_endpoints(prober: Prober, location: str, prepared: PreparedChange) -> list[Problem]:
-    """A warning for each changed endpoint or check that the node at this `location` does not reach."""
-    if prepared.draft.tries_checks:
-        return await _try_checks(prober, location, prepared)
-    trials = _trials(prepared, location)
-    tests = [_test(prober, location, trial) for trial in islice(trials, MAX_TESTED)]
-    warnings = [warning for warning in await asyncio.gather(*tests) if warning]
-    if next(trials, None):
-        warnings.append(Problem("", "", Reason("endpoints_not_tested", count=MAX_TESTED)))
-    return warnings
+class Trial:
+    """The trial of one change. It keeps its results, so a write that is derived again sends nothing again."""
+
+    def __init__(self, node: Node, change: Change, principal: Principal) -> None:
+        self._node = node
+        self._seconds = min(URGENT_SECONDS, MAX_SECONDS) if change.is_urgent else MAX_SECONDS
+        self._may_connect = principal.role is not Role.VIEWER
+        self._results: dict[Request, Result] = {}
+        self._sent: dict[Request, asyncio.Task[None]] = {}
+        self._pauses: defaultdict[str, asyncio.Lock] = defaultdict(asyncio.Lock)
+
+    async def run(self, transitions: Sequence[Transition]) -> Findings:
+        """Asks the servers, and judges their responses. Only the time of waiting for them counts against the bound.
+
+        A second call sends only the requests that the first did not need, within what is left of the bounds.
+        """
+        comparisons = await asyncio.to_thread(self._compare, transitions)
+        try:
+            checks = [request for comparison in comparisons for request in comparison.new_checks()]
+            await self._wait_for([sending for sending in map(self._start, checks) if sending])
+            pages_by_endpoint = await asyncio.to_thread(_pages_by_endpoint, comparisons)
+            await self._wait_for([self._ask_for_pages(pages) for pages in pages_by_endpoint])
+        finally:
+            for sending in self._sent.values():
+                sending.cancel()
+        return await asyncio.to_thread(self._findings_of, comparisons)
+
+    def judge(self, transitions: Sequence[Transition]) -> Findings:
+        """Judges by the responses that it has, and asks nothing. Call it in a thread."""
+        return self._findings_of(self._compare(transitions))
+
+    def _compare(self, transitions: Sequence[Transition]) -> list[Comparison]:
+        return [Comparison(step, self._node.shared_names.last_result, self._results) for step in transitions]
+
+    def _findings_of(self, comparisons: Sequence[Comparison]) -> Findings:
+        findings = Findings(self._node.place)
+        for comparison in comparisons:
+            comparison.add_findings(findings)
+        return findings
+
+    async def _wait_for(self, work: Sequence[Awaitable[None]]) -> None:
+        loop = asyncio.get_running_loop()
+        deadline = loop.time() + self._seconds
+        with suppress(TimeoutError):
+            async with asyncio.timeout_at(deadline):
+                await asyncio.gather(*work)
+        self._seconds = deadline - loop.time()
+
+    async def _ask_for_pages(self, pages: Sequence[Page]) -> None:
+        """Asks one endpoint. The present servers are asked only for a name that has a fault there."""
+        remaining = iter(pages)
+
+        async def ask_in_turn() -> None:
+            for page in remaining:
+                response = await self._response_to(page.request)
+                for request in page.at_origins if response and response.faults else ():
+                    present = await self._response_to(request)
+                    if response and present and response.is_worse_than(present):
+                        break
+
+        await asyncio.gather(*(ask_in_turn() for _ in pages[:PAGES_AT_ONCE]))
+
+    async def _response_to(self, request: Request) -> Response | None:
+        if sending := self._start(request):
+            await sending
+        result = self._results.get(request)
+        return result if isinstance(result, Response) else None
+
+    def _start(self, request: Request) -> asyncio.Task[None] | None:
+        """Sends the request, unless an equal one was sent. None if there is nothing to wait for."""
+        if sending := self._sent.get(request):
+            return None if sending.done() else sending
+        if not self._may_connect:
+            self._results[request] = Reason("trial_by_viewer")
+        elif not runs_at(request.monitor, self._node.place):
+            self._results[request] = Reason("trial_other_locations", monitor=request.monitor.name)
+        elif len(self._sent) < MAX_REQUESTS and self._seconds > 0:
+            self._results[request] = Reason("trial_no_response_yet")
+            self._sent[request] = asyncio.create_task(self._send(request))
+        return self._sent.get(request)
+
+    async def _send(self, request: Request) -> None:
+        delay = None if request.page else SECOND_CHECK_DELAY
+        try:
+            response = await _better_of_two(lambda: self._attempt(request), delay)
+            if response.status == HTTPStatus.SERVICE_UNAVAILABLE and self._has_other_requests(request.endpoint):
+                async with self._pauses[request.endpoint]:
+                    await asyncio.sleep(RATE_LIMIT_PAUSE)
+                    response = await self._attempt(request)
+            self._results[request] = response
+        except CannotProbe as error:
+            self._results[request] = reason_of(error)
+
+    def _has_other_requests(self, endpoint: str) -> bool:
+        """Whether the endpoint has got other requests of this trial, which may have used up its rate limit."""
+        return sum(request.endpoint == endpoint for request in self._sent) > 1
+
+    async def _attempt(self, request: Request) -> Response:
+        """Raises CannotProbe if the response says nothing about the server."""
+        monitor = request.monitor
+        if request.page:
+            result, _ = await ask_for_name(self._node.prober, request.page, monitor, request.endpoint)
+            return Response.of_page(monitor, result)
+        whole = _without_credentials(monitor)
+        sent = whole or _only_connecting(monitor)
+        observation = await self._node.prober.check(sent, request.endpoint, request.task.port, request.task.ip)
+        response = Response.of_check(monitor, observation.reason, passes=observation.ok)
+        if observation.ok and not whole:
+            raise CannotProbe(Reason("trial_credentials", monitor=monitor.name))
+        if response.faults and response.status == HTTPStatus.TOO_MANY_REQUESTS:
+            raise CannotProbe(Reason("http_rate_limited"))
+        if response.status in REDIRECTS and sent != monitor:
+            raise CannotProbe(Reason("trial_redirected"))
+        return response
 
 
-async def _try_checks(prober: Prober, location: str, prepared: PreparedChange) -> list[Problem]:
-    """One warning for each new endpoint that is not known to work, however many addresses have it."""
-    trials: dict[tuple[str, _Target], _Trial] = {}
-    untested = set()
-    for address in _with_new_endpoint(prepared):
-        if not address.monitors:
-            untested.add(address.endpoint)
-        for reference in address.monitors:
-            monitor = prepared.after.monitors[reference.monitor]
-            is_tried = runs_at(monitor, location) and not reference.endpoint and len(trials) < MAX_TESTED
-            whole = _without_credentials(monitor)
-            if not (is_tried and whole):
-                untested.add(address.endpoint)
-            if is_tried and (test := whole or _without_request(monitor)):
-                target = _Target(address.endpoint, monitor.port_for(reference.port), monitor.ip_version)
-                trials[monitor.name, target] = _Trial(address, test, target, is_new_endpoint=True)
-    causes = await asyncio.gather(*(_failure(prober, trial) for trial in trials.values()))
-    reasons = {endpoint: Reason("new_endpoint_untested", endpoint=endpoint, place=location) for endpoint in untested}
-    for (name, (endpoint, _, _)), cause in zip(trials, causes, strict=True):
-        if cause:
-            reasons[endpoint] = Reason(
-                "new_endpoint_fails", endpoint=endpoint, monitor=name, place=location, cause=cause
-            )
-    return [Problem("", "", reasons[endpoint]) for endpoint in sorted(reasons)]
+def _pages_by_endpoint(comparisons: Sequence[Comparison]) -> list[list[Page]]:
+    by_endpoint: dict[str, list[Page]] = {}
+    for page in (page for comparison in comparisons for page in comparison.open_pages()):
+        by_endpoint.setdefault(page.request.endpoint, []).append(page)
+    return list(by_endpoint.values())[:MAX_REQUESTS]
 
 
-def _with_new_endpoint(prepared: PreparedChange) -> Iterator[Address]:
-    for name in _addresses_concerned(prepared):
-        old = prepared.before.addresses.get(name)
-        new = prepared.after.addresses.get(name)
-        if new and new.enabled and (old is None or old.endpoint != new.endpoint):
-            yield new
+async def _better_of_two(attempt: Callable[[], Awaitable[Response]], delay: float | None) -> Response:
+    """The first response that is no failure, or else the second failure. The second attempt begins when the first has
+    failed, or after `delay` seconds."""
+    first = asyncio.ensure_future(attempt())
+    attempts = [first]
+    try:
+        await asyncio.wait(attempts, timeout=delay)
+        if not first.done() or first.result().fails:
+            attempts.append(asyncio.ensure_future(attempt()))
+        for ending in asyncio.as_completed(attempts):
+            response = await ending
+            if not response.fails:
+                break
+        return response
+    finally:
+        for running in attempts:
+            running.cancel()
+        await asyncio.gather(*attempts, return_exceptions=True)
 
 
 def _without_credentials(monitor: Monitor) -> Monitor | None:
-    """The whole check, if it is known to send no credentials and to change nothing."""
-    if is_plain_request(monitor):
-        return monitor.model_copy(update={"same_host_only": True})
-    only_connects = isinstance(monitor, TcpMonitor) and not (monitor.send or monitor.quit or monitor.client_certificate)
-    return monitor if only_connects or isinstance(monitor.request(0), PingRequest) else None
+    """The whole check, if it is known to send no credentials and to change nothing. It stays at its endpoint."""
+    match monitor:
+        case WebMonitor() if is_plain_request(monitor):
+            return monitor.model_copy(update={"same_host_only": True}) if monitor.follow_redirects else monitor
+        case TcpMonitor(send="", quit="", client_key=None) | GrpcMonitor(client_key=None):
+            return monitor
+        case PingMonitor() | DnsMonitor():
+            return monitor
+    return None
 
 
-def _trials(prepared: PreparedChange, location: str) -> Iterator[_Trial]:
-    """One test for each changed endpoint of an enabled address, or else for each new target of its checks."""
-    before = prepared.before
-    after = prepared.after
-    for name in _addresses_concerned(prepared):
-        old = before.addresses.get(name)
-        new = after.addresses.get(name)
-        if not (old and new and new.enabled) or new.flatten:
-            continue
-        targets = _targets(new, after, location)
-        if new.endpoint != old.endpoint:
-            own_targets = [target for target in targets if target.endpoint == new.endpoint]
-            yield from (_Trial(new, targets[target], target, is_new_endpoint=True) for target in own_targets[:1])
-        else:
-            known = _targets(old, before, location)
-            new_targets = (target for target in targets if target not in known)
-            yield from (_Trial(new, targets[target], target, is_new_endpoint=False) for target in new_targets)
-
-
-def _addresses_concerned(prepared: PreparedChange) -> Iterable[str]:
-    """The names of the changed addresses, and of those whose monitor connects in another way."""
-    names = [name for kind, name in prepared.changed_keys if kind == Address.kind]
-    for name in (name for kind, name in prepared.changed_keys if kind == Monitor.kind):
-        old = prepared.before.monitors.get(name)
-        new = prepared.after.monitors.get(name)
-        if (
-            old
-            and new
-            and (type(old), old.port_for(None), old.ip_version) != (type(new), new.port_for(None), new.ip_version)
-        ):
-            names += prepared.after.addresses_of_monitor.get(name, ())
-    return dict.fromkeys(names)
-
-
-def _targets(address: Address, config: Config, location: str) -> dict[_Target, Monitor]:
-    """What the checks of an address at this location connect to, each with a monitor for its test."""
-    targets: dict[_Target, Monitor] = {}
-    for reference in address.monitors:
-        monitor = config.monitors[reference.monitor]
-        if runs_at(monitor, location) and (test := _without_request(monitor)):
-            target = _Target(
-                reference.endpoint or address.endpoint, monitor.port_for(reference.port), monitor.ip_version
-            )
-            targets.setdefault(target, test)
-    return targets
-
-
-def _without_request(monitor: Monitor) -> Monitor | None:
-    """A monitor that only connects or pings. UDP has no such test."""
-    request = monitor.request(0)
-    if isinstance(request, UdpRequest):
-        return None
-    if isinstance(request, PingRequest):
-        return monitor.model_copy(update={"timeout": TEST_TIMEOUT})
-    return TcpMonitor(name=monitor.name, protocol="tcp", timeout=TEST_TIMEOUT, ip_version=monitor.ip_version)
-
-
-async def _failure(prober: Prober, trial: _Trial) -> Reason | None:
-    endpoint, port, _ = trial.target
-    try:
-        async with asyncio.timeout(MAX_DELAY):
-            observation = await prober.check(trial.monitor, endpoint, port)
-    except TimeoutError:
-        return Reason("no_answer", seconds=TEST_TIMEOUT)
-    except CannotProbe as error:
-        return reason_of(error)
-    return None if observation.ok else observation.reason
-
-
-async def _test(prober: Prober, location: str, trial: _Trial) -> Problem | None:
-    endpoint, port, _ = trial.target
-    cause = await _failure(prober, trial)
-    if cause is None:
-        return None
-    place = f"{Address.kind} {trial.address.name}"
-    if trial.is_new_endpoint:
-        return Problem(
-            place, "endpoint", Reason("endpoint_unreachable", place=location, endpoint=endpoint, port=port, cause=cause)
-        )
-    return Problem(
-        place,
-        "monitors",
-        Reason(
-            "check_unreachable", monitor=trial.monitor.name, place=location, endpoint=endpoint, port=port, cause=cause
-        ),
-    )
+def _only_connecting(monitor: Monitor) -> Monitor:
+    """Raises CannotProbe for UDP, which has no connections."""
+    if isinstance(monitor.request(0), UdpRequest):
+        raise CannotProbe(Reason("trial_credentials", monitor=monitor.name))
+    return TcpMonitor(name=monitor.name, protocol="tcp", timeout=monitor.timeout, ip_version=monitor.ip_version)

@@ -104,6 +104,10 @@ class SharedNameWatch(Loop):
         reasons = [problem_reason(type_, problem.causes, problem.first_name) for type_, problem in problems.items()]
         return several(reasons) if reasons else None
 
+    def last_result(self, check: NameCheck) -> NameResult | None:
+        """The last response to a check; None if there is none. May be called from another thread."""
+        return self._faults.results.get(check)
+
     # Requests
 
     async def _follow(self, config: Config, now: Now) -> None:

@@ -47,6 +47,28 @@ TEXTS = {
         "{count:,} names will use a host that has no IP address" + _OF_MANY,
         "{count:,} 个域名将" + _LINES + "使用没有 IP 地址的主机" + _TYPES + _PARTLY + _RATE,
     ),
+    "trial_name_gets_worse": Text(
+        "{name} will be answered with a server that does not serve it" + _OF_ONE + "; {cause}",
+        "{name} 将" + _LINES + "解析到无法正常提供服务的服务器" + _TYPES + _RATE + "；{cause}",
+    ),
+    "trial_names_get_worse": Text(
+        "{count:,} names will be answered with a server that does not serve them" + _OF_MANY + "; {cause}",
+        "{count:,} 个域名将" + _LINES + "解析到无法正常提供服务的服务器" + _TYPES + _PARTLY + _RATE + "；{cause}",
+    ),
+    "trial_name_loses_check": Text(
+        "a check of {name} will find the site on none of its servers" + _OF_ONE + "; {cause}",
+        "{name} 的一项健康检查将" + _LINES + "在其所有服务器上都访问不到站点" + _TYPES + _RATE + "；{cause}",
+    ),
+    "trial_names_lose_check": Text(
+        "a check of {count:,} names will find the site on none of its servers" + _OF_MANY + "; {cause}",
+        "{count:,} 个域名的一项健康检查将"
+        + _LINES
+        + "在其所有服务器上都访问不到站点"
+        + _TYPES
+        + _PARTLY
+        + _RATE
+        + "；{cause}",
+    ),
     "recipients_lost": Text(
         "the settings will send no more alerts to {groups:, }: {field} becomes empty",
         "全局设置将不再向 {groups:、} 发送告警：{field} 将变为空",

@@ -58,21 +58,6 @@ TEXTS = {
         "give them the zone by a zone transfer, which has A and AAAA records instead",
         "该区域文件含有 ALIAS 记录，BIND、Knot DNS 和 NSD 无法加载 | 请改用区域传送，其中会换成 A 和 AAAA 记录",
     ),
-    "endpoint_unreachable": Text(
-        "node {place} does not reach {endpoint}[ on port {port}]: {cause}; users get it until its checks have failed | "
-        "correct the endpoint, or start the server first",
-        "节点 {place} 无法访问 {endpoint}[ 的 {port} 端口]：{cause}；在健康检查判定故障之前，用户会解析到该地址 | "
-        "请更正地址，或先启动服务器",
-    ),
-    "check_unreachable": Text(
-        "node {place} does not reach {endpoint}[ on port {port}] for the monitor {monitor}: {cause}; "
-        "this check will fail | correct the monitor, or open the server to the check first",
-        "节点 {place} 无法访问监控 {monitor} 要检查的 {endpoint}[ 的 {port} 端口]：{cause}；该检查将会失败 | "
-        "请更正监控，或先让服务器允许该检查",
-    ),
-    "endpoints_not_tested": Text(
-        "only the first {count} changed endpoints were tested", "只测试了前 {count} 个有变更的地址"
-    ),
     "address_unresolved": Text(
         "the address is down, because {cause} | "
         "correct the host name or the resolver (--resolver), or undo this change",

@@ -72,16 +72,6 @@ TEXTS = {
         "{name} is the only server of {domain}[ and {more} more] | add a server or delete the access domain first",
         "{name} 是 {domain}[ 及另外 {more} 个]的唯一服务器 | 请先添加其他服务器，或删除接入域名",
     ),
-    "new_endpoint_fails": Text(
-        "{endpoint} fails the check {monitor} at node {place}: {cause}; users get it until its checks have failed | "
-        "correct the IP address, or prepare the server first",
-        "{endpoint} 未通过节点 {place} 的检查 {monitor}：{cause}；在健康检查判定故障之前，用户会解析到该地址 | "
-        "请更正 IP 地址，或先准备好服务器",
-    ),
-    "new_endpoint_untested": Text(
-        "{endpoint} gets users at once, but node {place} could not try it with all its checks | make sure it works",
-        "用户会立即解析到 {endpoint}，但节点 {place} 无法预先对其完整检查 | 请确认该服务器工作正常",
-    ),
     "former_endpoint_stays": Text(
         "{endpoint} is still the endpoint of {names:, }[ and {more} more] | "
         "`trunkline server set` changes it for the whole server",

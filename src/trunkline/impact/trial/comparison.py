@@ -1,0 +1,320 @@
+"""Compares what servers respond after a change with what users get now.
+
+    new checks ──► the answers once they have results ──► who moves where ──► the pages of those users ──► findings
+
+It sends nothing. A caller sends `new_checks` and then `open_pages`, and adds their results to the mapping that it gave.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
+from dataclasses import replace
+from functools import cached_property
+from itertools import islice
+from operator import attrgetter
+from typing import NamedTuple
+
+from trunkline.documents.access_domain import AccessDomain
+from trunkline.documents.monitors.host import host_for
+from trunkline.documents.monitors.http import WebMonitor
+from trunkline.documents.pool import Address
+from trunkline.health.assignment import addresses_with_changed_checks
+from trunkline.health.name_faults import NameResult
+from trunkline.health.shared_names import NameCheck, permitted_names
+from trunkline.health.status import Health
+from trunkline.impact.forecast import Transition
+from trunkline.impact.losses import Loss
+from trunkline.impact.services import Service
+from trunkline.impact.trial.checks import Checks
+from trunkline.impact.trial.findings import Findings
+from trunkline.impact.trial.moves import Move, find_moves
+from trunkline.impact.trial.responses import UNCHECKED, Request, Response, Result
+from trunkline.results.checks import TaskState
+from trunkline.snapshot.advance import Step, advance, settle
+from trunkline.snapshot.state import EngineState
+
+MAX_ORIGINS = 3
+"""With how many of the present servers a page is compared."""
+
+Watched = Callable[[NameCheck], NameResult | None]
+"""Returns the last result of the watch of shared names."""
+
+
+class Page(NamedTuple):
+    """The request for a name at the target of a move, and those at its origins."""
+
+    name: str
+    key: str
+    move: Move
+    request: Request
+    at_origins: Sequence[Request]
+
+
+class Comparison:
+    """The trial of one transition."""
+
+    def __init__(self, transition: Transition, watched: Watched, results: Mapping[Request, Result]) -> None:
+        self._transition = transition
+        self._watched = watched
+        self._results = results
+        self._old = Checks(transition.before)
+        self._new = Checks(transition.after)
+        self._peers: dict[tuple[str, ...], Mapping[str, str]] = {}
+        concerned = sorted(addresses_with_changed_checks(self._old.config, self._new.config))
+        self._running = {request: request for name in concerned for request in self._old.of(name)}
+        """The present checks of those addresses, by which an equal check finds the task that has its results."""
+        self._added = self._added_checks(concerned)
+        queries = [*transition.keys, *(change.query for change in transition.indirect)]
+        has_checks = self._old.config.monitors or self._new.config.monitors
+        self._first_moves = self._moves_to(transition.after.state, queries if has_checks else ())
+
+    # What to ask
+
+    def _added_checks(self, names: Iterable[str]) -> dict[str, list[Request]]:
+        """By address: the checks that the change adds. A check that only gets another name is not new."""
+        addresses = self._new.config.addresses
+        enabled = (name for name in names if name in addresses and addresses[name].enabled)
+        added = {name: [request for request in self._new.of(name) if request not in self._running] for name in enabled}
+        return {name: requests for name, requests in added.items() if requests}
+
+    def new_checks(self) -> list[Request]:
+        """The checks to send, first those of the addresses that get users."""
+        targets = {move.target for move in self._first_moves}
+        names = sorted(self._added, key=lambda name: name not in targets)
+        return [request for name in names for request in self._added[name]]
+
+    def open_pages(self) -> list[Page]:
+        """The pages to ask for. The watch of shared names begins at the other end, with those that are left out."""
+        return sorted(self._pages, key=lambda page: (page.move.loss is None, page.name))
+
+    @cached_property
+    def _tried(self) -> dict[Request, Response]:
+        checks = (request for requests in self._added.values() for request in requests)
+        return {request: response for request in checks if (response := self._response_to(request))}
+
+    @cached_property
+    def _tried_addresses(self) -> list[str]:
+        return [name for name, requests in self._added.items() if not self._tried.keys().isdisjoint(requests)]
+
+    @cached_property
+    def _settled(self) -> Step:
+        """The way to the answers that follow if the new checks get the results of their trial."""
+        after = self._transition.after
+        verdicts = {}
+        for request in (request for name in self._tried_addresses for request in self._added[name]):
+            if response := self._tried.get(request):
+                verdicts[request.task] = response.verdict
+        failing = {task.address for task, verdict in verdicts.items() if verdict.state is TaskState.ALERT}
+        changed = [name for name in self._tried_addresses if name in failing or not _is_in_service(name, after.state)]
+        if not changed:
+            return Step(after.state, after.state, keys=(), reevaluated=())
+        return settle(advance(after.state, verdicts=after.health.verdicts | verdicts, changed=changed))
+
+    @cached_property
+    def _moves(self) -> list[Move]:
+        """The moves at once, those after the first checks, and those that a later failover may make."""
+        later = self._moves_to(self._settled.state, self._settled.keys)
+        return list(dict.fromkeys([*self._first_moves, *later, *self._possible_moves()]))
+
+    def _moves_to(self, state: EngineState, queries: Iterable[str]) -> Collection[Move]:
+        return dict.fromkeys(find_moves(self._transition.before.state, state, queries))
+
+    def _possible_moves(self) -> Iterator[Move]:
+        """From the present servers of each name to its new ones."""
+        for name in self._tried_addresses:
+            endpoint = self._new.config.addresses[name].endpoint
+            for key in self._keys_with([name]):
+                peers = self._peers_in(key)
+                if peers and endpoint not in peers:
+                    yield Move((key,), tuple(islice(peers.values(), MAX_ORIGINS)), name)
+
+    def _keys_with(self, addresses: Iterable[str]) -> list[str]:
+        """The enabled access domains that have these addresses after the change."""
+        dependents = self._new.config.dependent_names((Address.kind, name) for name in addresses)
+        choices = self._transition.after.state.compiled.choices
+        return [key for key in dependents.get(AccessDomain.kind, ()) if choices.get(key)]
+
+    def _peers_in(self, key: str) -> Mapping[str, str]:
+        """The addresses of an access domain before the change, by endpoint; first those in service."""
+        domain = self._old.config.access_domains.get(key)
+        if domain is None:
+            return {}
+        pool_names = domain.settings.pool_names
+        if pool_names not in self._peers:
+            addresses = self._old.config.addresses_of([domain])
+            addresses.sort(key=lambda address: not _is_in_service(address.name, self._transition.before.state))
+            self._peers[pool_names] = {address.endpoint: address.name for address in addresses}
+        return self._peers[pool_names]
+
+    @cached_property
+    def _pages(self) -> list[Page]:
+        """No pages are needed where the checks already show that the target is worse."""
+        moves = (move for move in self._moves if not self._worse_check(move))
+        return [page for move in moves if move.target for page in self._pages_of(move, move.target)]
+
+    def _pages_of(self, move: Move, target: str) -> Iterator[Page]:
+        origins = move.origins[:MAX_ORIGINS]
+        at_origins = [check for origin in origins if (check := self._old.web_check_of([origin]))]
+        address = self._new.config.addresses[target]
+        if not at_origins or address.flatten:
+            return
+        for key in move.keys:
+            former = self._peers_in(key).get(address.endpoint, "")
+            check = self._old.web_check_of([former]) or self._new.web_check_of([target])
+            check = check or replace(at_origins[0], endpoint=address.endpoint)
+            is_known = self._keeps_checks(former, target)
+            for name in self._names_of(key, origins) - self._new.hosts_of([target] if is_known else ()):
+                others = [other.for_page(name, key) for other in at_origins]
+                page = Page(name, key, move, check.for_page(name, key), others)
+                if not (is_known and self._is_seen_no_worse(page)):
+                    yield page
+
+    def _keeps_checks(self, former: str, target: str) -> bool:
+        """Whether the checks of the target, and the watch of its names, have been running all along."""
+        return _is_in_service(former, self._transition.before.state) and self._old.of(former) == self._new.of(target)
+
+    def _names_of(self, key: str, origins: Sequence[str]) -> set[str]:
+        """The names that users type. Without `public_names`, they are those that the present checks ask for."""
+        config = self._new.config if key in self._new.config.access_domains else self._old.config
+        domain = config.access_domains.get(key)
+        if domain and domain.public_names:
+            return set(filter(host_for, permitted_names(domain, config)))
+        return set(filter(host_for, self._old.hosts_of(origins)))
+
+    def _is_seen_no_worse(self, page: Page) -> bool:
+        """What the watch has seen spares a request, so that a drain costs busy servers nothing. But only a new response
+        can stop a change, because the server may have been repaired since."""
+        seen = self._last_seen(page.request)
+        if seen is None or not seen.faults:
+            return seen is not None
+        return all(present and not seen.is_worse_than(present) for present in map(self._last_seen, page.at_origins))
+
+    def _last_seen(self, request: Request) -> Response | None:
+        result = self._watched(request.page) if request.page else None
+        return Response.of_page(request.monitor, result) if result else None
+
+    # What the responses mean
+
+    def add_findings(self, findings: Findings) -> None:
+        """Judges the results."""
+        for request in self.new_checks():
+            findings.add_result(request, self._results.get(request))
+        worse_endpoints = self._judge_changed_monitors(findings)
+        for move in self._moves:
+            if worse := self._worse_check(move):
+                request, response = worse
+                # `find_losses` judges the servers that are known to be down, and get users at once.
+                if request in self._tried or not (response.fails and move in self._first_moves):
+                    findings.add_worse(request, response, move.keys, move.loss)
+            elif move.target is None:
+                endpoints = {self._old.config.addresses[origin].endpoint for origin in move.origins}
+                for endpoint in endpoints & worse_endpoints.keys():
+                    findings.add_worse(*worse_endpoints[endpoint], move.keys, move.loss)
+        for page in self._pages:
+            self._judge_page(page, findings)
+
+    def _judge_page(self, page: Page, findings: Findings) -> None:
+        response = self._response_to(page.request)
+        if response is None or page.move.target in self._added:
+            findings.add_result(page.request, self._results.get(page.request))
+        if response is None or not response.faults:
+            return
+        responses = {request: self._response_to(request) for request in page.at_origins}
+        if any(present and response.is_worse_than(present) for present in responses.values()):
+            findings.add_worse(page.request, response, [page.key], page.move.loss)
+        else:
+            for request in (request for request, present in responses.items() if present is None):
+                findings.add_result(request, self._results.get(request))
+
+    def _worse_check(self, move: Move) -> tuple[Request, Response] | None:
+        """A check of the target whose response is worse than those of an origin."""
+        if move.target is None:
+            return None
+        is_down = _is_down(move.target, self._settled.state)
+        for request in self._new.of(move.target):
+            is_tried = request in self._tried
+            response = self._tried[request] if is_tried else self._running_response(request)
+            if response and response.faults and (is_down or isinstance(request.monitor, WebMonitor)):
+                like = None if is_tried or response.fails else request
+                presents = [self._present_response(origin, like) for origin in move.origins] or [UNCHECKED]
+                if any(map(response.is_worse_than, presents)):
+                    return request, response
+        return None
+
+    def _running_response(self, request: Request) -> Response | None:
+        """The last response to a check that the change keeps. A failure counts only with a verdict against it."""
+        address = request.task.address
+        if request in self._added.get(address, ()):
+            return None
+        response = self._old.last_response(self._running.get(request, request), at_this_node=False)
+        return None if response and response.fails and not _is_down(address, self._settled.state) else response
+
+    def _present_response(self, address: str, like: Request | None = None) -> Response:
+        """How well an address does before the change: as its worst web check, or else as its best other one.
+
+        With `like`, only the same check counts: running checks for other pages may always have had other responses.
+        """
+        requests = [request for request in self._old.of(address) if like is None or request.content == like.content]
+        web_checks = [request for request in requests if isinstance(request.monitor, WebMonitor)]
+        responses = (self._old.last_response(request, at_this_node=like is None) for request in web_checks or requests)
+        pick = max if web_checks else min
+        return pick(filter(None, responses), key=attrgetter("badness"), default=UNCHECKED)
+
+    def _judge_changed_monitors(self, findings: Findings) -> dict[str, tuple[Request, Response]]:
+        """Compares new checks with the present ones at the same endpoint. Returns a worse one for each endpoint."""
+        worse_by_monitor: dict[str, list[Request]] = {}
+        for name in self._tried_addresses:
+            for request in filter(self._is_worse_in_place, self._added[name]):
+                worse_by_monitor.setdefault(request.monitor.name, []).append(request)
+        by_endpoint = {}
+        for monitor, requests in worse_by_monitor.items():
+            is_harm = not self._suits_another_server(monitor, requests)
+            keys = self._keys_with(self._new.config.addresses_of_monitor[monitor]) if is_harm else []
+            served_keys = list(filter(self._transition.before.state.compiled.choices.get, keys))
+            loss = Loss(Service.NO_SERVER) if served_keys else None
+            for request in requests:
+                findings.add_worse(request, self._tried[request], served_keys, loss)
+                by_endpoint[self._new.config.addresses[request.task.address].endpoint] = request, self._tried[request]
+        return by_endpoint
+
+    def _is_worse_in_place(self, request: Request) -> bool:
+        """A copy of an address checks another site, whose home page may always have had a 4xx."""
+        response = self._tried.get(request)
+        if not (response and response.faults):
+            return False
+        former = self._former_address(request.task.address)
+        present = self._present_response(former)
+        is_comparable = response.fails or self._old.hosts_of([former]) == self._new.hosts_of([request.task.address])
+        is_comparable |= former == request.task.address
+        return is_comparable and present is not UNCHECKED and response.is_worse_than(present)
+
+    def _former_address(self, name: str) -> str:
+        """The address that led the same users to this endpoint before the change; empty if the endpoint is new."""
+        endpoint = self._new.config.addresses[name].endpoint
+        stored = self._old.config.addresses.get(name)
+        if stored and stored.endpoint == endpoint:
+            return name
+        peers = map(self._peers_in, self._keys_with([name]))
+        return next((by_endpoint[endpoint] for by_endpoint in peers if endpoint in by_endpoint), "")
+
+    def _suits_another_server(self, monitor: str, worse: Sequence[Request]) -> bool:
+        """Whether the monitor is known to get a better response from a server that can take users."""
+        least_bad = min((self._tried[request] for request in worse), key=attrgetter("badness"))
+        addresses = self._new.config.addresses_of_monitor[monitor]
+        in_service = (name for name in addresses if _is_in_service(name, self._settled.state))
+        requests = (request for name in in_service for request in self._new.of(name) if request.task.monitor == monitor)
+        responses = (self._tried.get(request) or self._running_response(request) for request in requests)
+        return any(response and not response.grade and least_bad.is_worse_than(response) for response in responses)
+
+    def _response_to(self, request: Request) -> Response | None:
+        result = self._results.get(request)
+        return result if isinstance(result, Response) else None
+
+
+def _is_in_service(address: str, state: EngineState) -> bool:
+    status = state.current.addresses.get(address)
+    return status is not None and status.is_available_everywhere
+
+
+def _is_down(address: str, state: EngineState) -> bool:
+    return state.current.addresses[address].anywhere.health is Health.EXCEPTIONAL

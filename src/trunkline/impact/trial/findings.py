@@ -1,0 +1,122 @@
+"""Collects what a trial has found, and words it in a few warnings for any number of names and servers."""
+
+from __future__ import annotations
+
+from collections import Counter
+from collections.abc import Iterable, Iterator
+from http import HTTPStatus
+from typing import NamedTuple
+
+from trunkline.errors import Problem
+from trunkline.health.unexpected_status import named_servers
+from trunkline.impact.losses import Loss
+from trunkline.impact.services import Service
+from trunkline.impact.trial.responses import OVER_LIMIT, Request, Response, Result
+from trunkline.reasons.reason import Reason, several
+
+MAX_CAUSES = 3
+"""The most causes that one sentence lists."""
+
+
+class _Fault(NamedTuple):
+    """What is wrong with a response. `subject` is the monitor or, for a page, the name."""
+
+    endpoint: str
+    subject: str
+    is_page: bool
+    response: Response
+
+    @classmethod
+    def of(cls, request: Request, response: Response) -> _Fault:
+        subject = request.page.name if request.page else request.monitor.name
+        return cls(request.task.ip or request.endpoint, subject, bool(request.page), response)
+
+
+class Findings:
+    """`losses` are the access domains whose users the change would harm."""
+
+    def __init__(self, location: str = "") -> None:
+        self.losses: dict[str, Loss] = {}
+        self._location = location
+        self._failed: set[_Fault] = set()
+        self._worse: set[_Fault] = set()
+        self._harmful: dict[Service, set[_Fault]] = {}
+        self._untried: dict[Request, Reason] = {}
+
+    def add_result(self, request: Request, result: Result | None) -> None:
+        """Notes a request if it has failed, or was not tried."""
+        if not isinstance(result, Response):
+            self._untried[request] = result or OVER_LIMIT
+        elif result.fails:
+            self._failed.add(_Fault.of(request, result))
+
+    def add_worse(self, request: Request, response: Response, keys: Iterable[str], loss: Loss | None) -> None:
+        """Notes a response that is worse than the present ones, and the `loss` that it causes these access domains."""
+        fault = _Fault.of(request, response)
+        self._worse.add(fault)
+        if loss is None:
+            return
+        self._harmful.setdefault(loss.service, set()).add(fault)
+        for key in keys:
+            self.losses[key] = _joined(self.losses.get(key, loss), loss)
+
+    def endpoints_behind(self, service: Service) -> list[str]:
+        """The endpoints that cause this kind of loss."""
+        return sorted({fault.endpoint for fault in self._harmful[service]})
+
+    def cause_of(self, service: Service) -> Reason:
+        """The responses that cause this kind of loss."""
+        causes = [cause for cause, _ in _described(self._harmful[service])]
+        return several(causes[:MAX_CAUSES])
+
+    def warnings(self) -> list[Problem]:
+        """One warning for each distinct fault, and one note for all that was not tried."""
+        reasons = [Reason("trial_worse", place=self._location, cause=cause) for cause, _ in _described(self._worse)]
+        for cause, response in _described(self._failed - self._worse):
+            warning = Reason("trial_failed", place=self._location, cause=cause)
+            reasons.append(warning.with_remedy(Reason("trial_usual_status")) if _is_4xx(response) else warning)
+        if self._untried:
+            reasons.append(self._note())
+        return [Problem("", "", reason) for reason in reasons]
+
+    def _note(self) -> Reason:
+        parts = []
+        if checks := sum(request.page is None for request in self._untried):
+            parts.append(Reason("trial_checks", count=checks))
+        if names := {request.page.name for request in self._untried if request.page}:
+            parts.append(Reason("trial_names", count=len(names)))
+        example_by_code = {cause.code: cause for cause in reversed(self._untried.values())}
+        commonest = Counter(cause.code for cause in self._untried.values()).most_common(MAX_CAUSES)
+        return Reason(
+            "trial_incomplete",
+            place=self._location,
+            parts=tuple(parts),
+            servers=named_servers({request.endpoint for request in self._untried}),
+            causes=tuple(example_by_code[code] for code, _ in commonest),
+        )
+
+
+def _joined(loss: Loss, other: Loss) -> Loss:
+    if loss.service is not other.service:
+        return loss if loss.service > other.service else other
+    if loss.lines and other.lines:
+        return Loss(loss.service, loss.views | other.views, loss.lines | other.lines)
+    return Loss(loss.service)
+
+
+def _is_4xx(response: Response) -> bool:
+    return HTTPStatus.BAD_REQUEST <= (response.status or 0) < HTTPStatus.INTERNAL_SERVER_ERROR
+
+
+def _described(faults: Iterable[_Fault]) -> Iterator[tuple[Reason, Response]]:
+    """Endpoints share a sentence if they give the same response for the same checks or names."""
+    subjects_of: dict[tuple[str, bool, Response], list[str]] = {}
+    for fault in sorted(faults, key=lambda fault: (fault.is_page, fault.endpoint, fault.subject)):
+        subjects_of.setdefault((fault.endpoint, fault.is_page, fault.response), []).append(fault.subject)
+    endpoints_of: dict[tuple[tuple[str, ...], bool, Response], list[str]] = {}
+    for (endpoint, is_page, response), subjects in subjects_of.items():
+        endpoints_of.setdefault((tuple(subjects), is_page, response), []).append(endpoint)
+    for (names, is_page, response), endpoints in endpoints_of.items():
+        code = "trial_page" if is_page else "trial_check"
+        servers = named_servers(endpoints)
+        yield Reason(code, subjects=named_servers(names), servers=servers, causes=response.faults), response

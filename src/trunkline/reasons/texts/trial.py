@@ -1,0 +1,41 @@
+"""What the trial of a change has found, and what it could not try. Its harm is in `harm.py`."""
+
+from trunkline.reasons.texts import Text
+
+TEXTS = {
+    "trial_worse": Text(
+        "node {place} gets a worse response than before this change: {cause} | "
+        "correct the address or the monitor, or prepare the server first",
+        "节点 {place} 得到的响应比变更前更差：{cause} | 请更正地址或监控，或先准备好服务器",
+    ),
+    "trial_failed": Text(
+        "a trial at node {place} has failed: {cause} | correct the address or the monitor, or prepare the server first",
+        "节点 {place} 的预检未通过：{cause} | 请更正地址或监控，或先准备好服务器",
+    ),
+    "trial_usual_status": Text(
+        "check the monitor's host and path, and the server's firewall. If this status is normal, as for an API without "
+        "a home page, check another path, or set status_threshold to 500",
+        "请检查监控的 host 和 path，以及服务器的防火墙。如果该状态码属于正常情况（如没有首页的 API），"
+        "请改为检查其他路径，或将 status_threshold 设为 500",
+    ),
+    "trial_check": Text("monitor {subjects} at {servers}: {causes:, }", "监控 {subjects} 检查 {servers}：{causes:，}"),
+    "trial_page": Text("{subjects} at {servers}: {causes:, }", "在 {servers} 上访问 {subjects}：{causes:，}"),
+    "trial_status": Text("HTTP {status}", "HTTP {status}"),
+    "trial_incomplete": Text(
+        "node {place} could not try {parts: and } at {servers}: {causes:; }",
+        "节点 {place} 未能在 {servers} 上预检 {parts:、}：{causes:；}",
+    ),
+    "trial_checks": Text("{count:check|checks}", "{count} 项检查"),
+    "trial_names": Text("{count:name|names}", "{count} 个域名"),
+    "trial_over_limit": Text("a trial is limited in requests and time", "预检的请求数和时间有限"),
+    "trial_no_response_yet": Text("the trial ended before the response", "预检结束时尚未收到响应"),
+    "trial_by_viewer": Text("a viewer's plan connects to no server", "只读用户的预览不会连接任何服务器"),
+    "trial_other_locations": Text(
+        "only other locations run the monitor {monitor}", "监控 {monitor} 只在其他探测点运行"
+    ),
+    "trial_credentials": Text(
+        "the request of the monitor {monitor} may have credentials or change something",
+        "监控 {monitor} 的请求可能带有凭据或会修改数据",
+    ),
+    "trial_redirected": Text("a trial follows no redirect to another host", "预检不跟随指向其他主机的重定向"),
+}
