@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import socket
+from collections.abc import Iterable
 from functools import cache, lru_cache
 from itertools import product
 
@@ -24,6 +25,8 @@ QUESTIONS = (
     Question(CHILD, "DS"),
 )
 
+SUBNETS = CLIENTS | {"unicom": "10.3.0.0"}
+
 DRAWS = 200
 """Weights give an address at least a tenth of the answers, so this many miss it less than once in a billion times."""
 
@@ -33,10 +36,10 @@ class Resolver:
         self._connection = connection
         self._engine = engine
 
-    def answers(self, weighted: set[str]) -> dict[Question, Answer]:
+    def answers(self, weighted: set[str], questions: Iterable[Question] = QUESTIONS) -> dict[Question, Answer]:
         """An answer with one of the `weighted` IP addresses is drawn again many times; for speed, without a socket."""
         answers = {}
-        for question in QUESTIONS:
+        for question in questions:
             query = _query(question)
             data, ttl = _read(self._exchange(query))
             if data & weighted:
@@ -61,7 +64,7 @@ class Resolver:
 
 @cache
 def _query(question: Question, *, wants_signatures: bool = False) -> bytes:
-    options = [dns.edns.ECSOption(CLIENTS[question.line], 24)]
+    options = [dns.edns.ECSOption(SUBNETS[question.line], 24)]
     return dns.message.make_query(question.name, question.type, want_dnssec=wants_signatures, options=options).to_wire()
 
 

@@ -5,12 +5,13 @@ from __future__ import annotations
 import asyncio
 import socket
 import time
-from collections.abc import AsyncIterator
+from collections.abc import AsyncIterator, Callable
 from contextlib import asynccontextmanager
 from ipaddress import ip_network
 from itertools import count
 from pathlib import Path
 from types import SimpleNamespace
+from typing import TypeVar
 
 import httpx
 
@@ -24,11 +25,14 @@ from trunkline.control.tokens import _token
 from trunkline.documents.role import Role
 from trunkline.health.observation import Observation, Report
 from trunkline.node.loops.loop import Loop, Now
+from trunkline.node.node import Node
 from trunkline.results.checks import TaskState
 from trunkline.runtime.destinations import Destinations
 from trunkline.serve.assembly import create_parts
 from trunkline.store.document_codec import edit_of
 from trunkline.store.sqlite.store import SqliteStore
+
+S = TypeVar("S")
 
 NOWHERE = Destinations(denied=(ip_network("0.0.0.0/0"), ip_network("::/0")))
 """So the node cannot ask the registrar for DS records either."""
@@ -78,7 +82,7 @@ class Stage:
             for section in SECTIONS
         }
         overrides = {name: str(override.state) for name, override in sorted(stored.overrides.items())}
-        answers = self._resolver.answers(_weighted_ips(documents))
+        answers = self._resolver.answers(weighted_ips(documents))
         return Scene(documents, overrides, self.dead, answers, self._resolver.signed_zones())
 
     async def _watched_step(self, loop: Loop, now: Now) -> float | None:
@@ -95,7 +99,7 @@ class Stage:
         return node.publishing.idle.is_set() and not node.checks.changed and node.answering is node.stored
 
 
-def _weighted_ips(documents: Json) -> set[str]:
+def weighted_ips(documents: Json) -> set[str]:
     domains = [domain for domain in documents["access_domains"] if domain["policy"] == "weight"]
     pool_names = {member["pool"] for domain in domains for member in domain["pools"]}
     pools = [pool for pool in documents["pools"] if pool["policy"] == "weight" or pool["name"] in pool_names]
@@ -104,20 +108,26 @@ def _weighted_ips(documents: Json) -> set[str]:
 
 
 @asynccontextmanager
-async def running_stage(folder: Path) -> AsyncIterator[Stage]:
+async def running_stage(
+    folder: Path,
+    make_stage: Callable[[NodeHarness, httpx.AsyncClient, Resolver], S] = Stage,
+    make_node: Callable[..., Node] = Node,
+    destinations: Destinations = NOWHERE,
+) -> AsyncIterator[S]:
     async def open_store() -> SqliteStore:
         store = await asyncio.to_thread(SqliteStore.open, folder / "store.sqlite")
         await store.write([edit_of(_token("admin", "admin", None, Role.ADMIN, None, ()))], by="a test", why="", at=0.0)
         return store
 
-    harness = NodeHarness(folder, SimpleNamespace(open=open_store), listens=True, destinations=NOWHERE)
+    store = SimpleNamespace(open=open_store)
+    harness = NodeHarness(folder, store, listens=True, node_type=make_node, destinations=destinations)
     transport = httpx.ASGITransport(create_app(create_parts(harness.node)))
     client = httpx.AsyncClient(transport=transport, base_url="http://127.0.0.1")
     client.headers["Authorization"] = "Bearer admin"
     with socket.socket(type=socket.SOCK_DGRAM) as connection:
         connection.settimeout(TIMEOUT)
         connection.connect(harness.node.network.asked_at)
-        stage = Stage(harness, client, Resolver(connection, harness.engine))
+        stage = make_stage(harness, client, Resolver(connection, harness.engine))
         try:
             async with harness.running(), client:
                 await harness.first_checks()

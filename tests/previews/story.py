@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import asyncio
 from collections import Counter
 from dataclasses import dataclass, field
 from pathlib import Path
@@ -30,7 +31,10 @@ class Story:
     _steps: list[str] = field(default_factory=list)
     _revisions: list[int] = field(default_factory=list)
 
-    async def play(self, folder: Path, changes: int) -> None:
+    def play(self, folder: Path, changes: int) -> None:
+        asyncio.run(self._play(folder, changes))
+
+    async def _play(self, folder: Path, changes: int) -> None:
         random = Random(self.seed)
         async with running_stage(folder) as stage:
             while (await stage.send("POST /apply", first_documents(random))).status_code in INVALID:

@@ -1,7 +1,5 @@
 """One story of `make previews`, and proof that its judge notices false previews."""
 
-import asyncio
-
 import pytest
 
 from tests.previews.judge_answers import judge_answers
@@ -12,7 +10,7 @@ from tests.previews.story import Story
 @pytest.fixture(scope="module")
 def story(tmp_path_factory):
     story = Story(seed=1)
-    asyncio.run(story.play(tmp_path_factory.mktemp("node"), changes=50))
+    story.play(tmp_path_factory.mktemp("node"), changes=50)
     return story
 
 

@@ -19,12 +19,12 @@ MIN_FREE_BYTES = 2 << 30
 
 def keep_files_in_memory(config: pytest.Config) -> None:
     """Puts `tmp_path` into a folder in memory, which is removed after the run. Does nothing if there is none."""
-    if config.option.basetemp is None and _is_usable():
+    if config.option.basetemp is None and has_memory_folder():
         config.option.basetemp = tempfile.mkdtemp(prefix="trunkline-tests-", dir=MEMORY)
         config.add_cleanup(partial(shutil.rmtree, config.option.basetemp, ignore_errors=True))
 
 
-def _is_usable() -> bool:
+def has_memory_folder() -> bool:
     """In a container the folder is usually small, and the scripts that tests write cannot be run from it."""
     if not os.access(MEMORY, os.W_OK):
         return False

@@ -1,0 +1,1 @@
+"""Random changes and outages, judged by the pages that users load."""

@@ -1,0 +1,213 @@
+"""One story: an operator makes random changes to the set-up of *Going live*, while machines break and are repaired."""
+
+from __future__ import annotations
+
+import json
+import random
+from collections import Counter
+from collections.abc import Sequence
+from pathlib import Path
+from textwrap import indent
+
+from tests.previews.pages.changes import Operator, new_name
+from tests.previews.pages.judge_messages import MessageJudge
+from tests.previews.pages.judge_writes import judge_passed, judge_refused, new_pages
+from tests.previews.pages.machines import FAULTS, FAULTS_OF_ONE_NAME, IPS, NAMES, Condition
+from tests.previews.pages.scene import Scene, Verdict
+from tests.previews.pages.stage import PORT, stage_with_machines
+from tests.previews.pages.terminal import Change, Command, Terminal
+
+CONTACTS = {
+    "contact_groups": [{"name": "on call", "channels": [{"title": "robot", "url": "json://127.0.0.1:9"}]}],
+    "settings": [{"name": "global", "by_line": True, "alert_groups": ["on call"]}],
+}
+TIMEOUTS = {"30s": 2, "90s": 5}
+"""The monitor's timeout for each value of --within."""
+
+SPREADING_FAULTS = (Condition("502", NAMES[1]), Condition("no intermediate"))
+"""A broken application and a renewed certificate are copied to all machines, so they spread most often."""
+
+ALERT_SECONDS = 45
+"""Enough for the message that a server is down, or up again."""
+NAME_ALERT_SECONDS = 560
+"""Enough for the message about a shared name."""
+
+
+class Story:
+    """Each of the `failures` describes a broken rule. `counts` has the number of each verdict."""
+
+    def __init__(self, seed: int) -> None:
+        self.seed = seed
+        self.failures: list[str] = []
+        self.counts: Counter[str] = Counter()
+        self._random = random.Random(seed)
+        self._within = self._random.choice([*TIMEOUTS])
+        self._options = f"--protocol https --port {PORT} --within {self._within}"
+        self._steps: list[str] = []
+        self._revisions: list[int] = []
+        self._exports: dict[int, str] = {}
+        self._message_judge = MessageJudge()
+
+    def play(self, folder: Path, changes: int) -> None:
+        random.seed(self.seed)  # for the jitter of the node's checks
+        with stage_with_machines(folder, unknown_hosts=self._random.choice(["404", "closes"])) as self._stage:
+            self._terminal = Terminal(self._stage, folder)
+            self._go_live()
+            regrets = False
+            for _ in range(changes):
+                self.counts["changes"] += 1
+                if not regrets:
+                    self._let_things_happen()
+                was_bad = self._make_a_change(regrets)
+                regrets = was_bad and not regrets and self._random.random() < 0.8
+                self._judge_messages()
+
+    def _go_live(self) -> None:
+        servers = "--mobile {} --telecom {} --unicom {}".format(*IPS)
+        zone = "--zone gtm.example.com --nameservers ns1.example.com,ns2.example.com"
+        run = self._terminal.output_of
+        run(Command("apply", json.dumps(CONTACTS)))
+        run(
+            Command(
+                f"scenario multi-isp www.gtm.example.com {zone} --host {NAMES[0]} {servers} {self._options} --enable"
+            )
+        )
+        run(new_name(NAMES[1]))
+        run(new_name(NAMES[2], self._random.choice(["", "", self._options])))
+        if self._random.random() < 0.6:
+            self._follow_advice()
+        self._revisions.append(self._stage.revision)
+        self._export()
+        self._stage.settle()
+
+    def _follow_advice(self) -> None:
+        """Earlier releases can be judged too: they refuse `responding`, and keep their default."""
+        documents = self._stage.scene().documents
+        for name in documents["monitors"]:
+            self._terminal.output_of(Command(f"set monitor '{name}' status_threshold=400"))
+        for domain in documents["access_domains"].values():
+            reply = self._terminal.make(Command(f"set domain {domain['name']} all_down=responding"))
+        self.counts["stories with all_down responding"] += reply.outcome == "done"
+
+    def _export(self) -> None:
+        self._exports[self._stage.revision] = self._terminal.output_of(Command("export"))
+
+    def _let_things_happen(self) -> None:
+        used = sorted({use.page.ip for use in self._stage.scene().uses()}) or IPS
+        broken = [ip for ip in used if self._stage.machines[ip].condition.fault]
+        chance = self._random.random()
+        if chance < 0.03:
+            self._spread(
+                self._random.choice([self._draw_fault(), *SPREADING_FAULTS]), self._random.sample(used, len(used))
+            )
+        elif chance < 0.03 + 0.18 * len(broken):
+            self._change_machines(self._random.choice([broken, broken[:1]]), self._draw_working())
+        elif chance > 0.87:
+            self._change_machines([self._random.choice(used)], self._draw_fault())
+        elif chance > 0.8:
+            self._prepare_machine()  # an undo or an earlier export may bring it back
+        elif chance > 0.75:
+            self._export()
+
+    def _spread(self, condition: Condition, ips: list[str]) -> None:
+        """One machine gets a fault, and all others get it after the alert."""
+        self.counts["spreading faults"] += 1
+        seconds = NAME_ALERT_SECONDS if condition.only_name in NAMES[1:] else ALERT_SECONDS
+        for group in (ips[:1], ips[1:]):
+            self._change_machines(group, condition)
+            self._wait_for_message(seconds)
+
+    def _wait_for_message(self, seconds: int) -> None:
+        for _ in range(0, seconds, 5):
+            if self._stage.messages:
+                break
+            self._stage.wait(5)
+        self._stage.settle(checks_again=False)
+
+    def _draw_fault(self) -> Condition:
+        if self._random.random() < 0.35:
+            return Condition(self._random.choice(FAULTS_OF_ONE_NAME), self._random.choice(NAMES[:3]))
+        return Condition(self._random.choice(FAULTS))
+
+    def _draw_working(self) -> Condition:
+        return Condition(delay=self._random.choice([0, 0, 0, 0.5, 0.8]) * TIMEOUTS[self._within])
+
+    def _prepare_machine(self) -> str:
+        ip = self._random.choice(self._unused_ips() or IPS)
+        self._change_machines([ip], self._random.choice([self._draw_fault, self._draw_working])())
+        return ip
+
+    def _unused_ips(self) -> list[str]:
+        used = {address["endpoint"] for address in self._stage.scene().documents["addresses"].values()}
+        return [ip for ip in IPS if ip not in used]
+
+    def _change_machines(self, ips: Sequence[str], condition: Condition) -> None:
+        self._judge_messages()
+        self._steps.append(f"{', '.join(ips)}: {condition}")
+        self._stage.change_machines(ips, condition)
+        if not set(ips) <= set(self._unused_ips()):
+            self._stage.wait(TIMEOUTS[self._within])  # for the checks that began earlier
+            self._stage.settle()
+        self._judge_messages()
+
+    def _make_a_change(self, regrets: bool) -> bool:
+        """Draws changes until one is valid and changes something. Returns whether there is cause for regret."""
+        while True:
+            history = self._stage.drained, self._revisions, self._exports
+            operator = Operator(self._random, self._stage.scene(), *history, self._options, self._prepare_machine)
+            change = operator.undo(self._revisions[-1]) if regrets else operator.draw()
+            regrets = False
+            if change and (verdict := self._make(change)):
+                return verdict.kind != "passed"
+
+    def _make(self, change: Change) -> Verdict | None:
+        """Also makes a change that is refused, to see whether it is harmful."""
+        stage = self._stage
+        before = stage.scene()
+        revision = stage.revision
+        reply = self._terminal.make(change, refuses_harm=True)
+        if reply.outcome == "refused":
+            assert stage.revision == revision, f"seed {self.seed}: {change} was refused, but has written"
+            forced = self._terminal.make(change)
+            assert forced.outcome != "refused", f"seed {self.seed}: {change} was refused as a plain write"
+        if stage.revision == revision:
+            self.counts["invalid or empty drafts"] += 1
+            return None
+        self._revisions.append(stage.revision)
+        self._steps.append(f"revision {stage.revision}: {change}" + (" (forced)" if reply.outcome == "refused" else ""))
+        after = stage.settle(checks_again=not stage.scene().has_checks_of(before))
+        if reply.outcome == "refused":
+            verdict = judge_refused(reply, before, after, stage.load(new_pages(before, after[-1])))
+        else:
+            verdict = judge_passed(reply, before, after)
+        self.counts["incomplete trials"] += "trial_incomplete" in reply.warnings
+        self.counts["during a fault"] += any(before.errors[use.page] for use in before.uses())
+        self._record(verdict, before, reply.text)
+        if after[-1].failing_visits() - before.failing_visits() and self._random.random() < 0.3:
+            stage.wait(ALERT_SECONDS)  # nobody notices at once
+        return verdict
+
+    def _judge_messages(self) -> None:
+        while self._stage.messages:
+            message = self._stage.messages.pop(0)
+            self._steps.append(f"message: {message.text.splitlines()[0]}")
+            for verdict in self._message_judge.judge(message):
+                self._record(verdict, message.scene)
+        self._message_judge.note_repairs(self._stage.scene())
+
+    def _record(self, verdict: Verdict, scene: Scene, output: str = "") -> None:
+        self.counts[verdict.kind] += 1
+        if not verdict.complaint:
+            return
+        machines = [
+            f"{ip}: {machine.condition}" for ip, machine in self._stage.machines.items() if any(machine.condition)
+        ]
+        sections = {
+            "last steps": "\n".join(self._steps[-8:]),
+            "before": "\n".join(["; ".join(machines), *scene.summary()]),
+            "output": output.strip(),
+            verdict.kind: verdict.complaint,
+        }
+        paragraphs = [f"  {title}:\n{indent(text, '    ')}" for title, text in sections.items() if text]
+        command = f"make previews PAGES=1 SEED={self.seed} CHANGES={self.counts['changes']}"
+        self.failures.append("\n".join([command, *paragraphs]))
