@@ -81,6 +81,17 @@ def test_an_empty_node_takes_the_drains_of_an_export(run: Run, gtm: Client) -> N
     assert len(operations(gtm)) == 1
 
 
+@pytest.mark.parametrize(("order", "end"), ORDERS)
+def test_only_an_address_that_an_export_creates_gets_its_operation(run: Run, gtm: Client, order: str, end: str) -> None:
+    succeed(run, order)
+    succeed(run, "drain b --reason x")
+    export = succeed(run, "export")
+    for command in (end, "undrain b", "delete address a"):
+        succeed(run, command)
+    succeed(run, "apply -", export)
+    assert [body["name"] for body in operations(gtm)] == ["a"]
+
+
 def test_declared_drains_edited_series_and_drains_that_are_written_back_are_applied(run: Run, gtm: Client) -> None:
     succeed(run, WEEKLY)
     export = succeed(run, "export").replace("backup", "disks")

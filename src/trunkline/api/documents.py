@@ -142,7 +142,8 @@ async def apply_documents(
     request: Writing, prune: Prune = False, teams: Teams = (), expected: Expected = None
 ) -> Response:
     """Objects that are not sent stay as they are, unless `prune` is set. Exported overrides, silences and one-time
-    maintenance beside other objects are left out with a warning; to write them, omit their field `by`."""
+    maintenance beside other objects are left out with a warning, unless their address is created too; to write them,
+    omit their field `by`."""
     with operation(), gc_paused():
         change = await _read_apply(request.http, request.node, request.caller, teams, prune=prune)
         result = await request.submit(change, Precondition(store_revision=expected))

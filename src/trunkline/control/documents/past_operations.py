@@ -14,6 +14,7 @@ from trunkline.documents.document import Document
 from trunkline.documents.kind_names import OPERATIONS
 from trunkline.documents.maintenance import Maintenance
 from trunkline.documents.operations import has_ended, is_exported
+from trunkline.documents.pool import Address
 from trunkline.errors import Problem
 from trunkline.reasons.reason import Reason
 
@@ -23,11 +24,11 @@ def without_past_operations(
 ) -> tuple[list[Document], list[Problem]]:
     """The objects to write, and warnings about those that are left out.
 
-    Operations that are sent without any configuration are an order, and so are written. A node without addresses takes
-    them too, because it knows nothing newer.
+    Operations that are sent without any configuration are an order, and so are written. So are those of an
+    address that the objects create: the node knows nothing newer, and a drained server would get users.
     """
     has_configuration = any(document.kind not in OPERATIONS for document in documents)
-    skips_exported = has_configuration and bool(present.addresses)
+    created = {document.key for document in documents if document.kind == Address.kind} - present.addresses.keys()
     written = []
     warnings = []
     for document in documents:
@@ -36,9 +37,10 @@ def without_past_operations(
             continue
         place = f"{document.kind} {document.key}"
         stored = present.documents.get((document.kind, document.key))
+        is_restored = document.name in created and stored is None
         if has_ended(document, now) and (has_configuration or is_exported(document)):
             warnings.append(Problem(place, "", Reason("operation_ended")))
-        elif not (skips_exported and is_exported(document)):
+        elif is_restored or not (has_configuration and is_exported(document)):
             written.append(document)
         elif isinstance(document, Maintenance) and document.repeat:  # its schedule lasts; only its next start passes
             written.append(document.model_copy(update={"next_start": None}) if stored else document)
