@@ -53,7 +53,8 @@ def test_zone_files_with_other_names_in_a_folder_cause_a_warning() -> None:
     (path,) = read_paths([Path("all")])
     (warning,) = path.warnings
     assert str(warning) == (
-        "all: not read, because the name does not end in .zone: old/db.example.net (rename zone files)"
+        "all: not read, because the name does not end in .zone: old/db.example.net "
+        "(rename zone files, or move them away)"
     )
 
 

@@ -5,6 +5,7 @@ from pathlib import Path
 import pytest
 
 from trunkline.cli.files import read_paths, reading_warnings
+from trunkline.errors import DocumentError
 
 POOL = "pools: [{name: Web}]"
 ZONE = "$TTL 60\n@ SOA ns.example.org. hostmaster 1 3600 600 86400 60\n@ NS ns.example.org.\n"
@@ -22,6 +23,15 @@ ZONE = "$TTL 60\n@ SOA ns.example.org. hostmaster 1 3600 600 86400 60\n@ NS ns.e
         ({"zones": Path("missing")}, [], "zones: not read: No such file"),
         ({"self.yaml": Path("self.yaml")}, [], "self.yaml: not read"),
         ({".more.yaml": POOL, ".old/a.test.zone": ZONE}, [], "hidden: .more.yaml, .old/a.test.zone"),
+        ({".a.yaml": f"\ufeff{POOL}", ".b.yaml": f"{{{POOL}}}"}, [], "hidden: .a.yaml, .b.yaml"),
+        ({".a.yaml": f"  {POOL}", ".b.json": '\n{\t"pools": [{"name": "a"}]}'}, [], "hidden: .a.yaml, .b.json"),
+        ({".a.yaml": f"{POOL}\nnovelties: []", ".b.yaml": "pools: [{"}, [], "hidden: .a.yaml, .b.yaml"),
+        ({".a.yaml": "#\n" * 40_000 + POOL}, [], "hidden: .a.yaml"),
+        ({".a.yaml": POOL.encode("utf-16"), "logo.png": bytes(range(256))}, [], "hidden: .a.yaml"),
+        ({".prettierrc.json": '{"overrides": [{"files": "*"}]}', ".b.yml": "teams: [{name: a}]\nlabels: []"}, [], ""),
+        ({"README.md": f"# Zones\n{ZONE}", "test.sh": "#!/bin/sh\ndig a.test SOA +short"}, [], ""),
+        ({"a.txt": "; a dump\n\na.test. 60 IN SOA a. b. 1 2 3 4 5"}, [], "does not end in .zone: a.txt"),
+        ({"a.zone": ZONE, "a.zone.bak": ZONE, "._a.zone": "", ".#a.zone": Path("lock")}, ["a"], ""),
     ],
 )
 def test_each_visible_file_is_read_once(tmp_path: Path, entries: dict, zones: list[str], warning: str) -> None:
@@ -32,14 +42,19 @@ def test_each_visible_file_is_read_once(tmp_path: Path, entries: dict, zones: li
         if isinstance(content, Path):
             path.symlink_to(content)
         else:
-            path.write_text(content)
+            path.write_bytes(content if isinstance(content, bytes) else content.encode())
     parsed = read_paths([folder])
     assert [item.document.key for item in parsed] == ["Web", *zones]
     assert [warning in str(problem) for problem in reading_warnings(parsed)] == [True] * bool(warning)
+    if warning:
+        with pytest.raises(DocumentError, match="--prune would delete"):
+            read_paths([folder], prune=True)
+    else:
+        assert len(read_paths([folder], prune=True)) == len(parsed)
 
 
 def test_a_hidden_file_is_read_if_it_is_named(tmp_path: Path) -> None:
     (tmp_path / ".web.yaml").write_text(POOL)
     (tmp_path / "a.test.zone").write_text(ZONE)
-    parsed = read_paths([tmp_path, tmp_path / ".web.yaml"])
+    parsed = read_paths([tmp_path, tmp_path / ".web.yaml"], prune=True)
     assert (len(parsed), reading_warnings(parsed)) == (2, [])

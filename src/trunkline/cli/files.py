@@ -7,6 +7,7 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import replace
 from functools import partial
 from pathlib import Path
+from typing import TYPE_CHECKING
 
 import typer
 
@@ -26,6 +27,9 @@ from trunkline.errors import DocumentError, Problem
 from trunkline.reasons.reason import Reason, text
 from trunkline.runtime.memory import gc_paused
 
+if TYPE_CHECKING:
+    from trunkline.cli.newer_objects import NewerObjects
+
 _RECORD_OR_DIRECTIVE = re.compile(
     r"^(\$(TTL|ORIGIN|INCLUDE|GENERATE)\s|[^#:{\n]*\s(IN|\d+)\s+[A-Z][A-Z0-9]*\s)", re.MULTILINE
 )
@@ -35,13 +39,18 @@ _SECTION_START = re.compile(rf"""^\s*[{{"']*({"|".join(SECTIONS)})["']?\s*:""", 
 
 
 @gc_paused()
-def read_paths(paths: Sequence[Path], origin: str | None = None) -> tuple[ParsedDocument, ...]:
-    """All documents in these files and folders; raises DocumentError with the problems of all files."""
+def read_paths(
+    paths: Sequence[Path], origin: str | None = None, *, prune: bool = False, newer: NewerObjects | None = None
+) -> tuple[ParsedDocument, ...]:
+    """All documents in these files and folders; raises DocumentError with the problems of all files.
+
+    With `prune`, configuration that is not read is a problem. `newer` takes the objects that only the node understands.
+    """
     problems: list[Problem] = []
-    files, unread_warnings = find_files(paths, problems)
+    files, unread_warnings = find_files(paths, problems, prune=prune)
     zone_files = _zone_files(files, set(paths), origin)
     yaml_files = [path for path in files if path not in set(zone_files)]
-    parsed = list(_read_yaml(yaml_files, problems))
+    parsed = list(_read_yaml(yaml_files, problems, newer))
     views = {} if origin else zones_of_views(path.stem for path in zone_files)
     for path in zone_files:
         if decoded := _decode_file(path, problems, keep_bytes=True):
@@ -105,7 +114,9 @@ def _view_warnings(path: Path, views: Mapping[str, str], content: str) -> list[P
     return [Problem(name_of(path), "", Reason("zone_named_after_view", name=name, zone=views[name]))]
 
 
-def _read_yaml(files: Iterable[Path], problems: list[Problem]) -> tuple[ParsedDocument, ...]:
+def _read_yaml(
+    files: Iterable[Path], problems: list[Problem], newer: NewerObjects | None
+) -> tuple[ParsedDocument, ...]:
     texts = []
     warnings: list[Problem] = []
     misnamed_zone_files = []
@@ -125,15 +136,24 @@ def _read_yaml(files: Iterable[Path], problems: list[Problem]) -> tuple[ParsedDo
     for name in misnamed_zone_files:
         remedy = "name its zone: --origin example.com, or rename it to example.com.zone"
         problems.append(Problem(name, "", text("looks like a zone file, not like YAML", remedy)))
+    try:
+        return _with_warnings(_parse_texts(texts, newer), warnings)
+    except DocumentError as error:
+        problems += error.problems
+        return ()
+
+
+def _parse_texts(texts: Sequence[tuple[str, str]], newer: NewerObjects | None) -> tuple[ParsedDocument, ...]:
     from trunkline.cli.progress import SLOW_TEXT_LENGTH, progress_bar  # slow to import
 
     total_length = sum(len(content) for _, content in texts)
     try:
         with progress_bar(is_needed=total_length >= SLOW_TEXT_LENGTH) as progress:
-            return _with_warnings(read_texts(texts, partial(progress, "reading files")), warnings)
-    except DocumentError as error:
-        problems += error.problems
-        return ()
+            return read_texts(texts, partial(progress, "reading files"))
+    except DocumentError as refusal:
+        if newer is None:
+            raise
+        return newer.take_from(texts, refusal)
 
 
 def _decode_file(path: Path, problems: list[Problem], *, keep_bytes: bool = False) -> Decoded | None:

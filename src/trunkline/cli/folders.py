@@ -1,4 +1,4 @@
-"""Finds the configuration files in folders, and warns of those that are not read."""
+"""Finds the configuration files in folders, and reports those that are not read."""
 
 from __future__ import annotations
 
@@ -12,7 +12,11 @@ import typer
 
 from trunkline.cli.limited_file import STDIN
 from trunkline.documents.kinds import SECTIONS
-from trunkline.errors import Problem
+from trunkline.documents.reading.decode import decode_text
+from trunkline.documents.reading.json_errors import ascii_punctuation
+from trunkline.documents.reading.json_text import read_json
+from trunkline.documents.reading.text_length import MAX_BODY
+from trunkline.errors import DocumentError, Problem
 from trunkline.reasons.reason import text
 
 ZONE_SUFFIX = ".zone"
@@ -22,15 +26,24 @@ MAX_LISTED_FILES = 5
 """A warning lists at most this many ignored files."""
 
 SEARCH_BYTES = 65_536
-"""How many bytes at the start of an ignored file are searched for an SOA record, or for sections."""
+"""How many bytes at the start of an ignored file are searched for an SOA record."""
 
-_SOA = re.compile(rb"^[^;\n]*\sSOA\s", re.MULTILINE | re.IGNORECASE)
-_TOP_KEY = re.compile(rb'(?:^|\A\{\s*")([\w-]+)"?:', re.MULTILINE)
-"""Each outermost key of YAML, or the first key of JSON."""
+NEVER_CONFIGURATION = (".git", "lost+found")
+
+COMMON_SECTIONS = frozenset({"teams", "settings", "lines", "overrides"})
+"""The files of other programs have such lists too, as .github/settings.yml and .eslintrc.json do."""
+
+_SOA = re.compile(r"^[^;\n]*\sSOA\s", re.MULTILINE | re.IGNORECASE)
+_ZONE_START = re.compile(r"(\s*;.*)*+\s*+(\$|([\w@*.-]+\s+)?(\d\w*|IN|SOA)\s)", re.IGNORECASE)
+"""Comments, and then a directive or a record. A README or a script that mentions an SOA record begins otherwise."""
+_SECTION = rf"""["']?({"|".join(SECTIONS)})["']?\s*[:\N{{FULLWIDTH COLON}}]"""
 
 
-def find_files(paths: Sequence[Path], problems: list[Problem]) -> tuple[list[Path], list[Problem]]:
-    """The files to read, each once, and warnings about the others. An empty folder adds to `problems`."""
+def find_files(paths: Sequence[Path], problems: list[Problem], *, prune: bool) -> tuple[list[Path], list[Problem]]:
+    """The files to read, each once, and warnings about the others. An empty folder adds to `problems`.
+
+    With `prune`, so does configuration that is not read, because its objects would be deleted.
+    """
     files: dict[tuple[str, str], Path] = {}
     folders = []
     for path in paths:
@@ -48,7 +61,11 @@ def find_files(paths: Sequence[Path], problems: list[Problem]) -> tuple[list[Pat
             zone = file.stem if file.suffix == ZONE_SUFFIX else ""  # links let several zones share a file
             files.setdefault((os.path.realpath(file), zone), file)
     real_paths = {real_path for real_path, _ in files}
-    return list(files.values()), [warning for folder in folders for warning in folder.warnings(real_paths)]
+    warnings = [warning for folder in folders for warning in folder.warnings(real_paths)]
+    if prune and warnings:
+        refusal = text("--prune would delete the objects in files that are not read, so nothing was changed")
+        problems += [*warnings, Problem("", "", refusal)]
+    return list(files.values()), warnings
 
 
 class _Folder:
@@ -76,21 +93,25 @@ class _Folder:
 
     def _add_entries(self, folder: Path) -> None:
         for entry in sorted(folder.iterdir()):
-            if not entry.name.startswith("."):
+            if entry.name in NEVER_CONFIGURATION:
+                continue
+            if entry.name.startswith("."):
+                self._hidden += sorted(file for file in _in_and_below(entry) if file.suffix in SUFFIXES)
+            else:
                 self._add(entry)
-            elif entry.name != ".git":
-                below = (Path(parent, name) for parent, _, names in os.walk(entry) for name in names)
-                self._hidden += sorted(file for file in (entry, *below) if file.suffix in SUFFIXES)
 
     def warnings(self, read_paths: Container[str]) -> Iterator[Problem]:
         """Warns of what may be configuration, but is not among the real paths that are read."""
         yield from self._failures
-        # Zone files have an SOA record; files for $INCLUDE do not.
-        misnamed = [file for file in self.files if file.suffix not in SUFFIXES and _SOA.search(_start_of(file))]
+        misnamed = list(filter(_is_misnamed_zone, self.files))
         hidden = list(filter(_is_configuration, self._hidden))
         for files, cause, remedy in (
-            (misnamed, f"the name does not end in {ZONE_SUFFIX}", "rename zone files"),
-            (hidden, "the file or its folder is hidden", "to read such a file, name it in the command"),
+            (misnamed, f"the name does not end in {ZONE_SUFFIX}", "rename zone files, or move them away"),
+            (
+                hidden,
+                "the file or its folder is hidden",
+                "name such a file in the command, or move it away",
+            ),
         ):
             names = [str(file.relative_to(self._path)) for file in files if os.path.realpath(file) not in read_paths]
             name_list = ", ".join(names[:MAX_LISTED_FILES])
@@ -100,16 +121,55 @@ class _Folder:
                 yield Problem(str(self._path), "", text(f"not read, because {cause}: {name_list}", remedy))
 
 
-def _is_configuration(path: Path) -> bool:
-    keys = {key.decode() for key in _TOP_KEY.findall(_start_of(path))}
-    return path.suffix == ZONE_SUFFIX or (bool(keys) and keys <= SECTIONS.keys())
+def _in_and_below(path: Path) -> Iterator[Path]:
+    yield path
+    for parent, _, names in os.walk(path):
+        yield from (Path(parent, name) for name in names)
 
 
-def _start_of(path: Path) -> bytes:
+def _is_misnamed_zone(path: Path) -> bool:
+    """Zone files have an SOA record; files for $INCLUDE do not. A copy, as a.zone.bak beside a.zone, does not count."""
+    zone, suffix, _ = path.name.rpartition(ZONE_SUFFIX)
     try:
-        if not path.is_file():
-            return b""
-        with path.open("rb") as file:
-            return file.read(SEARCH_BYTES)
+        if path.suffix in SUFFIXES or (suffix and path.with_name(zone + suffix).is_file()):
+            return False
+        content = _start_of(path, SEARCH_BYTES)
     except OSError:
-        return b""
+        return False
+    return bool(_ZONE_START.match(content) and _SOA.search(content))
+
+
+def _is_configuration(path: Path) -> bool:
+    """Whether a hidden file may have objects. One that cannot be opened may."""
+    try:
+        if not path.is_file() or path.name.startswith("._"):  # an editor's lock, or attributes from macOS
+            return False
+        return path.suffix == ZONE_SUFFIX or _has_objects(_start_of(path, MAX_BODY))
+    except OSError:
+        return True
+
+
+def _has_objects(content: str) -> bool:
+    if not re.search(_SECTION, content):  # spares most files the parser
+        return False
+    from trunkline.documents.reading.yaml_text import read_yaml  # slow to import
+
+    try:
+        data = read_json(content) or read_yaml("", ascii_punctuation(content))
+    except DocumentError:
+        data = None
+    if not isinstance(data, dict):
+        return bool(re.search(rf"(^|\A\s*{{\s*){_SECTION}", content, re.MULTILINE))
+    sections = {section for section in SECTIONS if _is_list_of_objects(section, data.get(section))}
+    return bool(sections if data.keys() <= SECTIONS.keys() else sections - COMMON_SECTIONS)
+
+
+def _is_list_of_objects(section: str, value: object) -> bool:
+    """All objects but the settings need a name."""
+    items = value if isinstance(value, list) else ()
+    return any(isinstance(item, dict) and ("name" in item or section == "settings") for item in items)
+
+
+def _start_of(path: Path, size: int) -> str:
+    with path.open("rb") as file:
+        return decode_text(file.read(size))

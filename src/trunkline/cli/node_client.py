@@ -16,7 +16,7 @@ from trunkline.cli.errors import print_error
 from trunkline.cli.node_address import POLL_INTERVAL, START_TIMEOUT, NodeAddress
 from trunkline.client import ONCE, Client, Json
 from trunkline.client.json_results import join
-from trunkline.errors import NotTrunkline, Problem, StoreUnreadable, Unreachable
+from trunkline.errors import NotFound, NotTrunkline, Problem, StoreUnreadable, Unreachable
 from trunkline.reasons.reason import Reason, reason_of
 from trunkline.runtime.trusted_authority import CERTIFICATE_REFUSALS
 
@@ -33,6 +33,13 @@ STARTING_CODES = "store_not_open", "documents_not_read"
 
 LONG_POLL_PATH = "/v1/changes"
 """This route responds only when something changes, so a slow response is normal."""
+
+MISSING_ROUTE = "there is no route "
+"""How nodes of all releases begin the error for an unknown path."""
+
+
+class NodeTooOld(NotFound):
+    """The node lacks a route that the command needs."""
 
 
 class NodeTooSlow(Unreachable):
@@ -72,6 +79,10 @@ class NodeClient(Client):
         while True:
             try:
                 return self._request_with_notice(method, path, **options)
+            except NotFound as error:
+                if str(error).startswith(MISSING_ROUTE):
+                    raise NodeTooOld(Reason("node_is_older", path=path)) from None
+                raise
             except StoreUnreadable as error:
                 if reason_of(error).code not in STARTING_CODES or time.monotonic() > deadline:
                     raise

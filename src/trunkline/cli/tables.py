@@ -226,12 +226,13 @@ def _channel_titles(bodies: Iterable[Json]) -> str:
 def _maintenance(rows: Iterable[Json]) -> RenderableType:
     """Planned maintenance. A series has the times of its next occurrence."""
     from trunkline.documents.maintenance import Maintenance  # slow to import
+    from trunkline.documents.reading.newer import read_known_fields
 
     result = output.table(
         "address", output.time_column("starts"), output.time_column("ends"), "repeats", "by", "reason"
     )
     for row in rows:
-        planned = Maintenance.model_validate(row, extra="ignore")
+        planned = read_known_fields(Maintenance, row)
         starts, ends = map(output.time_cell, planned.upcoming)
         repeats = f"{planned.repeat}, {planned.time_zone}" if planned.repeat else ""
         result.add_row(planned.name, starts, ends, repeats, planned.by, planned.reason)

@@ -11,6 +11,7 @@ from typing import TYPE_CHECKING
 from trunkline.cli.limited_file import name_of, read_limited
 from trunkline.documents.document import Document
 from trunkline.documents.reading.decode import decode_text
+from trunkline.documents.reading.newer import read_if_known
 from trunkline.documents.reading.read import ParsedDocument
 from trunkline.documents.zones.secondary_zone import has_only_settings, with_records
 from trunkline.documents.zones.zone import Zone
@@ -19,7 +20,8 @@ from trunkline.errors import DocumentError, NotFound, Problem
 from trunkline.reasons.reason import Reason
 
 if TYPE_CHECKING:
-    from trunkline.client import Client
+    from trunkline.cli.newer_objects import NewerObjects
+    from trunkline.client import Client, Json
 
 MAX_SINGLE_REQUESTS = 100
 """Up to this many zones are fetched from the node one by one. For more, the list of all zones is fetched."""
@@ -63,8 +65,11 @@ def _joined(file: ParsedDocument, settings: ParsedDocument) -> ParsedDocument:
     return ParsedDocument(zone, locate, (*file.warnings, *settings.warnings))
 
 
-def documents_to_apply(client: Client, parsed: Iterable[ParsedDocument], *, is_part: bool = False) -> list[Document]:
-    """The documents to send. A zone from a zone file keeps the stored fields that a zone file cannot contain.
+def documents_to_apply(
+    client: Client, parsed: Iterable[ParsedDocument], newer: NewerObjects, *, is_part: bool = False
+) -> list[Document]:
+    """The documents to send. A zone from a zone file keeps the stored fields that a zone file cannot contain. If this
+    release does not know them all, `newer` takes the zone.
 
     Raises DocumentError for a zone with an empty list of records, unless the files have only the part of a team. An
     empty list would be left out of the request, so the node would keep the zone's old records.
@@ -82,25 +87,36 @@ def documents_to_apply(client: Client, parsed: Iterable[ParsedDocument], *, is_p
     documents = []
     for item in parsed:
         document = item.document
-        if item.only_records and isinstance(document, Zone) and document.key in stored_zones:
-            document = keep_fields(document, stored_zones[document.key])
-        documents.append(document)
+        if not (item.only_records and isinstance(document, Zone)):
+            documents.append(document)
+        elif settings := newer.zone_settings(document.key):
+            settings["records"] = _records_of(document)
+        elif document.key not in stored_zones:
+            documents.append(document)
+        elif stored := read_if_known(Zone, stored_zones[document.key]):
+            documents.append(keep_fields(document, stored))
+        else:
+            newer.add("zones", stored_zones[document.key] | {"records": _records_of(document)})
     return documents
+
+
+def _records_of(zone: Zone) -> list[Json]:
+    return [record_set.without_defaults() for record_set in zone.records]
 
 
 def _is_empty(zone: Zone) -> bool:
     return not (zone.records or zone.primaries or has_only_settings(zone))
 
 
-def _stored_zones(client: Client, names: Sequence[str]) -> Mapping[str, Zone]:
+def _stored_zones(client: Client, names: Sequence[str]) -> Mapping[str, Json]:
     if len(names) > MAX_SINGLE_REQUESTS:
         wanted_names = set(names)
         bodies = client.list(Zone.kind).body
-        return {body["name"]: Zone.model_validate(body) for body in bodies if body["name"] in wanted_names}
+        return {body["name"]: body for body in bodies if body["name"] in wanted_names}
     zones = {}
     for name in names:
         with suppress(NotFound):
-            zones[name] = Zone.model_validate(client.get(Zone.kind, name).body)
+            zones[name] = client.get(Zone.kind, name).body
     return zones
 
 

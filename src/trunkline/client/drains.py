@@ -53,8 +53,9 @@ def _harmed(plan: Plan) -> list[tuple[object, ...]]:
 def planned_maintenance(client: DocumentClient) -> list[Maintenance]:
     """All planned maintenance. Fields that only a newer node knows are ignored."""
     from trunkline.documents.maintenance import Maintenance  # slow to import
+    from trunkline.documents.reading.newer import read_known_fields
 
-    return [Maintenance.model_validate(body, extra="ignore") for body in client.list(Maintenance.kind).body]
+    return [read_known_fields(Maintenance, body) for body in client.list(Maintenance.kind).body]
 
 
 def _overlaps(planned: Maintenance, occurrences: Sequence[Occurrence]) -> bool:

@@ -14,11 +14,15 @@ from trunkline.compare.other_server import Question
 from trunkline.compare.records import NODATA, Answer, Record, endpoint_record, read_record
 from trunkline.documents.config import Config
 from trunkline.documents.dns_name import parse_name, with_parents
-from trunkline.documents.reading.read import read_data
+from trunkline.documents.kinds import SECTIONS
+from trunkline.documents.reading.newer import read_known_fields
 from trunkline.documents.zones.zone import Zone
 from trunkline.errors import NotFound
 from trunkline.reasons.reason import Reason
 from trunkline.results.diagnostics import Explanation
+
+ANSWER_SECTIONS = ("zones", "addresses", "pools", "access_domains")
+"""The sections that a comparison needs."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -57,7 +61,9 @@ class ThisNode:
 
     def __init__(self, client: Client, zone: str) -> None:
         exported = client.documents(secrets=False).body
-        self.config = Config.of(parsed.document for parsed in read_data(exported, "the node"))
+        self.config = Config.of(
+            read_known_fields(SECTIONS[section], body) for section in ANSWER_SECTIONS for body in exported[section]
+        )
         if zone not in self.config.zones:
             raise NotFound(Reason("node_without_zone", zone=zone))
         self._zone = self.config.zones[zone]

@@ -7,7 +7,7 @@ from collections.abc import Callable, Iterator, Sequence
 from contextlib import contextmanager
 from functools import partial
 from pathlib import Path
-from typing import TYPE_CHECKING, Annotated, TypeVar
+from typing import TYPE_CHECKING, Annotated, Any, TypeVar
 
 import typer
 
@@ -21,14 +21,14 @@ from trunkline.errors import DocumentError
 from trunkline.runtime.memory import gc_paused
 
 if TYPE_CHECKING:
-    from trunkline.documents.document import Document
     from trunkline.documents.reading.read import ParsedDocument
     from trunkline.results.documents import ApplyResult, Plan
     from trunkline.results.harm import Harm
 
 R = TypeVar("R", bound="ApplyResult | Plan")
 
-Send = Callable[[list["Document"]], R]
+Sections = dict[str, list[Any]]
+Send = Callable[[Sections], R]
 """Sends documents to the node, to apply or plan them, and returns its result."""
 Parsed = tuple["ParsedDocument", ...]
 
@@ -80,13 +80,15 @@ def apply(
     session.refuse_without_token()
     confirmed: Harm | None = None
 
-    def send(documents: list[Document]) -> ApplyResult:
+    def send(sections: Sections) -> ApplyResult:
         nonlocal confirmed
-        make_plan = partial(_plan, session, documents, prune=prune, teams=teams)
-        with confirm_harm(make_plan, yes=yes, refuse=refuse_harm) as confirmed, waiting_for_node(len(documents)):
-            return session.client.apply(documents, why=reason, prune=prune, expected=if_revision, teams=teams or ())
+        make_plan = partial(_plan, session, sections, prune=prune, teams=teams)
+        with confirm_harm(make_plan, yes=yes, refuse=refuse_harm) as confirmed, waiting_for_node(_count(sections)):
+            return session.client.apply(sections, why=reason, prune=prune, expected=if_revision, teams=teams or ())
 
-    result, parsed = _send_files(session, paths, origin, send, is_part=bool(teams), with_overrides=with_overrides)
+    result, parsed = _send_files(
+        session, paths, origin, send, prune=prune, is_part=bool(teams), with_overrides=with_overrides
+    )
     locate = partial(with_source_lines, parsed=parsed)
     print_change(session, result, wait, partial(render_applied, locate=locate), confirmed)
 
@@ -110,7 +112,9 @@ def plan(
 
     session.refuse_without_token()
     send = partial(_plan, session, prune=prune, teams=teams)
-    result, parsed = _send_files(session, paths, origin, send, is_part=bool(teams), with_overrides=with_overrides)
+    result, parsed = _send_files(
+        session, paths, origin, send, prune=prune, is_part=bool(teams), with_overrides=with_overrides
+    )
     locate = partial(with_source_lines, parsed=parsed)
     print_harm(result.harm)
     session.print(result, render_plan(result, locate, list_all=list_all))
@@ -118,29 +122,43 @@ def plan(
         raise typer.Exit(HAS_CHANGES)
 
 
-def _plan(session: Session, documents: list[Document], *, prune: bool, teams: Sequence[str] | None) -> Plan:
+def _plan(session: Session, sections: Sections, *, prune: bool, teams: Sequence[str] | None) -> Plan:
     from trunkline.cli.progress import waiting_for_node  # slow to import
 
-    with waiting_for_node(len(documents)):
-        return session.client.plan(documents, prune=prune, teams=teams or ())
+    with waiting_for_node(_count(sections)):
+        return session.client.plan(sections, prune=prune, teams=teams or ())
+
+
+def _count(sections: Sections) -> int:
+    return sum(map(len, sections.values()))
 
 
 def _send_files(
-    session: Session, paths: Sequence[Path], origin: str | None, send: Send[R], *, is_part: bool, with_overrides: bool
+    session: Session,
+    paths: Sequence[Path],
+    origin: str | None,
+    send: Send[R],
+    *,
+    prune: bool,
+    is_part: bool,
+    with_overrides: bool,
 ) -> tuple[R, Parsed]:
     """Sends the objects in the files. Returns the node's result and the parsed objects. The caller needs the parsed
     objects to add file and line to warnings."""
     from trunkline.cli.files import read_paths, reading_warnings  # slow to import
+    from trunkline.cli.newer_objects import NewerObjects
     from trunkline.cli.zone_files import documents_to_apply
     from trunkline.documents.operations import as_declared
 
-    parsed = read_paths(paths, origin)
+    newer = NewerObjects(session.client)
+    parsed = read_paths(paths, origin, prune=prune, newer=newer)
     with problems_located(parsed):
-        documents = documents_to_apply(session.client, parsed, is_part=is_part)
+        documents = documents_to_apply(session.client, parsed, newer, is_part=is_part)
         if with_overrides:
             now = time.time()
             documents = [as_declared(document, now) for document in documents]
-        result = send(documents)
+            newer.declare_operations(now)
+        result = send(newer.sections_with(documents, is_part=is_part))
     warnings = (*reading_warnings(parsed), *result.warnings)
     return session.client.replace(result, warnings=warnings), parsed
 
@@ -149,8 +167,10 @@ def _send_files(
 def problems_located(parsed: Parsed) -> Iterator[None]:
     """Adds file and line to the problems that the node reports within this block."""
     from trunkline.cli.files import with_source_lines  # slow to import
+    from trunkline.cli.newer_objects import with_upgrade_advice
 
     try:
         yield
     except DocumentError as error:
-        raise DocumentError(with_source_lines(error.problems, parsed)) from None
+        problems = map(with_upgrade_advice, error.problems)
+        raise DocumentError(with_source_lines(problems, parsed)) from None

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import marshal
 import re
+from collections.abc import Iterator
 from functools import lru_cache
 from typing import Annotated, Any
 
@@ -15,6 +16,7 @@ from trunkline.cli.kinds import names_of
 from trunkline.cli.output_encoding import print_data
 from trunkline.cli.session import Session, print_json
 from trunkline.client import Json, sections_of
+from trunkline.documents.kind_names import SECTION_OF
 from trunkline.runtime.memory import gc_paused
 
 WithoutSecrets = Annotated[
@@ -52,14 +54,25 @@ def export(session: Session, without_secrets: WithoutSecrets = False, teams: Tea
 
 def sections_to_yaml(sections: Json) -> str:
     """The text of a YAML file for documents by section, as the node returns them."""
-    from trunkline.documents.reading.read import read_data  # slow to import
-
-    documents = [parsed.document for parsed in read_data(sections, "the node")]
+    newer_sections = [section for section in sections if section not in SECTION_OF.values()]
     texts = []
-    for section, bodies in sections_of(documents).items():
-        items = "".join(map(_list_item, bodies))
-        texts.append(f"{section}:\n{items}")
+    for section in (*SECTION_OF.values(), *newer_sections):
+        if bodies := sections.get(section):
+            items = "".join(_list_items(section, bodies))
+            texts.append(f"{section}:\n{items}")
     return "\n".join(texts)
+
+
+def _list_items(section: str, bodies: list[Json]) -> Iterator[str]:
+    """The objects without their defaults. One that only a newer node understands stays as the node has sent it."""
+    from trunkline.documents.kinds import SECTIONS  # slow to import
+    from trunkline.documents.reading.newer import read_if_known
+
+    model = SECTIONS.get(section)
+    documents = [read_if_known(model, body) if model else None for body in bodies]
+    short_bodies = iter(sections_of(filter(None, documents)).get(section, ()))
+    for document, body in zip(documents, bodies, strict=True):
+        yield _list_item(next(short_bodies)) if document else to_yaml([body])
 
 
 def _list_item(body: Json) -> str:

@@ -261,15 +261,17 @@ def _read_one(client: NodeClient, kind: str, key: str) -> tuple[Json, Output]:
     return result, chain(_render_one(kind, fetched, status, failover, price), render_loads(loads or Loads()))
 
 
-def _failover_time(client: Client, monitor: Json) -> Reason:
-    if monitor.get("retry_interval"):  # only the node knows whether all agents use it
+def _failover_time(client: Client, monitor: Json) -> Reason | None:
+    from trunkline.documents.failover_time import monitor_failover  # slow to import
+    from trunkline.documents.monitors.monitor import Monitor
+    from trunkline.documents.reading.newer import read_if_known
+
+    known = read_if_known(Monitor, monitor)  # type: ignore[type-abstract]  # it picks the class of the protocol
+    if known is None or monitor.get("retry_interval"):  # only the node knows whether all agents use that interval
         status = _status(client, "monitor", monitor["name"])
         if isinstance(status, MonitorStatus) and status.failover:
             return status.failover
-    from trunkline.documents.failover_time import monitor_failover  # slow to import
-    from trunkline.documents.monitors.monitor import Monitor
-
-    return monitor_failover(Monitor.model_validate(monitor))
+    return monitor_failover(known) if known else None
 
 
 def _price(client: Client, address: str) -> Reason | None:

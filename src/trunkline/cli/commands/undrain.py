@@ -22,6 +22,7 @@ from trunkline.cli.addresses import (
 )
 from trunkline.cli.change_output import brief_warnings, effect_of, print_change, render_moves
 from trunkline.cli.harm import RefuseHarm, Yes, confirm_harm, previewing, print_harm
+from trunkline.cli.node_client import NodeTooOld
 from trunkline.cli.options import AllNodes, DryRun
 from trunkline.cli.options import Reason as ReasonOption
 from trunkline.cli.output import Output
@@ -35,9 +36,6 @@ from trunkline.results.documents import ApplyResult, ChangeKind, DocumentChange,
 
 if TYPE_CHECKING:
     from trunkline.documents.maintenance import Maintenance
-
-MISSING_ROUTE = "there is no route "
-"""The beginning of the error that a node of an earlier release returns for a route that it lacks."""
 
 
 def undrain(
@@ -74,8 +72,8 @@ def undrain(
     try:
         with previewing(yes=yes, refuse=refuse_harm, dry_run=dry_run):
             plan = make_plan()
-    except NotFound as error:
-        if refuse_harm or tag or untagged or not str(error).startswith(MISSING_ROUTE):
+    except NodeTooOld:
+        if refuse_harm or tag or untagged:
             raise
         kind = "maintenance" if planned or series else "override"
         _undrain_on_older_node(session, names, kind, reason, dry_run=dry_run, wait=wait)

@@ -99,6 +99,30 @@ def _read_texts(texts: Sequence[tuple[str, str]], progress: Progress) -> tuple[P
     return read_raw(raw_documents(), problems)
 
 
+def split_texts(texts: Iterable[tuple[str, str]]) -> tuple[tuple[ParsedDocument, ...], list[RawDocument]]:
+    """The valid documents in the texts, and the data of all others, also of unknown sections.
+
+    Raises DocumentError for wrong syntax and for duplicates.
+    """
+    valid = []
+    others = []
+    for source, text in texts:
+        for raw in _raw_from_text(source, text, any_section=True):
+            if raw.section in SECTIONS and _is_valid(raw):
+                valid.append(raw)
+            else:
+                others.append(raw)
+    return read_raw(valid), others
+
+
+def _is_valid(raw: RawDocument) -> bool:
+    try:
+        read_raw([raw])
+    except DocumentError:
+        return False
+    return True
+
+
 def read_data(data: Any, source: str = "body") -> tuple[ParsedDocument, ...]:
     """All documents in parsed data: a mapping of sections to lists of documents."""
 
@@ -218,20 +242,20 @@ def suggest_similar(word: str, known: Sequence[str]) -> Reason:
     return Reason("did_you_mean", name=similar_words[0]) if similar_words else Reason("valid", names=tuple(known))
 
 
-def _raw_from_text(source: str, text: str) -> Iterator[RawDocument]:
+def _raw_from_text(source: str, text: str, *, any_section: bool = False) -> Iterator[RawDocument]:
     from trunkline.documents.reading.yaml_text import YamlLines, read_yaml  # slow to import
 
     data = read_json(text) or read_yaml(source, text)
-    return iter(()) if data is None else _raw_from_sections(data, YamlLines(source, text))
+    return iter(()) if data is None else _raw_from_sections(data, YamlLines(source, text), any_section=any_section)
 
 
-def _raw_from_sections(data: Any, locate: Callable[[Path], str]) -> Iterator[RawDocument]:
+def _raw_from_sections(data: Any, locate: Callable[[Path], str], *, any_section: bool = False) -> Iterator[RawDocument]:
     if not isinstance(data, Mapping):
         reason = Reason("not_sections", given=short_repr(data), names=tuple(SECTIONS))
         raise DocumentError([Problem(locate(()), "", reason)])
     problems = []
     for section, value in data.items():
-        if section not in SECTIONS:
+        if section not in SECTIONS and not (any_section and value):
             reason = Reason("unknown_section", remedy=suggest_similar(str(section), tuple(SECTIONS)))
             problems.append(Problem(locate((section,)), str(section), reason))
         elif value is not None and not isinstance(value, list):
