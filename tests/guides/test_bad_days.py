@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import subprocess
 import sys
 from collections.abc import Iterator
 from pathlib import Path
@@ -12,8 +11,9 @@ import pytest
 from tests.guides.hosts import FIRST, SECOND, Hosts, installed_hosts
 from tests.guides.lost_nodes import lose_all_nodes_and_restore
 from tests.guides.machine import Machine
-from tests.guides.pages import PAGES, ROOT
+from tests.guides.pages import PAGES
 from tests.guides.reader import Reader
+from tests.support.releases import source_of
 
 pytestmark = pytest.mark.needs_root
 
@@ -30,13 +30,7 @@ def hosts(machine: Machine, tmp_path: Path) -> Iterator[Hosts]:
 @pytest.fixture
 def earlier_release(tmp_path: Path) -> str:
     """The command `trunkline` of that release."""
-    archive = subprocess.run(["git", "archive", EARLIER_RELEASE, "src"], cwd=ROOT, capture_output=True, check=False)
-    if archive.returncode:
-        pytest.skip(f"needs the commit {EARLIER_RELEASE}")
-    subprocess.run(["tar", "--extract"], cwd=tmp_path, input=archive.stdout, check=True)
-    for engine in ROOT.glob("src/trunkline/*.so"):
-        (tmp_path / "src" / "trunkline" / engine.name).symlink_to(engine)
-    return f"PYTHONPATH={tmp_path}/src {sys.executable} -m trunkline"
+    return f"PYTHONPATH={source_of(EARLIER_RELEASE, tmp_path)} {sys.executable} -m trunkline"
 
 
 def test_all_nodes_are_restored_from_an_earlier_release_after_a_promotion(earlier_release: str, hosts: Hosts) -> None:
