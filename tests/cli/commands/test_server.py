@@ -134,8 +134,8 @@ def test_mistakes_and_dry_runs_change_nothing(do, gtm):
     before = configuration(gtm)
     for command, exit_code, text in [
         (f"server add new {DEAD} --beside mobile-1 --dry-run", 0, "gets a worse response"),
-        (f"server add new {BROKEN} --beside mobile-1 --refuse-harm", 14, "a server that does not serve them"),
-        (f"server set mobile-1 {BROKEN} --refuse-harm", 14, "a server that does not serve them"),
+        (f"server add new {BROKEN} --beside mobile-1 --refuse-harm", 14, "a faulty server"),
+        (f"server set mobile-1 {BROKEN} --refuse-harm", 14, "a faulty server"),
         (f"set address 'www Mobile 1' endpoint={BROKEN} --refuse-harm", 14, "HTTP 502"),
         (f"server set mobile-1 {TELECOM}", 3, "belongs to the server telecom-1"),
         ("server set mobile-1 ::1", 3, "no address that ::1 could replace"),

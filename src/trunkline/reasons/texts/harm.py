@@ -48,11 +48,11 @@ TEXTS = {
         "{count:,} 个域名将" + _LINES + "使用没有 IP 地址的主机" + _TYPES + _PARTLY + _RATE,
     ),
     "trial_name_gets_worse": Text(
-        "{name} will be answered with a server that does not serve it" + _OF_ONE + "; {cause}",
+        "{name} will be answered with a faulty server" + _OF_ONE + "; {cause}",
         "{name} 将" + _LINES + "解析到无法正常提供服务的服务器" + _TYPES + _RATE + "；{cause}",
     ),
     "trial_names_get_worse": Text(
-        "{count:,} names will be answered with a server that does not serve them" + _OF_MANY + "; {cause}",
+        "{count:,} names will be answered with a faulty server" + _OF_MANY + "; {cause}",
         "{count:,} 个域名将" + _LINES + "解析到无法正常提供服务的服务器" + _TYPES + _PARTLY + _RATE + "；{cause}",
     ),
     "trial_name_loses_check": Text(
