@@ -153,6 +153,10 @@ BENCHMARKS = {
         "instructions for a sticky answer, as a ratio to plain weights (needs valgrind); fails above 1.05",
         "python -m sticky",
     ),
+    "trial": Benchmark(
+        "what the trial adds to a plan with 10,000 silent addresses, and to a drain beside it",
+        "python -m trial",
+    ),
     "weak-points": Benchmark(
         "the CPU time of simulate --each for 10,000 names on 20 sites; fails above 10 s, or 30 s with spill-over",
         "python -m weak_points",
