@@ -6,11 +6,12 @@ import asyncio
 import ssl
 from typing import NamedTuple
 
-from tests.previews.pages.machines import AUTHORITY, page_of
+from tests.previews.pages.machines import AUTHORITY, CURVE, page_of
 
 PATIENCE = 5.0
 
 _TLS = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
+_TLS.set_ecdh_curve(CURVE)
 AUTHORITY.configure_trust(_TLS)
 
 

@@ -17,6 +17,9 @@ NAMES = tuple(f"{label}.example.com" for label in ("www", "shop", "pay", "api", 
 IPS = tuple(f"127.0.1.{number}" for number in range(1, 9))
 STATUS_OF_PATH = {"/": 200, "/health": 200, "/retired": 502}
 
+CURVE = "prime256v1"
+"""Handshakes take most of the time of a story, and the default curve can cost twice as much."""
+
 AUTHORITY = trustme.CA()
 _INTERMEDIATE = AUTHORITY.create_child_ca()
 
@@ -51,6 +54,7 @@ class Machine:
         self.condition = Condition("off")
         self.tls = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
         self.tls.num_tickets = 0
+        self.tls.set_ecdh_curve(CURVE)
         self.tls.sni_callback = self._choose_certificate
         self._ip = ip
         self._ports = ports
