@@ -32,6 +32,8 @@ from trunkline.documents.token import Token
 from trunkline.documents.warn import warn
 from trunkline.health.delegation import BROKEN, FAULTY, Fault, Observation
 from trunkline.health.observation import Task
+from trunkline.health.site_survey import SiteFault, SiteSurvey
+from trunkline.health.symptoms import Symptom
 from trunkline.health.unexpected_status import UnexpectedStatus
 from trunkline.impact.gaps.installation import DAY, Alias, AliasTrace, Installation, TableLayer, set_command
 from trunkline.impact.gaps.rules import MAX_GAPS, RULES, examine, is_gap
@@ -52,6 +54,7 @@ MONITOR = "www check"
 OLDEST_LAYER = min(date.fromisoformat(source.date) for source in embedded_sources().values())
 NOW = float((OLDEST_LAYER - date(1970, 1, 1)).days + 200) * DAY
 DELEGATED = Observation(Reason("delegation_complete", names=("ns1", "ns2")))
+PAY_FAILS = SiteFault("pay.example.com", Symptom.FAILS, Reason("hung_up"))
 
 Plant = Callable[[Installation], Installation]
 
@@ -259,6 +262,8 @@ CLOSED_ELSEWHERE: list[tuple[str, tuple[Plant, ...], str]] = [
         ),
         "trunkline share --pools-of",
     ),
+    ("fails_everywhere:pay.example.com:5xx", (facts(sites=SiteSurvey(failing=[PAY_FAILS])),), "doctor --accept"),
+    ("no_web_site:pay.example.com", (facts(sites=SiteSurvey(never_served=[PAY_FAILS])),), "doctor --accept"),
     ("too_many_checks:max-checks", (many_names(10), facts(max_checks=5)), "--max-checks 6 "),
     (
         f"costly_checks:{SERVER}",

@@ -1,6 +1,7 @@
 """The faults of shared names, with TLS servers on loopback and a clock that the test advances."""
 
 import asyncio
+import json
 import ssl
 from collections.abc import AsyncIterator
 from contextlib import AsyncExitStack, closing, suppress
@@ -15,20 +16,27 @@ from tests.support import given
 from tests.support.in_process_node import StandingBy
 from tests.support.ports import free_port
 from trunkline.checks.prober import NetworkProber
+from trunkline.documents.accepted_gap import AcceptedGap
+from trunkline.documents.contact_group import Event
 from trunkline.documents.document import Document
 from trunkline.documents.monitors.requests import CheckCost
 from trunkline.documents.team import Team
 from trunkline.health.assignment import expected_of
+from trunkline.health.events import node_message
 from trunkline.health.health_state import HealthState
 from trunkline.health.observation import Report, Task
-from trunkline.health.shared_names import NameCheck
+from trunkline.health.site_survey import survey
+from trunkline.health.visits import Visit
+from trunkline.impact.gaps.installation import Installation
+from trunkline.impact.gaps.rules import examine
 from trunkline.node.cluster import Alone
 from trunkline.node.loops.loop import Now
 from trunkline.node.loops.server_certificates import ServerCertificateWatch
 from trunkline.node.loops.shared_names import SharedNameWatch
 from trunkline.node.name_queue import NameQueue
+from trunkline.node.name_record import NameRecord
 from trunkline.node.problems import NodeProblem, Problems
-from trunkline.reasons.reason import Reason
+from trunkline.reasons.reason import Reason, several
 from trunkline.results.checks import TaskState
 from trunkline.runtime import browser_view
 from trunkline.runtime.destinations import DEFAULT, Destinations, read_networks
@@ -40,13 +48,20 @@ PAY = "pay.example.com"
 FAILS = "shared_name_fails"
 AUTHORITY = trustme.CA()
 PASSED = Reason("http_ok", status=200, milliseconds=1)
+REFUSED = several([PASSED, Reason("browsers_refuse", cause=Reason("certificate_of_unknown_authority"))])
 STEP = 1.5
+SPARE = "127.0.0.3"
+FAULTS = "502", "404", "0", "chain", "checked chain", "both chains"
+CLOSED = "closed without a repair"
 
 
 def certified(name: str, authority: trustme.CA = AUTHORITY, days: float = 1000) -> ssl.SSLContext:
     context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
     authority.issue_cert(name, not_after=datetime.now(UTC) + timedelta(days=days)).configure_cert(context)
     return context
+
+
+UNTRUSTED = certified(PAY, trustme.CA())
 
 
 class Company:
@@ -60,14 +75,16 @@ class Company:
         self.certificates: dict[tuple[str, str], ssl.SSLContext] = {}
         self.requests: list[tuple[str, str]] = []
         self.alerts: list[str] = []
-        self.refuses_head = False
+        self.head_status: int | None = None
+        self.reasons: dict[str, Reason] = {}
+        self.endpoints = dict(ENDPOINTS)
         self.last_checked: float | None = None
         self.cluster = Alone()
         self.health = HealthState()
         self.configure([PAY])
         self.start()
 
-    async def serve(self, address: str) -> asyncio.Server:
+    async def serve(self, address: str, endpoint: str) -> asyncio.Server:
         server = address.split()[0]
 
         def choose_certificate(tls: ssl.SSLObject, name: str, default: ssl.SSLContext) -> None:
@@ -79,23 +96,26 @@ class Company:
                 self.requests.append((server, head))
                 name = head.partition("Host: ")[2].split()[0]
                 status = self.statuses.get((address, name), self.statuses.get((server, name), 200))
-                status = 405 if self.refuses_head and head.startswith("HEAD") else status
+                status = self.head_status if self.head_status is not None and head.startswith("HEAD") else status
                 writer.write(b"HTTP/1.1 %d Text\r\nContent-Length: 0\r\n\r\n" % status if status else b"")
 
         context = certified("*.example.com")
         context.sni_callback = choose_certificate
-        return await asyncio.start_server(respond, ENDPOINTS[address], self.port, ssl=context)
+        return await asyncio.start_server(respond, endpoint, self.port, ssl=context)
 
-    def configure(self, names: list[str], *more: Document, down: tuple[str, ...] = (), **fields: Any) -> None:
+    def configure(
+        self, names: list[str], *more: Document, down: tuple[str, ...] = (), suffix: str = "", **fields: Any
+    ) -> None:
+        self.down = down
         config = given.config(
             given.zone(),
-            given.monitor(protocol="https", port=self.port, host="www.example.com", **fields),
+            given.monitor(f"web{suffix}", protocol="https", port=self.port, **{"host": "www.example.com"} | fields),
             [
-                given.address(name, ip, monitors=["web"], server=f"{name.split()[0]}-1")
-                for name, ip in ENDPOINTS.items()
+                given.address(name + suffix, ip, monitors=[f"web{suffix}"], server=f"{name.split()[0]}-1")
+                for name, ip in self.endpoints.items()
             ],
-            given.pool("A", ["primary", "standby"]),
-            given.pool("AAAA", ["standby v6"], type="IPv6"),
+            given.pool("A", [f"primary{suffix}", f"standby{suffix}"]),
+            given.pool("AAAA", [f"standby v6{suffix}"], type="IPv6"),
             [given.domain(pools=[type_], type=type_, public_names=names) for type_ in ("A", "AAAA")],
             more,
         )
@@ -105,26 +125,45 @@ class Company:
     def start(self, destinations: Destinations = DEFAULT) -> None:
         prober = NetworkProber(destinations=destinations)
         self.problems = Problems(self._note_alert)
-        self.names = SharedNameWatch(
-            prober, self.health, "here", lambda: self.published, lambda: self.cluster, self.file, lambda: True
-        )
-        certificates = ServerCertificateWatch(self.health, lambda: self.published.config, lambda: self.names.problems)
-        self.loops = self.names, certificates
+        self.record = NameRecord("here", lambda: self.published, self.file, lambda: True)
+        self.names = SharedNameWatch(prober, self.health, self.record, lambda: self.cluster)
+        self.loops = self.names, ServerCertificateWatch(self.health, self.record)
 
     def _note_alert(self, problem: NodeProblem, exists: bool) -> None:
-        if not (exists and problem.is_resumed):
-            self.alerts.append(problem.message if exists else "over")
+        if not exists:
+            message = node_message(Event.NODE_RECOVERED, "here", problem.type, self.record.as_ended(problem).reason)
+            self.alerts.append(str(message.title).partition(":")[0])
+        elif not problem.is_resumed:
+            self.alerts.append(problem.message)
+
+    def spoil(self, fault: str, *servers: str) -> None:
+        """Gives these servers one of the FAULTS, and repairs the others."""
+        self.statuses = {(server, PAY): int(fault) for server in servers if fault.isdigit()}
+        self.certificates = {(server, PAY): UNTRUSTED for server in servers if fault in ("chain", "both chains")}
+        self.reasons = {server: REFUSED for server in servers if fault in ("checked chain", "both chains")}
+
+    def gaps(self) -> list[str]:
+        installation = Installation(self.published.config, 0, "here", "", (), sites=survey(self.record.faults))
+        checkup = examine(installation, ["fails_everywhere", "no_web_site"])
+        return [*(gap.id for gap in checkup.gaps), *(str(unknown.reason) for unknown in checkup.unchecked)]
+
+    def accepting(self, message: str) -> AcceptedGap:
+        """What the command in this message stores."""
+        gap = message.partition("doctor --accept ")[2].split()[0]
+        assert self.gaps() == [gap]
+        return AcceptedGap(name=gap, gap=gap, why="meant", by="test", at=self.now)
 
     async def after(self, minutes: float) -> dict[str, str]:
         """The problems after this time."""
-        tasks = [Task(name, "web", self.port) for name in ENDPOINTS]
         for _ in range(round(60 * minutes / STEP)):
             self.now += STEP
             checked = self.last_checked or self.now
-            reports = [
-                Report(task, "here", TaskState.OK, PASSED, 1, self.now + 3600, checked=checked) for task in tasks
-            ]
-            self.health.add_reports(reports, self.now)
+            for task in self.health.expected:
+                is_down = task.address in self.down
+                reason = Reason("refused") if is_down else self.reasons.get(task.address.split()[0], PASSED)
+                state = TaskState.ALERT if is_down else TaskState.OK
+                report = Report(task, "here", state, reason, self.now, self.now + 3600, checked=checked)
+                self.health.add_reports([report], self.now)
             for loop in self.loops:
                 outcome = await loop.step(Now(self.now, self.now))
                 self.problems.replace(loop.name, outcome.findings)
@@ -138,8 +177,8 @@ async def company(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> AsyncItera
     monkeypatch.setattr(browser_view, "_authorities", lambda: [trusted])
     company = Company(tmp_path)
     async with AsyncExitStack() as servers:
-        for address in ENDPOINTS:
-            await servers.enter_async_context(await company.serve(address))
+        for address, endpoint in (ENDPOINTS | {"spare": SPARE}).items():
+            await servers.enter_async_context(await company.serve(address, endpoint))
         yield company
 
 
@@ -148,14 +187,14 @@ def numbered(count: int) -> list[str]:
 
 
 async def test_among_a_hundred_names_each_fault_is_one_alert_within_ten_minutes(company: Company) -> None:
-    names = numbered(100)
+    names = numbered(100)[::-1]
     company.configure(names)
     assert await company.after(0.2) == {}  # the first names have just had their turn
     company.certificates["standby", names[0]] = certified("other.example")
     company.statuses = {("standby", name): 502 for name in names[1::5]}
     problems = await company.after(10)
     assert "and 15 more answer 502 on standby-1." in problems[FAILS]
-    assert problems["server_certificate_refused"].startswith("standby-1, for n00.example.com: browsers refuse")
+    assert problems["server_certificate_refused"].startswith("standby-1, for n99.example.com: browsers refuse")
     assert len(company.alerts) == 2
 
 
@@ -208,14 +247,14 @@ async def test_certificates_are_judged_like_those_of_monitors(
     assert list(await company.after(3)) == codes
 
 
-async def test_a_short_failure_and_one_that_reaches_all_servers_are_not_reported(company: Company) -> None:
+async def test_a_short_failure_is_not_reported(company: Company) -> None:
     company.statuses["standby", PAY] = 502
     await company.after(1.5)
     company.statuses.clear()
     await company.after(3)
     company.statuses["standby", PAY] = 502
     await company.after(1.5)
-    company.statuses["primary", PAY] = 502
+    company.statuses.clear()
     await company.after(6)
     assert company.alerts == []
 
@@ -251,10 +290,11 @@ async def test_faults_outlast_a_restart_and_the_loss_of_the_good_server_and_end_
     company.statuses["standby", PAY] = 502
     company.certificates["standby", PAY] = certified("other.example")
     problems = await company.after(3)
-    company.configure([PAY], down=("primary",))
     company.start()
     assert await company.after(0.1) == problems
-    assert await company.after(6) == problems
+    company.configure([PAY], down=("primary",))
+    company.start()
+    assert (await company.after(6)).keys() == problems.keys()
     assert "answers 502" in str(company.names.warning("standby", "gtm.example.com/A"))
     assert company.names.warning("primary", "gtm.example.com/A") is None
     company.statuses.clear()
@@ -262,7 +302,162 @@ async def test_faults_outlast_a_restart_and_the_loss_of_the_good_server_and_end_
     await company.after(5)
     company.start()
     assert await company.after(0.03) == {}
-    assert company.alerts == [*problems.values(), "over", "over"]
+    assert company.alerts == [*problems.values(), "resolved", "resolved"]
+
+
+@pytest.mark.parametrize("fault", FAULTS)
+async def test_only_a_good_response_resolves_a_fault(company: Company, fault: str) -> None:
+    company.spoil(fault, "primary")
+    (code,) = await company.after(2.5)
+    company.configure([PAY], given.override("primary", "drain"))
+    assert "now down or drained" in (await company.after(0.2))[code]
+    company.configure([PAY], down=("primary",))
+    company.start()
+    assert "now down or drained" in (await company.after(0.2))[code]
+    company.configure([PAY], suffix=" renamed")
+    await company.after(0.2)
+    assert len(company.alerts) == 1
+    company.spoil(fault, "primary", "standby")
+    company.start()
+    assert "doctor --accept" in (await company.after(2.5))[code]
+    company.cluster = StandingBy()
+    company.configure([PAY])
+    company.start()
+    assert "doctor --accept" in (await company.after(0.5))[code]
+    company.spoil(fault)
+    assert await company.after(5.5) == {}
+    assert company.alerts[2:] == ["resolved"]
+
+
+@pytest.mark.parametrize("fault", FAULTS)
+async def test_a_change_on_all_servers_is_a_fault_until_it_is_accepted(company: Company, fault: str) -> None:
+    await company.after(0.2)
+    company.spoil(fault, "primary", "standby")
+    company.start()
+    (message,) = (await company.after(2.5)).values()
+    company.configure([PAY], company.accepting(message))
+    await company.after(0.5)
+    company.start()
+    assert await company.after(2.5) == {}
+    assert company.alerts == [message, CLOSED]
+    for servers in ((), ("primary", "standby")):  # an acceptance ends with the repair
+        company.spoil(fault, *servers)
+        company.start()
+        await company.after(2.5)
+    assert company.alerts[2:] == [message]
+    assert len(company.gaps()) == 1
+
+
+@pytest.mark.parametrize(("second", "endings"), [("502", []), ("chain", [CLOSED])])
+async def test_a_fault_that_moves_is_not_resolved(company: Company, second: str, endings: list[str]) -> None:
+    company.spoil("502", "primary")
+    await company.after(3)
+    company.spoil(second, "standby")
+    (message,) = (await company.after(5)).values()
+    assert company.alerts[1:] == [*endings, message]
+
+
+async def test_a_certificate_is_not_resolved_by_silence_or_by_that_of_another_name(company: Company) -> None:
+    company.spoil("both chains", "primary")
+    await company.after(0.5)
+    company.spoil("0", "primary")
+    assert PAY in (await company.after(3))["server_certificate_refused"]
+    assert "resolved" not in company.alerts
+
+
+async def test_a_repair_is_seen_while_the_server_is_drained(company: Company) -> None:
+    company.spoil("502", "primary")
+    await company.after(3)
+    company.configure([PAY], given.override("primary", "drain"))
+    company.spoil("502")
+    await company.after(3)
+    assert company.alerts[1:] == ["resolved"]
+
+
+@pytest.mark.parametrize("change", [{"names": []}, {"names": [PAY], "host": PAY}])
+async def test_a_fault_is_closed_while_its_name_is_not_asked_for(company: Company, change: dict[str, Any]) -> None:
+    await company.after(0.2)
+    company.spoil("502", "primary", "standby")
+    (message,) = (await company.after(7.5)).values()
+    company.configure(**change)
+    await company.after(0.2)
+    company.configure([PAY])
+    await company.after(2.5)
+    assert company.alerts == [message, CLOSED, message]
+
+
+@pytest.mark.parametrize("status", [200, 502])
+async def test_a_new_machine_is_asked_at_once_and_answers_only_for_itself(company: Company, status: int) -> None:
+    names = [PAY, "shop.example.com", "wiki.example.com"]
+    company.configure(names)
+    company.statuses = {("primary", PAY): 502, ("spare", PAY): status}
+    await company.after(3)
+    company.endpoints["primary"] = SPARE
+    company.configure(names)
+    assert (await company.after(0.03))[FAILS] == f"last seen: {PAY} answers 502 on 127.0.0.1"
+    await company.after(0.2)
+    asked = [head.partition("Host: ")[2].split()[0] for server, head in company.requests if server == "spare"]
+    assert asked[:3] == names[::-1]
+    assert company.alerts[1:] == (["resolved"] if status == 200 else [])
+
+
+async def test_the_last_report_on_a_former_machine_does_not_blame_the_new_one(company: Company) -> None:
+    company.spoil("checked chain", "primary")
+    await company.after(0.2)
+    company.last_checked = company.now
+    company.endpoints["primary"] = SPARE
+    company.configure([PAY])
+    (message,) = (await company.after(0.2)).values()
+    assert message.startswith("last seen: 127.0.0.1: ")
+
+
+@pytest.mark.parametrize("ban", [0, 400, 403, 405, 501])
+async def test_a_ban_on_head_hides_no_fault_and_is_remembered(company: Company, ban: int) -> None:
+    company.head_status = ban
+    company.spoil("502", "primary")
+    assert "answers 502 on primary-1." in (await company.after(2.5))[FAILS]
+    assert [head.split()[0] for server, head in company.requests if server == "primary"] == ["HEAD", "GET", "GET"]
+
+
+@pytest.mark.parametrize("was_covered", [False, True])
+async def test_the_host_for_a_wildcard_needs_a_certificate_only_if_it_had_one(
+    company: Company, was_covered: bool
+) -> None:
+    company.configure(["*.example.com"])
+    await company.after(0.2 * was_covered)
+    default = certified("other.example", days=-1)
+    company.certificates = {(server, "any.example.com"): default for server in ("primary", "standby")}
+    company.start()
+    assert bool(await company.after(2.5)) == was_covered
+    assert ("no_web_site:*.example.com" in company.gaps()) != was_covered
+
+
+async def test_the_alert_has_the_command_for_a_name_that_is_no_web_site(company: Company) -> None:
+    company.configure(["mqtt.example.net"])
+    (message,) = (await company.after(2.5)).values()
+    company.configure(["mqtt.example.net"], company.accepting(message))
+    company.requests.clear()
+    assert await company.after(3) == {}
+    assert (company.requests, company.alerts[1:]) == ([], [CLOSED])
+
+
+@pytest.mark.parametrize(("status", "gap"), [("502", f"no_web_site:{PAY}"), ("429", "this node cannot ask")])
+async def test_doctor_names_what_has_never_been_seen_working(company: Company, status: str, gap: str) -> None:
+    company.spoil(status, "primary", "standby")
+    await company.after(0.2)
+    assert company.gaps()[0].startswith(gap)
+
+
+async def test_faults_are_resumed_from_the_older_format(company: Company) -> None:
+    common = {"name": PAY, "domain": "gtm.example.com/A", "flaws": [], "is_trusted": True, "at": None}
+    rows = [
+        common | {"task": [address, "web", company.port, ""], "grade": grade, "failure": status}
+        for address, grade, status in [("primary", 2, 502), ("standby", 0, 200)]
+    ]
+    company.file.write_text(json.dumps({"results": rows, "since": {FAILS: 1}}))
+    company.spoil("502", "primary")
+    assert FAILS in await company.after(0.2)
+    assert company.alerts == []
 
 
 async def test_a_tolerated_fault_does_not_hide_a_later_one(company: Company) -> None:
@@ -285,7 +480,7 @@ async def test_a_node_alerts_of_what_the_lost_sender_had_not_found(company: Comp
 async def test_a_wildcard_is_found_also_with_a_damaged_file_and_a_server_that_refuses_head(company: Company) -> None:
     company.file.write_text('{"since": {}, "results": [1]}')
     company.configure(["*.example.com"])
-    company.refuses_head = True
+    company.head_status = 405
     company.statuses["standby", "any.example.com"] = 500
     assert "`trunkline unshare '*.example.com'`" in (await company.after(3))[FAILS]
 
@@ -309,7 +504,7 @@ async def test_no_request_is_for_a_checked_name_or_for_that_of_another_team(comp
 @pytest.mark.parametrize("slowdown", [1, 4])
 def test_a_server_with_a_thousand_names_gets_a_bounded_load(cost: CheckCost, slowdown: int) -> None:
     queue = NameQueue()
-    queue.expect([NameCheck(name, "", Task("primary", "web", 443)) for name in numbered(1000)])
+    queue.expect([Visit(name, "", Task("primary", "web", 443), "", "", "") for name in numbered(1000)])
     count = 0
     for step in range(7200):
         if check := queue.take(step / 2, slowdown, lambda check: True):

@@ -1,6 +1,7 @@
 """A check that passes with an unexpected status or an expiring certificate is a warning, and changes no verdict."""
 
 from collections.abc import Set
+from pathlib import Path
 from typing import Any
 
 import pytest
@@ -14,6 +15,7 @@ from trunkline.health.observation import Report, Task
 from trunkline.node.loops.loop import Now
 from trunkline.node.loops.server_certificates import ServerCertificateWatch
 from trunkline.node.loops.unexpected_statuses import UnexpectedStatusWatch
+from trunkline.node.name_record import NameRecord
 from trunkline.reasons.reason import Reason, text
 from trunkline.results.checks import TaskState
 
@@ -99,9 +101,14 @@ async def test_the_remedy_for_a_redirect_is_to_follow_it_or_to_ask_for_its_host(
     assert remedy in await watch.warning()
 
 
-async def test_a_certificate_is_one_problem_before_its_expiry_and_another_after_it() -> None:
+def certificate_watch(watch: Watch, folder: Path) -> ServerCertificateWatch:
+    published = given.state(watch.config)
+    return ServerCertificateWatch(watch.health, NameRecord("here", lambda: published, folder / "saved", lambda: True))
+
+
+async def test_a_certificate_is_one_problem_before_its_expiry_and_another_after_it(tmp_path: Path) -> None:
     watch = Watch("left", "right", protocol="https", certificate_days=14)
-    loop = ServerCertificateWatch(watch.health, lambda: watch.config)
+    loop = certificate_watch(watch, tmp_path)
 
     async def problems(days_left: int, status: int = 200) -> dict[str, str]:
         reply = HttpReply(status, 0.003, certificate_left=days_left * DAY, certificate_date="2030-01-31")
@@ -131,20 +138,20 @@ SELF_SIGNED = Reason("certificate_self_signed")
     ],
 )
 async def test_a_wrong_name_is_a_problem_and_so_is_an_untrusted_chain_beside_a_trusted_one(
-    protocol: str, left: Reason | None, right: Reason | None, servers: set[str]
+    protocol: str, left: Reason | None, right: Reason | None, servers: set[str], tmp_path: Path
 ) -> None:
-    watch = Watch("left", "right", protocol=protocol)
+    watch = Watch("left", "right", protocol=protocol, host="www.example.com", follow_redirects=True)
     for name, refusal in {"left": left, "right": right}.items():
         watch.names = (name,)
         watch.report(watch.monitor.request(0).judge(HttpReply(200, 0.003, certificate_refusal=refusal)).reason)
-    outcome = await ServerCertificateWatch(watch.health, lambda: watch.config).step(Now(NOW, NOW))
+    outcome = await certificate_watch(watch, tmp_path).step(Now(NOW, NOW))
     problems = {finding.type.code: finding.subjects for finding in outcome.findings}
     assert problems == ({"server_certificate_refused": servers} if servers else {})
 
 
-async def test_an_untrusted_standby_stays_a_problem_while_it_has_the_users() -> None:
-    watch = Watch("primary", "standby", protocol="https")
-    loop = ServerCertificateWatch(watch.health, lambda: watch.config)
+async def test_an_untrusted_standby_stays_a_problem_while_it_has_the_users(tmp_path: Path) -> None:
+    watch = Watch("primary", "standby", protocol="https", host="www.example.com")
+    loop = certificate_watch(watch, tmp_path)
 
     async def refused_after(name: str, refusal: Reason | None, state: TaskState = TaskState.OK) -> list[object]:
         watch.names = (name,)
@@ -155,7 +162,7 @@ async def test_an_untrusted_standby_stays_a_problem_while_it_has_the_users() -> 
     assert await refused_after("primary", None) == []
     assert await refused_after("standby", SELF_SIGNED) == [{"standby"}]
     assert await refused_after("primary", None, TaskState.ALERT) == [{"standby"}]
-    assert await refused_after("primary", SELF_SIGNED) == []
+    assert await refused_after("primary", SELF_SIGNED) == [{"primary", "standby"}]
 
 
 async def test_the_location_is_named_if_others_get_another_status() -> None:

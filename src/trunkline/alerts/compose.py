@@ -182,7 +182,10 @@ def team_alert(
     groups = _subscribed_groups(own_groups, event, severity, config)
     titles = tuple(_title_of(object_key) for object_key in nsmallest(MAX_LISTED_NAMES, news.objects))
     concerned = Reason("concerns_team", team=news.team, names=titles, more=len(news.objects) - len(titles) or None)
-    if news.continues:
+    if news.continues and reason.code == "closed_unrepaired":
+        of_others = Reason("continues_for_others", cause=dict(reason.parameters)["cause"])
+        message = replace(node_message(event, node, problem_type, reason), body=of_others)
+    elif news.continues:
         message = AlertReasons(Reason("over_for_team", team=news.team), Reason("continues_for_others", cause=reason))
     else:
         message = node_message(event, node, problem_type, reason)

@@ -140,7 +140,7 @@ class Alert:
     def is_unchecked(self) -> bool:
         """Whether the alert ends a failure, although no check has seen a recovery."""
         codes = self.reasons.title.codes if self.reasons and self.event not in BAD else ()
-        return self.is_withdrawal or "up_unchecked" in codes or "used_unchecked" in codes
+        return self.is_withdrawal or not {"up_unchecked", "used_unchecked", "fault_closed"}.isdisjoint(codes)
 
     @property
     def id(self) -> str:

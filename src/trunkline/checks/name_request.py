@@ -8,7 +8,7 @@ from trunkline.checks.prober import Prober
 from trunkline.documents.monitors.host import host_for
 from trunkline.documents.monitors.http import HttpsMonitor
 from trunkline.documents.monitors.monitor import Monitor
-from trunkline.documents.monitors.requests import NO_COST, CheckCost
+from trunkline.documents.monitors.requests import CheckCost
 from trunkline.errors import CannotProbe
 from trunkline.health.certificate_flaws import flaws_in
 from trunkline.health.name_faults import Grade, NameResult
@@ -20,23 +20,32 @@ from trunkline.reasons.reason import Reason
 TIMEOUT = 10.0
 """Seconds for a response. A home page may be much slower than the page of a monitor."""
 
-_HEAD_REFUSED = HTTPStatus.METHOD_NOT_ALLOWED, HTTPStatus.NOT_IMPLEMENTED
+_CLOSED = "hung_up", "connection_reset", "connection_closed", "connection_lost"
 
 _WRONG_NAME = Reason("browsers_refuse", cause=Reason("certificate_for_another_name"))
 """It leaves out the name, so that many names have one cause."""
 
 
 async def ask_for_name(
-    prober: Prober, check: NameCheck, shared: Monitor, endpoint: str
+    prober: Prober, check: NameCheck, shared: Monitor, endpoint: str, *, needs_get: bool = False
 ) -> tuple[NameResult, CheckCost]:
-    """Sends HEAD, or GET if the server refuses that. Raises CannotProbe if there is no result."""
-    cost = NO_COST
-    for method in ("HEAD", "GET"):
+    """Sends HEAD, and GET if the server may have refused that. Raises CannotProbe if there is no result.
+
+    Servers ban HEAD with all kinds of errors, and by closing the connection. `needs_get` is that of the last result.
+    """
+
+    async def ask(method: str) -> tuple[NameResult, CheckCost]:
         observation = await prober.check(_monitor_for(check.name, shared, method), endpoint, check.task.port)
-        cost = cost.plus(observation.cost or _cost_of_failure(observation))
-        if passed_status(observation.reason) not in _HEAD_REFUSED:
-            break
-    return _result_of(observation.reason, has_tls=isinstance(shared, HttpsMonitor)), cost
+        result = _result_of(observation.reason, has_tls=isinstance(shared, HttpsMonitor))
+        return result, observation.cost or _cost_of_failure(observation)
+
+    first, first_cost = await ask("GET" if needs_get else "HEAD")
+    may_be_ban = first.grade and (isinstance(first.failure, int) or first.failure.code in _CLOSED)
+    if needs_get or not may_be_ban:
+        return first._replace(needs_get=needs_get), first_cost
+    second, second_cost = await ask("GET")
+    is_outage = second == first and second.grade is Grade.FAILS
+    return second._replace(needs_get=not is_outage), first_cost.plus(second_cost)
 
 
 def _monitor_for(name: str, shared: Monitor, method: str) -> Monitor:

@@ -18,6 +18,7 @@ from trunkline.documents.accepted_gap import AcceptedGap, name_for
 from trunkline.documents.config import Config
 from trunkline.errors import NotFound, NotReady, Problem
 from trunkline.health.health_state import ReportsByTask
+from trunkline.health.site_survey import survey
 from trunkline.impact.gaps.aliases import find_aliases
 from trunkline.impact.gaps.installation import Installation, TableLayer
 from trunkline.impact.gaps.locations import find_agents_without_ipv6
@@ -67,6 +68,7 @@ async def read_installation(
         layers=table_layers(node.table.sources, now),
         aliases=delegations.aliases.last_traces(aliases) if is_searched else None,
         check_costs=node.checks.scheduler.costs(),
+        sites=survey(node.name_record.faults),
         max_checks=node.checks.scheduler.at_once,
         agents_without_strikes=await asyncio.to_thread(_agents_without_strikes, health.reports.copy(), config, now),
         agents_without_ipv6=await asyncio.to_thread(find_agents_without_ipv6, health.reports.copy(), config, now),

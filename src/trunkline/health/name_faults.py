@@ -1,28 +1,38 @@
-"""Compares what servers respond for shared names, and decides which faults to report. No answer depends on them.
+"""Follows the faults of shared names and of certificates from their start to their end. No answer depends on them.
 
-    suspected ──► still there after CONFIRM_SECONDS ──► reported, together with the others that are being confirmed
+    suspected ──► confirmed ──► reported ──► ending: all servers are asked again ─┬─► repaired, after good responses
+                                                                                  └─► closed, without them
 
-All times are monotonic.
+A reported fault stays for as long as its server gives no response that shows the symptom gone. `symptoms.py` says what
+is a fault. All times are monotonic.
 """
 
 from __future__ import annotations
 
-from collections.abc import Collection, Iterator, Mapping, Sequence
-from dataclasses import dataclass
+from collections.abc import Callable, Iterator, Mapping
+from dataclasses import dataclass, replace
 from enum import IntEnum
 from math import inf
 from typing import NamedTuple
 
-from trunkline.health.certificate_flaws import PROBLEM_TYPES, is_about_chain
-from trunkline.health.shared_names import NameCheck
+from trunkline.health.certificate_flaws import PROBLEM_TYPES
+from trunkline.health.symptoms import Baselines, Symptom
+from trunkline.health.visits import Site, Visit
 from trunkline.reasons.reason import Reason
 from trunkline.results.problem_types import SHARED_NAME_FAILS, ProblemType
 
 CONFIRM_SECONDS = 120.0
-"""How long a fault has to last. That is longer than the restart of an application."""
+"""How long the fault of a shared name has to last. That is longer than the restart of an application."""
 
 GATHER_SECONDS = 120.0
 """The longest time that a confirmed fault waits for suspected ones, so that one alert has them all."""
+
+MAX_ENDING_SECONDS = 600.0
+"""The longest time that the end of a fault waits for the responses of other servers."""
+
+CERTIFICATE_TYPES = tuple(dict.fromkeys(PROBLEM_TYPES.values()))
+
+FAULT_TYPES = (SHARED_NAME_FAILS, *CERTIFICATE_TYPES)
 
 
 class Grade(IntEnum):
@@ -33,84 +43,168 @@ class Grade(IntEnum):
     FAILS = 2
 
 
+_SYMPTOM_OF_GRADE = {Grade.CLIENT_ERROR: Symptom.CLIENT_ERROR, Grade.FAILS: Symptom.FAILS}
+
+
 class NameResult(NamedTuple):
-    """The response to a NameCheck. `failure` is its HTTP status or its error, and `flaws` are of its certificate."""
+    """The response to a visit. `failure` is its HTTP status or its error, and `flaws` are of its certificate."""
 
     grade: Grade
     failure: int | Reason
     flaws: tuple[Reason, ...] = ()
     is_trusted: bool = False
     at: float = -inf
+    needs_get: bool = False
+    """Whether the next request should not try HEAD first."""
+
+    @property
+    def symptoms(self) -> dict[Symptom, int | Reason]:
+        """Each symptom with its cause."""
+        symptoms: dict[Symptom, int | Reason] = {Symptom.of_flaw(flaw): flaw for flaw in self.flaws}
+        if self.grade:
+            symptoms[_SYMPTOM_OF_GRADE[self.grade]] = self.failure
+        return symptoms
 
 
 @dataclass
 class NameFault:
     """A fault that was absent or unknown at `absent_at`, and first seen at `since`."""
 
+    symptom: Symptom
     cause: int | Reason
-    absent_at: float
-    since: float
+    absent_at: float = -inf
+    since: float = -inf
     confirmed_at: float | None = None
-    alerted_at: float | None = None
-    """When the alert that covers it began; None until it is reported."""
+    alert: str = ""
+    """Identifies the alert that covers it; empty until it is reported."""
+    alerted_at: float = -inf
+    ended_at: float = inf
 
 
-FaultKey = tuple[NameCheck, ProblemType]
+FaultKey = tuple[Visit, ProblemType]
 
 
 class NameFaults:
-    """The last result of each check, and the faults that follow from them."""
+    """The last result of each visit, and the faults that follow from them. `is_in_service` takes an address's name."""
 
-    def __init__(self) -> None:
-        self.results: dict[NameCheck, NameResult] = {}
+    def __init__(self, is_in_service: Callable[[str], bool]) -> None:
+        self.is_in_service = is_in_service
+        self.baselines = Baselines()
+        self.server_of: Mapping[Visit, str] = {}
+        self.visits_of_name: dict[str, list[Visit]] = {}
+        self.results: dict[Visit, NameResult] = {}
+        self.obstacles: dict[Visit, Reason] = {}
+        """Why visits have no result."""
         self.faults: dict[FaultKey, NameFault] = {}
-        self.server_of: dict[NameCheck, str] = {}
-        self.checks_of_site: dict[tuple[str, str], list[NameCheck]] = {}
-        self._known_at: dict[NameCheck, float] = {}
+        self.ending: dict[FaultKey, NameFault] = {}
+        self.to_repeat: set[Visit] = set()
+        """The visits of shared names that should be made out of turn, because a fault has ended."""
+        self.was_repaired: dict[ProblemType, bool] = {}
+        """Whether the faults of this type that ended last were repaired."""
+        self._known_at: dict[Visit, float] = {}
+        self._just_ended: set[Visit] = set()
+        self._left_with_fault: set[Site] = set()
 
-    def expect(self, checks: Mapping[str, Sequence[NameCheck]], now: float) -> None:
-        """Sets the checks of each server, and forgets all others."""
-        self.server_of = {check: server for server, of_server in checks.items() for check in of_server}
-        self._known_at = {check: self._known_at.get(check, now) for check in self.server_of}
-        self.results = {check: result for check, result in self.results.items() if check in self.server_of}
-        self.faults = {key: fault for key, fault in self.faults.items() if key[0] in self.server_of}
-        self.checks_of_site = {}
-        for check in self.server_of:
-            self.checks_of_site.setdefault(check.site, []).append(check)
+    # The configuration
 
-    def restore(self, results: Mapping[NameCheck, NameResult], now: float) -> None:
-        """Continues with the results of an earlier process, which has reported their faults."""
-        for check in results.keys() & self.server_of.keys():
-            self.record(check, results[check], now)
-        for fault in self.faults.values():
-            fault.alerted_at = now
+    def expect(self, server_of: Mapping[Visit, str], now: float) -> None:
+        """Sets the visits. A new one continues with what is known of the same request."""
+        former = {visit.request: visit for visit in (*self.server_of, *(visit for visit, _ in self.faults))}
+        for visit in server_of.keys() - self.server_of.keys():
+            if predecessor := former.get(visit.request):
+                self._pass_on(predecessor, visit)
+        self.server_of = server_of
+        self.visits_of_name = {}
+        for visit in server_of:
+            self.visits_of_name.setdefault(visit.name, []).append(visit)
+        self._known_at = {visit: self._known_at.get(visit, now) for visit in server_of}
+        self.results = {visit: result for visit, result in self.results.items() if visit in server_of}
+        self.obstacles = {visit: cause for visit, cause in self.obstacles.items() if visit in server_of}
+        for visit, problem_type in [key for key in self.faults if key[0] not in server_of]:
+            self._end(visit, problem_type, now)
+            self._left_with_fault.add(visit.site)  # an undo may bring it back, still broken
+        sites = {visit.site for visit in server_of} | self._left_with_fault
+        for site in self.baselines.seen_without.keys() - sites:
+            del self.baselines.seen_without[site]
 
-    def record(self, check: NameCheck, result: NameResult, now: float) -> bool:
+    def _pass_on(self, former: Visit, present: Visit) -> None:
+        self.baselines.pass_on(former.site, present.site)
+        if former.domain and present.domain and former in self.results:
+            self.results[present] = self.results[former]
+        for problem_type in FAULT_TYPES if present.domain else CERTIFICATE_TYPES:
+            if (fault := self.faults.get((former, problem_type))) and fault.alert:
+                self.faults[present, problem_type] = replace(fault)
+
+    def accept(self, accepted_at: Mapping[str, float], now: float) -> None:
+        """Sets the accepted gaps, and ends the faults that they cover."""
+        self.baselines.accepted_at = accepted_at
+        for (visit, problem_type), fault in list(self.faults.items()):
+            if not self.baselines.is_fault(visit, fault.symptom):
+                self._end(visit, problem_type, now)
+
+    # Results
+
+    def record(self, visit: Visit, result: NameResult, now: float) -> bool:
         """Adds a result. Returns whether a new fault of its site is suspected."""
-        absent_at = self._known_at[check]
-        self._known_at[check] = now
-        self.results[check] = result
-        results = {peer: self.results[peer] for peer in self.checks_of_site[check.site] if peer in self.results}
+        absent_at = self._known_at[visit]
+        self._known_at[visit] = now
+        self.results[visit] = result._replace(at=now)
+        self.obstacles.pop(visit, None)
+        is_news = self.baselines.learn(visit, _absent_symptoms(visit, result))
         is_suspected = False
-        for peer, peer_result in results.items():
-            earlier = self._pop_faults(peer)
-            for problem_type, cause, seen_at in _faults_in(peer_result, results.values()):
-                is_suspected |= problem_type not in earlier
-                fault = earlier.get(problem_type) or NameFault(cause, absent_at, now)
-                fault.cause = cause
-                if fault.confirmed_at is None and seen_at >= fault.since + CONFIRM_SECONDS:
-                    fault.confirmed_at = now
-                self.faults[peer, problem_type] = fault
+        for peer in self.peers(visit) if is_news else [visit]:
+            if peer in self.results:
+                is_suspected |= self._judge(peer, absent_at, now)
         return is_suspected
 
-    def forget(self, check: NameCheck) -> None:
-        """Drops the result of a check, and its faults."""
-        self.results.pop(check, None)
-        self._pop_faults(check)
+    def _judge(self, visit: Visit, absent_at: float, now: float) -> bool:
+        result = self.results[visit]
+        symptoms = result.symptoms
+        counted = {symptom.problem_type: symptom for symptom in symptoms if self.baselines.is_fault(visit, symptom)}
+        if Symptom.WRONG_NAME in symptoms and Symptom.WRONG_NAME not in counted.values():
+            # The expiry of another site's certificate does not concern this one.
+            counted = {type_: symptom for type_, symptom in counted.items() if not symptom.is_expiry}
+        is_suspected = False
+        for problem_type in FAULT_TYPES:
+            if symptom := counted.get(problem_type):
+                is_suspected |= (visit, problem_type) not in self.faults
+                self._note(visit, NameFault(symptom, symptoms[symptom], absent_at, now), now)
+            elif _can_show(visit, result, problem_type):
+                self._end(visit, problem_type, now)
+        return is_suspected
 
-    def _pop_faults(self, check: NameCheck) -> dict[ProblemType, NameFault]:
-        keys = ((check, problem_type) for problem_type in (SHARED_NAME_FAILS, *PROBLEM_TYPES.values()))
-        return {key[1]: self.faults.pop(key) for key in keys if key in self.faults}
+    def _note(self, visit: Visit, seen: NameFault, now: float) -> None:
+        fault = self.faults.setdefault((visit, seen.symptom.problem_type), seen)
+        fault.symptom = seen.symptom
+        fault.cause = seen.cause
+        if not visit.domain:
+            fault.alert = fault.alert or visit.task.address
+        elif fault.confirmed_at is None and self.results[visit].at >= fault.since + CONFIRM_SECONDS:
+            fault.confirmed_at = now
+
+    def give_up(self, visit: Visit, now: float) -> None:
+        """Ends the faults of a visit from which no more results can be expected."""
+        self.results.pop(visit, None)
+        for problem_type in FAULT_TYPES:
+            self._end(visit, problem_type, now)
+
+    def peers(self, visit: Visit) -> list[Visit]:
+        """All visits of the same site."""
+        site = visit.site
+        return [peer for peer in self.visits_of_name.get(visit.name, ()) if peer.site == site]
+
+    def is_in_view(self, visit: Visit) -> bool:
+        """Whether users get the server, and results can be expected."""
+        return visit not in self.obstacles and self.is_in_service(visit.task.address)
+
+    # Reporting
+
+    def covered(self) -> dict[FaultKey, NameFault]:
+        """The faults of shared names that a monitor has found too, each with the monitor's fault. One certificate often
+        serves all names."""
+        flaws = {key: _identity(key[0], fault) for key, fault in self.faults.items()}
+        of_monitors = {flaw: self.faults[key] for key, flaw in flaws.items() if not key[0].domain}
+        return {key: of_monitors[flaw] for key, flaw in flaws.items() if key[0].domain and flaw in of_monitors}
 
     def report(self, problem_type: ProblemType, now: float, delay: float) -> None:
         """Reports the confirmed faults of a type, if the first of them has waited for `delay` seconds.
@@ -118,29 +212,113 @@ class NameFaults:
         A round finds the names with one fault one after the other. So a fault belongs to an earlier alert about the
         same server and cause, unless the name has worked since that alert.
         """
-        faults = [(self.server_of[check], fault) for (check, of), fault in self.faults.items() if of is problem_type]
-        confirmations = [fault.confirmed_at for _, fault in faults if fault.alerted_at is None]
+        for key, of_monitor in self.covered().items():
+            self.faults[key].alert = self.faults[key].alert or of_monitor.alert
+        faults = [(self.server_of[visit], fault) for (visit, of), fault in self.faults.items() if of is problem_type]
+        confirmations = [fault.confirmed_at for _, fault in faults if not fault.alert]
         waited = now - min((at for at in confirmations if at is not None), default=inf)
         if waited < delay + (GATHER_SECONDS if None in confirmations else 0):
             return
-        alerts: dict[tuple[str, int | Reason], float] = {}
+        faults.sort(key=lambda pair: pair[1].alerted_at)
+        last_reported = {(server, fault.cause): fault for server, fault in faults if fault.alert}
         for server, fault in faults:
-            if fault.alerted_at is not None:
-                alerts[server, fault.cause] = max(fault.alerted_at, alerts.get((server, fault.cause), -inf))
-        for server, fault in faults:
-            if fault.alerted_at is None and fault.confirmed_at is not None:
-                last_alert = alerts.get((server, fault.cause), -inf)
-                fault.alerted_at = last_alert if fault.absent_at <= last_alert else now
+            if fault.alert or fault.confirmed_at is None:
+                continue
+            earlier = last_reported.get((server, fault.cause))
+            if earlier and fault.absent_at <= earlier.alerted_at:
+                fault.alert = earlier.alert
+                fault.alerted_at = earlier.alerted_at
+            else:
+                fault.alert = str(now)
+                fault.alerted_at = now
+
+    # The end of faults
+
+    def _end(self, visit: Visit, problem_type: ProblemType, now: float) -> None:
+        fault = self.faults.pop((visit, problem_type), None)
+        if fault and fault.alert:
+            self.ending[visit, problem_type] = replace(fault, ended_at=now)
+            self._just_ended.add(visit)
+
+    def settle(self, now: float) -> None:
+        """Drops suspicions of servers that are out, and the ending faults of names whose state is known again."""
+        for key, fault in list(self.faults.items()):
+            if not (fault.alert or self.is_in_service(key[0].task.address)):
+                del self.faults[key]
+                self.results.pop(key[0], None)
+        self._find_repeats()
+        continued = {(visit.name, problem_type) for (visit, problem_type), fault in self.faults.items() if fault.alert}
+        suspected = {visit.name for (visit, _), fault in self.faults.items() if not fault.alert}
+        by_name: dict[tuple[str, ProblemType], list[FaultKey]] = {}
+        for visit, problem_type in self.ending:
+            by_name.setdefault((visit.name, problem_type), []).append((visit, problem_type))
+        repaired: dict[ProblemType, bool] = {}
+        for (name, problem_type), keys in by_name.items():
+            ended_at = max(self.ending[key].ended_at for key in keys)
+            if (name, problem_type) not in continued:
+                is_awaited = name in suspected or any(self._not_seen_since(ended_at, name))
+                if is_awaited and now < ended_at + MAX_ENDING_SECONDS:
+                    continue
+                repaired[problem_type] = repaired.get(problem_type, True) and self._is_repaired(name, keys)
+            for key in keys:
+                del self.ending[key]
+        self.was_repaired |= repaired
+
+    def _find_repeats(self) -> None:
+        """A fault may have moved to another server. And a new certificate is often for the shared names too."""
+        names = {visit.name for visit in self._just_ended}
+        renewed = {visit.endpoint for visit in self._just_ended if not visit.domain}
+        self._just_ended.clear()
+        ended_at = {visit.name: fault.ended_at for (visit, _), fault in self.ending.items()}
+        repeats = [visit for name in names for visit in self._not_seen_since(ended_at[name], name)]
+        repeats += [visit for visit, _ in self.faults if visit.endpoint in renewed]
+        self.to_repeat.update(visit for visit in repeats if visit.domain)
+
+    def _not_seen_since(self, time: float, name: str) -> Iterator[Visit]:
+        for visit in filter(self.is_in_view, self.visits_of_name.get(name, ())):
+            if visit not in self.results or self.results[visit].at < time:
+                yield visit
+
+    def _is_repaired(self, name: str, keys: list[FaultKey]) -> bool:
+        """Whether each of these addresses has given a good response, and the name's users meet no other fault."""
+        for (visit, _), fault in self.faults.items():
+            if visit.name == name and fault.symptom is not Symptom.EXPIRES and self.is_in_service(visit.task.address):
+                return False
+        of_address: dict[str, list[Visit]] = {}
+        for visit in self.results.keys() & self.visits_of_name.get(name, []):
+            of_address.setdefault(visit.task.address, []).append(visit)
+        for key in keys:
+            if not any(self._shows_repair(visit, key) for visit in of_address.get(key[0].task.address, ())):
+                return False
+        return True
+
+    def _shows_repair(self, visit: Visit, key: FaultKey) -> bool:
+        faulty, problem_type = key
+        result = self.results[visit]
+        if not _can_show(visit, result, problem_type):
+            return False
+        if problem_type is SHARED_NAME_FAILS:
+            is_usual = result.grade is Grade.CLIENT_ERROR and self.baselines.was_always_so(visit, Symptom.CLIENT_ERROR)
+            return is_usual or result.grade is Grade.WORKS
+        has_seen_certificate = visit == faulty or result.is_trusted
+        return has_seen_certificate and all(symptom.problem_type is not problem_type for symptom in result.symptoms)
 
 
-def _faults_in(result: NameResult, peers: Collection[NameResult]) -> Iterator[tuple[ProblemType, int | Reason, float]]:
-    """Each fault with its cause, and the time of the older of the responses that show it.
+def _can_show(visit: Visit, result: NameResult, problem_type: ProblemType) -> bool:
+    """A monitor asks for another page than users do, and a request without a response shows no certificate."""
+    return bool(visit.domain) if problem_type is SHARED_NAME_FAILS else isinstance(result.failure, int)
 
-    A failure counts only beside a better response, and an untrusted chain only beside a trusted one: an API may have no
-    home page, and users may trust a private authority.
-    """
-    if result.grade and (better := [peer.at for peer in peers if peer.grade < result.grade]):
-        yield SHARED_NAME_FAILS, result.failure, min(result.at, max(better))
-    for flaw in result.flaws:
-        if not is_about_chain(flaw) or any(peer.is_trusted for peer in peers):
-            yield PROBLEM_TYPES[flaw.code], flaw, result.at
+
+def _absent_symptoms(visit: Visit, result: NameResult) -> Iterator[Symptom]:
+    if visit.domain:
+        yield from (symptom for grade, symptom in _SYMPTOM_OF_GRADE.items() if result.grade < grade)
+    if result.is_trusted:
+        yield Symptom.UNTRUSTED
+    if result.is_trusted or Symptom.UNTRUSTED in result.symptoms:
+        yield Symptom.WRONG_NAME
+
+
+def _identity(visit: Visit, fault: NameFault) -> tuple[object, ...]:
+    """Equal for one flaw of one certificate, also while the days until its expiry count down."""
+    date = dict(fault.cause.parameters).get("date") if isinstance(fault.cause, Reason) else None
+    return visit.endpoint, visit.task.port, fault.symptom, date or fault.cause

@@ -6,6 +6,7 @@ from collections.abc import Iterator
 from functools import cache
 from typing import NamedTuple
 
+from trunkline.documents.accepted_gap import AcceptedGap
 from trunkline.documents.access_domain import AccessDomain
 from trunkline.documents.config import Config
 from trunkline.documents.monitors.host import host_for
@@ -21,6 +22,9 @@ REQUEST_GAP = 1.5
 
 MAX_BYTES_PER_SECOND = 8000
 """What a server sends to one node for these requests, on average."""
+
+NO_WEB_SITE = "no_web_site"
+"""The rule of `trunkline doctor` with whose gaps operators stop the requests for a name."""
 
 
 class NameCheck(NamedTuple):
@@ -41,16 +45,23 @@ class NameCheck(NamedTuple):
 
 def name_checks(config: Config) -> dict[str, list[NameCheck]]:
     """The checks of all enabled access domains, by the name of the server."""
-    web_tasks = cache(lambda pools: list(_web_tasks(pools, config)))
+    tasks_of = cache(lambda pools: list(web_tasks(pools, config)))
     checks: dict[str, list[NameCheck]] = {}
+    accepted = acceptance_times(config)
     for domain in config.access_domains.values():
         for name in permitted_names(domain, config) if domain.enabled and domain.public_names else ():
-            host = host_for(name)
-            for task, checked_hosts in web_tasks(domain.settings.pool_names):
+            host = None if f"{NO_WEB_SITE}:{name}" in accepted else host_for(name)
+            for task, checked_hosts in tasks_of(domain.settings.pool_names):
                 if host and host not in checked_hosts:
                     server = config.servers.of(task.address)
                     checks.setdefault(server.name, []).append(NameCheck(name, domain.key, task))
     return {server: sorted(of_server) for server, of_server in checks.items()}
+
+
+def acceptance_times(config: Config) -> dict[str, float]:
+    """When each accepted gap was accepted, by its id."""
+    documents = config.of_kind(AcceptedGap.kind).values()
+    return {document.gap: document.at for document in documents if isinstance(document, AcceptedGap)}
 
 
 def permitted_names(domain: AccessDomain, config: Config) -> list[str]:
@@ -59,15 +70,19 @@ def permitted_names(domain: AccessDomain, config: Config) -> list[str]:
     return [name for name in domain.public_names if not team or config.name_owners.team_of(name) in (None, team)]
 
 
-def _web_tasks(pool_names: tuple[str, ...], config: Config) -> Iterator[tuple[Task, set[str]]]:
+def web_tasks(pool_names: tuple[str, ...], config: Config) -> Iterator[tuple[Task, set[str]]]:
     """One web check of each address in these pools, over HTTPS if it has one, and the hosts that its checks ask for."""
     pools = (config.pools[name] for name in pool_names)
     for name in {member.address for pool in pools if pool.enabled for member in pool.addresses}:
         address = config.addresses[name]
         if address.enabled and not address.flatten and (monitors := dict(_web_monitors(address, config))):
-            secure = (task for task, monitor in monitors.items() if isinstance(monitor, HttpsMonitor))
             hosts = {monitor.host.partition(":")[0] for monitor in monitors.values() if monitor.host}
-            yield next(secure, next(iter(monitors))), hosts
+            yield max(monitors.items(), key=_likeness_to_users)[0], hosts
+
+
+def _likeness_to_users(check: tuple[Task, WebMonitor]) -> tuple[bool, bool]:
+    task, monitor = check
+    return isinstance(monitor, HttpsMonitor), task.port == monitor.default_port
 
 
 def _web_monitors(address: Address, config: Config) -> Iterator[tuple[Task, WebMonitor]]:

@@ -1,46 +1,122 @@
-"""Words the faults of shared names. Names with the same fault on the same servers share one sentence."""
+"""Words the faults of shared names and certificates. Names with the same fault on the same servers share a sentence."""
 
 from __future__ import annotations
 
 from collections.abc import Mapping, Sequence, Set
-from typing import NamedTuple
 
+from trunkline.documents.access_domain import AccessDomain
 from trunkline.documents.config import Config
+from trunkline.documents.pool import Address
 from trunkline.health.certificate_flaws import urgency
-from trunkline.health.shared_names import NameCheck
+from trunkline.health.name_faults import FAULT_TYPES, NameFault, NameFaults
+from trunkline.health.shared_names import NO_WEB_SITE
+from trunkline.health.site_survey import failing_everywhere
 from trunkline.health.unexpected_status import MAX_NAMED, named_servers
+from trunkline.health.visits import Visit
 from trunkline.impact.server_problems import first_names
-from trunkline.reasons.reason import Reason
+from trunkline.node.problems import Finding
+from trunkline.reasons.reason import Reason, several
 from trunkline.results.problem_types import SERVER_CERTIFICATE_REFUSED, SHARED_NAME_FAILS, ProblemType
 
-
-class NameProblem(NamedTuple):
-    """The reported faults of one type. `domains` are keys of access domains; for the other fields see `Finding`."""
-
-    causes: Sequence[Reason] = ()
-    first_name: str = ""
-    subjects: Set[str] = frozenset()
-    domains: Set[str] = frozenset()
-    resumed_since: float | None = None
+Shown = Mapping[Visit, NameFault]
+"""Faults of one type."""
 
 
-def describe_faults(
-    problem_type: ProblemType, faults: Mapping[NameCheck, int | Reason], asked: Set[str], config: Config
-) -> NameProblem:
-    """`faults` has the cause for each check. `asked` are all addresses that are asked for shared names."""
+def finding_of(problem_type: ProblemType, faults: NameFaults, config: Config) -> Finding | None:
+    """The problem that the reported faults of this type are; None if there are none."""
+    reported = _reported(problem_type, faults)
+    ending = {visit: fault for (visit, type_), fault in faults.ending.items() if type_ is problem_type}
+    listed = {**ending, **reported}
+    if not listed:
+        return None
+    reason = _reason(problem_type, reported or ending, faults, config)
+    addresses = {visit.task.address for visit in listed if not visit.domain}
+    domains = {visit.domain for visit in listed if visit.domain}
+    objects = {
+        Address.kind: {name for name in addresses if name in config.addresses},
+        AccessDomain.kind: {key for key in domains if key in config.access_domains},
+    }
+    return Finding(problem_type, reason, {fault.alert for fault in listed.values()}, objects=objects)
+
+
+def address_warning(address: str, domain: str, faults: NameFaults, config: Config) -> Reason | None:
+    """The reported faults that an address has for the shared names of the access domain with this key."""
+    reasons = []
+    for problem_type in FAULT_TYPES:
+        reported = _reported(problem_type, faults).items()
+        if own := {
+            visit: fault for visit, fault in reported if (visit.task.address, visit.domain) == (address, domain)
+        }:
+            reasons.append(_reason(problem_type, own, faults, config))
+    return several(reasons) if reasons else None
+
+
+def _reported(problem_type: ProblemType, faults: NameFaults) -> Shown:
+    covered = faults.covered()
+    own = {key: fault for key, fault in faults.faults.items() if key not in covered}
+    return {visit: fault for (visit, type_), fault in own.items() if type_ is problem_type and fault.alert}
+
+
+def _reason(problem_type: ProblemType, shown: Shown, faults: NameFaults, config: Config) -> Reason:
+    """The first causes, and the remedy."""
+    lasting = {visit: fault for visit, fault in shown.items() if (visit, problem_type) in faults.faults}
+    serving = {visit: fault for visit, fault in lasting.items() if faults.is_in_service(visit.task.address)}
+    out = {visit: fault for visit, fault in lasting.items() if visit not in serving}
+    causes = _sentences(problem_type, serving if lasting else shown, faults, config)
+    causes += [Reason("on_server_out", cause=cause) for cause in _sentences(problem_type, out, faults, config)]
+    named = tuple(causes[:MAX_NAMED])
+    more = len(causes[MAX_NAMED:]) or None
+    if not serving:
+        return Reason("faults_of_servers_out" if out else "faults_until_recently", causes=named, more=more)
+    remedy = _remedy_for_all_servers(serving, faults)
+    if problem_type is SHARED_NAME_FAILS and remedy:
+        return Reason("shared_name_fails_everywhere", causes=named, more=more, remedy=remedy)
+    if problem_type is SHARED_NAME_FAILS:
+        return Reason("shared_name_fails", causes=named, more=more, name=min(serving).name)
+    if problem_type is not SERVER_CERTIFICATE_REFUSED:
+        return Reason("server_certificates", causes=named, more=more)
+    if not remedy and all(visit.domain for visit in serving):
+        remedy = Reason("install_certificate_of_name")
+    return Reason("refused_certificates", causes=named, more=more, remedy=remedy)
+
+
+def _remedy_for_all_servers(shown: Shown, faults: NameFaults) -> Reason | None:
+    """What to do about the first name that works on no server; None if there is no such name."""
+    visits = {(visit.name, fault.symptom): visit for visit, fault in shown.items()}
+    for name, symptom, _, has_worked in failing_everywhere(faults):
+        visit = visits.get((name, symptom))
+        if visit and has_worked:
+            code = "repair_or_accept" if symptom.problem_type is SHARED_NAME_FAILS else "install_or_accept"
+            return Reason(code, name=name, gap=symptom.gap_of(name))
+        if visit and visit.domain:
+            return Reason("close_no_web_site", name=name, gap=f"{NO_WEB_SITE}:{name}")
+    return None
+
+
+def _sentences(problem_type: ProblemType, shown: Shown, faults: NameFaults, config: Config) -> list[Reason]:
     addresses_of: dict[tuple[int | Reason, str], set[str]] = {}
-    for check in sorted(faults):
-        addresses_of.setdefault((faults[check], check.name), set()).add(check.task.address)
+    for visit in sorted(shown):
+        # The name of the address may now stand for another machine.
+        address = visit.task.address if visit in faults.server_of else visit.endpoint
+        shared_name = visit.name if visit.domain else ""
+        addresses_of.setdefault((shown[visit].cause, shared_name), set()).add(address)
+    sentences = []
     names_of: dict[tuple[int | Reason, frozenset[str]], list[str]] = {}
     for (cause, name), addresses in addresses_of.items():
-        names_of.setdefault((cause, frozenset(addresses)), []).append(name)
-    causes = [
-        _sentence(problem_type, cause, names, first_names(config.servers.titles(sorted(addresses), asked)))
-        for (cause, addresses), names in names_of.items()
-    ]
+        if name:
+            names_of.setdefault((cause, frozenset(addresses)), []).append(name)
+        else:
+            sentences.append(Reason("certificate_of_servers", servers=named_servers(addresses), cause=cause))
+    for (cause, failing), names in names_of.items():
+        servers = first_names(config.servers.titles(sorted(failing), _asked_addresses(names, faults)))
+        sentences.append(_sentence(problem_type, cause, names, servers))
     if problem_type is not SHARED_NAME_FAILS:
-        causes.sort(key=lambda sentence: urgency(dict(sentence.parameters)["cause"]))
-    return NameProblem(causes, min(faults).name, domains={check.domain for check in faults})
+        sentences.sort(key=lambda sentence: urgency(dict(sentence.parameters)["cause"]))
+    return sentences
+
+
+def _asked_addresses(names: Sequence[str], faults: NameFaults) -> Set[str]:
+    return {visit.task.address for name in names for visit in faults.visits_of_name.get(name, ())}
 
 
 def _sentence(problem_type: ProblemType, cause: int | Reason, names: Sequence[str], servers: Reason | None) -> Reason:
@@ -52,15 +128,3 @@ def _sentence(problem_type: ProblemType, cause: int | Reason, names: Sequence[st
         return Reason(code, names=listed, status=cause, servers=servers)
     code = "shared_name_fails_on" if len(names) == 1 else "shared_names_fail_on"
     return Reason(code, names=listed, servers=servers, cause=cause)
-
-
-def problem_reason(problem_type: ProblemType, causes: Sequence[Reason], first_name: str = "") -> Reason:
-    """The first causes of a failure or of a problem with certificates, and the remedy."""
-    named = tuple(causes[:MAX_NAMED])
-    more = len(causes[MAX_NAMED:]) or None
-    if problem_type is SHARED_NAME_FAILS:
-        return Reason("shared_name_fails", causes=named, more=more, name=first_name)
-    if problem_type is not SERVER_CERTIFICATE_REFUSED:
-        return Reason("server_certificates", causes=named, more=more)
-    reason = Reason("refused_certificates", causes=named, more=more)
-    return reason.with_remedy(Reason("install_certificate_of_name")) if first_name else reason

@@ -27,12 +27,14 @@ from functools import partial
 from pathlib import Path
 
 from trunkline.alerts.attempt import Send, send
+from trunkline.alerts.compose import TeamNews
 from trunkline.alerts.delivery import Delivery
 from trunkline.checks.host_query import Resolve
 from trunkline.checks.lookup_scheduler import resolve_nothing
 from trunkline.checks.prober import Prober
 from trunkline.checks.scheduler import MAX_CONCURRENT_CHECKS
 from trunkline.documents.config import Config
+from trunkline.documents.contact_group import Event
 from trunkline.documents.staged import applies_later
 from trunkline.engine import Engine
 from trunkline.errors import NotReady
@@ -87,6 +89,7 @@ from trunkline.node.loops.stated_loads import StatedLoads
 from trunkline.node.loops.team_alerts import TeamAlerts
 from trunkline.node.loops.unexpected_statuses import UnexpectedStatusWatch
 from trunkline.node.loops.writer import DerivedWriter
+from trunkline.node.name_record import NameRecord
 from trunkline.node.network import Network
 from trunkline.node.problem_list import ProblemLister, ProblemSources
 from trunkline.node.problems import NodeProblem, Problems
@@ -252,15 +255,9 @@ class Node:
         """Finds the lines of locations from their addresses."""
         self.rankings = Rankings(self.publisher, self.health)
         """Orders the members of lists with the policy `fastest`."""
-        self.shared_names = SharedNameWatch(
-            prober,
-            self.health,
-            place,
-            self._engine_state,
-            lambda: self.cluster,
-            saved.with_name(NAME_FAULTS),
-            self._owns_state_folder,
-        )
+        self.name_record = NameRecord(place, self._engine_state, saved.with_name(NAME_FAULTS), self._owns_state_folder)
+        """The faults of shared names and certificates."""
+        self.shared_names = SharedNameWatch(prober, self.health, self.name_record, lambda: self.cluster)
         """Asks servers for the names that no monitor asks for."""
         self.status_watch = UnexpectedStatusWatch(
             self.health,
@@ -371,7 +368,7 @@ class Node:
                 self.location_lines.last_addresses,
             ),
             self.shared_names,
-            ServerCertificateWatch(self.health, lambda: self.answering, lambda: self.shared_names.problems),
+            ServerCertificateWatch(self.health, self.name_record),
             self.status_watch,
             self.stated_loads,
             QueryReadings(self.queries),
@@ -392,7 +389,7 @@ class Node:
             LostQueryWatch(partial(lost_queries, self.engine)),
             ProxyDropWatch(self.engine.proxy_drops),
             self.alert_watch,
-            TeamAlerts(lambda: self.problems.present, lambda: self.stored, self._event_log.alert_team),
+            TeamAlerts(lambda: self.problems.present, lambda: self.stored, self._alert_team),
             self.disk_watch,
             DnstapWatch(self.engine.dnstap_status),
         )
@@ -598,8 +595,12 @@ class Node:
     def _addresses_changed(self, names: Set[str]) -> None:
         self.change_feed.notify_soon({("address", name) for name in names})
 
+    def _alert_team(self, problem: NodeProblem, news: TeamNews) -> None:
+        has_ended = news.event is Event.NODE_RECOVERED
+        self._event_log.alert_team(self.name_record.as_ended(problem) if has_ended else problem, news)
+
     def _problem_changed(self, problem: NodeProblem, exists: bool) -> None:
-        self._event_log.node_problem(problem, exists)
+        self._event_log.node_problem(problem if exists else self.name_record.as_ended(problem), exists)
         self.status_changed.set()
         self.change_feed.notify_soon(frozenset())
 

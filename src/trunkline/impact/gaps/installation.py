@@ -16,6 +16,7 @@ from trunkline.documents.pool import Address, Pool
 from trunkline.errors import Problem
 from trunkline.health.delegation import Observation
 from trunkline.health.observation import Task
+from trunkline.health.site_survey import SiteSurvey
 from trunkline.health.unexpected_status import UnexpectedStatus
 from trunkline.impact.price import Costs
 from trunkline.lines.catalogue import DEFAULT, canonical
@@ -85,6 +86,7 @@ class Installation:
     """The agents of an earlier release that run a monitor without its `avoid_unsteady`."""
     agents_without_ipv6: Sequence[str] = ()
     check_costs: Costs = field(default_factory=dict)
+    sites: SiteSurvey = field(default_factory=SiteSurvey)
 
     @cached_property
     def locations(self) -> frozenset[str]:

@@ -10,7 +10,7 @@ from collections.abc import Callable, Container, Iterable, Mapping
 
 from trunkline.documents.accepted_gap import AcceptedGap
 from trunkline.documents.config import Config
-from trunkline.impact.gaps import aliases, failover, locations, name_servers, pace, price, upkeep
+from trunkline.impact.gaps import aliases, failover, locations, name_servers, pace, price, sites, upkeep
 from trunkline.impact.gaps.installation import Finding, Findings, Installation, Unknown, command_of
 from trunkline.reasons.reason import Reason
 from trunkline.results.doctor import Acceptance, Checkup, FieldChange, Gap, NeededMember, Unchecked
@@ -24,6 +24,8 @@ RULES: Mapping[str, Callable[[Installation], Findings]] = {
     "faulty_delegation": name_servers.faulty_delegation,
     "no_alerts": upkeep.no_alerts,
     "address_without_monitor": failover.address_without_monitor,
+    "fails_everywhere": sites.fails_everywhere,
+    "no_web_site": sites.no_web_site,
     "check_passes_3xx": failover.check_passes_3xx,
     "check_passes_4xx": failover.check_passes_4xx,
     "weak_point": failover.weak_point,
@@ -61,7 +63,8 @@ MAX_UNCHECKED = 3
 
 def examine(installation: Installation, codes: Iterable[str] = RULES) -> Checkup:
     """Applies the rules with these codes, and leaves out what is accepted."""
-    accepted = acceptances(installation.config)
+    spent = installation.sites.spent
+    accepted = tuple(entry for entry in acceptances(installation.config) if spent.get(entry.id) != entry.at)
     accepted_ids = {acceptance.id for acceptance in accepted}
     gaps: list[Gap] = []
     unchecked: list[Unchecked] = []
@@ -102,7 +105,9 @@ def is_gap(installation: Installation, id: str) -> bool:
     code, has_subject, _ = id.partition(":")
     if code not in RULES:
         return False
-    return not has_subject or any(gap_id(code, finding.subject) == id for finding in RULES[code](installation))
+    if not has_subject or id in sites.possible_gaps(installation):
+        return True
+    return any(gap_id(code, finding.subject) == id for finding in RULES[code](installation))
 
 
 def gap_id(code: str, subject: str) -> str:

@@ -1,17 +1,20 @@
-"""Saves the results of shared names that have a fault, so that a restart neither forgets it nor repeats its alert."""
+"""Saves the faults of shared names and certificates, and what has worked. A restart then neither forgets a fault nor
+repeats its alert."""
 
 from __future__ import annotations
 
 import json
-from collections.abc import Mapping
+from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import astuple
 from pathlib import Path
 from typing import Any, NamedTuple
 
 from trunkline.health.certificate_flaws import flaws_in
-from trunkline.health.name_faults import Grade, NameResult
+from trunkline.health.name_faults import Grade, NameFaults, NameResult
 from trunkline.health.observation import Task
 from trunkline.health.shared_names import NameCheck
+from trunkline.health.symptoms import SeenWithout, Symptom
+from trunkline.health.visits import Visit
 from trunkline.node.disk.journal import write_whole
 from trunkline.reasons.reason import Reason, read_reason
 from trunkline.runtime.logs import log
@@ -20,40 +23,76 @@ NAME_FAULTS = "shared-names.json"
 """The name of the file in the state folder."""
 
 
-class SavedFaults(NamedTuple):
-    """`since` has the start of each problem by its code, in seconds since the epoch."""
+class SavedFault(NamedTuple):
+    """A reported fault; see `NameFault`."""
 
-    results: Mapping[NameCheck, NameResult]
+    visit: Visit
+    symptom: Symptom
+    cause: int | Reason
+    alert: str
+
+
+class SavedFaults(NamedTuple):
+    """`since` has the start of each problem whose alert was sent, by its code, in seconds since the epoch."""
+
+    faults: Sequence[SavedFault]
+    seen_without: SeenWithout
     since: Mapping[str, float]
 
 
 def write_name_faults(path: Path, saved: SavedFaults) -> None:
     """Replaces the file. Blocks."""
-    rows = [
-        {**check._asdict(), **result._asdict(), "task": astuple(check.task), "at": None}
-        for check, result in saved.results.items()
+    faults = [
+        fault._asdict() | {"visit": fault.visit._asdict() | {"task": astuple(fault.visit.task)}}
+        for fault in saved.faults
     ]
+    body = {"faults": faults, "seen_without": list(saved.seen_without.items()), "since": saved.since}
     try:
-        write_whole(path, json.dumps({"results": rows, "since": saved.since}, default=Reason.as_json).encode())
+        write_whole(path, json.dumps(body, default=Reason.as_json).encode())
     except OSError as error:
-        log.warning(f"{path} cannot be saved, so a restart may repeat alerts about shared names: {error}")
+        log.warning(f"{path} cannot be saved, so a restart forgets faults of shared names and certificates: {error}")
 
 
-def read_name_faults(path: Path) -> SavedFaults:
-    """Empty if the file is missing or damaged. Blocks."""
+def read_name_faults(path: Path, visits: Mapping[Visit, str]) -> SavedFaults:
+    """Empty if the file is missing or damaged. The present `visits` complete the older format. Blocks."""
     try:
         body = json.loads(path.read_bytes())
         since = {code: float(at) for code, at in body["since"].items()}
-        return SavedFaults(dict(map(_read_row, body["results"])), since)
+        if "results" in body:
+            return _from_results(body["results"], visits, since)
+        seen_without: SeenWithout = {}
+        for (name, owner, location), symptoms in body["seen_without"]:
+            seen_without[name, owner, location] = {Symptom(symptom): float(at) for symptom, at in symptoms.items()}
+        return SavedFaults(list(map(_read_fault, body["faults"])), seen_without, since)
     except FileNotFoundError:
         pass
     except (OSError, ValueError, KeyError, TypeError, AttributeError) as error:
-        log.warning(f"{path} cannot be read, so alerts about shared names may be repeated: {error!r}")
-    return SavedFaults({}, {})
+        log.warning(f"{path} cannot be read, so faults of shared names and certificates are forgotten: {error!r}")
+    return SavedFaults([], {}, {})
 
 
-def _read_row(row: Mapping[str, Any]) -> tuple[NameCheck, NameResult]:
-    check = NameCheck(row["name"], row["domain"], Task(*row["task"]))
-    failure = row["failure"] if isinstance(row["failure"], int) else read_reason(row["failure"], "")
-    flaws = tuple(flaw for body in row["flaws"] for flaw in flaws_in(read_reason(body, "")))
-    return check, NameResult(Grade(row["grade"]), failure, flaws, bool(row["is_trusted"]))
+def _read_fault(row: Mapping[str, Any]) -> SavedFault:
+    visit = Visit(**row["visit"] | {"task": Task(*row["visit"]["task"])})
+    symptom = Symptom(row["symptom"])
+    cause = _read_cause(row["cause"])
+    if symptom not in (Symptom.FAILS, Symptom.CLIENT_ERROR) and (isinstance(cause, int) or flaws_in(cause) != [cause]):
+        raise ValueError(cause)
+    return SavedFault(visit, symptom, cause, str(row["alert"]))
+
+
+def _read_cause(body: Any) -> int | Reason:
+    return body if isinstance(body, int) else read_reason(body, "")
+
+
+def _from_results(rows: Iterable[Any], visits: Mapping[Visit, str], since: Mapping[str, float]) -> SavedFaults:
+    """The older format has the responses from which the reported faults follow."""
+    replay = NameFaults(lambda address: True)
+    replay.expect(visits, 0.0)
+    visit_of = {visit.check: visit for visit in visits}
+    for row in rows:
+        if visit := visit_of.get(NameCheck(row["name"], row["domain"], Task(*row["task"]))):
+            flaws = tuple(flaw for body in row["flaws"] for flaw in flaws_in(read_reason(body, "")))
+            result = NameResult(Grade(row["grade"]), _read_cause(row["failure"]), flaws, bool(row["is_trusted"]))
+            replay.record(visit, result, 0.0)
+    faults = [SavedFault(visit, fault.symptom, fault.cause, "saved") for (visit, _), fault in replay.faults.items()]
+    return SavedFaults(faults, replay.baselines.seen_without, since)

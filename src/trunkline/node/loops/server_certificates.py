@@ -5,106 +5,123 @@ Such a server stays in answers, because the others may have the same certificate
 
 from __future__ import annotations
 
-from collections.abc import Callable, Collection, Iterable, Mapping
+from collections.abc import Iterable, Set
+from functools import cache, partial
+from math import inf
+from typing import NamedTuple
 
-from trunkline.documents.access_domain import AccessDomain
 from trunkline.documents.config import Config
-from trunkline.documents.monitors.http import HttpsMonitor, WebMonitor
-from trunkline.documents.pool import Address
-from trunkline.health.certificate_flaws import PROBLEM_TYPES, flaws_in, is_about_chain, urgency
+from trunkline.documents.monitors.http import HttpsMonitor
+from trunkline.health.certificate_flaws import flaws_in
 from trunkline.health.health_state import HealthState
+from trunkline.health.name_faults import CERTIFICATE_TYPES, Grade, NameResult
 from trunkline.health.observation import Report, Task
-from trunkline.health.unexpected_status import has_just_failed, named_servers, reports_of_up
+from trunkline.health.unexpected_status import passed_status, reports_of_up
+from trunkline.health.visits import Visit
 from trunkline.node.loops.loop import WATCH_CPU_SHARE, Loop, Now, Outcome
-from trunkline.node.name_problems import NameProblem, problem_reason
-from trunkline.node.problems import Finding
+from trunkline.node.name_record import NameRecord
 from trunkline.reasons.reason import Reason
-from trunkline.results.problem_types import (
-    SERVER_CERTIFICATE_REFUSED,
-    ProblemType,
-)
 from trunkline.runtime.threads import off_loop
 
-Flaws = dict[tuple[Task, bool], Reason]
-"""For each task, the worst refusal of its certificate (True) and the worst expiry (False)."""
+AGENT_DELAY = 2.0
+"""Seconds after a change for which another location may still check the former machine."""
+
+_NO_REPORT = Reason("no_passed_check")
+
+
+class _Target(NamedTuple):
+    """What a task asks for. Its reports up to `changed_at` may be about what it asked for before, and had `flaws`."""
+
+    request: object
+    changed_at: float = -inf
+    flaws: tuple[Reason, ...] = ()
+
+
+class _Reading(NamedTuple):
+    """`silent` has the visits whose location does not find the server up, each with whether another sees no flaw."""
+
+    results: dict[Visit, NameResult]
+    silent: dict[Visit, bool]
 
 
 class ServerCertificateWatch(Loop):
-    """The warning, the expiry and a refusal are three problems, so that each has its own alert."""
+    """The warning, the expiry and a refusal are three problems, so that each has its own alert. They include the
+    certificates of shared names."""
 
     name = "server_certificates"
     interval = 5.0
     max_cpu_share = WATCH_CPU_SHARE
 
-    def __init__(
-        self,
-        health: HealthState,
-        config: Callable[[], Config],
-        of_shared_names: Callable[[], Mapping[ProblemType, NameProblem]] = dict,
-    ) -> None:
+    def __init__(self, health: HealthState, record: NameRecord) -> None:
         super().__init__()
-        self._of_shared_names = of_shared_names
         self._health = health
-        self._config = config
-        self._flaws: Flaws = {}
-        self._trusted: set[tuple[Task, str]] = set()
-        """The tasks whose chain a location trusted at their last passed check, each with that location. A server
-        stays in it while it is down, because its users then get the untrusted one."""
+        self._record = record
+        self._targets: dict[tuple[str, ...], _Target] = {}
+        self._accepted_at = record.faults.baselines.accepted_at
 
     async def step(self, now: Now) -> Outcome:
-        """Reads the latest reports. One failed check does not end a problem, which would cause a second alert."""
-        config = self._config()
-        tasks = set(self._health.reports)
-        flaws = await off_loop(lambda: self._find_flaws(tasks, config, now.wall), len(tasks))
-        for task, is_refusal in self._flaws.keys() - flaws.keys():
-            if has_just_failed(task, self._health, now.wall):
-                flaws[task, is_refusal] = self._flaws[task, is_refusal]
-        self._flaws = flaws
-        by_type: dict[ProblemType, dict[Reason, set[str]]] = {}
-        for (task, _), flaw in flaws.items():
-            by_type.setdefault(PROBLEM_TYPES[flaw.code], {}).setdefault(flaw, set()).add(task.address)
-        of_names = self._of_shared_names()
-        findings = [
-            _finding(problem_type, by_type.get(problem_type, {}), of_names.get(problem_type, NameProblem()))
-            for problem_type in dict.fromkeys(PROBLEM_TYPES.values())
-            if problem_type in by_type or problem_type in of_names
-        ]
-        return Outcome(findings=findings)
+        """Reads the certificates from the latest reports."""
+        await self._record.follow(now)
+        faults = self._record.faults
+        visits = faults.server_of
+        open_names = {visit.name for visit, _ in (*faults.faults, *faults.ending)}
+        if self._accepted_at != faults.baselines.accepted_at:
+            self._accepted_at = faults.baselines.accepted_at
+            open_names = set(faults.visits_of_name)
+        reading = await off_loop(partial(self._read, visits, open_names, self._record.config, now.wall), len(visits))
+        for visit, result in reading.results.items():
+            if visit in faults.server_of:
+                faults.record(visit, result, now.monotonic)
+        for visit, is_flawless_elsewhere in reading.silent.items():
+            faults.obstacles[visit] = _NO_REPORT
+            if is_flawless_elsewhere:
+                faults.give_up(visit, now.monotonic)
+        return Outcome(findings=await self._record.findings(CERTIFICATE_TYPES, now))
 
-    def _find_flaws(self, tasks: Collection[Task], config: Config, now: float) -> Flaws:
-        """A wrong name always counts. An untrusted chain counts only if the same location trusts another server of the
-        monitor: otherwise users may trust a private authority that the location does not know."""
-        web_tasks = (task for task in tasks if isinstance(config.monitors.get(task.monitor), WebMonitor))
-        reports = [report for task in web_tasks for report in reports_of_up(task, self._health, now)]
-        self._trusted = {(task, location) for task, location in self._trusted if task in tasks}
-        self._note_trust(reports, config)
-        trusting = {(task.monitor, location) for task, location in self._trusted}
-        flaws: Flaws = {}
-        for report in reports:
-            address = config.addresses.get(report.task.address)
-            for flaw in flaws_in(report.reason) if address and address.enabled else ():
-                is_refusal = PROBLEM_TYPES[flaw.code] is SERVER_CERTIFICATE_REFUSED
-                if not is_about_chain(flaw) or (report.task.monitor, report.place) in trusting:
-                    key = report.task, is_refusal
-                    flaws[key] = min(flaw, flaws.get(key, flaw), key=urgency)
-        return flaws
+    def _read(self, visits: Iterable[Visit], open_names: Set[str], config: Config, now: float) -> _Reading:
+        """Leaves out what is known already, except for the `open_names`. It may run in a thread."""
+        faults = self._record.faults
+        reports_on = cache(partial(self._reports_on, now))
+        reading = _Reading({}, {})
+        former_targets = self._targets
+        self._targets = {}
+        for visit in (visit for visit in visits if not visit.domain):
+            key = visit.task.address, visit.task.monitor, visit.task.ip, visit.location
+            target = former_targets.get(key) or _Target(visit.request)
+            if target.request != visit.request:
+                delay = 0.0 if visit.location == self._record.location else AGENT_DELAY
+                target = _Target(visit.request, now + delay, target.flaws)
+            reports = reports_on(visit.task)
+            report = reports.get(visit.location)
+            if report and (result := _result_of(report, config)) and _is_about(target, report, result):
+                target = _Target(visit.request, flaws=result.flaws)
+                known = None if visit in faults.obstacles else faults.results.get(visit)
+                if visit.name in open_names or not known or known._replace(at=result.at) != result:
+                    reading.results[visit] = result
+            elif reports and not report and (visit.name in open_names or visit not in faults.obstacles):
+                others = filter(None, (_result_of(other, config) for other in reports.values()))
+                reading.silent[visit] = any(not other.flaws for other in others)
+            self._targets[key] = target
+        return reading
 
-    def _note_trust(self, reports: Iterable[Report], config: Config) -> None:
-        for report in reports:
-            is_https = isinstance(config.monitors[report.task.monitor], HttpsMonitor)  # others may have seen no TLS
-            if not is_https or "browsers_refuse" in report.reason.codes:
-                self._trusted.discard((report.task, report.place))
-            elif "http_ok" in report.reason.codes:
-                self._trusted.add((report.task, report.place))
+    def _reports_on(self, now: float, task: Task) -> dict[str, Report]:
+        return {report.place: report for report in reports_of_up(task, self._health, now)}
 
 
-def _finding(problem_type: ProblemType, addresses_by_flaw: Mapping[Reason, set[str]], names: NameProblem) -> Finding:
-    causes = [
-        Reason("certificate_of_servers", servers=named_servers(addresses_by_flaw[flaw]), cause=flaw)
-        for flaw in sorted(addresses_by_flaw, key=urgency)
-    ]
-    addresses = set[str]().union(*addresses_by_flaw.values())
-    reason = problem_reason(problem_type, [*causes, *names.causes], "" if addresses else names.first_name)
-    resumed_since = None if addresses else names.resumed_since
-    objects = {Address.kind: addresses, AccessDomain.kind: names.domains}
-    return Finding(problem_type, reason, addresses | names.subjects, resumed_since, objects=objects)
+def _is_about(target: _Target, report: Report, result: NameResult) -> bool:
+    return report.checked > target.changed_at or any(flaw not in target.flaws for flaw in result.flaws)
+
+
+def _result_of(report: Report, config: Config) -> NameResult | None:
+    """None unless the check has passed, because only then does its result have all flaws."""
+    codes = report.reason.codes
+    status = passed_status(report.reason)
+    if status is None or "http_ok" not in codes:
+        return None
+    monitor = config.monitors[report.task.monitor]
+    flaws = tuple(flaws_in(report.reason))
+    if not isinstance(monitor, HttpsMonitor):  # it may have seen no TLS
+        return NameResult(Grade.WORKS, status, flaws)
+    if monitor.certificate_fails and any(flaw.code != "browsers_refuse" for flaw in flaws):
+        return None
+    return NameResult(Grade.WORKS, status, flaws, is_trusted="browsers_refuse" not in codes)

@@ -9,31 +9,26 @@ from __future__ import annotations
 import asyncio
 from collections.abc import Callable, Mapping
 from functools import cache, partial
-from pathlib import Path
 
 from trunkline.checks.name_request import ask_for_name
 from trunkline.checks.prober import Prober
-from trunkline.documents.access_domain import AccessDomain
-from trunkline.documents.config import Config
 from trunkline.documents.monitors.requests import CheckCost
 from trunkline.errors import CannotProbe
-from trunkline.health.assignment import assignment_of, runs_at
-from trunkline.health.certificate_flaws import flaws_in
+from trunkline.health.assignment import runs_at
 from trunkline.health.health_state import HealthState
-from trunkline.health.name_faults import CONFIRM_SECONDS, FaultKey, NameFaults, NameResult
+from trunkline.health.name_faults import CONFIRM_SECONDS, NameResult
 from trunkline.health.observation import Report, Task
-from trunkline.health.shared_names import ROUND_SECONDS, NameCheck, name_checks
+from trunkline.health.shared_names import ROUND_SECONDS, NameCheck
 from trunkline.health.unexpected_status import passed_status, reports_of_up
+from trunkline.health.visits import Visit
 from trunkline.node.cluster import Cluster
-from trunkline.node.disk.name_faults_file import SavedFaults, read_name_faults, write_name_faults
 from trunkline.node.loops.loop import WATCH_CPU_SHARE, Loop, Now, Outcome
-from trunkline.node.name_problems import NameProblem, describe_faults, problem_reason
+from trunkline.node.name_problems import address_warning
 from trunkline.node.name_queue import NameQueue
-from trunkline.node.problems import Finding
-from trunkline.reasons.reason import Reason, reason_of, several
+from trunkline.node.name_record import NameRecord
+from trunkline.reasons.reason import Reason, reason_of
+from trunkline.results.checks import TaskState
 from trunkline.results.problem_types import SHARED_NAME_FAILS, ProblemType
-from trunkline.runtime.threads import off_loop
-from trunkline.snapshot.state import EngineState
 
 STEP_SECONDS = 0.5
 """Seconds between two steps while there are shared names."""
@@ -43,186 +38,139 @@ MAX_STARTS = 10
 
 
 class SharedNameWatch(Loop):
-    """Reports failures itself. ServerCertificateWatch reports the other `problems`, together with its own."""
+    """Reports failures itself. ServerCertificateWatch reports the certificates, together with those of monitors."""
 
     name = "shared_names"
     interval = 5.0
     max_cpu_share = WATCH_CPU_SHARE
 
-    def __init__(
-        self,
-        prober: Prober,
-        health: HealthState,
-        location: str,
-        published: Callable[[], EngineState],
-        cluster: Callable[[], Cluster],
-        file: Path,
-        may_save: Callable[[], bool],
-    ) -> None:
+    def __init__(self, prober: Prober, health: HealthState, record: NameRecord, cluster: Callable[[], Cluster]) -> None:
         super().__init__()
-        self.problems: Mapping[ProblemType, NameProblem] = {}
-        self.running: dict[NameCheck, asyncio.Task[tuple[NameResult, CheckCost]]] = {}
+        self.running: dict[Visit, asyncio.Task[tuple[NameResult, CheckCost]]] = {}
         self._prober = prober
         self._health = health
-        self._location = location
-        self._published = published
+        self._record = record
+        self._faults = record.faults
         self._cluster = cluster
-        self._file = file
-        self._may_save = may_save
-        self._config = Config()
-        self._faults = NameFaults()
+        self._queued: Mapping[Visit, str] = {}
+        self._visit_of: Mapping[NameCheck, Visit] = {}
         self._queues: dict[str, NameQueue] = {}
-        self._passed_at: dict[NameCheck, float] = {}
-        """The time of the monitor's last success when each check had its last result."""
-        self._reported: Mapping[FaultKey, int | Reason] = {}
-        self._since: Mapping[str, float] = {}
+        self._passed_at: dict[Visit, float] = {}
+        """The time of the monitor's last success when each visit had its last result."""
 
     async def step(self, now: Now) -> Outcome:
         """Takes the responses that have arrived, and sends the requests that are due. It waits for no server."""
-        published = self._published()
-        await self._follow(published.compiled.config, now)
-        last_pass = cache(partial(self._last_pass, published, now.wall))
+        await self._record.follow(now)
+        self._update_queues()
+        last_pass = cache(partial(self._last_pass, now.wall))
         is_sender = not self._queues or self._cluster().is_responsible()
-        slowdown = 1 if is_sender else max(1, len(self._config.nodes) - 1)
-        for check in [check for check, request in self.running.items() if request.done()]:
-            self._finish(check, last_pass(check.task), slowdown, now.monotonic)
-        self._start_due(lambda check: check not in self.running and bool(last_pass(check.task)), slowdown, now)
-        is_in_service = cache(partial(_is_in_service, published))
-        for check in [check for check, _ in self._faults.faults if not is_in_service(check.task.address)]:
-            self._faults.forget(check)
-        for problem_type in {key[1] for key, fault in self._faults.faults.items() if fault.alerted_at is None}:
+        slowdown = 1 if is_sender else max(1, len(self._record.config.nodes) - 1)
+        for visit in [visit for visit, request in self.running.items() if request.done()]:
+            self._finish(visit, last_pass(visit.task), slowdown, now.monotonic)
+        self._start_due(last_pass, slowdown, now.monotonic)
+        for problem_type in {key[1] for key, fault in self._faults.faults.items() if not fault.alert}:
             # Only the start of a problem causes an alert. So other nodes wait for the sender, which may be lost.
             delay = 0.0 if is_sender or self._is_listed(problem_type) else ROUND_SECONDS
             self._faults.report(problem_type, now.monotonic, delay)
-        await self._update_problems(now.wall)
-        return Outcome(findings=self._findings(), due_in=STEP_SECONDS if self._queues else None)
+        findings = await self._record.findings([SHARED_NAME_FAILS], now)
+        return Outcome(findings=findings, due_in=STEP_SECONDS if self._queues else None)
 
     def warning(self, address: str, domain: str) -> Reason | None:
         """The reported faults that an address has for the access domain with this key."""
-        faults = {key: cause for key, cause in self._reported.items() if key[0].domain == domain}
-        problems = self._describe({key: cause for key, cause in faults.items() if key[0].task.address == address})
-        reasons = [problem_reason(type_, problem.causes, problem.first_name) for type_, problem in problems.items()]
-        return several(reasons) if reasons else None
+        return address_warning(address, domain, self._faults, self._record.config)
 
     def last_result(self, check: NameCheck) -> NameResult | None:
         """The last response to a check; None if there is none. May be called from another thread."""
-        return self._faults.results.get(check)
+        visit = self._visit_of.get(check)
+        return self._faults.results.get(visit) if visit else None
 
-    # Requests
+    def _update_queues(self) -> None:
+        server_of = self._faults.server_of
+        if server_of is not self._queued:
+            self._queued = server_of
+            self._visit_of = {visit.check: visit for visit in server_of if visit.domain}
+            self._passed_at = {visit: at for visit, at in self._passed_at.items() if visit in server_of}
+            visits: dict[str, list[Visit]] = {}
+            for visit, server in server_of.items():
+                if visit.domain:
+                    visits.setdefault(server, []).append(visit)
+            self._queues = {server: self._queues.get(server) or NameQueue() for server in visits}
+            for server, queue in self._queues.items():
+                queue.expect(visits[server])
+        for visit in sorted(self._faults.to_repeat):
+            if visit in server_of:
+                self._queues[server_of[visit]].hasten(visit)
+        self._faults.to_repeat.clear()
 
-    async def _follow(self, config: Config, now: Now) -> None:
-        """Derives the checks from a new configuration. With the first one, resumes the saved faults."""
-        if config is self._config or not config.documents:
-            return
-        checks = await off_loop(partial(name_checks, config), len(config.access_domains))
-        is_first = not self._config.documents
-        self._config = config
-        self._faults.expect(checks, now.monotonic)
-        self._passed_at = {check: at for check, at in self._passed_at.items() if check in self._faults.server_of}
-        self._queues = {server: self._queues.get(server) or NameQueue() for server in checks}
-        for server, queue in self._queues.items():
-            queue.expect(checks[server])
-        if is_first and checks:
-            results, self._since = await asyncio.to_thread(read_name_faults, self._file)
-            self._faults.restore(results, now.monotonic)
-
-    def _last_pass(self, published: EngineState, now: float, task: Task) -> Report | None:
+    def _last_pass(self, now: float, task: Task) -> Report | None:
         """The report that shows the server at work: this node's, if it runs the monitor. None if there is none."""
-        monitor = self._config.monitors.get(task.monitor)
-        if monitor is None or not _is_in_service(published, task.address):
+        monitor = self._record.config.monitors.get(task.monitor)
+        if monitor is None:
             return None
         reports = reports_of_up(task, self._health, now)
-        if runs_at(monitor, self._location):
-            reports = [report for report in reports if report.place == self._location]
+        if runs_at(monitor, self._record.location):
+            reports = [report for report in reports if report.place == self._record.location]
         return next((report for report in reports if passed_status(report.reason)), None)
 
-    def _start_due(self, can_ask: Callable[[NameCheck], bool], slowdown: int, now: Now) -> None:
+    def _start_due(self, last_pass: Callable[[Task], Report | None], slowdown: int, now: float) -> None:
+        faults = self._faults
+        faulty = {visit for (visit, _), fault in faults.faults.items() if fault.alert}
+        is_in_service = cache(faults.is_in_service)
+
+        def can_ask(visit: Visit) -> bool:
+            """A drained server is asked only to see a repair."""
+            if visit in self.running or not (is_in_service(visit.task.address) or visit in faulty):
+                return False
+            if last_pass(visit.task):
+                return True
+            if self._is_up_only_elsewhere(visit.task):
+                faults.obstacles[visit] = Reason("no_passed_check")
+            return False
+
         limit = len(self.running) + MAX_STARTS
         for queue in sorted(self._queues.values(), key=lambda queue: queue.free_at):
-            if len(self.running) < limit and (check := queue.take(now.monotonic, slowdown, can_ask)):
-                task = check.task
-                # An endpoint that only other locations check may be private to their networks.
-                target = assignment_of(task, self._config, self._location) or self._config.addresses[task.address]
-                request = ask_for_name(self._prober, check, self._config.monitors[task.monitor], target.endpoint)
-                self.running[check] = asyncio.create_task(request)
+            if len(self.running) < limit and (visit := queue.take(now, slowdown, can_ask)):
+                monitor = self._record.config.monitors[visit.task.monitor]
+                needs_get = visit in faults.results and faults.results[visit].needs_get
+                request = ask_for_name(self._prober, visit.check, monitor, visit.endpoint, needs_get=needs_get)
+                self.running[visit] = asyncio.create_task(request)
 
-    def _finish(self, check: NameCheck, last_pass: Report | None, slowdown: int, now: float) -> None:
+    def _is_up_only_elsewhere(self, task: Task) -> bool:
+        """Whether this node cannot check a server that is in answers, as without IPv6, or finds it down."""
+        own = self._health.reports.get(task, {}).get(self._record.location)
+        return bool(own and (own.unable or own.state is TaskState.ALERT)) and self._faults.is_in_service(task.address)
+
+    def _finish(self, visit: Visit, last_pass: Report | None, slowdown: int, now: float) -> None:
         faults = self._faults
         try:
-            result, cost = self.running.pop(check).result()
+            result, cost = self.running.pop(visit).result()
         except CannotProbe as error:
+            faults.obstacles[visit] = reason_of(error)
             if reason_of(error).code in ("destination_denied", "no_route"):
-                faults.forget(check)
+                faults.give_up(visit, now)
             return
-        if check not in faults.server_of:
+        if visit not in faults.server_of:
             return
-        self._queues[faults.server_of[check]].charge(cost, slowdown)
-        if last_pass is None or not self._is_about_name(check, result, last_pass):
+        self._queues[faults.server_of[visit]].charge(cost, slowdown)
+        if last_pass is None:
             return
-        self._passed_at[check] = last_pass.checked
-        known_flaws = flaws_in(last_pass.reason)  # one certificate often serves the monitor's host and all other names
-        flaws = tuple(flaw for flaw in result.flaws if flaw not in known_flaws)
-        if faults.record(check, result._replace(flaws=flaws, at=now), now):
-            for peer in faults.checks_of_site[check.site]:
-                self._queues[faults.server_of[peer]].confirm(peer, now + CONFIRM_SECONDS)
+        if isinstance(result.failure, Reason) and last_pass.place != self._record.location:
+            faults.obstacles[visit] = result.failure  # the cause may be this node's route to the server
+            return
+        if self._may_be_of_server(visit, result, last_pass):
+            return
+        self._passed_at[visit] = last_pass.checked
+        if faults.record(visit, result, now):
+            for peer in faults.peers(visit):
+                if peer.domain:
+                    self._queues[faults.server_of[peer]].confirm(peer, now + CONFIRM_SECONDS)
 
-    def _is_about_name(self, check: NameCheck, result: NameResult, last_pass: Report) -> bool:
-        """False for a failure that may be one of the whole server, or of this node's route to it."""
-        if not result.grade:
-            return True
-        is_reachable = isinstance(result.failure, int) or last_pass.place == self._location
-        return is_reachable and last_pass.checked != self._passed_at.get(check)
-
-    # Problems
+    def _may_be_of_server(self, visit: Visit, result: NameResult, last_pass: Report) -> bool:
+        """A suspected failure is confirmed only if the monitor has passed in between."""
+        fault = self._faults.faults.get((visit, SHARED_NAME_FAILS))
+        return bool(result.grade and fault and not fault.alert) and last_pass.checked == self._passed_at.get(visit)
 
     def _is_listed(self, problem_type: ProblemType) -> bool:
         """Whether some node has a problem of this type."""
         listed = {problem.id for node in self._cluster().problem_reports() for problem in node.problems or ()}
         return f"{problem_type.kind.name}:{problem_type.code}" in listed
-
-    async def _update_problems(self, now: float) -> None:
-        faults = self._faults
-        reported = {key: fault.cause for key, fault in faults.faults.items() if fault.alerted_at is not None}
-        if reported == self._reported and (reported or not self._since):
-            return
-        problems = self._describe(reported)
-        for problem_type, problem in problems.items():
-            alerts = {str(faults.faults[key].alerted_at) for key in reported if key[1] is problem_type}
-            earlier = self.problems.get(problem_type)
-            resumed_since = earlier.resumed_since if earlier else self._since.get(problem_type.code)
-            problems[problem_type] = problem._replace(subjects=alerts, resumed_since=resumed_since)
-        self._reported = reported
-        self.problems = problems
-        self._since = {problem_type.code: self._since.get(problem_type.code, now) for problem_type in problems}
-        if self._may_save():
-            await asyncio.to_thread(write_name_faults, self._file, SavedFaults(self._evidence(), self._since))
-
-    def _evidence(self) -> dict[NameCheck, NameResult]:
-        """The results from which the reported faults follow, without those that are only suspected."""
-        faults = self._faults
-        reported = {check for check, _ in self._reported}
-        suspected = {check for check, _ in faults.faults} - reported
-        peers = {peer for check in reported for peer in faults.checks_of_site[check.site]}
-        return {check: faults.results[check] for check in peers - suspected if check in faults.results}
-
-    def _describe(self, faults: Mapping[FaultKey, int | Reason]) -> dict[ProblemType, NameProblem]:
-        by_type: dict[ProblemType, dict[NameCheck, int | Reason]] = {}
-        asked = set()
-        for (check, problem_type), cause in faults.items():
-            by_type.setdefault(problem_type, {})[check] = cause
-            asked.update([peer.task.address for peer in self._faults.checks_of_site.get(check.site, ())])
-        return {type_: describe_faults(type_, causes, asked, self._config) for type_, causes in by_type.items()}
-
-    def _findings(self) -> list[Finding]:
-        problem = self.problems.get(SHARED_NAME_FAILS)
-        if problem is None:
-            return []
-        reason = problem_reason(SHARED_NAME_FAILS, problem.causes, problem.first_name)
-        objects = {AccessDomain.kind: problem.domains}
-        return [Finding(SHARED_NAME_FAILS, reason, problem.subjects, problem.resumed_since, objects=objects)]
-
-
-def _is_in_service(published: EngineState, address: str) -> bool:
-    """False for an address that is down, drained or disabled."""
-    status = published.current.addresses.get(address)
-    return status is not None and status.anywhere.available

@@ -30,4 +30,55 @@ TEXTS = {
         "请安装适用于该域名的证书及其中间证书。如果用户并不使用该域名，请将其从接入域名的 `public_names` 中删除。"
         "该服务器仍留在解析结果中",
     ),
+    "shared_name_fails_everywhere": Text("{causes:; }[; and {more} more]", "{causes:；}[；另有 {more} 项]"),
+    "repair_or_accept": Text(
+        "{name} works on no server in answers: repair it. If the change is meant to last, run "
+        "`trunkline doctor --accept {gap} --reason TEXT`",
+        "{name} 在所有参与解析的服务器上都不可用，请修复。如果这是有意的长期变更，请运行 "
+        "`trunkline doctor --accept {gap} --reason TEXT`",
+    ),
+    "install_or_accept": Text(
+        "no server in answers has a good certificate for {name}: install one, with its intermediate certificates. If "
+        "the change is meant to last, run `trunkline doctor --accept {gap} --reason TEXT`",
+        "所有参与解析的服务器都没有 {name} 的有效证书，请安装证书及其中间证书。如果这是有意的长期变更，请运行 "
+        "`trunkline doctor --accept {gap} --reason TEXT`",
+    ),
+    "on_server_out": Text("{cause} (now down or drained)", "{cause}（现已故障或摘流）"),
+    "faults_of_servers_out": Text(
+        "{causes:; }[; and {more} more] | repair this before the server returns; a good response ends the problem",
+        "{causes:；}[；另有 {more} 项] | 请在服务器恢复使用前修复；收到正常响应后问题即结束",
+    ),
+    "faults_until_recently": Text(
+        "last seen: {causes:; }[; and {more} more]", "此前发现：{causes:；}[；另有 {more} 项]"
+    ),
+    "fault_closed": Text("closed without a repair: {title}", "已关闭，未确认修复：{title}"),
+    "closed_unrepaired": Text(
+        "No response has shown that the site works. The fault was accepted, another has replaced it, or the server is "
+        "no longer asked for the name. The problem was: {cause}",
+        "没有响应表明站点已恢复正常。该故障已被接受、已变为另一种故障，或节点不再向该服务器请求此域名。原问题：{cause}",
+    ),
+    "site_status": Text("the status is {status}", "状态码为 {status}"),
+    "no_passed_check": Text("the monitor does not pass at this location", "监控在本探测点未通过"),
+    "gap_fails_everywhere": Text("{name} fails on all servers: {cause}", "{name} 在所有服务器上都出现故障：{cause}"),
+    "because_of_fails_everywhere": Text(
+        "its users get an error, and no failover can help", "用户访问时会出错，故障切换也无济于事"
+    ),
+    "gap_no_web_site": Text("no server has served {name} yet: {cause}", "尚无服务器正常提供过 {name}：{cause}"),
+    "because_of_no_web_site": Text(
+        "nodes cannot tell whether the name works for its users", "节点无法判断用户能否正常使用该域名"
+    ),
+    "close_no_web_site": Text(
+        "set up {name} and its certificate on the servers. If it is no web site, stop the requests for it: "
+        "`trunkline doctor --accept {gap} --reason TEXT`",
+        "请在服务器上部署 {name} 及其证书。如果该域名不是网站，可停止对它的请求："
+        "`trunkline doctor --accept {gap} --reason TEXT`",
+    ),
+    "gap_wildcard_unwatched": Text(
+        "the sites under {name} are not watched, because the servers do not serve an invented name",
+        "{name} 下的站点未被检查，因为服务器不为虚构的域名提供服务",
+    ),
+    "list_real_names": Text("add the real names to `public_names`", "请把实际使用的域名加入 `public_names`"),
+    "unchecked_shared_name": Text(
+        "this node cannot ask every server for {name}: {cause}", "本节点无法向每台服务器请求 {name}：{cause}"
+    ),
 }

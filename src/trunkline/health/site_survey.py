@@ -1,0 +1,78 @@
+"""Finds the sites that work on no server, and the shared names of which nothing is known."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping, Sequence, Set
+from typing import NamedTuple
+
+from trunkline.health.name_faults import NameFaults
+from trunkline.health.symptoms import Symptom
+from trunkline.health.visits import Visit
+from trunkline.reasons.reason import Reason
+
+
+class SiteFault(NamedTuple):
+    """A symptom that all servers of a name have. `has_worked` is False if that was always so."""
+
+    name: str
+    symptom: Symptom
+    cause: Reason
+    has_worked: bool = True
+
+
+class SiteSurvey(NamedTuple):
+    """What `trunkline doctor` reads. `names` are all that are asked for, and `unseen` says why some have no result."""
+
+    failing: Sequence[SiteFault] = ()
+    never_served: Sequence[SiteFault] = ()
+    unseen: Mapping[str, Reason] = {}
+    names: Set[str] = frozenset()
+    spent: Mapping[str, float] = {}
+    """The times of the acceptances that no longer cover a failing site, because it has worked since; by gap."""
+
+
+def survey(faults: NameFaults) -> SiteSurvey:
+    """The state of all sites."""
+    unseen = {}
+    never_served: list[SiteFault] = []
+    for name, visits in faults.visits_of_name.items():
+        if shared := [visit for visit in visits if visit.domain]:
+            never_served += _never_served(shared, faults)
+            seen_servers = {faults.server_of[visit] for visit in shared if visit not in faults.obstacles}
+            if hidden := [visit for visit in shared if faults.server_of[visit] not in seen_servers]:
+                unseen[name] = faults.obstacles[hidden[0]]
+    failing = [fault for fault in failing_everywhere(faults) if fault not in never_served]
+    gaps = {fault.symptom.gap_of(fault.name) for fault in failing}
+    spent = {gap: at for gap, at in faults.baselines.accepted_at.items() if gap in gaps}
+    return SiteSurvey(failing, never_served, unseen, set(faults.visits_of_name), spent)
+
+
+def failing_everywhere(faults: NameFaults) -> list[SiteFault]:
+    """The reported faults that no server in answers is free of, and that operators can accept."""
+    covered = faults.covered()
+    examples = {
+        (key[0].site, fault.symptom): key
+        for key, fault in faults.faults.items()
+        if fault.alert and not fault.symptom.is_expiry and key not in covered
+    }
+    found = {}
+    for (_, symptom), (visit, problem_type) in sorted(examples.items()):
+        peers = list(filter(faults.is_in_view, faults.peers(visit)))
+        if peers and all((peer, problem_type) in faults.faults for peer in peers):
+            cause = _as_reason(faults.faults[visit, problem_type].cause)
+            has_worked = not faults.baselines.was_always_so(visit, symptom)
+            found[visit.name, symptom] = SiteFault(visit.name, symptom, cause, has_worked)
+    return list(found.values())
+
+
+def _never_served(visits: Sequence[Visit], faults: NameFaults) -> Iterator[SiteFault]:
+    results = [faults.results.get(visit) for visit in visits if faults.is_in_view(visit)]
+    for symptom in (Symptom.WRONG_NAME, Symptom.FAILS):
+        causes = [result.symptoms[symptom] for result in results if result and symptom in result.symptoms]
+        if causes and len(causes) == len(results) and faults.baselines.was_always_so(visits[0], symptom):
+            yield SiteFault(visits[0].name, symptom, _as_reason(causes[0]), has_worked=False)
+            return
+
+
+def _as_reason(cause: int | Reason) -> Reason:
+    return Reason("site_status", status=cause) if isinstance(cause, int) else cause

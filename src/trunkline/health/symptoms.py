@@ -1,0 +1,111 @@
+"""What can be wrong with the response of a site, and when that is a fault.
+
+An API may have no home page, and users may trust a private authority. So most symptoms are faults only at a site that
+has been seen without them, on any server and at any time. A fault therefore does not end by reaching all servers.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Mapping
+from enum import StrEnum
+
+from trunkline.health.certificate_flaws import PROBLEM_TYPES, is_about_chain
+from trunkline.health.visits import Site, Visit
+from trunkline.reasons.reason import Reason
+from trunkline.results.problem_types import (
+    SERVER_CERTIFICATE_EXPIRED,
+    SERVER_CERTIFICATE_EXPIRES,
+    SERVER_CERTIFICATE_REFUSED,
+    SHARED_NAME_FAILS,
+    ProblemType,
+)
+
+FAILS_EVERYWHERE = "fails_everywhere"
+"""The rule of `trunkline doctor` with whose gaps operators accept a symptom."""
+
+
+class Symptom(StrEnum):
+    """The values are saved, and are part of the ids of gaps."""
+
+    FAILS = "5xx"
+    CLIENT_ERROR = "4xx"
+    WRONG_NAME = "wrong_name"
+    UNTRUSTED = "untrusted"
+    EXPIRED = "expired"
+    EXPIRES = "expires"
+
+    @classmethod
+    def of_flaw(cls, flaw: Reason) -> Symptom:
+        """The symptom for a flaw of a certificate."""
+        if flaw.code == "browsers_refuse":
+            return cls.UNTRUSTED if is_about_chain(flaw) else cls.WRONG_NAME
+        return cls.EXPIRED if PROBLEM_TYPES[flaw.code] is SERVER_CERTIFICATE_EXPIRED else cls.EXPIRES
+
+    @property
+    def problem_type(self) -> ProblemType:
+        """The problem that lists faults with this symptom."""
+        return _PROBLEM_TYPES[self]
+
+    @property
+    def is_expiry(self) -> bool:
+        """An expiry is always a fault, and cannot be accepted."""
+        return self in (Symptom.EXPIRED, Symptom.EXPIRES)
+
+    def gap_of(self, name: str) -> str:
+        """The id of the gap that accepts this symptom for a name."""
+        return f"{FAILS_EVERYWHERE}:{name}:{self}"
+
+
+_PROBLEM_TYPES = {
+    Symptom.FAILS: SHARED_NAME_FAILS,
+    Symptom.CLIENT_ERROR: SHARED_NAME_FAILS,
+    Symptom.WRONG_NAME: SERVER_CERTIFICATE_REFUSED,
+    Symptom.UNTRUSTED: SERVER_CERTIFICATE_REFUSED,
+    Symptom.EXPIRED: SERVER_CERTIFICATE_EXPIRED,
+    Symptom.EXPIRES: SERVER_CERTIFICATE_EXPIRES,
+}
+
+SeenWithout = dict[Site, Mapping[Symptom, float]]
+
+
+class Baselines:
+    """Remembers without which symptoms each site has been seen.
+
+    An acceptance holds until the site is next seen without the symptom. So each entry has the time of the acceptance
+    that existed at that moment, or 0. That needs no comparison with the clock of this node.
+    """
+
+    def __init__(self) -> None:
+        self.seen_without: SeenWithout = {}
+        self.accepted_at: Mapping[str, float] = {}
+        """By the id of the gap."""
+
+    def learn(self, visit: Visit, absent: Iterable[Symptom]) -> bool:
+        """Notes that a response lacks these symptoms. Returns whether that is news."""
+        before = self.seen_without.get(visit.site, {})
+        after = {**before, **{symptom: self._acceptance(visit, symptom) for symptom in absent}}
+        self.seen_without[visit.site] = after
+        return after != before
+
+    def pass_on(self, former: Site, present: Site) -> None:
+        """Lets a site continue under another access domain or monitor."""
+        self.seen_without[present] = {**self.seen_without.get(former, {}), **self.seen_without.get(present, {})}
+
+    def was_always_so(self, visit: Visit, symptom: Symptom) -> bool:
+        """Whether the site has never been seen without the symptom."""
+        return symptom not in self.seen_without.get(visit.site, ())
+
+    def is_fault(self, visit: Visit, symptom: Symptom) -> bool:
+        """No browser accepts a wrong name. But the host that stands for a wildcard is invented, and may not exist."""
+        if symptom.is_expiry:
+            return True
+        is_never_meant = symptom is Symptom.WRONG_NAME and not visit.name.startswith("*")
+        if self.was_always_so(visit, symptom) and not is_never_meant:
+            return False
+        return self._acceptance(visit, symptom) <= self.seen_without.get(visit.site, {}).get(symptom, 0.0)
+
+    def _acceptance(self, visit: Visit, symptom: Symptom) -> float:
+        """An authority that is accepted for a monitor's host is accepted for the names that share this check."""
+        names = (visit.name, visit.host) if symptom is Symptom.UNTRUSTED else (visit.name,)
+        gaps = FAILS_EVERYWHERE, *map(symptom.gap_of, names)
+        return max(self.accepted_at.get(gap, 0.0) for gap in gaps)
