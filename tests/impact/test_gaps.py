@@ -264,6 +264,16 @@ CLOSED_ELSEWHERE: list[tuple[str, tuple[Plant, ...], str]] = [
     ),
     ("fails_everywhere:pay.example.com:5xx", (facts(sites=SiteSurvey(failing=[PAY_FAILS])),), "doctor --accept"),
     ("no_web_site:pay.example.com", (facts(sites=SiteSurvey(never_served=[PAY_FAILS])),), "doctor --accept"),
+    (f"unwatched_names:pay.{ZONE}", (patch("access_domain", DOMAIN, name=f"pay.{ZONE}"),), "trunkline share"),
+    (
+        f"check_of_other_name:{MONITOR}",
+        (
+            patch("monitor", MONITOR, host="old.example.com:8080"),
+            patch("access_domain", DOMAIN, public_names=["api.example.com", "pay.example.com"]),
+            facts(sites=SiteSurvey(working={"pay.example.com"})),
+        ),
+        "pay.example.com:8080",
+    ),
     ("too_many_checks:max-checks", (many_names(10), facts(max_checks=5)), "--max-checks 6 "),
     (
         f"costly_checks:{SERVER}",

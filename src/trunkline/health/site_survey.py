@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping, Sequence, Set
 from typing import NamedTuple
 
-from trunkline.health.name_faults import NameFaults
+from trunkline.health.name_faults import Grade, NameFaults
 from trunkline.health.symptoms import Symptom
 from trunkline.health.visits import Visit
 from trunkline.reasons.reason import Reason
@@ -29,22 +29,27 @@ class SiteSurvey(NamedTuple):
     names: Set[str] = frozenset()
     spent: Mapping[str, float] = {}
     """The times of the acceptances that no longer cover a failing site, because it has worked since; by gap."""
+    working: Set[str] = frozenset()
+    """The shared names for which all servers have responded without an error status."""
 
 
 def survey(faults: NameFaults) -> SiteSurvey:
     """The state of all sites."""
     unseen = {}
+    working = set()
     never_served: list[SiteFault] = []
     for name, visits in faults.visits_of_name.items():
         if shared := [visit for visit in visits if visit.domain]:
             never_served += _never_served(shared, faults)
+            if {faults.results[visit].grade for visit in shared if visit in faults.results} == {Grade.WORKS}:
+                working.add(name)
             seen_servers = {faults.server_of[visit] for visit in shared if visit not in faults.obstacles}
             if hidden := [visit for visit in shared if faults.server_of[visit] not in seen_servers]:
                 unseen[name] = faults.obstacles[hidden[0]]
     failing = [fault for fault in failing_everywhere(faults) if fault not in never_served]
     gaps = {fault.symptom.gap_of(fault.name) for fault in failing}
     spent = {gap: at for gap, at in faults.baselines.accepted_at.items() if gap in gaps}
-    return SiteSurvey(failing, never_served, unseen, set(faults.visits_of_name), spent)
+    return SiteSurvey(failing, never_served, unseen, set(faults.visits_of_name), spent, working)
 
 
 def failing_everywhere(faults: NameFaults) -> list[SiteFault]:

@@ -76,7 +76,7 @@ def _reason(problem_type: ProblemType, shown: Shown, faults: NameFaults, config:
     if problem_type is not SERVER_CERTIFICATE_REFUSED:
         return Reason("server_certificates", causes=named, more=more)
     if not remedy and all(visit.domain for visit in serving):
-        remedy = Reason("install_certificate_of_name")
+        remedy = Reason("install_certificate_of_name", gap=f"{NO_WEB_SITE}:{min(serving).name}")
     return Reason("refused_certificates", causes=named, more=more, remedy=remedy)
 
 

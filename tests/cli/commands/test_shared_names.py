@@ -233,6 +233,44 @@ def test_the_drain_of_one_address_is_not_that_of_its_server(do, gtm):
     assert [body["name"] for body in gtm.list("override").body] == ["www Mobile 1"]
 
 
+def commands_of(gtm, code):
+    gaps = [gap for gap in gtm.doctor(full=False).gaps if gap.code == code]
+    return [command.removeprefix("trunkline ") for gap in gaps for command in gap.commands]
+
+
+@pytest.mark.usefixtures("www")
+def test_one_command_of_doctor_has_names_without_public_names_watched(do, gtm):
+    do("scenario multi-isp pay.example.com shop.example.com wiki.example.com --pools-of www.example.com --enable")
+    for label in ("www", "pay", "shop", "wiki"):
+        do(f"set domain {label}.gtm.example.com public_names=[]")
+    do("unshare wiki.gtm.example.com")
+    (command,) = commands_of(gtm, "unwatched_names")
+    assert "now asked for pay.example.com, shop.example.com" in do(command)
+    assert commands_of(gtm, "unwatched_names") == []
+    assert gtm.get("monitor", "wiki check").body["host"] == "wiki.example.com"
+
+
+@pytest.mark.usefixtures("www")
+def test_doctor_has_the_command_that_moves_the_check_of_a_retired_name(do, gtm):
+    do("scenario multi-isp pay.example.com '*.example.com' --pools-of www.example.com --enable")
+    assert commands_of(gtm, "check_of_other_name") == []
+    do("delete domain www.example.com --with-unused --yes")
+    assert commands_of(gtm, "check_of_other_name") == ["set monitor 'www check' host=pay.example.com"]
+
+
+@pytest.mark.parametrize(
+    ("check", "note"),
+    [
+        ("https", "these names over HTTPS at port 443"),
+        ("http --port 8888", "only over HTTP at port 8888"),
+        ("tcp --port 443", "do not ask for these names"),
+    ],
+)
+def test_the_scenario_says_where_shared_names_are_asked_for(do, check, note):
+    do(f"scenario multi-isp www.example.com {ZONE} {IPV4} --protocol {check}")
+    assert note in do("scenario multi-isp pay.example.com --pools-of www.example.com --dry-run")
+
+
 def test_beside_an_older_node_names_share_pools_and_what_is_missing_is_said(tmp_path):
     with running_node(tmp_path, *DENIED) as process, process.client() as client:
         announce_node_without(client, "access_domain/public_names")

@@ -58,7 +58,8 @@ def _render(result: ApplyResult | Plan, summary: str) -> Output:
     if names:
         deleted = sum(change.what == "deleted" for change in result.documents)
         yield Text(f"~ shared pools for {count(len(names), 'name')}: {', '.join(names)}")
-        yield Text(f"- {count(deleted, 'object')} that no other name uses")
+        if deleted:
+            yield Text(f"- {count(deleted, 'object')} that no other name uses")
     yield from (Text(f"warning: {warning}", "yellow") for warning in result.warnings)
     yield Text(summary)
 

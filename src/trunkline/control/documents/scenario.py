@@ -24,6 +24,7 @@ from trunkline.documents.zones.zone import Zone
 from trunkline.errors import DocumentError, Problem
 from trunkline.health.by_line import locations_by_line
 from trunkline.impact.gaps.name_servers import public_address
+from trunkline.impact.unwatched_names import where_asked
 from trunkline.reasons.reason import Reason
 from trunkline.results.nodes import Member
 from trunkline.scenarios.later_ipv6 import beside_ipv4
@@ -167,6 +168,8 @@ def notes(config: Config, scenario: Scenario, created: Sequence[Document]) -> tu
     reasons = list(notes_on(Config.of(created), config.changed(created, (), config.revision)))
     if scenario.pools_of:
         reasons.append(Reason("shares_checks", name=scenario.pools_of))
+        if domains := [domain for domain in created if isinstance(domain, AccessDomain) and domain.public_names]:
+            reasons.append(where_asked(domains, config))
     ipv4 = config.access_domains.get(f"{scenario.name}/A")
     if ipv4 and isinstance(scenario, ServerScenario) and scenario.all_down not in (None, ipv4.all_down):
         reasons.append(Reason("all_down_not_changed", name=ipv4.key, setting=f"all_down={scenario.all_down}"))

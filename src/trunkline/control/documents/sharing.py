@@ -23,7 +23,9 @@ from trunkline.documents.sharing import Share, Unshare
 from trunkline.documents.unused import left_unused
 from trunkline.errors import DocumentError, NotFound, Problem
 from trunkline.health.availability import Availability
+from trunkline.health.unexpected_status import named_servers
 from trunkline.impact.typed_names import name_behind, typed_name, typed_names
+from trunkline.impact.unwatched_names import likely_names, unwatched_domains, where_asked
 from trunkline.reasons.reason import Reason
 from trunkline.scenarios.scenario import build_document
 from trunkline.scenarios.way_in import alias_of, label_of
@@ -37,7 +39,10 @@ def failing_addresses(availability: Availability) -> set[str]:
 
 
 def share(request: Share, failing: Container[str]) -> Change:
-    """Names that differ are left, each with a warning. If that is true of all given names, the change is refused."""
+    """Names that differ are left, each with a warning. If that is true of all given names, the change is refused.
+
+    Names that share the pools already, and are not watched, get their `public_names`.
+    """
     ignored = ["team"] if request.names else []
     ignored += ["monitors"] if request.drop_checks else []
 
@@ -56,11 +61,35 @@ def share(request: Share, failing: Container[str]) -> Change:
                 public_names = _public_names(name, users_of_host, present)
                 stating = [domain.model_copy(update={"public_names": public_names}) for domain in copies]
                 changed += _repointed([*stating, *_states_of(copies, present)], comparison.originals)
-        if request.names and left and not changed:
+        unwatched = _unwatched(names, originals, present, of_any_team=bool(request.names))
+        named = [_with_likely_names(domain, present) for domain in unwatched]
+        if request.names and left and not (changed or named):
             raise DocumentError(left)
-        return _draft(changed, present, left)
+        return _draft([*changed, *named], present, [*left, *_warn_of_guesses(named, present)])
 
     return Change(derive, reason=str(Reason("change_shared", name=request.pools_of)), covers_all=True)
+
+
+def _unwatched(
+    names: Iterable[str], originals: Sequence[AccessDomain], config: Config, *, of_any_team: bool
+) -> list[AccessDomain]:
+    wanted = set(names)
+    team = config.team_of(originals[0])
+    domains = (domain for domain in unwatched_domains(config) if domain.name in wanted)
+    sharing = (domain for domain in domains if _uses_only(domain, originals))
+    return [domain for domain in sharing if of_any_team or config.team_of(domain) == team]
+
+
+def _with_likely_names(domain: AccessDomain, config: Config) -> AccessDomain:
+    return domain.model_copy(update={"public_names": likely_names(domain.name, config)})
+
+
+def _warn_of_guesses(named: Sequence[AccessDomain], config: Config) -> Iterator[Problem]:
+    if named:
+        names = named_servers({typed for domain in named for typed in domain.public_names})
+        yield Problem("", "", Reason("public_names_guessed", names=names))
+        if (note := where_asked(named, config)).code != "names_asked":
+            yield Problem("", "", note)
 
 
 def _domains(given: str, config: Config) -> list[AccessDomain]:
@@ -126,7 +155,7 @@ def unshare(request: Unshare, failing: Container[str]) -> Change:
 
     def derive(present: Config) -> Draft:
         domains = _domains(request.name, present)
-        typed = typed_name(domains[0].name, present)
+        typed = likely_names(domains[0].name, present)[0]
         if cause := next(_obstacles(request, domains, present, failing), None):
             raise DocumentError([Problem(typed, "", cause)])
         pools = present.pools_of(domains)

@@ -25,6 +25,8 @@ RULES: Mapping[str, Callable[[Installation], Findings]] = {
     "no_alerts": upkeep.no_alerts,
     "address_without_monitor": failover.address_without_monitor,
     "fails_everywhere": sites.fails_everywhere,
+    "check_of_other_name": sites.check_of_other_name,
+    "unwatched_names": sites.unwatched_names,
     "no_web_site": sites.no_web_site,
     "check_passes_3xx": failover.check_passes_3xx,
     "check_passes_4xx": failover.check_passes_4xx,

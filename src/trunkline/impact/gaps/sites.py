@@ -3,11 +3,22 @@
 from __future__ import annotations
 
 from collections.abc import Set
+from itertools import islice
 
+from trunkline.documents.access_domain import AccessDomain
+from trunkline.documents.config import Config
+from trunkline.documents.ip_text import is_address
+from trunkline.documents.monitors.host import host_for
+from trunkline.documents.monitors.http import HttpsMonitor, WebMonitor
+from trunkline.documents.sharing import MAX_NAMES
 from trunkline.health.shared_names import NO_WEB_SITE
 from trunkline.health.symptoms import Symptom
+from trunkline.health.unexpected_status import named_servers
 from trunkline.impact.gaps.installation import Finding, Findings, Installation, Unknown, set_command
+from trunkline.impact.unwatched_names import likely_names, unwatched_domains
 from trunkline.reasons.reason import Reason
+from trunkline.reasons.shell import shell_arguments
+from trunkline.results.doctor import FieldChange
 
 
 def fails_everywhere(installation: Installation) -> Findings:
@@ -30,6 +41,54 @@ def no_web_site(installation: Installation) -> Findings:
             yield Finding(name, Reason("gap_wildcard_unwatched", name=name), Reason("list_real_names"), [command])
     for name, cause in sorted(installation.sites.unseen.items()):
         yield Unknown(Reason("unchecked_shared_name", name=name, cause=cause), name)
+
+
+def unwatched_names(installation: Installation) -> Findings:
+    """Names on shared pools that lack `public_names`. Those on the same pools are one gap."""
+    config = installation.config
+    domains = unwatched_domains(config)
+    by_pools: dict[frozenset[str], list[str]] = {}
+    for name in sorted({domain.name for domain in islice(domains, MAX_NAMES)}):
+        pools = frozenset(pool.name for pool in config.pools_of(config.domains_named(name)))
+        by_pools.setdefault(pools, []).append(name)
+    for names in by_pools.values():
+        summary = Reason("gap_unwatched_names", names=named_servers(names))
+        remedy = Reason("close_unwatched_names", name=likely_names(names[0], config)[0])
+        command = f"trunkline share --pools-of {shell_arguments(names[0])} {shell_arguments(*names)}"
+        yield Finding(names[0], summary, remedy, [command])
+    if next(domains, None):
+        yield Unknown(Reason("unchecked_unwatched_names", count=MAX_NAMES))
+
+
+def check_of_other_name(installation: Installation) -> Findings:
+    """Monitors that ask for a name which no access domain has, as after that name was deleted."""
+    config = installation.config
+    public_hosts = set(map(host_for, config.domains_of_public_name))
+    for name, monitor in sorted(config.monitors.items()) if public_hosts else ():
+        if not (isinstance(monitor, WebMonitor) and monitor.host):
+            continue
+        host, colon, port = monitor.host.partition(":")
+        if host in public_hosts or "." not in host or is_address(host):
+            continue
+        names = _names_without(host, monitor, config)
+        if not names:
+            continue
+        best = min(names, key=lambda typed: (typed not in installation.sites.working, "*" in typed, typed))
+        fields: dict[str, object] = {"host": f"{host_for(best)}{colon}{port}"}
+        if isinstance(monitor, HttpsMonitor) and monitor.tls_name == host:
+            fields["tls_name"] = host_for(best)
+        summary = Reason("gap_check_of_other_name", monitor=name, name=host)
+        yield Finding(name, summary, Reason("close_check_of_other_name"), [FieldChange(monitor.kind, name, fields)])
+
+
+def _names_without(host: str, monitor: WebMonitor, config: Config) -> list[str]:
+    """The public names that depend on a monitor; none if the host is the name of one of its access domains."""
+    keys = config.dependent_names([(monitor.kind, monitor.name)]).get(AccessDomain.kind, ())
+    domains = [config.access_domains[key] for key in keys]
+    own_names = (name for domain in domains for name in (domain.name, *likely_names(domain.name, config)))
+    if host in map(host_for, own_names):
+        return []
+    return [name for domain in domains if domain.enabled for name in domain.public_names if host_for(name)]
 
 
 def possible_gaps(installation: Installation) -> Set[str]:

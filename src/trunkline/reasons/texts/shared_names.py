@@ -25,9 +25,10 @@ TEXTS = {
     "certificate_of_names": Text("{servers}, for {names}: {cause}", "{servers} 上的 {names}：{cause}"),
     "certificate_for_another_name": Text("it was issued for another name", "证书是为其他域名签发的"),
     "install_certificate_of_name": Text(
-        "install a certificate for that name, with its intermediate certificates. If users do not type the name, "
-        "remove it from the access domain's `public_names`. The server stays in answers",
-        "请安装适用于该域名的证书及其中间证书。如果用户并不使用该域名，请将其从接入域名的 `public_names` 中删除。"
+        "install a certificate for that name, with its intermediate certificates.[ If the name is no web site, run "
+        "`trunkline doctor --accept {gap} --reason TEXT`.] The server stays in answers",
+        "请安装适用于该域名的证书及其中间证书。"
+        "[如果该域名不是网站，请运行 `trunkline doctor --accept {gap} --reason TEXT`。]"
         "该服务器仍留在解析结果中",
     ),
     "shared_name_fails_everywhere": Text("{causes:; }[; and {more} more]", "{causes:；}[；另有 {more} 项]"),
@@ -80,5 +81,51 @@ TEXTS = {
     "list_real_names": Text("add the real names to `public_names`", "请把实际使用的域名加入 `public_names`"),
     "unchecked_shared_name": Text(
         "this node cannot ask every server for {name}: {cause}", "本节点无法向每台服务器请求 {name}：{cause}"
+    ),
+    "protocol_at_port": Text("{protocol} at port {port}", "{protocol}（端口 {port}）"),
+    "names_asked": Text(
+        "nodes ask each server for these names over {ways:, }, and alert if one fails",
+        "节点会通过 {ways:、}向每台服务器请求这些域名，发现故障时告警",
+    ),
+    "names_asked_only": Text(
+        "nodes ask for these names only over {ways:, }, so they miss faults of pages and certificates at other ports | "
+        "if users connect to another port, give the addresses an https monitor for it",
+        "节点只通过 {ways:、}请求这些域名，无法发现其他端口上的页面和证书故障 | "
+        "如果用户访问的是其他端口，请为这些地址添加该端口的 https 监控",
+    ),
+    "names_not_asked": Text(
+        "nodes do not ask for these names, so no alert tells when one fails alone | for web sites, that needs "
+        "addresses that have an http or https monitor and are not flattened",
+        "节点不会请求这些域名，因此单个域名故障时没有告警 | 如果是网站，地址须有 http 或 https 监控，且未展平",
+    ),
+    "public_names_guessed": Text(
+        "servers are now asked for {names} | if users type other names, change `public_names`",
+        "节点将向服务器请求 {names} | 如果用户访问的是其他域名，请修改 `public_names`",
+    ),
+    "gap_unwatched_names": Text(
+        "no server is asked for {names}: the checks are shared, and `public_names` is empty",
+        "节点不会向服务器请求 {names}：检查是共用的，且 `public_names` 为空",
+    ),
+    "because_of_unwatched_names": Text(
+        "such a name can fail, or its certificate can expire, without an alert", "这类域名故障或证书过期时不会告警"
+    ),
+    "close_unwatched_names": Text(
+        "fill in the names that users type, such as {name}", "请填写用户访问的域名，例如 {name}"
+    ),
+    "unchecked_unwatched_names": Text(
+        "only the first {count:,} access domains that are not watched are listed",
+        "仅列出前 {count:,} 个未被检查的接入域名",
+    ),
+    "gap_check_of_other_name": Text(
+        "the monitor {monitor} asks for {name}, which is the name of no access domain",
+        "监控 {monitor} 请求的是 {name}，而该域名不属于任何接入域名",
+    ),
+    "because_of_check_of_other_name": Text(
+        "if the servers stop serving that name, they all count as down for the names that use this check",
+        "服务器一旦停止提供该域名，使用此检查的域名就会把所有服务器判为故障",
+    ),
+    "close_check_of_other_name": Text(
+        "ask for a name that is in use and has the checked page. If the host exists only for checks, accept this gap",
+        "请改为请求仍在使用且有该检查页面的域名。如果该域名专用于健康检查，请接受此隐患",
     ),
 }
