@@ -15,6 +15,7 @@ import trustme
 from tests.support import given
 from tests.support.in_process_node import StandingBy
 from tests.support.ports import free_port
+from trunkline.alerts.compose import TeamNews, team_alert
 from trunkline.checks.prober import NetworkProber
 from trunkline.documents.accepted_gap import AcceptedGap
 from trunkline.documents.contact_group import Event
@@ -38,6 +39,7 @@ from trunkline.node.name_record import NameRecord
 from trunkline.node.problems import NodeProblem, Problems
 from trunkline.reasons.reason import Reason, several
 from trunkline.results.checks import TaskState
+from trunkline.results.problem_types import SHARED_NAME_FAILS
 from trunkline.runtime import browser_view
 from trunkline.runtime.destinations import DEFAULT, Destinations, read_networks
 
@@ -446,6 +448,15 @@ async def test_doctor_names_what_has_never_been_seen_working(company: Company, s
     company.spoil(status, "primary", "standby")
     await company.after(0.2)
     assert company.gaps()[0].startswith(gap)
+
+
+@pytest.mark.parametrize("continues", [False, True])
+def test_a_team_is_not_told_that_a_closed_fault_is_resolved(continues: bool) -> None:
+    news = TeamNews(Event.NODE_RECOVERED, "shop", [("address", "primary")], (), continues)
+    reason = Reason("closed_unrepaired", cause=Reason("hung_up"))
+    alert = team_alert(news, "here", "all", SHARED_NAME_FAILS, reason, given.config(), 0)
+    assert alert.is_unchecked
+    assert "resolved" not in f"{alert.title} {alert.body}".lower()
 
 
 async def test_faults_are_resumed_from_the_older_format(company: Company) -> None:

@@ -149,6 +149,22 @@ async def test_a_wrong_name_is_a_problem_and_so_is_an_untrusted_chain_beside_a_t
     assert problems == ({"server_certificate_refused": servers} if servers else {})
 
 
+async def test_each_location_has_its_own_trust_and_a_lost_one_keeps_no_repaired_fault(tmp_path: Path) -> None:
+    watch = Watch(protocol="https", host="www.example.com")
+    loop = certificate_watch(watch, tmp_path)
+
+    async def is_refused_after(location: str, refusal: Reason | None, state: TaskState = TaskState.OK) -> bool:
+        passed = watch.monitor.request(0).judge(HttpReply(200, 0.003, certificate_refusal=refusal)).reason
+        watch.report(passed if state is TaskState.OK else Reason("refused"), state, location)
+        return bool((await loop.step(Now(NOW, NOW))).findings)
+
+    assert not await is_refused_after("beijing", None)
+    assert not await is_refused_after("here", SELF_SIGNED)
+    assert await is_refused_after("beijing", SELF_SIGNED)
+    assert await is_refused_after("beijing", None, TaskState.ALERT)
+    assert not await is_refused_after("here", None)
+
+
 async def test_an_untrusted_standby_stays_a_problem_while_it_has_the_users(tmp_path: Path) -> None:
     watch = Watch("primary", "standby", protocol="https", host="www.example.com")
     loop = certificate_watch(watch, tmp_path)

@@ -249,6 +249,7 @@ class NameFaults:
         self._find_repeats()
         continued = {(visit.name, problem_type) for (visit, problem_type), fault in self.faults.items() if fault.alert}
         suspected = {visit.name for (visit, _), fault in self.faults.items() if not fault.alert}
+        suspected_types = {problem_type for (_, problem_type), fault in self.faults.items() if not fault.alert}
         by_name: dict[tuple[str, ProblemType], list[FaultKey]] = {}
         for visit, problem_type in self.ending:
             by_name.setdefault((visit.name, problem_type), []).append((visit, problem_type))
@@ -256,7 +257,8 @@ class NameFaults:
         for (name, problem_type), keys in by_name.items():
             ended_at = max(self.ending[key].ended_at for key in keys)
             if (name, problem_type) not in continued:
-                is_awaited = name in suspected or any(self._not_seen_since(ended_at, name))
+                may_continue = name in suspected or problem_type in suspected_types
+                is_awaited = may_continue or any(self._not_seen_since(ended_at, name))
                 if is_awaited and now < ended_at + MAX_ENDING_SECONDS:
                     continue
                 repaired[problem_type] = repaired.get(problem_type, True) and self._is_repaired(name, keys)

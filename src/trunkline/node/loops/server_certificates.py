@@ -5,6 +5,7 @@ Such a server stays in answers, because the others may have the same certificate
 
 from __future__ import annotations
 
+import asyncio
 from collections.abc import Iterable, Set
 from functools import cache, partial
 from math import inf
@@ -21,7 +22,7 @@ from trunkline.health.visits import Visit
 from trunkline.node.loops.loop import WATCH_CPU_SHARE, Loop, Now, Outcome
 from trunkline.node.name_record import NameRecord
 from trunkline.reasons.reason import Reason
-from trunkline.runtime.threads import off_loop
+from trunkline.runtime.threads import MAX_OBJECTS_IN_LOOP, off_loop
 
 AGENT_DELAY = 2.0
 """Seconds after a change for which another location may still check the former machine."""
@@ -69,7 +70,9 @@ class ServerCertificateWatch(Loop):
             self._accepted_at = faults.baselines.accepted_at
             open_names = set(faults.visits_of_name)
         reading = await off_loop(partial(self._read, visits, open_names, self._record.config, now.wall), len(visits))
-        for visit, result in reading.results.items():
+        for count, (visit, result) in enumerate(reading.results.items(), start=1):
+            if count % MAX_OBJECTS_IN_LOOP == 0:
+                await asyncio.sleep(0)  # lets health checks run
             if visit in faults.server_of:
                 faults.record(visit, result, now.monotonic)
         for visit, is_flawless_elsewhere in reading.silent.items():
