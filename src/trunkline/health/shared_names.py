@@ -6,7 +6,7 @@ from collections.abc import Iterator
 from functools import cache
 from typing import NamedTuple
 
-from trunkline.documents.accepted_gap import AcceptedGap
+from trunkline.documents.accepted_gap import AcceptedGap, name_for
 from trunkline.documents.access_domain import AccessDomain
 from trunkline.documents.config import Config
 from trunkline.documents.monitors.host import host_for
@@ -47,10 +47,9 @@ def name_checks(config: Config) -> dict[str, list[NameCheck]]:
     """The checks of all enabled access domains, by the name of the server."""
     tasks_of = cache(lambda pools: list(web_tasks(pools, config)))
     checks: dict[str, list[NameCheck]] = {}
-    accepted = acceptance_times(config)
     for domain in config.access_domains.values():
         for name in permitted_names(domain, config) if domain.enabled and domain.public_names else ():
-            host = None if f"{NO_WEB_SITE}:{name}" in accepted else host_for(name)
+            host = host_for(name)
             for task, checked_hosts in tasks_of(domain.settings.pool_names):
                 if host and host not in checked_hosts:
                     server = config.servers.of(task.address)
@@ -65,9 +64,12 @@ def acceptance_times(config: Config) -> dict[str, float]:
 
 
 def permitted_names(domain: AccessDomain, config: Config) -> list[str]:
-    """One team must not cause requests for the names of another, nor messages about them."""
+    """The public names that are web sites. One team must not cause requests for the names of another, nor messages
+    about them."""
+    accepted = config.of_kind(AcceptedGap.kind)
+    sites = [name for name in domain.public_names if name_for(f"{NO_WEB_SITE}:{name}") not in accepted]
     team = config.team_of(domain)
-    return [name for name in domain.public_names if not team or config.name_owners.team_of(name) in (None, team)]
+    return [name for name in sites if not team or config.name_owners.team_of(name) in (None, team)]
 
 
 def web_tasks(pool_names: tuple[str, ...], config: Config) -> Iterator[tuple[Task, set[str]]]:
