@@ -31,7 +31,7 @@ CERTIFICATES = {
 
 
 class Servers(dict):
-    """What is not 200: by endpoint, host or path, or by an endpoint with one of these. A list is used up."""
+    """What is not 200: by endpoint, host, path or port, or by an endpoint with one of these. A list is used up."""
 
     def __init__(self, responses):
         super().__init__(responses)
@@ -39,7 +39,7 @@ class Servers(dict):
 
     async def check(self, monitor, endpoint, port, ip=""):
         self.asked.append((endpoint, monitor))
-        parts = getattr(monitor, "path", ""), getattr(monitor, "host", "")
+        parts = getattr(monitor, "path", ""), getattr(monitor, "host", ""), port
         keys = *((endpoint, part) for part in parts), *parts, endpoint
         response = next((self[key] for key in keys if key in self), 200)
         if isinstance(response, list):
@@ -93,7 +93,9 @@ def company(tmp_path, monkeypatch):
         node = harness.node
         node.prober = servers = Servers(responses)
         await harness.put(web(), address("first", FIRST), address("second", SECOND), pool("first", "second"))
-        await harness.put(given.zone("example.com"), domain(WWW), domain(PAY), *further)
+        await harness.put(given.zone("example.com"), domain(WWW), domain(PAY))
+        if further:
+            await harness.put(*further)
         async with harness.running():
             await harness.first_checks()
             await wait_until(lambda: not (node.health.pending or node.checks.changed) and node.publishing.idle.is_set())
@@ -155,6 +157,60 @@ async def test_a_plan_and_both_kinds_of_write_agree(company, responses, change, 
         else:
             written = await request(node, guarded(change))
         assert outcome(written) == expected
+
+
+def checked_by(name, endpoint, /, **reference):
+    return given.address(name, endpoint, monitors=[{"monitor": "web", **reference}])
+
+
+OWN_HOSTS = [
+    *(web(host=f"{name}.example.net").model_copy(update={"name": name}) for name in ("a", "b")),
+    *(checked_by("first", FIRST, monitor="a"), checked_by("second", SECOND, monitor="b")),
+    *(given.domain(name, ["Web"]) for name in (WWW, PAY)),
+]
+WITH_KEY = {"headers": {"X-Api-Key": "secret"}}
+STEERED_API = [address("new", NEW), given.pool("API", ["new"]), given.domain("api.example.com", ["API"])]
+OTHER_SETUPS = {
+    "a port is repaired": ({444: "off"}, [checked_by("first", FIRST, port=444)], [address("first", FIRST)], ""),
+    "only /health works": ({(SECOND, "/"): 502}, [web(path="/health")], DRAINED, "worse dead_server:2"),
+    "checks go elsewhere": (
+        {NEW: "off"},
+        [checked_by("first", FIRST, endpoint=FIRST)],
+        [checked_by("first", NEW, endpoint=FIRST)],
+        "worse dead_server:2",
+    ),
+    "each server has its own host": ({(SECOND, "a.example.net"): 404}, OWN_HOSTS, DRAINED, ""),
+    "one server is not tried": ({(SECOND, 8443): "off"}, [], [web(port=8443, **WITH_KEY)], "incomplete worse"),
+    "a record keeps its machine": (
+        {NEW: 502},
+        [given.zone("example.com", given.records("api", "A", NEW))],
+        STEERED_API,
+        "failed",
+    ),
+    "a record gets a dead machine": (
+        {NEW: "off"},
+        [given.zone("example.com", given.records("api", "A", FIRST))],
+        STEERED_API,
+        "worse dead_server:1",
+    ),
+}
+
+
+@pytest.mark.parametrize(("responses", "setup", "change", "expected"), OTHER_SETUPS.values(), ids=OTHER_SETUPS)
+async def test_the_comparison_suits_the_setup(company, responses, setup, change, expected):
+    async with company(responses, *setup) as (node, _):
+        assert outcome(await plan(node, change)) == expected
+
+
+async def test_a_write_that_passes_a_trial_does_not_let_a_faulty_server_in(company):
+    response = asyncio.Event()
+    async with company({(NEW, "/"): response, NEW: 404}) as (node, servers):
+        waiting = asyncio.create_task(request(node, guarded(MOVED)))
+        await wait_until(lambda: servers.asked)
+        await apply(node, [web(path="/health")])
+        response.set()
+        with pytest.raises(HarmRefused):
+            await waiting
 
 
 async def test_a_confirmed_harm_is_written_after_one_trial(company):

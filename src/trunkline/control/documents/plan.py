@@ -139,7 +139,7 @@ async def with_lookups(present: Present, node: Node, prepared: PreparedChange) -
 async def try_change(node: Node, prepared: PreparedChange, trial: Trial) -> Findings:
     """Runs the trial of a change that is not written yet. Raises NotReady before the node answers."""
     present = await with_new_hosts(present_without_queries(node), node.hosts, prepared)
-    _, transitions = await asyncio.to_thread(_foresee, present, prepared)
+    _, transitions = await asyncio.to_thread(_foresee, trial.with_tried_hosts(present), prepared)
     return await trial.run(transitions)
 
 
@@ -147,7 +147,7 @@ async def refuse_harm(node: Node, prepared: PreparedChange, trial: Trial, confir
     """Raises HarmRefused if the change does harm, unless `confirmed` is the digest or the confirmation of that harm.
     The `trial` has run before. Raises NotReady before the node answers."""
     present = await with_lookups(await read_present(node), node, prepared)
-    harm = await asyncio.to_thread(_harm_of, present, prepared, trial)
+    harm = await asyncio.to_thread(_harm_of, trial.with_tried_hosts(present), prepared, trial)
     if harm and confirmed not in (harm.digest, harm.confirmation):
         raise HarmRefused(Reason("harm_refused", cause=several([group.reason for group in harm.groups])))
 
@@ -171,6 +171,7 @@ async def with_consequences(
     answered then."""
     transitions: Sequence[Transition] = ()
     if earlier:
+        earlier = trial.with_tried_hosts(earlier)
         transitions = await asyncio.to_thread(_transitions_of_write, earlier, node.published, prepared, result)
     findings = await trial.run(transitions)
 

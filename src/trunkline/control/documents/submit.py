@@ -66,6 +66,9 @@ without it. They wait longer than other overrides, because only the store can or
 PUBLISH_TIMEOUT = 10.0
 """Seconds that a change waits until the engine answers from it. The change is already stored when this wait begins."""
 
+MAX_TRIAL_ROUNDS = 3
+"""How often a trial looks for its requests: a write that passes it meanwhile may call for further ones."""
+
 KINDS_WRITTEN_AS_SENT = frozenset(
     model.kind for model in (Address, Pool, AccessDomain, CustomLine, Location, Settings)
 ).union(OPERATIONS)
@@ -154,9 +157,12 @@ class _Submission:
             with suppress(StoreUnreadable):
                 await catch_up(self._node)
         with suppress(TrunklineError):
-            prepared = await asyncio.to_thread(self._derive_validate_authorise, self._node.stored)
-            if prepared.changed_keys:
-                await try_change(self._node, prepared, self.trial)
+            for _ in range(MAX_TRIAL_ROUNDS):
+                prepared = await asyncio.to_thread(self._derive_validate_authorise, self._node.stored)
+                if prepared.changed_keys:
+                    await try_change(self._node, prepared, self.trial)
+                if self._node.stored is prepared.before:
+                    return
 
     async def store(self) -> ApplyResult:
         """Stores the change. If the store fails, the change takes effect only if it consists of overrides, or is an

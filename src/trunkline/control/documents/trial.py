@@ -7,14 +7,16 @@ from __future__ import annotations
 
 import asyncio
 from collections import defaultdict
-from collections.abc import Awaitable, Callable, Sequence
+from collections.abc import Awaitable, Callable, Mapping, Sequence
 from contextlib import suppress
+from dataclasses import replace
 from http import HTTPStatus
 
 from trunkline.checks.name_request import ask_for_name
 from trunkline.control.documents.change import Change
 from trunkline.control.price import is_plain_request
 from trunkline.control.roles import Principal
+from trunkline.documents.host import Host
 from trunkline.documents.monitors.dns import DnsMonitor
 from trunkline.documents.monitors.grpc import GrpcMonitor
 from trunkline.documents.monitors.http import REDIRECTS, WebMonitor
@@ -25,7 +27,9 @@ from trunkline.documents.monitors.tcp import TcpMonitor
 from trunkline.documents.role import Role
 from trunkline.errors import CannotProbe
 from trunkline.health.assignment import runs_at
+from trunkline.health.resolution import Resolution
 from trunkline.impact.forecast import Transition
+from trunkline.impact.present import Present
 from trunkline.impact.trial.comparison import Comparison, Page
 from trunkline.impact.trial.findings import Findings
 from trunkline.impact.trial.responses import Request, Response, Result
@@ -58,9 +62,16 @@ class Trial:
         self._node = node
         self._seconds = min(URGENT_SECONDS, MAX_SECONDS) if change.is_urgent else MAX_SECONDS
         self._may_connect = principal.role is not Role.VIEWER
+        self._new_hosts: Mapping[Host, Resolution] = {}
+        """The flattened hosts that the change adds, as they were tried: the next lookup may give other addresses."""
         self._results: dict[Request, Result] = {}
         self._sent: dict[Request, asyncio.Task[None]] = {}
         self._pauses: defaultdict[str, asyncio.Lock] = defaultdict(asyncio.Lock)
+
+    def with_tried_hosts(self, present: Present) -> Present:
+        """`present` with the first lookup of each new host."""
+        self._new_hosts = {**present.new_hosts, **self._new_hosts}
+        return replace(present, new_hosts=self._new_hosts)
 
     async def run(self, transitions: Sequence[Transition]) -> Findings:
         """Asks the servers, and judges their responses. Only the time of waiting for them counts against the bound.
@@ -80,7 +91,10 @@ class Trial:
 
     def judge(self, transitions: Sequence[Transition]) -> Findings:
         """Judges by the responses that it has, and asks nothing. Call it in a thread."""
-        return self._findings_of(self._compare(transitions))
+        comparisons = self._compare(transitions)
+        for comparison in comparisons:
+            comparison.find_pages()
+        return self._findings_of(comparisons)
 
     def _compare(self, transitions: Sequence[Transition]) -> list[Comparison]:
         return [Comparison(step, self._node.shared_names.last_result, self._results) for step in transitions]
@@ -169,7 +183,7 @@ class Trial:
 
 def _pages_by_endpoint(comparisons: Sequence[Comparison]) -> list[list[Page]]:
     by_endpoint: dict[str, list[Page]] = {}
-    for page in (page for comparison in comparisons for page in comparison.open_pages()):
+    for page in (page for comparison in comparisons for page in comparison.find_pages()):
         by_endpoint.setdefault(page.request.endpoint, []).append(page)
     return list(by_endpoint.values())[:MAX_REQUESTS]
 

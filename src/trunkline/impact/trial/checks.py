@@ -3,13 +3,14 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Mapping, Sequence
+from dataclasses import replace
 from operator import attrgetter
 
 from trunkline.documents.monitors.http import WebMonitor
 from trunkline.health.address_status import checked_endpoints
 from trunkline.health.observation import Report, Task
 from trunkline.impact.present import Present
-from trunkline.impact.trial.responses import Request, Response
+from trunkline.impact.trial.responses import UNCHECKED, Request, Response
 from trunkline.results.checks import TaskState
 
 
@@ -37,17 +38,46 @@ class Checks:
             self._check_keys[task.monitor] = monitor.check_key
         return Request(endpoint, (task.ip, task.port, monitor.timeout, self._check_keys[task.monitor]), task, monitor)
 
-    def web_check_of(self, addresses: Iterable[str]) -> Request | None:
-        """The check of these addresses that best shows how to ask for pages: over HTTPS, if there is one."""
-        requests = (request for address in addresses for request in self.of(address))
-        web_checks = (request for request in requests if isinstance(request.monitor, WebMonitor))
-        return max(web_checks, key=lambda request: request.monitor.protocol == "https", default=None)
+    def _web_checks_of(self, address: str) -> list[Request]:
+        return [request for request in self.of(address) if isinstance(request.monitor, WebMonitor)]
+
+    def way_to_pages(self, address: str) -> Request | None:
+        """A web check of the address, over HTTPS if it has one, aimed at the endpoint that users get."""
+        check = max(self._web_checks_of(address), key=lambda check: check.monitor.protocol == "https", default=None)
+        return replace(check, endpoint=self.config.addresses[address].endpoint) if check else None
+
+    def working_home_pages(self, address: str) -> set[str]:
+        """The names whose home page a check of this address fetches without a fault."""
+        names = set()
+        for request in self.of(address):
+            monitor = request.monitor
+            if isinstance(monitor, WebMonitor) and monitor.host and monitor.path == "/":
+                response = self.last_response(request, at_this_node=False)
+                if response and not response.faults:
+                    names.add(monitor.host.partition(":")[0])
+        return names
 
     def hosts_of(self, addresses: Iterable[str]) -> set[str]:
         """The names that the web checks of these addresses ask for."""
         monitors = (request.monitor for address in addresses for request in self.of(address))
         hosts = (monitor.host for monitor in monitors if isinstance(monitor, WebMonitor))
         return {host.partition(":")[0] for host in hosts if host}
+
+    def response_of(self, address: str, like: Request | None = None) -> Response:
+        """How well an address does: as its worst web check, or else as its best other one. A flattened host does as
+        well as its best IP address.
+
+        With `like`, only the same check counts: running checks for other pages may always have had other responses.
+        """
+        web_checks = self._web_checks_of(address)
+        by_ip: dict[str, list[Response]] = {}
+        for request in web_checks or self.of(address):
+            response = self.last_response(request, at_this_node=like is None)
+            if response and (like is None or request.content == like.content):
+                by_ip.setdefault(request.task.ip, []).append(response)
+        pick = max if web_checks else min
+        of_ips = (pick(responses, key=attrgetter("badness")) for responses in by_ip.values())
+        return min(of_ips, key=attrgetter("badness"), default=UNCHECKED)
 
     def last_response(self, request: Request, *, at_this_node: bool) -> Response | None:
         """The best response to a running check. A trial is made at this node, so it is compared with what this node

@@ -2,14 +2,14 @@
 
     new checks ──► the answers once they have results ──► who moves where ──► the pages of those users ──► findings
 
-It sends nothing. A caller sends `new_checks` and then `open_pages`, and adds their results to the mapping that it gave.
+It sends nothing. A caller sends `new_checks`, then what `find_pages` returns, and adds their results to the mapping
+that it gave. Last, it calls `add_findings`.
 """
 
 from __future__ import annotations
 
 from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
 from dataclasses import replace
-from functools import cached_property
 from itertools import islice
 from operator import attrgetter
 from typing import NamedTuple
@@ -29,12 +29,18 @@ from trunkline.impact.trial.checks import Checks
 from trunkline.impact.trial.findings import Findings
 from trunkline.impact.trial.moves import Move, find_moves
 from trunkline.impact.trial.responses import UNCHECKED, Request, Response, Result
+from trunkline.reasons.reason import Reason
 from trunkline.results.checks import TaskState
 from trunkline.snapshot.advance import Step, advance, settle
 from trunkline.snapshot.state import EngineState
 
 MAX_ORIGINS = 3
 """With how many of the present servers a page is compared."""
+
+MAX_PAGES = 1000
+"""Far more than a trial sends. Beyond it, one page stands for each further name, so that it is counted as left out."""
+
+_UNSUITABLE_LOCATION = ("no_route", "destination_denied")
 
 Watched = Callable[[NameCheck], NameResult | None]
 """Returns the last result of the watch of shared names."""
@@ -67,6 +73,12 @@ class Comparison:
         queries = [*transition.keys, *(change.query for change in transition.indirect)]
         has_checks = self._old.config.monitors or self._new.config.monitors
         self._first_moves = self._moves_to(transition.after.state, queries if has_checks else ())
+        # `find_pages` derives the rest from the results of the checks.
+        self._tried: dict[Request, Response] = {}
+        self._tried_addresses: list[str] = []
+        self._settled = transition.after.state
+        self._moves: list[Move] = []
+        self._pages: list[Page] = []
 
     # What to ask
 
@@ -83,21 +95,25 @@ class Comparison:
         names = sorted(self._added, key=lambda name: name not in targets)
         return [request for name in names for request in self._added[name]]
 
-    def open_pages(self) -> list[Page]:
+    def find_pages(self) -> list[Page]:
         """The pages to ask for. The watch of shared names begins at the other end, with those that are left out."""
+        checks = (request for requests in self._added.values() for request in requests)
+        self._tried = {request: response for request in checks if (response := self._response_to(request))}
+        self._tried_addresses = [name for name, added in self._added.items() if any(map(self._tried.get, added))]
+        step = self._settle()
+        self._settled = step.state
+        later_moves = self._moves_to(step.state, step.keys)
+        self._moves = list(dict.fromkeys([*self._first_moves, *later_moves, *self._possible_moves()]))
+        asked_keys: set[str] = set()
+        for move in self._moves:
+            if move.target and not self._worse_check(move):
+                keys = [key for key in move.keys if len(self._pages) < MAX_PAGES or key not in asked_keys]
+                pages = list(self._pages_of(move, move.target, keys))
+                asked_keys.update(page.key for page in pages)
+                self._pages += pages
         return sorted(self._pages, key=lambda page: (page.move.loss is None, page.name))
 
-    @cached_property
-    def _tried(self) -> dict[Request, Response]:
-        checks = (request for requests in self._added.values() for request in requests)
-        return {request: response for request in checks if (response := self._response_to(request))}
-
-    @cached_property
-    def _tried_addresses(self) -> list[str]:
-        return [name for name, requests in self._added.items() if not self._tried.keys().isdisjoint(requests)]
-
-    @cached_property
-    def _settled(self) -> Step:
+    def _settle(self) -> Step:
         """The way to the answers that follow if the new checks get the results of their trial."""
         after = self._transition.after
         verdicts = {}
@@ -110,23 +126,19 @@ class Comparison:
             return Step(after.state, after.state, keys=(), reevaluated=())
         return settle(advance(after.state, verdicts=after.health.verdicts | verdicts, changed=changed))
 
-    @cached_property
-    def _moves(self) -> list[Move]:
-        """The moves at once, those after the first checks, and those that a later failover may make."""
-        later = self._moves_to(self._settled.state, self._settled.keys)
-        return list(dict.fromkeys([*self._first_moves, *later, *self._possible_moves()]))
-
     def _moves_to(self, state: EngineState, queries: Iterable[str]) -> Collection[Move]:
         return dict.fromkeys(find_moves(self._transition.before.state, state, queries))
 
     def _possible_moves(self) -> Iterator[Move]:
-        """From the present servers of each name to its new ones."""
+        """From the present servers of each name to its new ones, as a later failover may move users."""
         for name in self._tried_addresses:
             endpoint = self._new.config.addresses[name].endpoint
+            keys_by_origins: dict[tuple[str, ...], list[str]] = {}
             for key in self._keys_with([name]):
                 peers = self._peers_in(key)
                 if peers and endpoint not in peers:
-                    yield Move((key,), tuple(islice(peers.values(), MAX_ORIGINS)), name)
+                    keys_by_origins.setdefault(tuple(islice(peers.values(), MAX_ORIGINS)), []).append(key)
+            yield from (Move(tuple(keys), origins, name) for origins, keys in keys_by_origins.items())
 
     def _keys_with(self, addresses: Iterable[str]) -> list[str]:
         """The enabled access domains that have these addresses after the change."""
@@ -146,40 +158,41 @@ class Comparison:
             self._peers[pool_names] = {address.endpoint: address.name for address in addresses}
         return self._peers[pool_names]
 
-    @cached_property
-    def _pages(self) -> list[Page]:
-        """No pages are needed where the checks already show that the target is worse."""
-        moves = (move for move in self._moves if not self._worse_check(move))
-        return [page for move in moves if move.target for page in self._pages_of(move, move.target)]
-
-    def _pages_of(self, move: Move, target: str) -> Iterator[Page]:
+    def _pages_of(self, move: Move, target: str, keys: Iterable[str]) -> Iterator[Page]:
         origins = move.origins[:MAX_ORIGINS]
-        at_origins = [check for origin in origins if (check := self._old.web_check_of([origin]))]
-        address = self._new.config.addresses[target]
-        if not at_origins or address.flatten:
-            return
-        for key in move.keys:
-            former = self._peers_in(key).get(address.endpoint, "")
-            check = self._old.web_check_of([former]) or self._new.web_check_of([target])
-            check = check or replace(at_origins[0], endpoint=address.endpoint)
+        at_origins = list(filter(None, map(self._old.way_to_pages, origins)))
+        endpoint = self._new.config.addresses[target].endpoint
+        for key in keys if at_origins else ():
+            former = self._peers_in(key).get(endpoint, "")
+            way = self._way_to_pages(former, target, at_origins[0]) or replace(at_origins[0], endpoint=endpoint)
             is_known = self._keeps_checks(former, target)
-            for name in self._names_of(key, origins) - self._new.hosts_of([target] if is_known else ()):
+            names = self._names_of(key, origins, self._old.hosts_of([former]) or self._new.hosts_of([target]))
+            for name in names - self._old.working_home_pages(former) if is_known else names:
                 others = [other.for_page(name, key) for other in at_origins]
-                page = Page(name, key, move, check.for_page(name, key), others)
+                page = Page(name, key, move, way.for_page(name, key), others)
                 if not (is_known and self._is_seen_no_worse(page)):
                     yield page
+
+    def _way_to_pages(self, former: str, target: str, at_origin: Request) -> Request | None:
+        """The old or the new check may have a mistyped port. Users most likely have that of the other servers."""
+        old = self._old.way_to_pages(former)
+        if old and old.task.port == at_origin.task.port:
+            return old
+        return self._new.way_to_pages(target) or old
 
     def _keeps_checks(self, former: str, target: str) -> bool:
         """Whether the checks of the target, and the watch of its names, have been running all along."""
         return _is_in_service(former, self._transition.before.state) and self._old.of(former) == self._new.of(target)
 
-    def _names_of(self, key: str, origins: Sequence[str]) -> set[str]:
-        """The names that users type. Without `public_names`, they are those that the present checks ask for."""
+    def _names_of(self, key: str, origins: Sequence[str], hosts_of_target: set[str]) -> set[str]:
+        """The names that users type. Without `public_names`, they are those that the present checks ask for, unless
+        each server is checked under a host of its own."""
         config = self._new.config if key in self._new.config.access_domains else self._old.config
         domain = config.access_domains.get(key)
         if domain and domain.public_names:
             return set(filter(host_for, permitted_names(domain, config)))
-        return set(filter(host_for, self._old.hosts_of(origins)))
+        hosts = set(filter(host_for, self._old.hosts_of(origins)))
+        return hosts & {*hosts_of_target, key.rpartition("/")[0]} if hosts_of_target else hosts
 
     def _is_seen_no_worse(self, page: Page) -> bool:
         """What the watch has seen spares a request, so that a drain costs busy servers nothing. But only a new response
@@ -230,16 +243,20 @@ class Comparison:
         """A check of the target whose response is worse than those of an origin."""
         if move.target is None:
             return None
-        is_down = _is_down(move.target, self._settled.state)
+        is_down = _is_down(move.target, self._settled)
         for request in self._new.of(move.target):
             is_tried = request in self._tried
             response = self._tried[request] if is_tried else self._running_response(request)
             if response and response.faults and (is_down or isinstance(request.monitor, WebMonitor)):
                 like = None if is_tried or response.fails else request
-                presents = [self._present_response(origin, like) for origin in move.origins] or [UNCHECKED]
-                if any(map(response.is_worse_than, presents)):
+                presents = [self._old.response_of(origin, like) for origin in move.origins]
+                if any(map(response.is_worse_than, presents or self._in_place_of_records(request))):
                     return request, response
         return None
+
+    def _in_place_of_records(self, request: Request) -> list[Response]:
+        """Plain records have no checks, so the other new servers show what the response should be."""
+        return [UNCHECKED, *(response for other, response in self._tried.items() if other.content == request.content)]
 
     def _running_response(self, request: Request) -> Response | None:
         """The last response to a check that the change keeps. A failure counts only with a verdict against it."""
@@ -247,18 +264,7 @@ class Comparison:
         if request in self._added.get(address, ()):
             return None
         response = self._old.last_response(self._running.get(request, request), at_this_node=False)
-        return None if response and response.fails and not _is_down(address, self._settled.state) else response
-
-    def _present_response(self, address: str, like: Request | None = None) -> Response:
-        """How well an address does before the change: as its worst web check, or else as its best other one.
-
-        With `like`, only the same check counts: running checks for other pages may always have had other responses.
-        """
-        requests = [request for request in self._old.of(address) if like is None or request.content == like.content]
-        web_checks = [request for request in requests if isinstance(request.monitor, WebMonitor)]
-        responses = (self._old.last_response(request, at_this_node=like is None) for request in web_checks or requests)
-        pick = max if web_checks else min
-        return pick(filter(None, responses), key=attrgetter("badness"), default=UNCHECKED)
+        return None if response and response.fails and not _is_down(address, self._settled) else response
 
     def _judge_changed_monitors(self, findings: Findings) -> dict[str, tuple[Request, Response]]:
         """Compares new checks with the present ones at the same endpoint. Returns a worse one for each endpoint."""
@@ -273,7 +279,7 @@ class Comparison:
             served_keys = list(filter(self._transition.before.state.compiled.choices.get, keys))
             loss = Loss(Service.NO_SERVER) if served_keys else None
             for request in requests:
-                findings.add_worse(request, self._tried[request], served_keys, loss)
+                findings.add_worse(request, self._tried[request], served_keys if request is requests[0] else (), loss)
                 by_endpoint[self._new.config.addresses[request.task.address].endpoint] = request, self._tried[request]
         return by_endpoint
 
@@ -283,7 +289,7 @@ class Comparison:
         if not (response and response.faults):
             return False
         former = self._former_address(request.task.address)
-        present = self._present_response(former)
+        present = self._old.response_of(former)
         is_comparable = response.fails or self._old.hosts_of([former]) == self._new.hosts_of([request.task.address])
         is_comparable |= former == request.task.address
         return is_comparable and present is not UNCHECKED and response.is_worse_than(present)
@@ -298,11 +304,14 @@ class Comparison:
         return next((by_endpoint[endpoint] for by_endpoint in peers if endpoint in by_endpoint), "")
 
     def _suits_another_server(self, monitor: str, worse: Sequence[Request]) -> bool:
-        """Whether the monitor is known to get a better response from a server that can take users."""
+        """Whether the monitor gets a better response from a server that can take users, or may get one."""
         least_bad = min((self._tried[request] for request in worse), key=attrgetter("badness"))
         addresses = self._new.config.addresses_of_monitor[monitor]
-        in_service = (name for name in addresses if _is_in_service(name, self._settled.state))
-        requests = (request for name in in_service for request in self._new.of(name) if request.task.monitor == monitor)
+        in_service = (name for name in addresses if _is_in_service(name, self._settled))
+        requests = [request for name in in_service for request in self._new.of(name) if request.task.monitor == monitor]
+        obstacles = (result for result in map(self._results.get, requests) if isinstance(result, Reason))
+        if any(obstacle.code not in _UNSUITABLE_LOCATION for obstacle in obstacles):
+            return True
         responses = (self._tried.get(request) or self._running_response(request) for request in requests)
         return any(response and not response.grade and least_bad.is_worse_than(response) for response in responses)
 

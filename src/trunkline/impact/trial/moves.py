@@ -37,15 +37,18 @@ def find_moves(before: EngineState, after: EngineState, queries: Iterable[str]) 
     """The moves among these queries. Names with the same answers share their moves."""
     old_sources = Sources(before.compiled)
     new_sources = Sources(after.compiled)
-    alike: dict[tuple[int, int], tuple[Choices, Choices, list[str]]] = {}
+    alike: dict[tuple[int, int, tuple[str, ...]], tuple[Choices, Choices, list[str]]] = {}
     for query in queries:
         old = before.compiled.choices.get(query) or old_sources.of(query).choices
         new = after.compiled.choices.get(query) or new_sources.of(query).choices
-        if new and new is not old and (old or old_sources.of(query).answers):
-            _, _, keys = alike.setdefault((id(old), id(new)), (old, new, []))
+        records = () if old else old_sources.of(query).shown_records
+        if new and new is not old and (old or records):
+            _, _, keys = alike.setdefault((id(old), id(new), records), (old, new, []))
             keys.append(query)
-    for old, new, keys in alike.values():
-        yield from _moves_between(tuple(keys), old, new, before.config, after)
+    for (_, _, records), (old, new, keys) in alike.items():
+        for move in _moves_between(tuple(keys), old, new, before.config, after):
+            if not (move.target and after.config.addresses[move.target].endpoint in records):
+                yield move
 
 
 def _moves_between(keys: tuple[str, ...], old: Choices, new: Choices, before: Config, after: EngineState) -> list[Move]:
