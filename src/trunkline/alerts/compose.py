@@ -72,6 +72,8 @@ class Situation:
     """Whether the last check of that address has failed somewhere, although it still counts as up."""
     fails_elsewhere: Callable[[str], bool] = lambda address: False
     """Whether some checks of that address fail at the locations that still find it up."""
+    site_fault: Callable[[str], Reason | None] = lambda address: None
+    """The 4xx status or the refused certificate with which the checks of that address pass."""
     moved_load: Callable[[Collection[str]], MovedLoad] = lambda failed: MovedLoad()
     """Returns the loads with and without the failure of these addresses."""
     critical_addresses: Callable[[], Set[str]] = frozenset
@@ -244,7 +246,7 @@ def _alert(change: StatusChange, users: Users, impacts: _Impacts, config: Config
     if news and event in BAD and news.incident.revision and news.incident.cause_reason:
         cause = Reason("cause_is", cause=news.incident.cause_reason)
         message = replace(message, body=Reason("message", sentences=(message.body, cause)))
-    if news and (event in BAD or not (change.is_unchecked or impact.unconfirmed_lines)):
+    if news and (event in BAD or not (change.is_unchecked or impact.unconfirmed_lines or impact.site_fault)):
         message = _users_first(message, news, change)
     if change.is_drill:
         message = replace(message, title=Reason("in_drill", title=message.title))
@@ -348,6 +350,8 @@ class _Impacts:
         differed_by_line = change.before is not None and bool(change.before.lines)
         if is_problem and is_degraded(kind, change.status):
             return Impact()
+        if not is_problem and (site_fault := _site_fault(change, situation)):
+            return Impact(site_fault=site_fault)
         if differed_by_line and not is_problem:
             return Impact(unconfirmed_lines=_unconfirmed_lines(change, situation))
         pools = frozenset(pools_of(change.subject, situation.config))
@@ -546,6 +550,19 @@ def _overloads(users: Users, situation: Situation) -> tuple[Reason, ...]:
         if load.warning and any(pool in used_pools for pool in pools):
             warnings.append(load.warning)
     return tuple(warnings[:MAX_LISTED_NAMES])
+
+
+def _site_fault(change: StatusChange, situation: Situation) -> Reason | None:
+    """Why a recovery is none for users. A pool has recovered if one of its available addresses has."""
+    kind, _ = change.subject
+    statuses = situation.availability.addresses
+    fault = None
+    for address in _addresses(change, situation.config):
+        if kind == "address" or (address in statuses and statuses[address].anywhere.available):
+            fault = situation.site_fault(address)
+            if fault is None:
+                break
+    return fault
 
 
 def _unconfirmed_lines(change: StatusChange, situation: Situation) -> tuple[str, ...]:

@@ -26,6 +26,8 @@ from trunkline.runtime.logs import log
 REMINDER = "reminder"
 """In place of a node's problem: the weekly reminder."""
 
+_WITHOUT_RECOVERY = frozenset({"up_unchecked", "used_unchecked", "passes_with_fault", "fault_closed"})
+
 
 class AffectedUsers(NamedTuple):
     """The incident that an alert belongs to: its ID, first names, lines, and the time of its first failed check."""
@@ -140,7 +142,7 @@ class Alert:
     def is_unchecked(self) -> bool:
         """Whether the alert ends a failure, although no check has seen a recovery."""
         codes = self.reasons.title.codes if self.reasons and self.event not in BAD else ()
-        return self.is_withdrawal or not {"up_unchecked", "used_unchecked", "fault_closed"}.isdisjoint(codes)
+        return self.is_withdrawal or not _WITHOUT_RECOVERY.isdisjoint(codes)
 
     @property
     def id(self) -> str:

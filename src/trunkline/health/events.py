@@ -113,12 +113,14 @@ class Impact:
     effect             what clients get instead
     loads              how many queries have moved, and which servers that now get them are above their capacity
     unconfirmed_lines  the lines for which a failure has ended without a successful check
+    site_fault         what is still wrong with the site, although its checks pass again
     """
 
     without_server: int = 0
     effect: Reason | None = None
     loads: tuple[Reason, ...] = ()
     unconfirmed_lines: tuple[str, ...] = ()
+    site_fault: Reason | None = None
 
 
 @dataclass(frozen=True, slots=True)
@@ -256,6 +258,8 @@ def alert_message(
     title = _flapping_title(change) if flapping else _title(change, impact)
     sentences = [impact.effect] if impact.effect else []
     sentences += impact.loads
+    if impact.site_fault:
+        sentences.append(Reason("fault_remains", cause=impact.site_fault))
     if impact.unconfirmed_lines:
         sentences.append(Reason("unconfirmed_recovery", lines=impact.unconfirmed_lines))
     if impact.without_server and change.event in BAD:
@@ -293,6 +297,8 @@ def _title(change: StatusChange, impact: Impact) -> Reason:
         return Reason(code, lines=main_lines(lines), **{kind: key})
     if is_degraded(kind, change.status) and change.event in BAD:
         return Reason("address_degraded", address=key)
+    if impact.site_fault:
+        return Reason("passes_with_fault", **{kind: key})
     if change.is_unchecked and change.event not in BAD:
         return Reason("up_unchecked", **{kind: key})
     return Reason(_TITLES[change.event], **{kind: key})

@@ -7,9 +7,9 @@ from typing import NamedTuple
 
 from trunkline.documents.config import Config
 from trunkline.documents.monitors.http import HttpsMonitor, WebMonitor
-from trunkline.health.address_status import checked_endpoints
+from trunkline.health.address_status import checked_endpoints, endpoint_of
 from trunkline.health.assignment import assignment_of
-from trunkline.health.observation import Task
+from trunkline.health.observation import Report, Task
 from trunkline.health.resolution import Resolutions
 from trunkline.health.shared_names import NameCheck, name_checks
 
@@ -50,6 +50,14 @@ def find_visits(config: Config, location: str, resolutions: Resolutions) -> dict
     """All visits whose results the node at `location` learns, each with the name of its server."""
     visits = [*_of_shared_names(config, location), *_of_monitors(config, location, resolutions)]
     return {visit: config.servers.of(visit.task.address).name for visit in visits}
+
+
+def visit_of(report: Report, config: Config) -> Visit:
+    """The visit whose result this report is."""
+    monitor = config.monitors[report.task.monitor]
+    host = _judged_name(monitor, config) if isinstance(monitor, WebMonitor) else ""
+    endpoint = endpoint_of(report.task, config) or ""
+    return Visit(host or endpoint, "", report.task, endpoint, report.place, host)
 
 
 def _of_shared_names(config: Config, location: str) -> Iterator[Visit]:

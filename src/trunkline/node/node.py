@@ -293,7 +293,7 @@ class Node:
         )
         """Sends alerts, and repeats failed attempts."""
         name = platform.node() if place == "here" else place
-        situation = live_situation(self.publisher, self.checks, self.queries, self.overload)
+        situation = live_situation(self.publisher, self.checks, self.queries, self.overload, self.name_record.faults)
         last_ran = None if is_restored else last_written(saved, saved.with_name(STATE), saved.with_name(SERIES))
         self.incidents = IncidentRecord(
             self.checks.counted_reports, last_ran, lambda: self.queries.read().counts, takes_over=takes_over

@@ -6,25 +6,33 @@ import time
 from collections.abc import Collection, Mapping, Set
 
 from trunkline.alerts.compose import Situation
+from trunkline.documents.config import Config
 from trunkline.health.by_line import lines_of_location
+from trunkline.health.name_faults import NameFaults
 from trunkline.health.observation import Report
+from trunkline.health.symptoms import Symptom
+from trunkline.health.unexpected_status import passed_status
+from trunkline.health.visits import visit_of
 from trunkline.impact.analyses import incidents_of, outages_of
 from trunkline.impact.history.partial import fails_where_up
 from trunkline.impact.incidents import find_effects
 from trunkline.impact.moved_load import MovedLoad, moved_load
 from trunkline.impact.server_problems import critical_addresses
+from trunkline.impact.trial.responses import Response
 from trunkline.node.health_checks import HealthChecks
 from trunkline.node.loops.overload import OverloadWatch
 from trunkline.node.publisher import Publisher
 from trunkline.node.traffic.query_sum import QuerySum
-from trunkline.reasons.reason import Reason
+from trunkline.reasons.reason import Reason, several
 from trunkline.results.checks import TaskState
 
 VOTE_TIME = 60.0
 """Seconds for which a location that finds a server down may just be the first. After that, it has been outvoted."""
 
 
-def live_situation(publisher: Publisher, checks: HealthChecks, queries: QuerySum, overload: OverloadWatch) -> Situation:
+def live_situation(
+    publisher: Publisher, checks: HealthChecks, queries: QuerySum, overload: OverloadWatch, faults: NameFaults
+) -> Situation:
     """A Situation whose functions read the current state of these parts of the node on every call."""
 
     def effects(addresses: Collection[str]) -> Mapping[str, Reason]:
@@ -61,7 +69,14 @@ def live_situation(publisher: Publisher, checks: HealthChecks, queries: QuerySum
         config = publisher.compiled.config
         return name in config.addresses and fails_where_up(checks.counted_reports(name, config))
 
+    def site_fault(name: str) -> Reason | None:
+        config = publisher.compiled.config
+        reports = checks.counted_reports(name, config) if name in config.addresses else ()
+        found = [_site_faults(report, config, faults) for report in reports if passed_status(report.reason)]
+        return several(found[0]) if found and all(found) else None
+
     return Situation(
+        site_fault=site_fault,
         effects=effects,
         overloads=overload.overloads,
         is_reached=is_reached,
@@ -70,6 +85,14 @@ def live_situation(publisher: Publisher, checks: HealthChecks, queries: QuerySum
         moved_load=find_moved_load,
         critical_addresses=find_critical_addresses,
     )
+
+
+def _site_faults(report: Report, config: Config, faults: NameFaults) -> tuple[Reason, ...]:
+    """What is wrong with a passed check. A private authority is not, nor a flaw that operators have accepted."""
+    response = Response.of_check(config.monitors[report.task.monitor], report.reason, passes=True)
+    visit = visit_of(report, config)
+    refusals = (flaw for flaw in response.refusals or () if faults.baselines.is_fault(visit, Symptom.of_flaw(flaw)))
+    return response._replace(refusals=tuple(refusals)).faults
 
 
 def _is_undecided(report: Report) -> bool:

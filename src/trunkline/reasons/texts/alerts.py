@@ -39,6 +39,11 @@ TEXTS = {
         "[{address}][pool {pool}] counts as up again, although no check has seen a recovery",
         "[{address}][地址池 {pool}] 重新被视为正常，但没有检查证实其已恢复",
     ),
+    "passes_with_fault": Text(
+        "[{address}][pool {pool}] passes its checks again, but the site may still fail",
+        "[{address}][地址池 {pool}] 重新通过检查，但网站可能仍有故障",
+    ),
+    "fault_remains": Text("The checks accept this: {cause}", "检查未将以下情况判为故障：{cause}"),
     "alert_disabled": Text(
         "[{address}][pool {pool}] is disabled, which ends its alert",
         "[{address}][地址池 {pool}] 已停用，其告警随之结束",
