@@ -257,7 +257,7 @@ CLOSED_ELSEWHERE: list[tuple[str, tuple[Plant, ...], str]] = [
             put(
                 *(given.address(name, "192.0.2.77", server="big", capacity=9, monitors=[MONITOR]) for name in "ab"),
                 *(given.pool(name, [name, SERVER]) for name in "ab"),
-                *(given.domain(f"{name}.{ZONE}", [name], ttl=10) for name in "ab"),
+                *(given.domain(f"{name}.{ZONE}", [name], ttl=10, public_names=[f"{name}.{ZONE}"]) for name in "ab"),
             ),
         ),
         "trunkline share --pools-of",
@@ -481,7 +481,7 @@ def accepted(id: str) -> Plant:
 
 def test_an_acceptance_covers_one_gap_or_a_whole_rule() -> None:
     names = [f"{'x' * 60}.{'y' * 60}.{number}.{ZONE}" for number in range(MAX_GAPS + 2)]
-    slow = put(*(given.domain(name, ["all"], ttl=600) for name in names))
+    slow = put(*(given.domain(name, ["all"], ttl=600, public_names=[name]) for name in names))
     first = f"slow_failover:{names[0]}/A"
     checkup = examine(planted(ALL_SERVERS, slow, accepted(first)))
     assert (len(checkup.gaps), checkup.shortened) == (MAX_GAPS, ("slow_failover",))
