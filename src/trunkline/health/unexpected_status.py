@@ -57,11 +57,6 @@ def find_unexpected(
     return statuses_by_task
 
 
-def has_just_failed(task: Task, health: HealthState, now: float) -> bool:
-    """Whether a location still finds the task up although its last check has failed, so that its status is unknown."""
-    return any(passed_status(report.reason) is None for report in reports_of_up(task, health, now))
-
-
 def warning_of(statuses_by_task: Mapping[Task, Iterable[UnexpectedStatus]]) -> Reason | None:
     """The warning about the result of `find_unexpected`, with its remedy; None if there is nothing to warn of."""
     addresses_by_status: dict[UnexpectedStatus, set[str]] = {}
