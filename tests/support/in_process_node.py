@@ -52,6 +52,9 @@ class ScriptedProber:
         self._results[endpoint] = result
         self._known[endpoint].set()
 
+    def hangs(self, endpoint: str) -> bool:
+        return not self._known[endpoint].is_set()
+
     def hang(self, endpoint: str) -> None:
         """The next checks hang."""
         self._known[endpoint].clear()
@@ -64,6 +67,18 @@ class ScriptedProber:
         if isinstance(result, CannotProbe):
             raise result
         return result
+
+
+class PromptProber:
+    """The same results for the trial of a change, which would wait for seconds where a check hangs."""
+
+    def __init__(self, scripted: ScriptedProber) -> None:
+        self._scripted = scripted
+
+    async def check(self, monitor: Monitor, endpoint: str, port: int | None, ip: str = "") -> Observation:
+        if self._scripted.hangs(ip or endpoint):
+            raise CannotProbe(text("the test has set no result"))
+        return await self._scripted.check(monitor, endpoint, port, ip)
 
 
 class ScriptedResolver:
@@ -209,6 +224,7 @@ class NodeHarness:
             takes_over=takes_over,
             resolve=self.resolver.resolve,
         )
+        self.node.prober = PromptProber(self.prober)
 
     async def put(self, *documents: Document) -> None:
         await self._write([edit_of(document) for document in documents])
