@@ -16,7 +16,7 @@ from trunkline.control.documents.new_hosts import warn_of_unknown_hosts, with_ne
 from trunkline.control.documents.prepare import PreparedChange, prepare, with_serials
 from trunkline.control.documents.record_changes import zone_changes
 from trunkline.control.documents.rename import rename
-from trunkline.control.documents.trial import MAX_REQUESTS, Trial
+from trunkline.control.documents.trial import Trial
 from trunkline.control.documents.warnings import (
     find_warnings,
     warn_of_ipv6,
@@ -31,6 +31,7 @@ from trunkline.documents.staged import staged_changes
 from trunkline.errors import Forbidden, HarmRefused, Problem
 from trunkline.health.assignment import addresses_with_changed_checks, may_change_verdicts
 from trunkline.health.health_state import ReportsByTask
+from trunkline.health.status import Health
 from trunkline.impact.analyses import dead_ends_of
 from trunkline.impact.dead_ends import causes
 from trunkline.impact.forecast import Forecast, Transition, forecast
@@ -190,9 +191,10 @@ def _transitions_of_write(
     before = prepared.before
     after = prepared.after
     has_further_steps = earlier.waiting is not None or earlier.state.held or may_change_verdicts(before, after)
-    # A few new checks can have results within milliseconds, and `published` would then hide what users got first.
-    may_have_results = 0 < len(addresses_with_changed_checks(before, after)) <= MAX_REQUESTS
-    if has_further_steps or may_have_results or not result.published:
+    # A new check can fail within milliseconds, and `published` then hides what users got first.
+    statuses = map(published.current.addresses.get, addresses_with_changed_checks(before, after))
+    has_failed = any(status and status.health is Health.EXCEPTIONAL for status in statuses)
+    if has_further_steps or has_failed or not result.published:
         return forecast(earlier, after).transitions
     keys = (
         affected_domains(before, after)

@@ -97,8 +97,8 @@ class Comparison:
 
     def find_pages(self) -> list[Page]:
         """The pages to ask for. The watch of shared names begins at the other end, with those that are left out."""
-        checks = (request for requests in self._added.values() for request in requests)
-        self._tried = {request: response for request in checks if (response := self._response_to(request))}
+        responses = {request: self._response_to(request) for added in self._added.values() for request in added}
+        self._tried = {request: response for request, response in responses.items() if response}
         self._tried_addresses = [name for name, added in self._added.items() if any(map(self._tried.get, added))]
         step = self._settle()
         self._settled = step.state
