@@ -10,6 +10,7 @@ from playwright.sync_api import Page, expect
 from tests.console.conftest import Open
 from tests.console.console_server import TutorialConsole
 from tests.console.steps import PHONE, card, serious
+from tests.support.processes import running_servers
 from trunkline.console.console_state import ConsoleState, stored_documents
 from trunkline.console.drafts.draft import Draft, values_of
 from trunkline.console.forms.members import LineNames
@@ -141,6 +142,13 @@ def test_a_ttl_is_changed_with_three_clicks_and_input_survives_leaving_the_page(
         assert client.get("access_domain", "gtm.example.com/A").body["ttl"] == 30
 
 
+@pytest.fixture
+def new_server(console: TutorialConsole):
+    with running_servers(console.tutorial.port, {"new": "127.3.3.4"}):
+        yield
+
+
+@pytest.mark.usefixtures("new_server")
 def test_an_ip_address_is_added_to_a_pool_with_four_clicks_after_its_answers_are_shown(
     open_page: Open, console: TutorialConsole
 ) -> None:

@@ -160,7 +160,7 @@ def test_the_manual_has_all_kinds_in_their_order(manual: Manual) -> None:
 
 @pytest.mark.parametrize("manual", MANUALS, ids=["English", "Chinese"])
 def test_the_manual_has_all_node_problems(manual: Manual) -> None:
-    assert sorted(manual.types) == sorted((one.code, one.kind.severity, one.kind.name) for one in TYPES)
+    assert sorted(manual.types) == sorted({(one.code, one.kind.severity, one.kind.name) for one in TYPES})
 
 
 async def test_every_type_has_the_severity_of_the_manual_everywhere(shown: Mapping[ProblemType, Shown]) -> None:

@@ -15,8 +15,9 @@ STANDBY = ("127.2.2.2", "2001:db8::2")
 
 @pytest.fixture(scope="module")
 def node(tmp_path_factory):
-    """Its checks must not leave this machine."""
+    """Its checks must not leave this machine, nor fail the database over before its monitors are removed."""
     denied = "--deny-destination", "2001:db8::/32", "--deny-destination", "203.0.113.0/24"
+    denied += "--deny-destination", PRIMARY[0], "--deny-destination", STANDBY[0]
     with running_node(tmp_path_factory.mktemp("node"), *denied) as process:
         yield process
 
