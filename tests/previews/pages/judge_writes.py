@@ -2,8 +2,14 @@
 
 from __future__ import annotations
 
+from collections.abc import Callable
+
 from tests.previews.pages.browser import Page
+from tests.previews.pages.machines import IPS
 from tests.previews.pages.scene import Reply, Scene, User, Verdict
+
+Load = Callable[[list[Page]], dict[Page, str]]
+"""Loads pages, and returns their errors."""
 
 
 def judge_passed(reply: Reply, before: Scene, after: list[Scene]) -> Verdict:
@@ -22,25 +28,34 @@ def judge_passed(reply: Reply, before: Scene, after: list[Scene]) -> Verdict:
     return Verdict(f"{lost} lost by {_novelty(before, after[-1])}", f"{duration}: {'; '.join(users)}")
 
 
-def judge_refused(reply: Reply, before: Scene, after: list[Scene], errors: dict[Page, str]) -> Verdict:
-    """The trial refuses no change to working machines.
-
-    `after` has the scenes after the write was made anyway, and `errors` the results of loading its `new_pages`.
-    """
+def judge_refused(reply: Reply, before: Scene, after: list[Scene], load: Load) -> Verdict:
+    """The trial refuses no change to working machines. `after` has the scenes after the write was made anyway."""
     if not any(code.startswith("trial_") for code in reply.harm):
         return Verdict("refused without a trial")
     if _losses(before, after):
         return Verdict("refused to save a page")
-    if any(errors.values()):
-        return Verdict("refused for a failing request")
-    return Verdict("needless refusal", f"no user loses a page, and all new requests work: {[*map(str, errors)]}")
+    settled = after[-1]
+    if any(settled.errors[page] for page in _new_pages(before, settled)):
+        return Verdict("excused: a new machine is broken")
+    if _has_broken_check(before, settled, load):
+        return Verdict("excused: a new check is broken")
+    return Verdict("needless refusal", "no user loses a page, and no new machine or check is broken")
 
 
-def new_pages(before: Scene, after: Scene) -> list[Page]:
-    """What monitors or users may ask machines for because of a write."""
-    checked = {page for page, _ in after.checks() - before.checks()}
-    usable = {use.page for use in after.uses()} - {use.page for use in before.uses()}
-    return sorted(checked | usable)
+def _new_pages(before: Scene, after: Scene) -> set[Page]:
+    return {use.page for use in after.uses()} - {use.page for use in before.uses()}
+
+
+def _has_broken_check(before: Scene, after: Scene, load: Load) -> bool:
+    """A new machine is not to blame for a check that fails in the same way on all present ones."""
+    new_ips = {page.ip for page in _new_pages(before, after)}
+    for page, threshold in sorted(after.checks() - before.checks()):
+        present = [other for other in (page._replace(ip=ip) for ip in IPS) if (other, threshold) in before.checks()]
+        errors = load(sorted({page, *present}))
+        is_usual = page.ip in new_ips and present and len(set(errors.values())) == 1
+        if errors[page] and not is_usual:
+            return True
+    return False
 
 
 def _losses(before: Scene, after: list[Scene]) -> dict[User, str]:
@@ -60,6 +75,6 @@ def _service(scene: Scene, user: User) -> tuple[bool, bool]:
 
 
 def _novelty(before: Scene, after: Scene) -> str:
-    if {use.page for use in after.uses()} - {use.page for use in before.uses()}:
+    if _new_pages(before, after):
         return "a new machine"
     return "a new check" if after.checks() - before.checks() else "a move between known machines"

@@ -5,7 +5,7 @@ from __future__ import annotations
 import asyncio
 import os
 import time
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterator, Sequence
 from contextlib import AsyncExitStack, contextmanager
 from ipaddress import ip_network
 from itertools import product
@@ -76,13 +76,13 @@ class Stage:
     def send(self, request: httpx.Request) -> httpx.Response:
         return self._run(self._client.send(request))
 
-    def change_machines(self, ips: Iterable[str], condition: Condition) -> None:
+    def change_machines(self, ips: Sequence[str], condition: Condition) -> None:
         """Also loads all their pages. A page stays as it is until its machine changes again."""
         for ip in ips:
             self._run(self.machines[ip].change(condition))
         self._errors = self._errors | self.load([Page(ip, name, PORT) for ip, name in product(ips, NAMES)])
 
-    def load(self, pages: Iterable[Page]) -> dict[Page, str]:
+    def load(self, pages: Sequence[Page]) -> dict[Page, str]:
         async def load_all() -> list[str]:
             return await asyncio.gather(*map(error_of, pages))
 

@@ -11,7 +11,7 @@ from textwrap import indent
 
 from tests.previews.pages.changes import Operator, new_name
 from tests.previews.pages.judge_messages import MessageJudge
-from tests.previews.pages.judge_writes import judge_passed, judge_refused, new_pages
+from tests.previews.pages.judge_writes import judge_passed, judge_refused
 from tests.previews.pages.machines import FAULTS, FAULTS_OF_ONE_NAME, IPS, NAMES, Condition
 from tests.previews.pages.scene import Scene, Verdict
 from tests.previews.pages.stage import PORT, stage_with_machines
@@ -177,7 +177,7 @@ class Story:
         self._steps.append(f"revision {stage.revision}: {change}" + (" (forced)" if reply.outcome == "refused" else ""))
         after = stage.settle(checks_again=not stage.scene().has_checks_of(before))
         if reply.outcome == "refused":
-            verdict = judge_refused(reply, before, after, stage.load(new_pages(before, after[-1])))
+            verdict = judge_refused(reply, before, after, stage.load)
         else:
             verdict = judge_passed(reply, before, after)
         self.counts["incomplete trials"] += "trial_incomplete" in reply.warnings
