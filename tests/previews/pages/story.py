@@ -112,17 +112,21 @@ class Story:
     def _spread(self, condition: Condition, ips: list[str]) -> None:
         """One machine gets a fault, and all others get it after the alert."""
         self.counts["spreading faults"] += 1
-        seconds = NAME_ALERT_SECONDS if condition.only_name in NAMES[1:] else ALERT_SECONDS
+        checked = {page.name for page, _ in self._stage.scene().checks()}
         for group in (ips[:1], ips[1:]):
             self._change_machines(group, condition)
-            self._wait_for_message(seconds)
+            if condition.only_name and condition.only_name not in checked:
+                self._wait_for_problem_of(condition.only_name)
+            else:
+                self._stage.wait(ALERT_SECONDS)
+            self._stage.settle(checks_again=False)
 
-    def _wait_for_message(self, seconds: int) -> None:
-        for _ in range(0, seconds, 5):
-            if self._stage.messages:
-                break
+    def _wait_for_problem_of(self, name: str) -> None:
+        for _ in range(0, NAME_ALERT_SECONDS, 5):
+            alerts = (alert for message in self._stage.messages if name in message.text for alert in message.alerts)
+            if any(alert["kind"] == "node" for alert in alerts):
+                return
             self._stage.wait(5)
-        self._stage.settle(checks_again=False)
 
     def _draw_fault(self) -> Condition:
         if self._random.random() < 0.35:
