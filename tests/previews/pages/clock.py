@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import asyncio
 import selectors
+import sys
 import threading
 import time
 from itertools import count
@@ -18,6 +19,9 @@ TICK = 1e-6
 
 MIN_JUMP = 0.02
 """Timers that are closer together than so many seconds fire together."""
+
+STALL_SECONDS = 5.0
+"""No packet takes this long on loopback. A connection that is still quiet then needs a timer to end."""
 
 POLL_INTERVAL = 0.002
 HOUR = 3600
@@ -53,6 +57,7 @@ class SkippingLoop(asyncio.SelectorEventLoop):
     def __init__(self) -> None:
         self.waiting_sockets = 1
         """The loop's own socket, those that listen, and both ends of each connection that a server keeps waiting."""
+        self._stalled_sockets = 0
         self._jobs: set[asyncio.Future] = set()
         self._sockets = selectors.DefaultSelector()
         self._select = self._sockets.select
@@ -69,17 +74,24 @@ class SkippingLoop(asyncio.SelectorEventLoop):
         if not timeout:
             return self._select(timeout)
         deadline = time.perf_counter() + TIMEOUT
-        while self._is_busy():
+        while self._has_working_thread():
             if events := self._select(POLL_INTERVAL):
                 return events
-            assert time.perf_counter() < deadline, "a thread or a connection never ends, so the clock cannot move"
+            assert time.perf_counter() < deadline, f"a thread never ends: {threading.enumerate()}"
+        active_sockets = len(self._sockets.get_map()) - self.waiting_sockets
+        if active_sockets not in (0, self._stalled_sockets):
+            if events := self._select(STALL_SECONDS):
+                return events
+            sockets = [key.data for key in self._sockets.get_map().values() if "accept" not in str(key.data)]
+            print(f"note: a connection has stalled, and the clock moves on: {sockets}", file=sys.stderr)
+        self._stalled_sockets = active_sockets
         events = self._select(0)
         if not events:
             CLOCK.skip(max(timeout, MIN_JUMP))
         return events
 
-    def _is_busy(self) -> bool:
-        if self._jobs or len(self._sockets.get_map()) != self.waiting_sockets:
+    def _has_working_thread(self) -> bool:
+        if self._jobs:
             return True
         return any(
             thread.name.startswith(("daemon ", "Thread-")) and not isinstance(thread, threading.Timer)
