@@ -49,6 +49,7 @@ class Stage:
     def __init__(self, runner: asyncio.Runner, unknown_hosts: str) -> None:
         self.machines = {ip: Machine(ip, (PORT, SECOND_PORT), unknown_hosts) for ip in IPS}
         self.messages: list[Message] = []
+        self._prober = NetworkProber(destinations=ONLY_MACHINES)
         self._run = runner.run
         self._loop = runner.get_loop()
         self._errors: dict[Page, str] = {}
@@ -56,11 +57,13 @@ class Stage:
         self._documents = {}
 
     def make_node(self, open_store, engine, line_tables, scripted_prober, *arguments, **options) -> Node:
-        prober = NetworkProber(destinations=ONLY_MACHINES)
-        return Node(open_store, engine, line_tables, prober, *arguments, send_alert=self._receive_alert, **options)
+        return Node(
+            open_store, engine, line_tables, self._prober, *arguments, send_alert=self._receive_alert, **options
+        )
 
     def connect(self, harness: NodeHarness, client: httpx.AsyncClient, resolver: Resolver) -> None:
         self._node = harness.node
+        self._node.prober = self._prober  # the harness gives trials a scripted one
         self._publications = harness.engine.published
         self._client = client
         self._resolver = resolver
