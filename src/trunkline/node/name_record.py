@@ -84,9 +84,9 @@ class NameRecord:
         await self._save(now.wall)
         return findings
 
-    def as_ended(self, problem: NodeProblem) -> NodeProblem:
+    def as_ended(self, problem: NodeProblem, *, may_be_repaired: bool = True) -> NodeProblem:
         """Any problem of the node, as the alert about its end should tell it."""
-        if self.faults.was_repaired.get(problem.type, True):
+        if may_be_repaired and self.faults.was_repaired.get(problem.type, True):
             return problem
         return replace(problem, reason=Reason("closed_unrepaired", cause=problem.reason))
 

@@ -595,12 +595,16 @@ class Node:
     def _addresses_changed(self, names: Set[str]) -> None:
         self.change_feed.notify_soon({("address", name) for name in names})
 
+    def _as_ended(self, problem: NodeProblem) -> NodeProblem:
+        is_repaired = self.status_watch.is_repaired(problem, self.name_record.faults.baselines)
+        return self.name_record.as_ended(problem, may_be_repaired=is_repaired)
+
     def _alert_team(self, problem: NodeProblem, news: TeamNews) -> None:
         has_ended = news.event is Event.NODE_RECOVERED
-        self._event_log.alert_team(self.name_record.as_ended(problem) if has_ended else problem, news)
+        self._event_log.alert_team(self._as_ended(problem) if has_ended else problem, news)
 
     def _problem_changed(self, problem: NodeProblem, exists: bool) -> None:
-        self._event_log.node_problem(problem if exists else self.name_record.as_ended(problem), exists)
+        self._event_log.node_problem(problem if exists else self._as_ended(problem), exists)
         self.status_changed.set()
         self.change_feed.notify_soon(frozenset())
 

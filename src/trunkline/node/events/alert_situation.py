@@ -6,24 +6,20 @@ import time
 from collections.abc import Collection, Mapping, Set
 
 from trunkline.alerts.compose import Situation
-from trunkline.documents.config import Config
 from trunkline.health.by_line import lines_of_location
 from trunkline.health.name_faults import NameFaults
 from trunkline.health.observation import Report
-from trunkline.health.symptoms import Symptom
-from trunkline.health.unexpected_status import passed_status
-from trunkline.health.visits import visit_of
 from trunkline.impact.analyses import incidents_of, outages_of
 from trunkline.impact.history.partial import fails_where_up
 from trunkline.impact.incidents import find_effects
 from trunkline.impact.moved_load import MovedLoad, moved_load
+from trunkline.impact.passed_faults import fault_in_passes
 from trunkline.impact.server_problems import critical_addresses
-from trunkline.impact.trial.responses import Response
 from trunkline.node.health_checks import HealthChecks
 from trunkline.node.loops.overload import OverloadWatch
 from trunkline.node.publisher import Publisher
 from trunkline.node.traffic.query_sum import QuerySum
-from trunkline.reasons.reason import Reason, several
+from trunkline.reasons.reason import Reason
 from trunkline.results.checks import TaskState
 
 VOTE_TIME = 60.0
@@ -72,8 +68,7 @@ def live_situation(
     def site_fault(name: str) -> Reason | None:
         config = publisher.compiled.config
         reports = checks.counted_reports(name, config) if name in config.addresses else ()
-        found = [_site_faults(report, config, faults) for report in reports if passed_status(report.reason)]
-        return several(found[0]) if found and all(found) else None
+        return fault_in_passes(reports, config, faults.baselines)
 
     return Situation(
         site_fault=site_fault,
@@ -85,14 +80,6 @@ def live_situation(
         moved_load=find_moved_load,
         critical_addresses=find_critical_addresses,
     )
-
-
-def _site_faults(report: Report, config: Config, faults: NameFaults) -> tuple[Reason, ...]:
-    """What is wrong with a passed check. A private authority is not, nor a flaw that operators have accepted."""
-    response = Response.of_check(config.monitors[report.task.monitor], report.reason, passes=True)
-    visit = visit_of(report, config)
-    refusals = (flaw for flaw in response.refusals or () if faults.baselines.is_fault(visit, Symptom.of_flaw(flaw)))
-    return response._replace(refusals=tuple(refusals)).faults
 
 
 def _is_undecided(report: Report) -> bool:

@@ -3,17 +3,22 @@
 from __future__ import annotations
 
 import asyncio
+import time
 from collections.abc import Callable, Set
 from pathlib import Path
 
 from trunkline.documents.config import Config
+from trunkline.documents.monitors.http import WebMonitor
 from trunkline.documents.pool import Address
 from trunkline.health.health_state import HealthState
+from trunkline.health.observation import Report
 from trunkline.health.status_faults import StatusFaults
-from trunkline.health.unexpected_status import warning_of
+from trunkline.health.symptoms import Baselines
+from trunkline.health.unexpected_status import reports_of_up, warning_of
+from trunkline.impact.passed_faults import fault_in_passes
 from trunkline.node.disk.status_faults_file import read_status_faults, write_status_faults
 from trunkline.node.loops.loop import WATCH_CPU_SHARE, Loop, Now, Outcome
-from trunkline.node.problems import Finding
+from trunkline.node.problems import Finding, NodeProblem
 from trunkline.results.problem_types import FAILED_SITE_PASSES, UNEXPECTED_STATUS
 from trunkline.runtime.threads import off_loop
 
@@ -41,6 +46,17 @@ class UnexpectedStatusWatch(Loop):
         self._file = file
         self._may_save = may_save
         self._is_restored = False
+
+    def is_repaired(self, problem: NodeProblem, baselines: Baselines) -> bool:
+        """False if the problem is a failed site, and one of its addresses gives no good response."""
+        if problem.type is not FAILED_SITE_PASSES:
+            return True
+        config = self._config()
+        reports: dict[str, list[Report]] = {name: [] for name in problem.objects.get(Address.kind, ())}
+        for task in self._health.reports:
+            if task.address in reports and isinstance(config.monitors.get(task.monitor), WebMonitor):
+                reports[task.address] += reports_of_up(task, self._health, time.time())
+        return all(passes and not fault_in_passes(passes, config, baselines) for passes in reports.values())
 
     async def step(self, now: Now) -> Outcome:
         """Reads the latest reports. With the first configuration, it continues from the saved faults."""
