@@ -276,7 +276,7 @@ CLOSED_ELSEWHERE: list[tuple[str, tuple[Plant, ...], str]] = [
     ),
     ("too_many_checks:max-checks", (many_names(10), facts(max_checks=5)), "--max-checks 6 "),
     (
-        f"costly_checks:{SERVER}",
+        "costly_checks:mobile-1",
         (facts(check_costs={Task(SERVER, MONITOR, 80): CheckCost(1, 99_000, 98_000)}),),
         "gzip",
     ),

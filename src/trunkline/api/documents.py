@@ -82,7 +82,9 @@ ReadTeams = Annotated[
     Query(alias="team", description="only the objects and record sets of this team, or if empty, of no team"),
 ]
 
-Kind = Annotated[str, Query(description="pool, address, monitor, place, line or contact_group", examples=["address"])]
+Kind = Annotated[
+    str, Query(description="server, pool, address, monitor, place, line or contact_group", examples=["address"])
+]
 
 AnyKind = Annotated[str, Query(description="the object's kind", examples=["override"])]
 AnyKey = Annotated[str, Query(description="its name; of an access domain with the type", examples=["server-mobile"])]
@@ -226,7 +228,7 @@ async def rename_document(
     """Makes one write, which also renames the object in overrides and internal objects. `If-Match` takes the ETag of
     the object."""
     precondition = replace(request.precondition_for((kind, name)), store_revision=expected)
-    return _respond(await request.submit(rename((kind, name), new_name), precondition))
+    return _respond(await request.submit(rename((kind, name), new_name, request.caller.teams), precondition))
 
 
 @router.add(

@@ -68,7 +68,7 @@ class CopyComparison:
         config = self._config
         self.originals[copy.kind, copy.name] = original.name
         yield from self._of_fields(copy, original, "monitors", "server")
-        if copy.server not in (None, original.server):
+        if copy.server not in (None, config.servers.label_of(original)):
             yield _differs(copy, original, "server")
         if _effect(config.overrides.get(copy.name)) != _effect(config.overrides.get(original.name)):
             yield Reason("copy_has_other_drain", name=copy.name, other=original.name)

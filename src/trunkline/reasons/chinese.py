@@ -21,6 +21,7 @@ KINDS = {
     "silence": "静默",
     "place": "探测点",
     "contact_group": "联系人",
+    "server": "服务器",
     "team": "团队",
     "settings": "设置",
     "token": "令牌",

@@ -11,7 +11,7 @@ from trunkline.documents.failover_time import monitor_detection_time
 from trunkline.documents.monitors.monitor import Monitor
 from trunkline.documents.pool import Address
 from trunkline.documents.unused import left_unused
-from trunkline.scenarios.scenario import Scenario, ServerScenario, machine_name
+from trunkline.scenarios.scenario import Scenario, ServerScenario
 
 _INHERITED = ("public_names", "alert_mode", "alert_groups", "alert_events")
 
@@ -106,8 +106,8 @@ def _pairs_by_position(
             is_clear = is_first and len(new_pool.addresses) == len(pool.addresses)
             are_both_versions = (address.type, planned.addresses[new.address].type) == ("IPv4", "IPv6")
             if is_clear and are_both_versions:
-                title = new.address.rpartition("AAAA ")[2]
-                yield new.address, address.model_copy(update={"server": address.server or machine_name(title)})
+                label = config.servers.label_of(address) or planned.addresses[new.address].server
+                yield new.address, address.model_copy(update={"server": label})
 
 
 def _addresses(addresses: Sequence[Address], monitor: Monitor, pairs: dict[str, Address]) -> Iterator[Address]:

@@ -385,14 +385,26 @@ class ServerScenario(Scenario):
         flattened = self._flattened_endpoints(is_apex=is_apex)
         monitor = self.prefixed("check", self.types[0])
         addresses: dict[str, Document] = {}
+        machines = self._first_machines()
         pools = []
         for record_type in self.types:
             for name, plan in self._named_pools(record_type):
                 for server in plan.servers:
-                    address = self._address(server, record_type, monitor, flatten=server.endpoint in flattened)
+                    named = replace(server, machine=machines.get(server.machine, server.machine))
+                    address = self._address(named, record_type, monitor, flatten=server.endpoint in flattened)
                     addresses.setdefault(server.endpoint, address)
                 pools.append(self._pool(name, plan, record_type, addresses, flattened))
         return (self._monitor(monitor), *addresses.values(), *pools)
+
+    def _first_machines(self) -> dict[str | None, str | None]:
+        """For a machine that is given for several pools: its first name, by each later one."""
+        by_endpoint: dict[str, str | None] = {}
+        first_names: dict[str | None, str | None] = {}
+        for server in (server for plan in self.pools() for server in plan.servers):
+            first = by_endpoint.setdefault(server.endpoint, server.machine)
+            if first != server.machine:
+                first_names[server.machine] = first_names.get(first, first)
+        return first_names
 
     def _flattened_endpoints(self, *, is_apex: bool) -> set[str]:
         """The endpoints that must be flattened.
@@ -504,7 +516,7 @@ class ServerScenario(Scenario):
 
 
 def numbered_servers(title: str, endpoints: Sequence[str], weight: int = 1) -> list[Server]:
-    """Servers named with numbers: Primary-DC 1, Primary-DC 2, …
+    """Servers named with numbers: Mobile 1 on the machine mobile-1, Mobile 2 on mobile-2, …
 
     The first IPv6 address is paired with the first IPv4 address, and so on. Raises ValueError if some remain.
     """
@@ -516,18 +528,12 @@ def numbered_servers(title: str, endpoints: Sequence[str], weight: int = 1) -> l
     paired = set(ipv6_of.values())
     servers: list[Server] = []
     for number, endpoint in enumerate((endpoint for endpoint in endpoints if endpoint not in paired), start=1):
-        server = Server(f"{title} {number}", endpoint, weight)
+        machine = f"{title}-{number}".lower().replace(" ", "-")
+        server = Server(f"{title} {number}", endpoint, weight, machine)
+        servers.append(server)
         if endpoint in ipv6_of:
-            server = replace(server, machine=machine_name(server.title))
-            servers += server, replace(server, endpoint=ipv6_of[endpoint])
-        else:
-            servers.append(server)
+            servers.append(replace(server, endpoint=ipv6_of[endpoint]))
     return servers
-
-
-def machine_name(title: str) -> str:
-    """The field `server` for the addresses with this title: mobile-1 for Mobile 1."""
-    return title.lower().replace(" ", "-")
 
 
 def weights_for(centre_count: int, weights: Sequence[Weight]) -> Sequence[Weight]:

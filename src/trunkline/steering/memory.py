@@ -154,7 +154,7 @@ def active_addresses(config: Config) -> set[str]:
 
 def lists_apart(config: Config) -> list[tuple[Owner, Owner]]:
     """The lists whose active members differ, although they are for A and AAAA of one name, or have the same pools.
-    Without names of servers, positions count."""
+    Unless names of servers pair them, positions count."""
     keys = (name.partition(" ") for name in sorted(config.active_members))
     owners = (config.documents.get((kind, key)) for kind, _, key in keys)
     pairs = ((owner, twin) for owner in owners if isinstance(owner, Owner) for twin in _twins(owner, config))
@@ -180,7 +180,8 @@ def _are_apart(owner: Owner, twin: Owner, config: Config) -> bool:
     other = active_member(twin, config) or ""
     if active not in ours or other not in theirs:
         return False
-    if all(server.is_named for server in ours[active] | theirs[other]):
+    are_paired = any(own & of_twin for own in ours.values() for of_twin in theirs.values())
+    if are_paired and all(server.is_named for server in ours[active] | theirs[other]):
         return ours[active].isdisjoint(theirs[other])
     return list(ours).index(active) != list(theirs).index(other)
 

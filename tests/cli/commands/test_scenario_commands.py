@@ -58,15 +58,13 @@ def test_within_sets_the_checks_and_the_ttl(run: Run, gtm: Client) -> None:
 
 
 @pytest.mark.parametrize(("options", "mark"), [((), "note:"), (("--dry-run",), "#")])
-def test_the_promise_its_price_and_existing_servers_are_printed(run: Run, options: tuple[str, ...], mark: str) -> None:
-    assert "has the same server" not in run(*STANDBY).stdout
+def test_the_promise_and_its_price_are_printed(run: Run, options: tuple[str, ...], mark: str) -> None:
+    run(*STANDBY)
     shop = "scenario multi-isp shop.example.com --mobile 127.1.1.1 --unicom 127.3.3.3 --within 30s"
     printed = run(*shop.split(), *options, COLUMNS="300").stdout
     assert f"{mark} users move within 29 s" in printed
     assert "checks each server every 5 s; resolvers ask again every 15 s; a response slower than 2 s" in printed
     assert "checks ask for shop.example.com" in printed
-    assert "shop Mobile 1 has the same server, 127.1.1.1, as www Primary-DC 1" in printed
-    assert printed.count("has the same server") == 1
 
 
 def test_the_records_for_the_provider_are_printed(run: Run) -> None:

@@ -28,6 +28,7 @@ from trunkline.cli.harm import RefuseHarm, Yes, agrees, confirm_harm, is_interac
 from trunkline.cli.hints import hint
 from trunkline.cli.kinds import (
     CAN_BE_DISABLED,
+    SERVERS,
     enable_arguments,
     find_by_name,
     full_key,
@@ -262,9 +263,14 @@ def _find_document(session: Session, arguments: list[str]) -> tuple[str, str]:
 def rename(
     session: Session,
     kind: Annotated[
-        str, typer.Argument(help="pool, address, monitor, location, line or contact_group.", autocompletion=kinds_only)
+        str,
+        typer.Argument(
+            help="server, pool, address, monitor, location, line or contact_group.", autocompletion=kinds_only
+        ),
     ],
-    name: Annotated[str, typer.Argument(help="Its present name.", autocompletion=name_after_kind)],
+    name: Annotated[
+        str, typer.Argument(help="Its present name, or an IP address of a server.", autocompletion=name_after_kind)
+    ],
     new: Annotated[str, typer.Argument(metavar="NEW_NAME", help="Its new name.")],
     dry_run: DryRun = False,
     if_revision: IfRevision = None,
@@ -273,11 +279,11 @@ def rename(
     yes: Yes = False,
     refuse_harm: RefuseHarm = False,
 ) -> None:
-    """Rename an object together with all references to it.
+    """Rename a server, or an object together with all references to it.
 
     For example: trunkline rename address dc1 dc1-beijing --dry-run
     """
-    kind = read_kind(kind)
+    kind = "server" if kind.lower() in SERVERS else read_kind(kind)
     if dry_run:
         print_plan(session, session.client.plan_rename(kind, name, new))
     else:

@@ -152,8 +152,17 @@ def _show_objects(session: Session, kind: str | None, key: str | None, filters: 
     elif filters:
         kinds.read_kind(kind)  # raises the usage error
     else:
-        name = kind  # the only argument is not a kind
-        _show_named(session, *_find(session.client, name))
+        _show_without_kind(session, name=kind)
+
+
+def _show_without_kind(session: Session, name: str) -> None:
+    """The name of a server means the server, even if it has only one address. Scripts expect that address as JSON."""
+    kind, key = _find(session.client, name)
+    may_be_server = kind == "address" and key != name and not session.as_json
+    if may_be_server and session.client.get(kind, key).body.get("server") == name.rpartition("/")[2]:
+        show_server(session, session.client.server(name))
+    else:
+        _show_named(session, kind, key)
 
 
 def _find(client: Client, name: str) -> tuple[str, str]:

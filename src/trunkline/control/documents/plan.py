@@ -82,7 +82,7 @@ async def plan(node: Node, change: Change, principal: Principal, *, is_tried: bo
 async def plan_rename(node: Node, key: Key, new_name: str, principal: Principal) -> Plan:
     """The plan of a renaming. It has no change of traffic and no new weak points, because the same servers get the
     same queries."""
-    result = await plan(node, rename(key, new_name), principal)
+    result = await plan(node, rename(key, new_name, principal.teams), principal)
     warnings = tuple(warning for warning in result.warnings if warning.reason.code not in WEAK_POINT_CODES)
     return replace(result, traffic=Loads(), warnings=warnings)
 

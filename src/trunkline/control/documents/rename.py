@@ -1,22 +1,27 @@
-"""The change that renames an object and all references to it."""
+"""The change that renames a server, or an object and all references to it."""
 
 from __future__ import annotations
+
+from collections.abc import Collection
 
 from trunkline.control.documents.apply import require_document
 from trunkline.control.documents.change import Change, Draft
 from trunkline.control.documents.prepare import key_of
+from trunkline.control.lookup import find_server
 from trunkline.documents.access_domain import AccessDomain
 from trunkline.documents.config import Config, Key
 from trunkline.documents.invitation import TOKEN_PREFIX
+from trunkline.documents.ip_text import is_address
 from trunkline.documents.pool import Address, Pool
+from trunkline.documents.reading.read import read_document
 from trunkline.documents.rename import RENAMABLE, renamed
 from trunkline.documents.token import Token
 from trunkline.errors import DocumentError, Problem
 from trunkline.reasons.reason import Reason
 
 
-def rename(key: Key, new_name: str) -> Change:
-    """Renames one object.
+def rename(key: Key, new_name: str, teams: Collection[str] = ()) -> Change:
+    """Renames one object, or a server. `teams` are those of the caller.
 
     It is refused with NotFound, or with DocumentError if objects of that kind cannot be renamed, or if the new name is
     taken or invalid.
@@ -24,6 +29,8 @@ def rename(key: Key, new_name: str) -> Change:
     kind, old_name = key
 
     def derive(present: Config) -> Draft:
+        if kind == "server":
+            return _server_renamed(present, old_name, new_name, teams)
         if kind not in RENAMABLE:
             raise DocumentError([Problem("query", "kind", Reason("not_renamable", kind=kind, kinds=tuple(RENAMABLE)))])
         require_document(present, key)
@@ -42,3 +49,24 @@ def rename(key: Key, new_name: str) -> Change:
         return Draft([document], vacated_keys, referrers, tuple(warnings), is_renaming=True)
 
     return Change(derive, reason=str(Reason("change_renamed", kind=kind, name=old_name, new_name=new_name)))
+
+
+def _server_renamed(config: Config, text: str, new_name: str, teams: Collection[str]) -> Draft:
+    """Sets `server` in all its addresses. Those of other teams without the field follow by their endpoint."""
+    server = find_server(config, text, teams)
+    source = f"server {text}"
+    read_document(Address, {"name": new_name, "endpoint": server.addresses[0].endpoint}, lambda path: source)
+    if is_address(new_name):
+        raise DocumentError([Problem(source, "name", Reason("new_name_is_ip", name=new_name))])
+    # In a command, the name of an address means only that address.
+    hides_server = new_name in config.addresses and [address.name for address in server.addresses] != [new_name]
+    if hides_server or any(other is not server for other in config.servers.named(new_name)):
+        reason = Reason("name_taken", noun=Address.kind if hides_server else "server", name=new_name)
+        raise DocumentError([Problem(source, "name", reason)])
+    own_endpoints = {address.endpoint for address in server.addresses if address.team in teams}
+    changed = [
+        address.model_copy(update={"server": new_name})
+        for address in server.addresses
+        if address.server or address.team in teams or address.endpoint not in own_endpoints
+    ]
+    return Draft(carried_over=changed, is_renaming=True)

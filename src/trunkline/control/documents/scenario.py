@@ -6,7 +6,6 @@ import re
 from collections.abc import Collection, Container, Iterator, Sequence
 from contextlib import contextmanager
 from dataclasses import replace
-from itertools import count
 
 from trunkline.control.delegation.check import addresses_in_zone
 from trunkline.control.documents.change import Change, Draft
@@ -31,6 +30,7 @@ from trunkline.scenarios.later_ipv6 import beside_ipv4
 from trunkline.scenarios.next_steps import next_steps, provider_records
 from trunkline.scenarios.notes import notes_on
 from trunkline.scenarios.scenario import Scenario, ServerScenario
+from trunkline.scenarios.server_names import with_server_names
 from trunkline.scenarios.way_in import address_type, is_whole_domain, name_in_zone, small_zone
 from trunkline.scenarios.within import is_about_new_retry
 
@@ -85,36 +85,18 @@ def set_up(scenario: Scenario, teams: Sequence[str] = (), without: Collection[st
     """
 
     def derive(present: Config) -> Draft:
-        created, paired = beside_ipv4(scenario, scenario.documents(present.zones), present)
+        name_owner = present.name_owners.team_of(scenario.name)
+        new_teams = [name_owner] if name_owner and name_owner in teams else teams[:1]
+        planned = with_server_names(scenario.documents(present.zones), present, next(iter(new_teams), None))
+        created, paired = beside_ipv4(scenario, planned, present)
         if problems := list(_problems(present, scenario, created)):
             raise DocumentError(problems)
         created = [document for document in created if key_of(document) not in present.documents]
-        documents = (_without(document, without) for document in _with_server_names([*created, *paired], present))
+        documents = (_without(document, without) for document in (*created, *paired))
         new_documents = [document for document in documents if document != present.documents.get(key_of(document))]
-        name_owner = present.name_owners.team_of(scenario.name)
-        new_teams = [name_owner] if name_owner and name_owner in teams else teams[:1]
         return Draft(put=with_teams(new_documents, present, new_teams))
 
     return Change(derive, reason=str(Reason("change_scenario", name=scenario.code)))
-
-
-def _with_server_names(documents: Sequence[Document], present: Config) -> Iterator[Document]:
-    """A machine keeps the name that other addresses give it. A new machine gets a name that nothing else has."""
-    taken = {*(address.server for address in present.addresses.values()), *present.addresses}
-    names = {}
-    for address in (document for document in documents if isinstance(document, Address) and document.server):
-        stored = present.addresses.get(address.name) or address.model_copy(update={"server": None})
-        if known := present.servers.label_of(stored):
-            names[address.server] = known
-    for document in documents:
-        if not (isinstance(document, Address) and document.server):
-            yield document
-            continue
-        if document.server not in names:
-            numbered = (f"{document.server.rpartition('-')[0]}-{number}" for number in count(1))
-            names[document.server] = next(name for name in numbered if name not in taken)
-            taken.add(names[document.server])
-        yield document.model_copy(update={"server": names[document.server]})
 
 
 def _without(document: Document, fields: Collection[str]) -> Document:

@@ -68,6 +68,10 @@ TEXTS = {
         "a {kind} cannot be renamed: only {kinds:, } can | create a new one and delete the old one",
         "{kind}不能改名，可以改名的有：{kinds:、} | 请新建一个，再删除原来的",
     ),
+    "new_name_is_ip": Text(
+        "{name} is an IP address | choose a name such as mobile-1; `trunkline server set` changes IP addresses",
+        "{name} 是 IP 地址 | 请使用 mobile-1 这样的名称；修改 IP 地址请用 `trunkline server set`",
+    ),
     "name_taken": Text(
         "the {noun} {name} already exists | choose another name",
         "{noun} {name} 已存在 | 请使用其他名称",

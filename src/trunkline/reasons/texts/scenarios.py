@@ -44,8 +44,8 @@ TEXTS = {
     ),
     "server_left_out": Text(
         "the addresses have no `server`, because a node is too old for it | until you have upgraded all nodes and set "
-        "it, drain both addresses of a machine",
-        "有节点版本过旧，因此地址未设置 `server` | 在升级所有节点并设置之前，请同时摘除一台机器的两个地址",
+        "it, give all IP addresses of a machine to drain it",
+        "有节点版本过旧，因此地址未设置 `server` | 在升级所有节点并设置之前，摘除机器时请指定其所有 IP 地址",
     ),
     "public_name_taken": Text(
         "{name} is also a public name of {other} | remove it from one of them",

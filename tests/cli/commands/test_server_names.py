@@ -1,0 +1,100 @@
+"""Scenarios give each machine one name of its own, and `rename server` changes it."""
+
+import shlex
+
+import pytest
+
+from tests.support.node_process import running_node
+
+ONE, TWO, THREE = "127.1.1.1", "127.2.2.2", "127.3.3.3"
+SIX = "2001:db8::1"
+WWW = f"www --mobile {ONE} --telecom {TWO}"
+
+
+@pytest.fixture(scope="module")
+def node(tmp_path_factory):
+    """Its checks of IPv6 addresses must not leave this machine."""
+    with running_node(tmp_path_factory.mktemp("node"), "--deny-destination", "2001:db8::/32") as process:
+        yield process
+
+
+def succeed(run, command):
+    done = run(*shlex.split(command), COLUMNS="300")
+    assert done.exit_code == 0, done.output
+    return done.output
+
+
+def create(run, text):
+    label, options = text.split(maxsplit=1)
+    return succeed(run, f"scenario multi-isp {label}.example.com --zone example.com --enable {options}")
+
+
+def machines(gtm):
+    return {server.name: list(server.endpoints) for server in gtm.servers()}
+
+
+def remove_names(gtm):
+    gtm.apply({"addresses": [body | {"server": None} for body in gtm.list("address").body]})
+
+
+@pytest.mark.parametrize(
+    ("second", "changes"),
+    [
+        (f"shop --mobile {THREE}", {"mobile-2": [THREE]}),
+        (f"shop --mobile {TWO} --telecom {THREE},{ONE}", {"telecom-2": [THREE]}),
+        (f"shop --mobile {THREE} --telecom {THREE},{SIX}", {"mobile-2": [THREE, SIX]}),
+        (f"shop --mobile {TWO},{SIX}", {"telecom-1": [TWO, SIX]}),
+        (f"shop --type AAAA --mobile {SIX}", {"mobile-2": [SIX]}),
+        (
+            f"www --type AAAA --mobile {SIX},{SIX}1 --telecom {SIX}2",
+            {"mobile-2": [SIX], "mobile-3": [f"{SIX}1"], "telecom-1": [TWO, f"{SIX}2"]},
+        ),
+    ],
+)
+def test_each_machine_has_one_name_of_its_own(run, gtm, second, changes):
+    create(run, WWW)
+    create(run, second)
+    assert machines(gtm) == {"mobile-1": [ONE], "telecom-1": [TWO]} | changes
+
+
+def test_a_name_that_two_teams_use_does_not_join_their_machines(run, gtm):
+    owners = {"red": ONE, "blue": TWO}
+    addresses = [{"name": team, "team": team, "endpoint": ip, "server": "db-1"} for team, ip in owners.items()]
+    gtm.apply({"teams": [{"name": team} for team in owners], "addresses": addresses})
+    create(run, WWW)
+    assert all(len(endpoints) == 1 for endpoints in machines(gtm).values())
+
+
+def test_a_server_is_named_and_renamed_with_its_copies_and_its_drain(run, gtm):
+    create(run, WWW)
+    remove_names(gtm)
+    assert f"shop Mobile 1 has the same server, {ONE}" in create(run, "shop --servers-of www.example.com")
+    succeed(run, f"rename server {ONE} rack-1")
+    succeed(run, "drain rack-1 --reason disks --yes")
+    succeed(run, "rename server rack-1 other --dry-run")
+    assert "warning" not in succeed(run, "rename server rack-1 北京-1")
+    assert gtm.server("北京-1").state == "drained"
+    succeed(run, f"undo {gtm.list('address').revision} --yes")
+    assert machines(gtm) == {"rack-1": [ONE], TWO: [TWO]}
+    assert gtm.server("rack-1").state == "drained"
+
+
+def test_a_name_that_would_mean_something_else_is_refused(run, gtm):
+    create(run, WWW)
+    for old, new, error in (
+        ("mobile-1", "telecom-1", "the server telecom-1 already exists"),
+        ("mobile-1", "www Telecom 1", "the address www Telecom 1 already exists"),
+        ("mobile-1", THREE, "is an IP address"),
+        ("mobile-1", "a/b", "slash"),
+        ("mobile-9", "new", "mobile-9"),
+    ):
+        done = run("rename", "server", old, new, COLUMNS="300")
+        assert done.exit_code
+        assert error in done.output
+    assert machines(gtm) == {"mobile-1": [ONE], "telecom-1": [TWO]}
+
+
+def test_a_server_with_one_address_is_shown_and_drained_by_its_name(run):
+    create(run, WWW)
+    assert succeed(run, "show mobile-1").split()[:2] == ["server", "mobile-1"]
+    assert "trunkline undrain mobile-1" in succeed(run, "drain mobile-1 --reason disks --yes")
