@@ -26,6 +26,8 @@ from trunkline.documents.config import Config, Key
 from trunkline.documents.dns_name import normalize_name
 from trunkline.documents.document import Document
 from trunkline.documents.kinds import SECTIONS
+from trunkline.documents.monitors.monitor import Monitor
+from trunkline.documents.monitors.protocol_change import fields_for_protocol
 from trunkline.documents.reading.read import read_document
 from trunkline.documents.reading.value_errors import coerced_booleans
 from trunkline.documents.secrets import without_private_key, without_secrets
@@ -114,11 +116,17 @@ class Resource:
         fields = stored.model_dump(mode="json")
         if isinstance(stored, Settings) and isinstance(patch, Mapping):
             fields = stored.fields_for(patch)
-        data = bodies.merge_patch(fields, patch)
+        kept = fields
+        losses = []
+        if isinstance(stored, Monitor) and isinstance(patch, Mapping):
+            kept, lost = fields_for_protocol(stored, patch)
+            if lost:
+                losses.append(Problem(source, "protocol", Reason("fields_of_former_protocol", fields=lost)))
+        data = bodies.merge_patch(kept, patch)
         identity = {name: fields[name] for name in (("name", "type") if self.model is AccessDomain else ("name",))}
         document, warnings = self._parse_as(stored.key, identity, data)
         unknown = [Problem(source, field, Reason("nothing_to_reset")) for field in _unknown_resets(fields, patch)]
-        return document, (*warnings, *unknown)
+        return document, (*warnings, *losses, *unknown)
 
     def planned_patch(self, name: str, patch: Any, caller: Principal) -> Change:
         """The change for the plan of a patch. It starts from the object as the caller may read it."""

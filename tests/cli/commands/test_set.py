@@ -115,3 +115,27 @@ def test_a_script_can_refuse_every_way_to_lose_a_setting(run: Run, gtm: Client) 
     assert run("set", "settings", "global", "by_line=true", "--refuse-harm").exit_code == 0
     result = run("apply", "-", typed="settings: [{by_line: true}]")
     assert (result.exit_code, warning in result.stderr) == (0, True)
+
+
+@pytest.mark.parametrize(
+    ("before", "protocol", "after", "lost"),
+    [
+        ({"protocol": "https"}, "tcp", {"port": 443, "tls": False}, ""),
+        ({"protocol": "https", "verify": True}, "tcp", {"tls": True, "verify": True}, ""),
+        ({"protocol": "https", "path": "/up", "port": 443}, "http", {"path": "/up", "port": None}, "port"),
+        ({"protocol": "http", "port": 8080}, "https", {"port": 8080}, ""),
+        ({"protocol": "http", "path": "/up", "pattern": "ok"}, "tcp", {"pattern": None}, "pattern, path"),
+        ({"protocol": "tcp", "port": 22, "interval": 7}, "ping", {"interval": 7}, "port"),
+        ({"protocol": "ping"}, "http", {"path": "/"}, ""),
+    ],
+)
+def test_the_protocol_of_a_monitor_changes_with_one_field(
+    run: Run, gtm: Client, before: dict[str, Any], protocol: str, after: dict[str, Any], lost: str
+) -> None:
+    gtm.apply({"monitors": [{"name": "other", **before}]})
+    for options in (["--dry-run"], []):
+        done = run("set", "monitor", "other", f"protocol={protocol}", *options, COLUMNS="300")
+        assert done.exit_code == 0, done.output
+        assert (f"are removed: {lost}" in done.output) == bool(lost), done.output
+    body = gtm.get("monitor", "other").body
+    assert {field: body.get(field) for field in ("protocol", *after)} == {"protocol": protocol, **after}

@@ -105,6 +105,10 @@ TEXTS = {
         "the object has no such field, so null changes nothing | check the spelling",
         "该对象没有此字段，null 不会改变任何内容 | 请检查拼写",
     ),
+    "fields_of_former_protocol": Text(
+        "these settings of the former protocol are removed: {fields:, } | undo the change to restore them",
+        "原协议的以下设置将被删除：{fields:、} | 撤销此变更即可恢复",
+    ),
     "field_of_other_protocol": Text(
         "unknown field: {protocol} has no {field}; only {other} has it | leave it out, or use that protocol",
         "未知字段：{protocol} 没有 {field}；{other} 有此字段 | 请删去，或选择相应的协议",
