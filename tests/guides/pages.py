@@ -34,6 +34,9 @@ VARIABLE = (
 """What differs from one run or reader to the next: times, revisions, durations, the IDs of DNS messages, and shares,
 which follow from measured queries."""
 
+IPV6 = re.compile(r"[, ]2001:db8::\w+|^trunkline set pool '\w+ AAAA .*\n", re.MULTILINE)
+"""An IPv6 address in a command, or a command for a pool with such addresses."""
+
 SLOW_RESPONSE = re.compile(r"^waiting for http\S+ \.\.\.\n", re.MULTILINE)
 """What a command prints if the node takes long to respond, as on a busy machine. Pages do not show it."""
 
@@ -70,6 +73,14 @@ class Page:
     @property
     def commands(self) -> list[Command]:
         return [command for language, text in self.blocks if language in SHELL for command in _commands(language, text)]
+
+    @property
+    def has_ipv6(self) -> bool:
+        return any(IPV6.search(text) for _, text in self.blocks)
+
+    def without_ipv6(self) -> Page:
+        """The page for a reader whose servers have only IPv4."""
+        return Page(self.name, tuple((language, IPV6.sub("", text)) for language, text in self.blocks))
 
     def files(self, language: str = "yaml") -> list[str]:
         return [text for block_language, text in self.blocks if block_language == language]

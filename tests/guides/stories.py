@@ -297,10 +297,18 @@ def going_live(reader: Reader) -> None:
     reader.run("trunkline backup /var/backups/trunkline --keep 14")  # as the timer does
     reader.paste("trunkline drill").interrupt()
     reader.wait_for("trunkline show locations | grep -c reporting", "5")
-    reader.wait_for("trunkline show addresses | grep -c ' up .*HTTP 200'", "6")
+    networks = server_networks(reader)
+    reader.wait_for("trunkline show addresses | grep -c ' up .*HTTP 200'", str(3 * len(networks)))
+    record_type, network = networks[-1]
     for name in ("www", "shop", "api"):
-        query = f"dig @198.51.100.1 {name}.gtm.example.com AAAA +subnet={CLIENTS['unicom']}/24 +short"
-        reader.wait_for(query, "2001:db8::3")
+        query = f"dig @198.51.100.1 {name}.gtm.example.com {record_type} +subnet={CLIENTS['unicom']}/24 +short"
+        reader.wait_for(query, f"{network}3")
+
+
+def server_networks(reader: Reader) -> list[tuple[str, str]]:
+    """The record types of the page's servers, each with the beginning of their addresses."""
+    ipv6 = [("AAAA", "2001:db8::")] if reader.page.has_ipv6 else []
+    return [("A", "203.0.113."), *ipv6]
 
 
 def start_web_servers(reader: Reader) -> None:
@@ -309,10 +317,11 @@ def start_web_servers(reader: Reader) -> None:
     reader.run(f"python {ROOT}/tests/guides/web_server.py")
 
 
-def create_live_names(reader: Reader) -> None:
+def create_live_names(reader: Reader, *, has_ipv6: bool = True) -> None:
     start_web_servers(reader)
     start_node(reader)
-    for command in PAGES["going-live"].commands:
+    page = PAGES["going-live"] if has_ipv6 else PAGES["going-live"].without_ipv6()
+    for command in page.commands:
         if command.text.startswith("trunkline scenario"):
             reader.run(command.text)
 
@@ -330,7 +339,7 @@ def everyday_tasks(reader: Reader) -> None:
         return json.loads(reader.run(f"trunkline {command} --json").output)
 
     def require_shares(shares: dict[int, float], client: str = CLIENTS["mobile"]) -> None:
-        for record_type, network in (("A", "203.0.113."), ("AAAA", "2001:db8::")):
+        for record_type, network in server_networks(reader):
             records = read(f"explain shop.gtm.example.com --type {record_type} --from {client}")["records"]
             actual = {record["data"]: record["probability"] for record in records}
             assert actual == pytest.approx({f"{network}{number}": share for number, share in shares.items()})
@@ -340,7 +349,7 @@ def everyday_tasks(reader: Reader) -> None:
         checkup = json.loads(reader.run(f'{CURL} "http://127.0.0.1:8300/v1/doctor?full=false"').output)
         return {gap["id"] for gap in checkup["gaps"]}
 
-    create_live_names(reader)
+    create_live_names(reader, has_ipv6=reader.page.has_ipv6)
     known_gaps = gaps()
     reader.paste("trunkline drain")
     require_shares({2: 1})

@@ -17,14 +17,18 @@ from tests.guides.stories import STORIES, example_node, start_node
 from trunkline.reasons.texts.harm import TEXTS
 
 WITH_COMMANDS = [name for name, page in PAGES.items() if page.commands]
+ONLY_IPV4 = [
+    pytest.param(PAGES[name].without_ipv6(), id=f"{name}-ipv4", marks=pytest.mark.repeated)
+    for name in ("going-live", "everyday-tasks")
+]
 
 
 @pytest.mark.needs_root
-@pytest.mark.parametrize("name", WITH_COMMANDS)
-def test_the_commands_of_a_page_run_when_pasted(name: str, machine: Machine, tmp_path: Path) -> None:
-    reader = Reader(PAGES[name], machine, tmp_path)
+@pytest.mark.parametrize("page", [*(pytest.param(PAGES[name], id=name) for name in WITH_COMMANDS), *ONLY_IPV4])
+def test_the_commands_of_a_page_run_when_pasted(page: Page, machine: Machine, tmp_path: Path) -> None:
+    reader = Reader(page, machine, tmp_path)
     try:
-        STORIES.get(name.lower(), example_node)(reader)
+        STORIES.get(page.name.lower(), example_node)(reader)
         reader.paste_rest()
     finally:
         reader.stop_servers()
