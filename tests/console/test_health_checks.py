@@ -68,9 +68,9 @@ def test_an_unsteady_address_has_its_share_of_failed_checks_and_the_time_of_its_
 def test_locations_with_tasks_or_reports_are_shown() -> None:
     locations = [
         LocationStatus(name, "", "", "", here=False, tasks=tasks, heard=None, silent=False)
-        for name, tasks in (("idle", 0), ("paris", 1))
+        for name, tasks in (("idle", 0), ("here", 0), ("paris", 1))
     ]
-    assert location_names(locations, [row("one", report("here", "ok"))]) == (
+    assert location_names(locations, [row("one", report("here", "ok")), row("two", report("deleted", "ok"))]) == (
         "here",
         "paris",
     )

@@ -189,7 +189,7 @@ def test_overload_and_flapping_are_states_and_flaps_are_one_event(scene: Scene, 
     expect(banner).to_contain_text({"en": "20 names are down", "zh": "20 个域名不可用"}[t.language])
     expect(banner.get_by_role("link")).to_have_text(t("All {count} problems", count=len(KINDS)))
     for name, label in (("small", "Overloaded"), ("shaky", "Flapping"), ("half", "Failing server")):
-        row = page.get_by_role("row").filter(has=page.locator(f"th a[href='/addresses/{name}']"))
+        row = page.get_by_role("row").filter(has=page.locator(f"th a[href='/addresses/{name}/server']"))
         expect(row.locator(".chip").first).to_contain_text(t(label))
     expect(page.locator("main")).to_contain_text({"en": "6 changes in 1 min", "zh": "1 分钟内变化 6 次"}[t.language])
     scene.console.go(page, "/domains")

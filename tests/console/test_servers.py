@@ -73,3 +73,56 @@ def test_a_machine_is_silenced_drained_put_back_changed_joined_and_removed(open_
         with one_write("Remove …", "Apply"):
             pass
         assert "a-1" not in [server.name for server in client.servers()]
+
+
+def test_servers_with_one_address_are_named_added_and_removed_from_the_list(open_page, console):
+    page = open_page("/addresses", locale="zh")
+    dialog = page.get_by_role("dialog")
+    console.go(page, page.get_by_role("link", name="server-mobile", exact=True).get_attribute("href"))
+    button(page, t("Rename …")).click()
+    dialog.get_by_label(t("New name")).fill("mobile-1")
+    button(dialog, t("Rename")).click()
+    expect(page.get_by_role("heading", level=1)).to_contain_text("mobile-1")
+
+    console.go(page, "/addresses")
+    names = page.locator("table.servers a.name")
+    button(page, t("Add a server …")).click()
+    dialog.get_by_label(t("Name"), exact=True).fill("mobile-2")
+    dialog.get_by_label(t("IP addresses")).fill("127.0.8.4")
+    dialog.get_by_role("combobox").click()
+    page.get_by_role("option", name="mobile-1").click()
+    with console.tutorial.node.client() as client:
+        client.patch("address", "server-mobile", {"monitors": []})  # the new server does not run
+    button(dialog, t("Preview changes")).click()
+    button(dialog, t("Apply")).click()
+    expect(names).to_have_text(["mobile-1", "mobile-2", "server-telecom", "server-unicom"])
+    expect(dialog).to_have_count(0)
+    button(page, t("Remove {name}", name="mobile-2")).click()
+    button(dialog, t("Apply")).click()
+    expect(names).to_have_count(3)
+
+    console.go(page, "/addresses/server-mobile")
+    button(page, t("More")).click()
+    page.get_by_role("menuitem", name=t("Delete …")).click()
+    button(dialog, t("Remove the whole server …")).click()
+    expect(dialog.filter(has_text=t("Remove {name}", name="mobile-1"))).to_be_visible()
+
+
+def test_the_lists_keep_their_buttons_and_follow_locations_and_failovers(open_page, console):
+    with console.tutorial.node.client() as client:
+        client.apply({"places": [{"name": f"guangzhou{number}"} for number in range(12)]})
+        page = open_page("/addresses", locale="zh")
+        expect(page.locator("thead")).to_contain_text("guangzhou9")
+        expect(button(page, t("Drain {name}", name="server-mobile"))).to_be_in_viewport(ratio=0.99)
+        client.delete("place", "guangzhou9")
+        expect(page.locator("thead")).not_to_contain_text("guangzhou9")
+
+        first = {"name": "first", "endpoint": "127.0.8.1", "mode": "manual", "manual_status": "unavailable"}
+        pool = {"name": "pair", "policy": "sequence", "addresses": ["first", "server-mobile"]}
+        domain = {"name": "pair.example.com", "enabled": True, "pools": ["pair"]}
+        client.apply({"addresses": [first], "pools": [pool], "access_domains": [domain]})
+        console.go(page, "/domains")
+        state = page.get_by_role("row", name="pair.example.com").locator(".chip")
+        expect(state).to_contain_text(t("Failed over"))
+        client.patch("address", "first", {"enabled": False})
+        expect(state).to_contain_text(t("Up"))

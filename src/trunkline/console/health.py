@@ -136,11 +136,11 @@ class WorstResult:
 
 
 def location_names(locations: Iterable[LocationStatus], addresses: Iterable[AddressStatus]) -> tuple[str, ...]:
-    """The sorted names of the locations that have any check assigned, or that have results for these addresses."""
-    assigned_names = {location.name for location in locations if location.tasks}
+    """The sorted names of the locations that have any check assigned, or that have results for these addresses.
+    The last results of a deleted location do not count."""
     tasks = [task for row in addresses for task in row.tasks]
     reporting_names = {report.place for task in tasks for report in task.places}
-    return tuple(sorted(assigned_names | reporting_names))
+    return tuple(sorted(location.name for location in locations if location.tasks or location.name in reporting_names))
 
 
 def worst_result(row: AddressStatus, location: str) -> WorstResult | None:

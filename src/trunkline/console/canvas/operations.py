@@ -29,6 +29,7 @@ from trunkline.console.parts.formatting import display_name, kind_name, object_p
 from trunkline.console.parts.widgets import Text, dialog_result, on_page, titled_dialog
 from trunkline.console.previews.confirm import confirm_deletion
 from trunkline.console.previews.harm import as_previewed
+from trunkline.console.servers.dialogs import remove_server
 from trunkline.console.take_out.actions import end_silence, force_up, put_back, silence_address
 from trunkline.console.take_out.drain import drain_address
 from trunkline.documents.access_domain import AccessDomain
@@ -160,7 +161,8 @@ class OperationButtons:
                 return
             if referrers.count:
                 referrer_ids = [DocumentId(referrer_kind, row_key(row)) for row in referrers.rows]
-                await _show_referrers(t, id, referrer_ids, referrers.count)
+                if await _show_referrers(t, id, referrer_ids, referrers.count):
+                    await remove_server(ctx, await ctx.call(ctx.client.server, id.key))
                 return
         plan = await ctx.call(ctx.client.plan_deletion, *id)
         if await confirm_deletion(t, id.key, plan):
@@ -192,8 +194,9 @@ def _menu_item(label: str, action: Action) -> None:
     ui.menu_item(label, action).props("role=menuitem")
 
 
-async def _show_referrers(t: Translator, id: DocumentId, referrers: Sequence[DocumentId], count: int) -> None:
-    """Lists some of the documents that refer to a document, as links, and says how many others there are."""
+async def _show_referrers(t: Translator, id: DocumentId, referrers: Sequence[DocumentId], count: int) -> bool:
+    """Lists some of the documents that refer to a document, as links, and says how many others there are.
+    Returns whether the user wants to remove the server of an address instead."""
     with titled_dialog(t("{name} is in use", name=id.key), "plan") as dialog:
         Text("p", t("It can be deleted when nothing refers to it any more. Remove it first from:"))
         with ui.element("ul").classes("users"):
@@ -204,8 +207,10 @@ async def _show_referrers(t: Translator, id: DocumentId, referrers: Sequence[Doc
             if count > len(referrers):
                 Text("li", t("… and {count} more", count=count - len(referrers)), "quiet")
         with ui.element("div").classes("actions"):
+            if id.kind == Address.kind:
+                ui.button(t("Remove the whole server …"), on_click=lambda: dialog.submit(True)).props("outline")
             ui.button(t("Close"), on_click=dialog.close).props("autofocus")
-    await dialog_result(dialog)
+    return bool(await dialog_result(dialog))
 
 
 class FormButtons:

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Awaitable, Callable, Iterator, Mapping, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from functools import partial
 from typing import NamedTuple
 
@@ -15,6 +15,7 @@ from trunkline.console.diagnostics.query_form import page_url, set_page_url
 from trunkline.console.drafts.draft import USER_KINDS
 from trunkline.console.drafts.session import DraftSession, Update
 from trunkline.console.forms.dialog import open_form
+from trunkline.console.forms.rename import ask_and_rename
 from trunkline.console.health import latencies, location_names, milliseconds, unsteady_note, worst_result
 from trunkline.console.hosts import endpoint_of
 from trunkline.console.i18n import Translator
@@ -22,7 +23,6 @@ from trunkline.console.labels.layout import NEW_LABELS
 from trunkline.console.object_sections import SECTIONS, reason_text
 from trunkline.console.page import Group, Page, PageContext
 from trunkline.console.parts.data_table import Cell, StatusPager, TableRows, draw_table
-from trunkline.console.parts.fields import Fields, fill_in
 from trunkline.console.parts.formatting import (
     OBJECT_PATHS,
     display_name,
@@ -38,6 +38,7 @@ from trunkline.console.parts.search_words import search_filter
 from trunkline.console.parts.state import DISABLED, chip, state_of
 from trunkline.console.parts.widgets import Text, search_input
 from trunkline.console.series_panels import LOADS_INTERVAL
+from trunkline.console.servers.dialogs import add_server
 from trunkline.console.servers.table import ServerTable
 from trunkline.console.take_out.actions import SHORT_OVERRIDE, draw_drain_buttons, force_up
 from trunkline.console.take_out.planned import draw_planned
@@ -237,24 +238,8 @@ def _silence_note(t: Translator, silence: Silence) -> Markup:
 
 async def rename_object(ctx: PageContext, id: DocumentId) -> None:
     """Renames a pool, an address or a monitor, updates all references to it, and opens its page under the new name."""
-    t = ctx.t
-    kind, name = id
-
-    def draw(fields: Fields) -> Callable[[], Awaitable[str]]:
-        Text("p", t("What refers to it follows, and answers stay the same. Use the new name in files, too."))
-        name_input = fields.text("name", t("New name"), value=name).props("autofocus")
-        reason_input = fields.text("why", t("Reason (saved in the history)"))
-
-        async def rename() -> str:
-            new_name: str = name_input.value.strip()
-            await ctx.write(ctx.client.rename, kind, name, new_name, why=reason_input.value.strip())
-            return new_name
-
-        name_input.on("keydown.enter", fields.submit)
-        return rename
-
-    if new_name := await fill_in(ctx, t("Rename {name}", name=name), t("Rename"), draw):
-        leave_page(object_path(kind, new_name))
+    if new_name := await ask_and_rename(ctx, *id):
+        leave_page(object_path(id.kind, new_name))
 
 
 class ObjectTable:
@@ -276,7 +261,7 @@ class ObjectTable:
             self._table = ui.element("div")
             self._empty_note = Text("p", "", "quiet")
             self.pages = StatusPager(ctx, STATUS_TYPES[kind], self._show, self._filters)
-        self.servers = ServerTable(ctx, objects, self._is_filtered) if kind == "address" else None
+        self.servers = ServerTable(ctx, objects, self._is_searched, self._team_filter) if kind == "address" else None
         if self.servers:
             ctx.run_every(LOADS_INTERVAL, self.servers.run_once)
             ctx.run_every(LATENCIES_INTERVAL, self._read_latencies)
@@ -296,7 +281,10 @@ class ObjectTable:
             self._team_filter = TeamFilter(self._ctx, self._apply_filters)
             if self._ctx.may_change(self._kind):
                 ui.space()
-                ui.button(t(NEW_LABELS[self._kind]), icon="add", on_click=self._create)
+                create = ui.button(t(NEW_LABELS[self._kind]), icon="add", on_click=self._create)
+                if self._kind == "address":
+                    create.props("outline")
+                    ui.button(t("Add a server …"), icon="add", on_click=lambda: add_server(self._ctx))
 
     async def _create(self) -> None:
         if name := await open_form(self._ctx, self._kind, None):
@@ -309,8 +297,8 @@ class ObjectTable:
         if self.servers:
             self.servers.request()
 
-    def _is_filtered(self) -> bool:
-        return any(value != "" for value in self._filters().values())
+    def _is_searched(self) -> bool:
+        return any(value != "" for name, value in self._filters().items() if name != "team")
 
     def _filters(self) -> Mapping[str, Json]:
         state_filter = STATES[self._kind][self._state_select.value]
@@ -319,7 +307,7 @@ class ObjectTable:
     def _show(self, page: StatusPage[ObjectStatus]) -> None:
         self._page_rows = page.rows
         self._empty_note.set_visibility(not page.rows)
-        is_filtered = self._is_filtered()
+        is_filtered = self._is_searched() or self._team_filter.for_api()
         self._empty_note.set_text(self._t("Nothing has that name and state.") if is_filtered else self._t("None yet."))
         self._draw()
 
@@ -362,7 +350,9 @@ class ObjectTable:
     def _cells(self, row: ObjectStatus) -> list[str | Cell]:
         t = self._t
         state = state_of(row)
-        link = html_tag("a", {"class": "name", "href": object_path(self._kind, row.name)}, row.name)
+        is_server = self._kind == "address" and not self._is_searched()
+        path = server_path(row.name) if is_server else object_path(self._kind, row.name)
+        link = html_tag("a", {"class": "name", "href": path}, row.name)
         reason = "" if state is DISABLED else reason_text(t, row)
         cells: list[str | Cell] = [
             Cell(with_note(link, with_team(t, summary(t, row), row.team)), tag="th"),

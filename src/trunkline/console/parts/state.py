@@ -119,6 +119,8 @@ def state_of(row: ObjectStatus | LoggedStatus) -> State:
     if isinstance(row, LoggedStatus) and next(step_codes(row.reason), "") == "up_for":
         return DOWN_FOR_SOME
     is_address = isinstance(row, AddressStatus) or (isinstance(row, LoggedStatus) and row.kind == "address")
+    if isinstance(row, DomainStatus) and changed_within_pools(row):
+        return _reduced_state(row)
     if row.health == "ok_alert" and not is_address:
         return _reduced_state(row) if isinstance(row, DomainStatus) else REDUCED
     return _health_state(row.health, row.reason) if is_address else _BY_HEALTH.get(row.health, UNKNOWN)
@@ -143,6 +145,12 @@ def _health_state(health: str, reason: Reason) -> State:
     if health == "ok_alert" and spares_users(reason):
         return DEGRADED
     return _BY_HEALTH.get(health, UNKNOWN)
+
+
+def changed_within_pools(row: DomainStatus) -> LineStatus | None:
+    """An answer that lacks some of its usual servers, although all pools are available."""
+    answers = row.answers if row.health == "ok" else ()
+    return next((answer for answer in answers if line_state(answer) in (FAILED_OVER, REDUCED)), None)
 
 
 def _reduced_state(row: DomainStatus) -> State:

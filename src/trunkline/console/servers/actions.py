@@ -5,10 +5,11 @@ from __future__ import annotations
 from collections.abc import Awaitable, Callable, Collection, Iterator
 from functools import partial
 
+from trunkline.console.forms.rename import ask_and_rename
 from trunkline.console.page import PageContext
 from trunkline.console.parts.markup import Markup, join_markup, span
 from trunkline.console.parts.state import DEGRADED, DISABLED, DOWN, DRAINING, NOT_MONITORED, UNKNOWN, UP, State, chip
-from trunkline.console.servers.dialogs import add_server_beside, edit_server, remove_server
+from trunkline.console.servers.dialogs import add_server, edit_server, remove_server
 from trunkline.console.take_out.actions import end_silence, put_back, silence_address
 from trunkline.console.take_out.drain import drain_servers
 from trunkline.console.take_out.whole_servers import OUT, own_addresses
@@ -34,8 +35,7 @@ def state_markup(ctx: PageContext, server: ServerStatus) -> Markup:
     )
 
 
-def drain_actions(ctx: PageContext, server: ServerStatus) -> Iterator[tuple[str, str, Action]]:
-    """The button that drains it or puts it back: its text, its label for screen readers, and its action."""
+def _drain_actions(ctx: PageContext, server: ServerStatus) -> Iterator[tuple[str, str, Action]]:
     t = ctx.t
     if not _may_change(ctx, server, "override"):
         return
@@ -45,10 +45,17 @@ def drain_actions(ctx: PageContext, server: ServerStatus) -> Iterator[tuple[str,
         yield t("Put back …"), t("Put {name} back", name=server.name), partial(_on_own, ctx, put_back, drained)
 
 
+def row_actions(ctx: PageContext, server: ServerStatus) -> Iterator[tuple[str, str, Action]]:
+    """The buttons of its row, each with its text, its label for screen readers, and its action."""
+    yield from _drain_actions(ctx, server)
+    if _may_change(ctx, server, "address"):
+        yield ctx.t("Remove …"), ctx.t("Remove {name}", name=server.name), partial(remove_server, ctx, server)
+
+
 def all_actions(ctx: PageContext, server: ServerStatus) -> Iterator[tuple[str, Action]]:
     """The buttons of its page."""
     t = ctx.t
-    yield from ((text, action) for text, _, action in drain_actions(ctx, server))
+    yield from ((text, action) for text, _, action in _drain_actions(ctx, server))
     if _may_change(ctx, server, "silence"):
         if silenced := _with_order(server, ["silence"]):
             yield t("End silence"), partial(_on_own, ctx, end_silence, silenced)
@@ -56,7 +63,8 @@ def all_actions(ctx: PageContext, server: ServerStatus) -> Iterator[tuple[str, A
             yield t("Silence …"), partial(_on_own, ctx, silence_address, [*server.addresses])
     if _may_change(ctx, server, "address"):
         yield t("Edit …"), partial(edit_server, ctx, server)
-        yield t("Add a server beside it …"), partial(add_server_beside, ctx, server)
+        yield t("Rename …"), partial(ask_and_rename, ctx, "server", server.name)
+        yield t("Add a server beside it …"), partial(add_server, ctx, server)
         yield t("Remove …"), partial(remove_server, ctx, server)
 
 

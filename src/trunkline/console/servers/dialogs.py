@@ -5,6 +5,8 @@ from __future__ import annotations
 from collections.abc import Awaitable, Callable
 from functools import partial
 
+from nicegui import ui
+
 from trunkline.console.i18n import Translator
 from trunkline.console.page import PageContext
 from trunkline.console.parts.fields import Fields, field_error, fill_in, read_number
@@ -37,25 +39,31 @@ async def edit_server(ctx: PageContext, server: ServerStatus) -> None:
     await fill_in(ctx, t("Edit {name}", name=server.name), t("Preview changes"), draw)
 
 
-async def add_server_beside(ctx: PageContext, server: ServerStatus) -> None:
-    """Adds a server to all pools of this one."""
+async def add_server(ctx: PageContext, beside: ServerStatus | None = None) -> None:
+    """Adds a server to all pools of another. Without `beside`, the user chooses that one."""
     t = ctx.t
+    servers = [beside] if beside else await ctx.call(ctx.client.servers)
+    choices = [server.name for server in servers if any(map(ctx.acts_for, (None, *server.teams)))]
 
     def draw(fields: Fields) -> Submit:
-        Text("p", t("It joins all pools of {name}, and gets the same checks.", name=server.name))
         name = fields.text("name", t("Name")).props("autofocus")
         read_endpoints = _draw_endpoints(t, fields)
-        read_share = _draw_share(t, fields, None, t("empty: as much as {name}", name=server.name))
+        only_choice = choices[0] if len(choices) == 1 else None
+        model = ui.select(choices, label=t("Beside the server"), value=only_choice, with_input=True).classes("wide")
+        fields.add("beside", model, t("The new server gets the same pools and checks."))
+        read_share = _draw_share(t, fields, None, t("empty: as much as that server"))
 
         async def submit() -> bool | None:
-            arguments = name.value.strip(), read_endpoints(), [server.name]
+            if not model.value:
+                raise field_error("beside", t("Choose a server. The first servers are created with an access domain."))
+            arguments = name.value.strip(), read_endpoints(), [model.value]
             share = read_share()
             plan = await ctx.call(partial(ctx.client.plan_add_server, *arguments, share=share))
             return await confirm_write(ctx, plan, ctx.client.add_server, *arguments, share=share) or None
 
         return submit
 
-    await fill_in(ctx, t("Add a server beside {name}", name=server.name), t("Preview changes"), draw)
+    await fill_in(ctx, t("Add a server"), t("Preview changes"), draw)
 
 
 async def remove_server(ctx: PageContext, server: ServerStatus) -> None:

@@ -12,7 +12,8 @@ from trunkline.console.parts.formatting import server_path
 from trunkline.console.parts.markup import html_tag, with_note
 from trunkline.console.parts.refresh import RefreshTask
 from trunkline.console.parts.widgets import row_button
-from trunkline.console.servers.actions import buttons_key, drain_actions, state_markup
+from trunkline.console.servers.actions import buttons_key, row_actions, state_markup
+from trunkline.console.teams import TeamFilter
 from trunkline.console.traffic import rate_markup
 from trunkline.reasons.reason import Reason
 from trunkline.results.servers import ServerStatus
@@ -22,13 +23,16 @@ MAX_NAMES = 1
 
 
 class ServerTable(RefreshTask):
-    """It is shown in place of the element `addresses`, unless that `is_filtered`, or no server has two addresses."""
+    """It is shown in place of the element `addresses`, unless that `is_searched`, or would have the same rows."""
 
-    def __init__(self, ctx: PageContext, addresses: ui.element, is_filtered: Callable[[], bool]) -> None:
+    def __init__(
+        self, ctx: PageContext, addresses: ui.element, is_searched: Callable[[], bool], team: TeamFilter
+    ) -> None:
         super().__init__(self._read)
         self._ctx = ctx
         self._addresses = addresses
-        self._is_filtered = is_filtered
+        self._is_searched = is_searched
+        self._team = team
         self._ungrouped_revision: int | None = None
         self._box = ui.element("div").set_visibility(False)
         self._pager: ListPager[ServerStatus] | None = None
@@ -37,11 +41,13 @@ class ServerTable(RefreshTask):
         ctx = self._ctx
         revision = ctx.state.revision
         servers: Sequence[ServerStatus] = ()
-        if not self._is_filtered() and revision != self._ungrouped_revision:
+        if not self._is_searched() and revision != self._ungrouped_revision:
             servers = await ctx.call(ctx.client.servers)
-            if all(len(server.addresses) == 1 for server in servers):
+            if all(server.addresses == (server.name,) for server in servers):
                 self._ungrouped_revision = revision
                 servers = ()
+        if team := self._team.for_api().get("team"):
+            servers = [server for server in servers if team in server.teams]
         if servers:
             self._pager = self._pager or self._draw()
             self._pager.show(servers)
@@ -69,7 +75,7 @@ class ServerTable(RefreshTask):
         ]
 
     def _draw_buttons(self, name: str) -> Callable[[ServerStatus], None]:
-        cell = ui.element("td")
+        cell = ui.element("td").classes("row-buttons")
         shown: object = None
 
         def show(server: ServerStatus) -> None:
@@ -77,7 +83,7 @@ class ServerTable(RefreshTask):
             if shown != buttons_key(server):
                 shown = buttons_key(server)
                 with cell.clear():
-                    for text, label, action in drain_actions(self._ctx, server):
+                    for text, label, action in row_actions(self._ctx, server):
                         row_button(label, action, text).props("no-wrap")
 
         return show

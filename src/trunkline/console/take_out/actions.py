@@ -115,7 +115,7 @@ def draw_drain_buttons(ctx: PageContext, name: str) -> Callable[[ObjectStatus], 
     Returns a function that updates the cell from the address's status.
     """
     t = ctx.t
-    with ui.element("td"):
+    with ui.element("td").classes("row-buttons"):
         drain_button = row_button(t("Drain {name}", name=name), partial(drain_address, ctx, name), t("Drain …"))
         put_back_button = row_button(t("Put {name} back", name=name), partial(put_back, ctx, name), t("Put back …"))
 
