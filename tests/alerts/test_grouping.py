@@ -6,7 +6,8 @@ from types import SimpleNamespace
 import pytest
 
 from tests.alerts.sent_alerts import alert, group
-from trunkline.alerts.grouping import Addressed, Grouping
+from trunkline.alerts.grouping import Grouping
+from trunkline.alerts.kept import Addressed
 from trunkline.alerts.text import IncidentTitle
 from trunkline.documents.contact_group import Event, Severity
 from trunkline.reasons.reason import text

@@ -8,6 +8,7 @@ from functools import cache, cached_property, partial
 from heapq import nsmallest
 from itertools import count
 
+from trunkline.alerts.ends import withdrawal_message
 from trunkline.alerts.gate import Gate, Withdrawal
 from trunkline.alerts.recipients import DNS_NAME, node_recipients, recipients
 from trunkline.alerts.servers import ServerPart
@@ -120,8 +121,7 @@ def _withdrawal_alert(withdrawal: Withdrawal, config: Config, now: float) -> Ale
     event, subject, severity, former_config, users = withdrawal
     kind, key = subject
     groups = _subscribed_groups(recipients(event, subject, users, former_config), event, severity, config)
-    title = Reason("alert_disabled" if subject in config.documents else "alert_deleted", **{kind: key})
-    message = AlertReasons(title, Reason("no_recovery"))
+    message = withdrawal_message(kind, key, exists=subject in config.documents)
     return Alert.of(next(_temporary_numbers), now, event, kind, key, message, groups, severity)
 
 
@@ -269,6 +269,8 @@ def _alert(change: StatusChange, users: Users, impacts: _Impacts, config: Config
         users=AffectedUsers.of(news.incident) if news else None,
         incident=incident,
         parts=impacts.server_parts(change, users, impact),
+        change=change,
+        endpoints=impacts.failing_endpoints(change),
     )
 
 
@@ -386,6 +388,13 @@ class _Impacts:
         is_down = change.event in BAD and self._is_server_down(server)
         impacts = effect, warnings, impact.without_server, *rates
         return (ServerPart(server, name, endpoint, users.first, *impacts, self._faults, is_down),)
+
+    def failing_endpoints(self, change: StatusChange) -> frozenset[str]:
+        """The endpoint of an address, or those of the unavailable addresses of a pool."""
+        kind, name = change.subject
+        names = [name] if kind == "address" else self._failed_addresses(change)
+        addresses = filter(None, map(self._situation.config.addresses.get, names))
+        return frozenset(address.endpoint for address in addresses)
 
     @cached_property
     def _faults(self) -> Faults:

@@ -296,11 +296,12 @@ class Outbox:
             self._drop_excess()
 
     def note_change(self, alert: Alert) -> None:
-        """Notes that a failure has ended, or has returned. Flapping does not end with one recovery."""
+        """Notes that a failure has ended, or has returned. Flapping does not end with one recovery, and an edit may be
+        undone before anybody hears of it."""
         is_flapping = alert.not_sent is not None and alert.not_sent.code == "unsent_while_flapping"
         if alert.event in BAD:
             self._ended.discard(alert.id)
-        elif alert.id in self._failing and alert.is_end and not is_flapping:
+        elif alert.id in self._failing and alert.is_end and not (is_flapping or alert.is_withdrawal):
             self._ended.add(alert.id)
 
     def take_ended(self) -> list[PendingAlert]:

@@ -457,7 +457,7 @@ class Gate:
             return Decision(sent.note(is_problem, severity, at), is_flapping=sent.is_flapping, is_death=True)
         was_flapping = sent.is_flapping
         is_new_failure = is_problem and sent.severity is None and not remains_degraded(change, sent.recovered)
-        is_relapse = is_new_failure and at - sent.recovered < window and not change.is_drill
+        is_relapse = is_new_failure and at - sent.recovered < window and not (change.is_drill or change.follows_edit)
         if is_relapse:
             sent.is_flapping = True
         if sent.is_flapping:
@@ -466,7 +466,8 @@ class Gate:
         if was_flapping and not has_become_critical:
             self._deaths.note_flap(change)
             return Decision(severity, Reason("unsent_while_flapping"), is_flapping=True)
-        counts_for_flapping = not (change.is_planned or change.is_drill or change.is_stable)
+        is_by_operator = change.is_planned or change.is_drill or change.is_unchecked or change.is_moved
+        counts_for_flapping = not (is_by_operator or change.is_stable)
         recovered_at = at if counts_for_flapping else -math.inf
         worst_severity = sent.note(is_problem, severity, recovered_at)
         is_death = self._deaths.note_sent(change, is_flapping=sent.is_flapping)
@@ -490,7 +491,7 @@ class Gate:
             kind, _ = subject
             logged_alerts = alerts_by_subject.get(subject, ())
             is_known = subject in self._sent or subject in self._delayed
-            healthy_status = replace(status, health=Health.OK, available=True, lines=())
+            healthy_status = status.as_well
             problem_event = alert_event(kind, healthy_status, status)
             if is_known or not (logged_alerts or problem_event):
                 continue
@@ -501,7 +502,7 @@ class Gate:
                 sent.is_flapping = alert.is_flapping
                 self._count(subject, alert.event, alert.at, config)
                 if not alert.not_sent:
-                    recovered_at = -math.inf if is_stable or alert.is_withdrawal else alert.at
+                    recovered_at = -math.inf if is_stable or alert.is_unchecked else alert.at
                     sent.note(alert.event in BAD, alert.severity, recovered_at)
             is_old_failure = not logged_alerts and status.at < since and not status.planned
             if is_old_failure and subject in config.documents:

@@ -10,14 +10,16 @@ This module has no clock: `now` is in seconds of a monotonic clock.
 from __future__ import annotations
 
 import math
-from collections.abc import Iterable, Sequence
+from collections.abc import Callable, Iterable, Sequence
 from dataclasses import dataclass, field, replace
 from itertools import count
-from typing import NamedTuple
 
+from trunkline.alerts.deaths import where_dead
 from trunkline.alerts.gate import MAX_WAIT, Gate
+from trunkline.alerts.kept import Addressed, Kept
 from trunkline.alerts.text import Alert
 from trunkline.documents.contact_group import BAD, ContactGroup, Severity
+from trunkline.health.events import alert_event
 from trunkline.reasons.durations import DAY
 from trunkline.results import problem_types
 
@@ -80,13 +82,6 @@ MAX_KEPT = 100_000
 _cause_numbers = count(1)
 
 
-class Addressed(NamedTuple):
-    """An alert with the contact groups that get it."""
-
-    alert: Alert
-    groups: Sequence[ContactGroup]
-
-
 @dataclass(eq=False)
 class _Cause:
     """What contacts know about one cause, and what they have yet to learn."""
@@ -112,23 +107,32 @@ class _Cause:
     """After the second message, only what is new or critical needs another before this time."""
     told_of_symptom: set[tuple[str, Severity]] = field(default_factory=set)
     """The contact groups that have been sent a symptom, each with its severity."""
-    kept: list[Addressed] = field(default_factory=list)
+    kept: Kept = field(default_factory=Kept)
     news: dict[str, float] = field(default_factory=dict)
     """The kept failures that need a message, by ID, each with the time at which it is due."""
     overdue_at: dict[str, float] = field(default_factory=dict)
     """The other kept failures that last, by ID, each with the time at which it has waited long enough."""
     recoveries: dict[str, Alert] = field(default_factory=dict)
     """The kept recoveries that still hold, by ID."""
+    machines: dict[str, dict[str, Alert]] = field(default_factory=dict)
+    """Those of `told` that are about addresses, by endpoint and ID."""
+    renamed: dict[str, float] = field(default_factory=dict)
+    """The kept failures that only give a known one another ID, each with the time at which it is due."""
 
 
 class Grouping:
     """Pass all alerts to `add`. Then call `take_due`, and call it again at the time `next_due`.
 
-    The `gate` knows of the failures that have no alert yet.
+    The `gate` knows of the failures that have no alert yet. `as_of_now` returns an end as it is true now, or None
+    while it is not known to be true.
     """
 
-    def __init__(self, gate: Gate) -> None:
+    def __init__(self, gate: Gate, as_of_now: Callable[[Alert], Alert | None] = lambda end: end) -> None:
         self._gate = gate
+        self._as_of_now = as_of_now
+        self._doubted: dict[str, Addressed] = {}
+        """The ends that were not known to be true when their message was due, by ID."""
+        self._dropped: list[Addressed] = []
         self._causes: list[_Cause] = []
         self._by_incident: dict[str, _Cause] = {}
         self._by_id: dict[str, _Cause] = {}
@@ -139,7 +143,7 @@ class Grouping:
     @property
     def oldest_kept(self) -> float:
         """The time of the oldest alert that waits, in seconds since the epoch; infinite if there is none."""
-        return min((cause.kept[0].alert.at for cause in self._causes if cause.kept), default=math.inf)
+        return min((next(iter(cause.kept)).alert.at for cause in self._causes if cause.kept), default=math.inf)
 
     def is_failing(self, alert: Alert) -> bool:
         """Whether a failure with the ID of this alert was added, and its end was not."""
@@ -149,6 +153,13 @@ class Grouping:
     def add(self, addressed: Addressed, now: float) -> None:
         """Keeps an alert until its message is due."""
         alert = addressed.alert
+        if alert.follows_edit and self._cancel_end(alert):
+            self._dropped.append(addressed)
+            return
+        if alert.event not in BAD and self._cancel_renamed(alert, now) and alert.is_withdrawal:
+            self._dropped.append(addressed)
+            return
+        self._drop_doubted(alert.id)
         cause = self._cause_of(alert)
         self._move(alert.id, cause)
         self._withdrawn.pop(alert.id, None)
@@ -158,8 +169,39 @@ class Grouping:
         if alert.event in BAD:
             _note_failure(cause, addressed, now, self._wait_for_servers(alert))
         else:
+            alert = replace(alert, endpoints=cause.told.get(alert.id, alert).endpoints)
             _note_recovery(cause, alert, now)
-        cause.kept.append(addressed)
+        cause.kept.add(Addressed(alert, addressed.groups))
+
+    def take_dropped(self) -> list[Addressed]:
+        """Removes and returns the alerts that are never sent, because later ones have made them needless."""
+        dropped = self._dropped
+        self._dropped = []
+        return dropped
+
+    def _cancel_end(self, failure: Alert) -> bool:
+        """Returns whether the last message about this object is still true. An end that waits is then dropped."""
+        cause = self._by_id.get(failure.id)
+        told = cause.told.get(failure.id) if cause else None
+        if not (cause and told and _covers(told, failure)):
+            return False
+        self._dropped += _take_ends(cause, {failure.id})
+        self._drop_doubted(failure.id)
+        return True
+
+    def _cancel_renamed(self, end: Alert, now: float) -> bool:
+        """Returns whether contacts have never heard of this ID. Its failure is then dropped."""
+        cause = self._by_id.get(end.id)
+        if cause is None or not end.is_end or end.id not in cause.renamed:
+            return False
+        self._dropped += cause.kept.take_all(end.id)
+        _forget_failure(cause, end.id)
+        cause.last_server_change = now
+        return True
+
+    def _drop_doubted(self, id: str) -> None:
+        if id in self._doubted:
+            self._dropped.append(self._doubted.pop(id))
 
     def note_unsent(self, alert: Alert, now: float) -> bool:
         """Follows an alert that this node does not send, such as that of a silenced server. A failure withdraws the
@@ -170,29 +212,49 @@ class Grouping:
                 self.add(Addressed(alert, groups), now)
             return bool(groups)
         cause = self._by_id.get(alert.id)
-        recovery = cause.recoveries.pop(alert.id, None) if cause else None
-        if cause is None or recovery is None:
+        if cause is None or alert.id not in cause.recoveries:
             return False
-        self._withdrawn[alert.id] = next((groups for waiting, groups in cause.kept if waiting is recovery), ())
-        cause.kept = [addressed for addressed in cause.kept if addressed.alert is not recovery]
-        cause.failing.add(alert.id)
+        self._withdrawn[alert.id] = next((groups for _, groups in _take_ends(cause, {alert.id})), ())
         return True
 
     def take_due(self, now: float, flapping_seconds: float) -> list[Addressed]:
         """Removes and returns the alerts of the messages that are due."""
+        for end, groups in list(self._doubted.values()):
+            if present := self._as_of_now(end):
+                del self._doubted[end.id]
+                self.add(Addressed(present if present.is_withdrawal else end, groups), now)
         due_alerts = []
         due_times = []
         for cause in self._causes:
             due = self._due_time(cause, now, flapping_seconds)
+            if due <= now and self._set_doubted_aside(cause):
+                due = self._due_time(cause, now, flapping_seconds)
             if due <= now:
-                due_alerts += [Addressed(replace(alert, cause=cause.number), groups) for alert, groups in cause.kept]
+                due_alerts += [Addressed(self._as_sent(alert, cause), groups) for alert, groups in cause.kept]
                 _note_message(cause, quiet_until=now + flapping_seconds)
             elif due < math.inf:
                 due_times.append(due)
-            del cause.kept[:-MAX_KEPT]
+            cause.kept.limit_to(MAX_KEPT)
+        if self._doubted:
+            due_times.append(now + RETRY_WAIT)
         self.next_due = min(due_times, default=None)
         self._forget(now)
         return due_alerts
+
+    def _set_doubted_aside(self, cause: _Cause) -> bool:
+        """Takes the ends that may be untrue out of the next message. Returns whether there were any."""
+        doubted = {id for id, end in cause.recoveries.items() if self._is_outdated(end)}
+        self._doubted |= {addressed.alert.id: addressed for addressed in _take_ends(cause, doubted)}
+        return bool(doubted)
+
+    def _is_outdated(self, end: Alert) -> bool:
+        """A recovery that has become a withdrawal must wait like one."""
+        present = self._as_of_now(end)
+        return present is None or (present.is_withdrawal and not end.is_withdrawal)
+
+    def _as_sent(self, alert: Alert, cause: _Cause) -> Alert:
+        present = self._as_of_now(alert) if cause.recoveries.get(alert.id) is alert else None
+        return replace(present or alert, cause=cause.number)
 
     def _wait_for_servers(self, alert: Alert) -> float:
         """The brake is reported before the gate has seen the failures that it holds."""
@@ -206,6 +268,8 @@ class Grouping:
 
     def _due_time(self, cause: _Cause, now: float, flapping_seconds: float) -> float:
         due = min([*cause.news.values(), *cause.overdue_at.values()], default=math.inf)
+        if cause.renamed:  # in the midst of edits, the message would soon be outdated
+            due = min(due, max(min(cause.renamed.values()), cause.last_server_change + PARTIAL_END_WAIT))
         awaits_first_message = cause.has_servers and cause.news and not cause.messages
         if cause.recoveries and not awaits_first_message:
             last_change = cause.last_server_change if _has_server_recovered(cause) else cause.last_change
@@ -215,7 +279,8 @@ class Grouping:
         return due
 
     def _has_failed_again(self, recovery: Alert) -> bool:
-        return self._gate.holds_failure(recovery.kind, recovery.key)
+        may_be_renamed = recovery.is_withdrawal and self._gate.holds_failures
+        return may_be_renamed or self._gate.holds_failure(recovery.kind, recovery.key)
 
     def _cause_of(self, alert: Alert) -> _Cause:
         known = self._by_id.get(alert.id)
@@ -229,8 +294,8 @@ class Grouping:
         elif alert.problem:
             cause = known
         else:
-            cause = self._by_incident.get(alert.incident_id) or known or self._of_same_server(alert)
-            cause = cause or self._symptoms_before(alert)
+            cause = self._of_dead_machine(alert) or self._by_incident.get(alert.incident_id) or known
+            cause = cause or self._of_same_server(alert) or self._symptoms_before(alert)
         if cause is None:
             cause = _Cause()
             self._causes.append(cause)
@@ -244,6 +309,10 @@ class Grouping:
         """The cause of a consequence. If the alerts of its servers still wait, another consequence may have come."""
         reported = _nearest((cause for cause in self._causes if cause.has_servers), alert, CONSEQUENCE_SPREAD)
         return reported or _nearest((cause for cause in self._causes if cause.news), alert)
+
+    def _of_dead_machine(self, alert: Alert) -> _Cause | None:
+        causes = self._causes if alert.follows_edit else ()
+        return next((cause for cause in causes if any(map(cause.machines.get, alert.endpoints))), None)
 
     def _of_same_server(self, alert: Alert) -> _Cause | None:
         """The addresses of a server can be in several incidents, as when its drain ends before its checks pass."""
@@ -259,13 +328,8 @@ class Grouping:
         self._by_id[id] = cause
         if former is cause:
             return
-        former.failing.discard(id)
-        former.told.pop(id, None)
-        former.news.pop(id, None)
-        former.overdue_at.pop(id, None)
-        former.recoveries.pop(id, None)
-        cause.kept += [addressed for addressed in former.kept if addressed.alert.id == id]
-        former.kept = [addressed for addressed in former.kept if addressed.alert.id != id]
+        _forget_failure(former, id)
+        cause.kept.add(*former.kept.take_all(id))
 
     def _forget(self, now: float) -> None:
         """A failure that lasts is forgotten too, because a server that is deleted never recovers."""
@@ -278,31 +342,68 @@ class Grouping:
             self._by_id = {id: cause for id, cause in self._by_id.items() if cause not in over}
 
 
+def _take_ends(cause: _Cause, ids: set[str]) -> list[Addressed]:
+    """Removes and returns the ends that wait for these IDs, whose failures then last."""
+    cause.failing |= ids
+    ends = []
+    for id in sorted(ids):
+        if cause.recoveries.pop(id, None):
+            ends += cause.kept.take_last(id)
+    return ends
+
+
+def _forget_failure(cause: _Cause, id: str) -> None:
+    cause.failing.discard(id)
+    _forget_told(cause, id)
+    for by_id in (cause.news, cause.overdue_at, cause.recoveries, cause.renamed):
+        by_id.pop(id, None)
+
+
+def _note_told(cause: _Cause, alert: Alert) -> None:
+    _forget_told(cause, alert.id)
+    cause.told[alert.id] = alert
+    for endpoint in alert.endpoints if alert.kind == "address" else ():
+        cause.machines.setdefault(endpoint, {})[alert.id] = alert
+
+
+def _forget_told(cause: _Cause, id: str) -> None:
+    told = cause.told.pop(id, None)
+    for endpoint in told.endpoints if told else ():
+        cause.machines.get(endpoint, {}).pop(id, None)
+
+
 def _note_message(cause: _Cause, quiet_until: float) -> None:
     if any(map(_is_symptom, cause.recoveries.values())):
         cause.told_of_symptom = set()
     for id in cause.recoveries:
-        cause.told.pop(id, None)
+        _forget_told(cause, id)
     cause.messages += 1
     if cause.messages > 1 and cause.has_servers:
         cause.quiet_until = quiet_until
-    cause.kept = []
+    cause.kept = Kept()
     cause.news = {}
     cause.overdue_at = {}
     cause.recoveries = {}
+    cause.renamed = {}
 
 
 def _note_failure(cause: _Cause, addressed: Addressed, now: float, wait: float) -> None:
     alert = addressed.alert
     cause.failing.add(alert.id)
-    cause.recoveries.pop(alert.id, None)
+    end = cause.recoveries.pop(alert.id, None)
+    if alert.follows_edit and alert.id not in cause.told and _knows_machines(cause, alert):
+        _note_told(cause, alert)
+        cause.renamed[alert.id] = now + LONGEST_KEEP
+        return
+    if end and end.is_withdrawal:
+        _forget_told(cause, alert.id)
     if _is_symptom(alert):
         is_news = _note_symptom(cause, addressed)
     else:
         is_news = bool(alert.problem) or not _repeats_failure(cause, alert, now)
     if is_news:
         cause.news[alert.id] = max(now + wait, cause.quiet_until) if _is_mild_consequence(alert) else now + wait
-        cause.told[alert.id] = alert
+        _note_told(cause, alert)
     elif _has_told_of_users(cause, alert):
         cause.overdue_at.pop(alert.id, None)
     elif not _has_stayed_out(cause, alert):
@@ -345,6 +446,30 @@ def _repeats_failure(cause: _Cause, alert: Alert, now: float) -> bool:
     return _has_stayed_out(cause, alert) or now < cause.quiet_until
 
 
+def _knows_machines(cause: _Cause, alert: Alert) -> bool:
+    """Whether the contacts of this failure have heard as much about its machines, under any name."""
+    of_machines = (cause.machines.get(endpoint, {}).values() for endpoint in alert.endpoints)
+    return bool(alert.endpoints) and all(any(_covers(told, alert) for told in failures) for failures in of_machines)
+
+
+def _covers(told: Alert, alert: Alert) -> bool:
+    """Whether a failure is no worse than one that was told, and has no further contacts."""
+    if not (told.change and alert.change) or told.is_flapping or alert.is_critical > told.is_critical:
+        return False
+    kind, _ = alert.change.subject
+    before = told.change.status
+    status = alert.change.status
+    is_worse = alert_event(kind, before, status) in BAD or where_dead(status) > where_dead(before)
+    is_other_machine = kind == "address" and alert.endpoints != told.endpoints
+    return not (is_worse or is_other_machine) and set(alert.groups) <= set(told.groups)
+
+
+def _is_still_failing(cause: _Cause, end: Alert) -> bool:
+    """Whether an object is withdrawn, while the failure of its machine goes on under another ID."""
+    endpoints = end.endpoints if end.is_withdrawal else ()
+    return any(not cause.failing.isdisjoint(cause.machines.get(endpoint, ())) for endpoint in endpoints)
+
+
 def _has_told_of_users(cause: _Cause, alert: Alert) -> bool:
     """Whether the last message about this server has already said what the alert says about users."""
     told = cause.told.get(alert.id)
@@ -370,15 +495,13 @@ def _note_recovery(cause: _Cause, alert: Alert, now: float) -> None:
     cause.flapping.discard(alert.id)
     cause.overdue_at.pop(alert.id, None)
     cause.recoveries[alert.id] = alert
-    if alert.is_withdrawal:
-        cause.told.pop(alert.id, None)
     if _is_consequence(alert) and cause.has_servers:
         cause.news.pop(alert.id, None)
     if alert.problem or alert.id not in cause.news:
         return
     if cause.messages:
         del cause.news[alert.id]
-        cause.told.pop(alert.id, None)
+        _forget_told(cause, alert.id)
     else:
         lasted = max(0.0, alert.at - cause.last_failure)
         cause.news[alert.id] = now + MAX_WAIT - lasted
@@ -391,6 +514,8 @@ def _end_wait(cause: _Cause, flapping_seconds: float) -> float:
         return DAY
     if (cause.symptoms or awaits_servers) and not _has_server_recovered(cause):
         return max(PARTIAL_END_WAIT if cause.failing else END_WAIT, flapping_seconds)
+    if all(_is_still_failing(cause, end) for end in cause.recoveries.values()):
+        return LONGEST_KEEP
     if cause.failing:
         return PARTIAL_END_WAIT
     return min(END_WAIT, flapping_seconds) if cause.has_servers else 0.0

@@ -73,7 +73,8 @@ class Pages:
         remaining = before.failing - ended - withdrawn
         if withdrawn and all(id.startswith("pool/") for id in remaining):  # a pool without servers never recovers
             remaining = frozenset()
-        is_new = not remaining or cause != before.cause
+        continues = bool(before.failing) and all(alert.follows_edit for alert in newest if alert.event in BAD)
+        is_new = not (remaining or continues) or cause != before.cause
         is_critical = any(alert.is_critical for alert in newest)
         calls = bool(failed) and (is_new or (is_critical and not before.is_critical))
         page = _Page(before.name, before.key, cause, remaining | failed, is_critical if calls else before.is_critical)

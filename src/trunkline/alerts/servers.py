@@ -85,7 +85,7 @@ def paragraph(reasons: AlertReasons, parts: Sequence[ServerPart], headline: Reas
         "with_server_again": Reason("with_server_again", count=without_server),
     }
     replaced = (*_EFFECTS, *_LOADS, *_DETAILS, "replacement_in_doubt")
-    others = [for_all.get(other.code, other) for other in _sentences(reasons.body) if other.code not in replaced]
+    others = [for_all.get(other.code, other) for other in sentences_of(reasons.body) if other.code not in replaced]
     is_one_server = len({part.server.name for part in parts}) == 1  # otherwise no server is left to move users to
     moves = [*_effects(parts), *filter(None, [load])] if is_one_server else []
     sentences = list(dict.fromkeys([*moves, *warnings, *others]))
@@ -111,12 +111,13 @@ def _retitled(title: Reason, parts: Sequence[ServerPart], headline: Reason | Non
     return Reason(title.code, **parameters)
 
 
-def _sentences(body: Reason) -> Iterator[Reason]:
+def sentences_of(body: Reason) -> Iterator[Reason]:
+    """The sentences of a body, however they are nested."""
     if body.code != "message":
         yield body
         return
     for sentence in dict(body.parameters)["sentences"]:
-        yield from _sentences(sentence)
+        yield from sentences_of(sentence)
 
 
 def _effects(parts: Sequence[ServerPart]) -> Iterator[Reason]:

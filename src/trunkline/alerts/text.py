@@ -18,7 +18,7 @@ from trunkline.alerts.language import alert_language
 from trunkline.alerts.limits import TextLimit
 from trunkline.alerts.servers import ServerPart, fault_of, name_fault_of, paragraph, subject_of
 from trunkline.documents.contact_group import BAD, Event, LanguageCode, Severity
-from trunkline.health.events import AlertReasons, Message
+from trunkline.health.events import AlertReasons, Message, StatusChange
 from trunkline.reasons.reason import Language, Reason
 from trunkline.results.incidents import LoggedIncident
 from trunkline.runtime.logs import log
@@ -26,7 +26,7 @@ from trunkline.runtime.logs import log
 REMINDER = "reminder"
 """In place of a node's problem: the weekly reminder."""
 
-_WITHOUT_RECOVERY = frozenset({"up_unchecked", "used_unchecked", "passes_with_fault", "fault_closed"})
+_WITHOUT_RECOVERY = frozenset({"up_unchecked", "used_unchecked", "alert_moved", "passes_with_fault", "fault_closed"})
 
 
 class AffectedUsers(NamedTuple):
@@ -94,6 +94,11 @@ class Alert:
     """The incident of a server or pool, also if it has hurt no user. It is not logged."""
     parts: tuple[ServerPart, ...] = ()
     """For an address whose server has others: what it adds to the server's paragraph. It is not logged."""
+    change: StatusChange | None = None
+    """What has happened to an address or a pool; None for a withdrawal. It is not logged."""
+    endpoints: frozenset[str] = frozenset()
+    """The endpoint of an address, or those of the failing addresses of a pool. An end that waits for its message has
+    those of its failure. They are not logged."""
     cause: int = 0
     """Alerts with the same number share their messages; see `grouping`. It is not logged."""
     delay: float = 0.0
@@ -120,6 +125,15 @@ class Alert:
         title = english(reasons.title)
         body = english(reasons.body)
         return cls(number, at, event, kind, key, title, body, groups, reasons, severity)
+
+    def saying(self, reasons: AlertReasons) -> Self:
+        """The alert with another title and body."""
+        return replace(self, reasons=reasons).written_in(alert_language("en", UTC))
+
+    @property
+    def follows_edit(self) -> bool:
+        """See `StatusChange`."""
+        return self.change is not None and self.change.follows_edit
 
     @property
     def is_critical(self) -> bool:

@@ -119,6 +119,8 @@ def _health_of(address: Address, config: Config, verdicts: Verdicts, resolutions
         status_by_ip = {ip: _checked_status(address, tasks, verdicts) for ip, tasks in by_ip.items()}
         unchecked_status = _NOT_CHECKED if address.monitors else UNMONITORED_ADDRESS
         status = flattened_health(config.hosts_of(address), resolutions, status_by_ip, unchecked_status)
+        if status.available and status_by_ip and all(of_ip.awaits_result for of_ip in status_by_ip.values()):
+            status = replace(status, awaits_result=True)
         ranks = [of_ip.comparable_to for of_ip in status_by_ip.values() if of_ip.available]
         return replace(status, comparable_to=median_high(ranks)) if any(ranks) else status
     if address.name in config.cname_addresses and (dead_end := config.why_no_address(address.endpoint)):
@@ -154,7 +156,7 @@ def _as_set_by_operator(address: Address, config: Config, checked: Status) -> St
     available; its health, on each line, still comes from the `checked` status."""
     status = _operator_status(address, config, checked.health, checked.reason, is_failing=bool(checked.lines))
     by_line = [(line, _as_set_by_operator(address, config, on_line)) for line, on_line in checked.lines]
-    return replace(status, lines=tuple(by_line))
+    return replace(status, lines=tuple(by_line), awaits_result=checked.awaits_result)
 
 
 def _operator_status(address: Address, config: Config, health: Health, reason: Reason, *, is_failing: bool) -> Status:
@@ -185,11 +187,14 @@ def _status_of(address: Address, verdicts: Sequence[tuple[Task, Verdict]]) -> St
         cause = several([_monitor_result(task, verdict) for task, verdict in failing])
     else:
         cause = _notable_result(verdicts) or first_verdict.reason
+    awaits_result = any(verdict is UNKNOWN for _, verdict in verdicts)
     if not failing:
-        return Status(Health.OK, True, cause, comparable_to=max(verdict.comparable_to for _, verdict in verdicts))
+        comparable_to = max(verdict.comparable_to for _, verdict in verdicts)
+        return Status(Health.OK, True, cause, comparable_to=comparable_to, awaits_result=awaits_result)
     passing_count = len(verdicts) - len(failing)
     if address.judgement.met(passing_count, len(verdicts)):
-        return Status(Health.OK_ALERT, True, Reason("judgement_met", cause=cause, judgement=str(address.judgement)))
+        reason = Reason("judgement_met", cause=cause, judgement=str(address.judgement))
+        return Status(Health.OK_ALERT, True, reason, awaits_result=awaits_result)
     unsteady_count = sum(verdict.unsteady for _, verdict in failing)
     is_unsteady = address.judgement.met(passing_count + unsteady_count, len(verdicts))
     return Status(Health.EXCEPTIONAL, False, cause, unsteady=is_unsteady)

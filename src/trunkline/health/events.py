@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections import Counter
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from enum import IntEnum
 from itertools import islice
 from typing import Literal
@@ -70,6 +70,11 @@ class StatusRecord:
         return self.status.down_lines
 
     @property
+    def as_well(self) -> StatusRecord:
+        """The record as if nothing had failed."""
+        return replace(self, health=Health.OK, available=True, lines=())
+
+    @property
     def because(self) -> str:
         """The reason as a sentence."""
         return str(self.reason)
@@ -89,6 +94,10 @@ class StatusChange:
     """Whether the subject was flapping or unsteady, and has now passed no check for some time."""
     is_unchecked: bool = False
     """Whether the status has improved without a check that has seen it, such as by the removal of a monitor."""
+    is_moved: bool = False
+    """Whether an address passes its checks at another endpoint than the one that has failed."""
+    follows_edit: bool = False
+    """Whether the subject fails because an edit has given it a machine that was dead already."""
 
     @property
     def is_planned(self) -> bool:
@@ -274,7 +283,7 @@ def alert_message(
         sentences.append(Reason("stable_again"))
     elif change.stays_down:
         sentences.append(Reason("stays_down"))
-    sentences += _status_sentences(change)
+    sentences += status_sentences(change)
     sentences += _related_object_sentences(kind, key, config, users)
     return AlertReasons(title, Reason("message", sentences=tuple(sentences)))
 
@@ -299,12 +308,14 @@ def _title(change: StatusChange, impact: Impact) -> Reason:
         return Reason("address_degraded", address=key)
     if impact.site_fault:
         return Reason("passes_with_fault", **{kind: key})
+    if change.is_moved and change.event not in BAD:
+        return Reason("alert_moved", address=key)
     if change.is_unchecked and change.event not in BAD:
         return Reason("up_unchecked", **{kind: key})
     return Reason(_TITLES[change.event], **{kind: key})
 
 
-def _status_sentences(change: StatusChange) -> Iterator[Reason]:
+def status_sentences(change: StatusChange) -> Iterator[Reason]:
     """The sentences of an alert about the present status."""
     kind, key = change.subject
     status = change.status

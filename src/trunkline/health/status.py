@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Sequence
-from dataclasses import dataclass, replace
+from dataclasses import dataclass, field, replace
 from enum import IntEnum, StrEnum
 
 from trunkline.health.by_line import ByLine, for_all_clients, for_client, main_lines
@@ -63,6 +63,8 @@ class Status:
     """If a server is held out: for each of HELD_RANKS, the status if servers up to that rank count as up."""
     responding: Status | None = None
     """For an address whose checks fail with an HTTP response: its status if those checks passed."""
+    awaits_result: bool = field(default=False, compare=False)
+    """Whether an address is not down, and one of its monitors has had no result yet."""
 
     def tolerating(self, rank: Rank) -> Status:
         """The status if servers of this rank or a better one count as up."""

@@ -70,7 +70,7 @@ class _Effect(NamedTuple):
 def is_failing(name: str, state: EngineState) -> bool:
     """Whether an address is in use, and the checks find it down at least for one line, record type or IP address."""
     status = state.current.addresses.get(name)
-    return status is not None and status.health is not Health.OK and _fails(status) and _is_in_use(name, state.config)
+    return status is not None and status.health is not Health.OK and _fails(status) and is_in_use(name, state.config)
 
 
 def is_kept(name: str, state: EngineState) -> bool:
@@ -155,7 +155,8 @@ def _fails(status: Status) -> bool:
     return status.health is Health.EXCEPTIONAL or bool(is_down_for_line or status.down_ips or status.types)
 
 
-def _is_in_use(address: str, config: Config) -> bool:
+def is_in_use(address: str, config: Config) -> bool:
+    """Whether an address is enabled, and in a pool of some name."""
     pools = config.pools_of_address.get(address, ())
     return config.addresses[address].enabled and any(pool in config.domains_of_pool for pool in pools)
 

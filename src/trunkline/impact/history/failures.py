@@ -84,6 +84,7 @@ class Failure:
     `failed_percent`  the share of failed checks; 0 unless only some have failed. It is that at `failing_locations` of
                       all `locations`; both are 0 in records of earlier releases
     `clock_step`      the seconds by which the clock was set meanwhile. All times but `logged_at` have moved with it
+    `is_continued`    whether the machine had failed already, and an edit has given it this address or brought it back
     """
 
     incident: str
@@ -104,6 +105,7 @@ class Failure:
     logged_at: float | None = None
     failing_locations: int = 0
     locations: int = 0
+    is_continued: bool = False
 
     @property
     def id(self) -> FailureId:

@@ -15,10 +15,11 @@ from trunkline.documents.config import Config, Key, affected_domains, difference
 from trunkline.documents.copy_on_write import changed_keys
 from trunkline.documents.kind_names import ACCESS_DOMAIN_TYPES
 from trunkline.documents.pool import Address, Pool
+from trunkline.health.dead_endpoints import DeadEndpoints
 from trunkline.health.status import Rank, Status
 from trunkline.impact.analyses import dead_ends_of
 from trunkline.impact.dead_ends import DeadEnds
-from trunkline.impact.history.exposure import Exposure, is_failing, is_kept, unserved_users
+from trunkline.impact.history.exposure import Exposure, is_failing, is_in_use, is_kept, unserved_users
 from trunkline.impact.name_counts import names_of
 from trunkline.snapshot.state import EngineState
 
@@ -27,11 +28,12 @@ V = TypeVar("V")
 
 class Difference(NamedTuple):
     """The `addresses` that fail or have failed until now, with another status. The `names` whose users may have lost or
-    regained their service, and those of their users who are `unserved` now."""
+    regained their service, and those of their users who are `unserved` now. For `new_suspects`, see DeadEndpoints."""
 
     addresses: Collection[str]
     names: frozenset[str]
     unserved: Sequence[Exposure]
+    new_suspects: Collection[str]
 
 
 @dataclass(eq=False, slots=True)
@@ -45,6 +47,7 @@ class Follower:
     def __init__(self) -> None:
         self.state: EngineState | None = None
         self.failing: dict[str, Status] = {}
+        self.dead = DeadEndpoints(is_in_use)
         self._kept: dict[str, Status] = {}
         """The failing addresses that may still be in answers."""
         self._dead_ends = DeadEnds()
@@ -55,12 +58,14 @@ class Follower:
         """The users who have no service now because of this object."""
         return [unserved.exposure for unserved in self._of_cause.get(cause, ())]
 
-    def take(self, state: EngineState) -> Difference:
+    def take(self, state: EngineState, at: float) -> Difference:
         """Compares the next state with the last one."""
         before = self.state or EngineState.empty(state.table)
         self.state = state
         config = state.config
-        addresses = [name for name in sorted(_changed_addresses(before, state)) if self._note_status(name, state)]
+        changed = sorted(_changed_addresses(before, state))
+        new_suspects = self.dead.take(config, state.current.addresses, changed, at)
+        addresses = [name for name in changed if self._note_status(name, state)]
         pools = {pool for name in addresses for pool in config.pools_of_address.get(name, ())}
         keys = _changed(before.compiled.choices, state.compiled.choices)
         keys.update(key for pool in pools for key in config.domains_of_pool.get(pool, ()))
@@ -75,7 +80,7 @@ class Follower:
         unserved = unserved_users(state, enabled, self._kept, self._dead_ends)
         self._forget(names)
         self._remember(unserved)
-        return Difference(addresses, names, unserved)
+        return Difference(addresses, names, unserved, new_suspects)
 
     def _note_status(self, name: str, state: EngineState) -> bool:
         """Returns whether the address fails, or has failed until now."""

@@ -6,6 +6,8 @@ continues a recent one:
 - that incident still lasts, and has all servers of the episode. The failure has spread or returned; or
 - the same users have lost the same servers in it.
 
+A failure that an edit has only interrupted or renamed stays in its episode.
+
 Locations report one after the other, so this is decided again whenever an episode grows.
 """
 
@@ -84,6 +86,8 @@ class Incidents:
         self._of_cause: dict[Key, dict[FailureId, None]] = {}
         self._last: dict[Key, Failure] = {}
         self._lasting: dict[Key, dict[FailureId, Failure]] = {}
+        self._of_endpoint: dict[str, _Episode] = {}
+        """The episode of the newest failure at each endpoint."""
         self._grown: dict[_Episode, None] = {}
         self._unpublished: dict[str, None] = {}
         self._changed: dict[FailureId, Failure] = {}
@@ -129,11 +133,16 @@ class Incidents:
 
     def add(self, failure: Failure, recent_seconds: float) -> Failure:
         """Adds a new failure, and gives it its incident. It may continue one that has changed that recently."""
-        episode = self._episode_within(failure) or self._episode_at(failure.began)
+        episode = self._episode_continued_by(failure) or self._episode_within(failure)
+        episode = episode or self._episode_at(failure.began)
         episode = episode or self._new_episode(failure, recent_seconds)
         if failure.revision:
             episode.earlier = ()
         return self._join(episode, failure)
+
+    def note_endpoint(self, failure: Failure, endpoint: str) -> None:
+        """Notes that the address of a failure has got this endpoint, and still fails."""
+        self._of_endpoint.setdefault(endpoint, self._episode_of[failure.id])
 
     def expect(self, ids: Iterable[str]) -> None:
         """Sets the order of the incidents that `add_to` is about to get."""
@@ -178,6 +187,8 @@ class Incidents:
                 episode.earlier = ()
                 self._leave(episode)
                 del self._episodes[episode.id]
+                if self._of_endpoint.get(failure.endpoint) is episode:
+                    del self._of_endpoint[failure.endpoint]
 
     def mark_as_changed(self, failure: Failure) -> None:
         """Makes `pop_changed` return the failure, unless it has hurt nobody."""
@@ -215,6 +226,10 @@ class Incidents:
     def _lasts(self, incident: str) -> bool:
         return any(episode.lasting for episode in reversed(self._of_incident.get(incident, ())))
 
+    def _episode_continued_by(self, failure: Failure) -> _Episode | None:
+        episode = self._of_endpoint.get(failure.endpoint) if failure.is_continued else None
+        return episode if episode and episode.failures else None
+
     def _episode_within(self, failure: Failure) -> _Episode | None:
         """The episode of a server's last failure, if its checks have kept failing now and then ever since."""
         last = self._last.get(failure.cause)
@@ -250,7 +265,9 @@ class Incidents:
         self._episode_of[failure.id] = episode
         self._of_cause.setdefault(failure.cause, {})[failure.id] = None
         self._last[failure.cause] = failure
-        episode.causes.add(failure.cause)
+        self._of_endpoint[failure.endpoint] = episode
+        if not (failure.is_continued and episode.causes):
+            episode.causes.add(failure.cause)
         self._grown[episode] = None
         return self.store(failure)
 

@@ -114,9 +114,21 @@ class Incident:
         last = {failure.cause: failure for failure in self.failures if failure.failed_percent}
         return max(last.values(), key=lambda failure: failure.failed_percent, default=None)
 
+    def under_present_names(self, config: Config) -> Incident:
+        """The incident without the former names of its machines, which would read like further servers."""
+        edited = {failure.endpoint for failure in self.failures if failure.is_continued}
+        if not edited:
+            return self
+        named = {failure.endpoint for failure in self.failures if failure.cause in config.documents} & edited
+
+        def is_shown(failure: Failure) -> bool:
+            return failure.cause in config.documents if failure.endpoint in named else not failure.is_continued
+
+        return Incident(list(filter(is_shown, self.failures)) or self.failures)
+
     def cause(self, config: Config) -> SharedCause:
         """What the failures share."""
-        shared = self._shared_by(config)
+        shared = self.under_present_names(config)._shared_by(config)
         if self.revision is None:
             return shared
         return SharedCause("revision", Reason("after_revision", cause=shared.reason, revision=self.revision))

@@ -113,6 +113,8 @@ class IncidentNews:
         is_one_failure = incident.failures == 1 and len(failures) == len(lengths) == 1
         if is_one_failure and incident.ended and len(incident.server_causes) == 1:  # as in the server's incident
             lengths = [incident.ended.high - incident.began.high]
+        elif is_one_failure and failures[0].is_continued:
+            lengths[0] += failures[0].began.high - incident.began.high
         return UserNews(incident, lasted=duration(lengths[0]) if is_one_failure else None)
 
     def _headline(self, affected: Sequence[Exposure | Interruption], *, is_in_doubt: bool) -> Reason:

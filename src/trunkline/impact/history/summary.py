@@ -53,7 +53,8 @@ def described(incident: Incident, gaps: Iterable[ReportGap], now: float, naming:
     if not interruptions:
         return None
     expiry = last_end([period.expiry for period in interruptions])
-    repeats = max(Counter(failure.cause for failure in failures).values())
+    repeats = max(Counter(failure.cause for failure in failures if not failure.is_continued).values(), default=1)
+    renamed = incident.under_present_names(naming.config)
     shown = naming.shown(frozenset(period.names for period in interruptions))
     timelines = _timelines(interruptions, now)
     partial = incident.worst_partial_failure
@@ -72,9 +73,9 @@ def described(incident: Incident, gaps: Iterable[ReportGap], now: float, naming:
         summary_reason=summary,
         names=shown.names,
         name_count=shown.total,
-        causes=_causes(failures),
-        server_causes=_server_causes(incident, naming.config),
-        cause_count=len(incident.objects),
+        causes=_causes(renamed.failures),
+        server_causes=_server_causes(renamed, naming.config),
+        cause_count=len(renamed.objects),
         failures=repeats,
         began=incident.began,
         detected=incident.detected,

@@ -16,6 +16,7 @@ from typing import NamedTuple
 from trunkline.documents.config import Config, Key
 from trunkline.documents.kind_names import ACCESS_DOMAIN_TYPES
 from trunkline.health.availability import NO_ENABLED_ADDRESS
+from trunkline.health.counting import DELIVERY_TIME
 from trunkline.impact.history.exposure import (
     Audience,
     Exposure,
@@ -68,7 +69,7 @@ class _Step:
         self.at = at
         self.began = began
         self.known = known
-        self.addresses, self.names, self.unserved = difference
+        self.addresses, self.names, self.unserved, _ = difference
         self.returned: defaultdict[tuple[Key, str], set[frozenset[str]]] = defaultdict(set)
         """For a server that has recovered and an incident: the names whose outage has ended."""
         self.reviewed: dict[FailureId, None] = {}
@@ -108,6 +109,8 @@ class IncidentTracker:
         """For addresses that still fail in part: when they were last found up again for a line."""
         self._failovers_of_type: dict[str, dict[tuple[str, str], Interruption]] = {}
         """For names with several record types: the last failover of each type and line."""
+        self._awaited: set[str] = set()
+        """The addresses on dead machines that count as up only because a check has had no result yet."""
         self._changes: deque[_Change] = deque(maxlen=MAX_REVISIONS)
         self._stop = Bounds(0.0, 0.0)
         """The last time in which the node did not run."""
@@ -115,16 +118,18 @@ class IncidentTracker:
     def take(self, state: EngineState, at: float, onset_of: Callable[[str], Onset]) -> None:
         """Records what has changed since the last state. `onset_of` tells when the failure of an address began."""
         before = self._follower.state
-        difference = self._follower.take(state)
+        difference = self._follower.take(state, at)
         known = before.current.addresses if before else {}
         failing = self._follower.failing
         changed = {name: failing[name] for name in difference.addresses if name in failing}
         worse = {name: status for name, status in changed.items() if is_worse(known.get(name), status)}
+        worse |= {name: failing[name] for name in difference.new_suspects if name in failing}
         if before is None:  # a failure that an earlier process has recorded merely continues
             worse = {name: status for name, status in worse.items() if not self.incidents.lasting_of(("address", name))}
         elif before.config.revision != state.config.revision:
             self._changes.append(_Change(at, before.config.revision + 1, state.config.revision))
-        step = _Step(state, known, difference, at, {("address", name): onset_of(name) for name in worse})
+        began = {("address", name): self._since_edit(name, onset_of(name)) for name in worse}
+        step = _Step(state, known, difference, at, began)
         if before is None:
             step.reviewed = dict.fromkeys(failure.id for failure in self.incidents.lasting())
         step.reviewed |= dict.fromkeys(sorted({id for name in step.names for id in self._suffering.pop(name, ())}))
@@ -143,7 +148,9 @@ class IncidentTracker:
         self._begin_interruptions(self._end_interruptions(step), step)
         self._note_returns(step)
         self._note_lines_up_again(step)
-        causes = [*(("address", name) for name in step.addresses), *(cause for cause, _ in step.reviewed)]
+        self._note_moves(state.config)
+        addresses = [*step.addresses, *self._follow_awaited(state)]
+        causes = [*(("address", name) for name in addresses), *(cause for cause, _ in step.reviewed)]
         self._end_failures(dict.fromkeys(causes), state.config, at, known)
         self.incidents.publish()
         if len(self.incidents) - self.incidents.lasting_count > MAX_FAILURES:
@@ -225,6 +232,24 @@ class IncidentTracker:
         self.returns = {cause: back for cause, back in self.returns.items() if incidents.last_failure(cause)}
         failures = (failure for incident in incidents.all() for failure in incident.failures)
         self._names = {period.names: period.names for failure in failures for period in failure.interruptions}
+
+    def _since_edit(self, address: str, onset: Onset) -> Onset:
+        """A machine that was dead already can have hurt the users of this address from the edit on."""
+        suspicion = self._follower.dead.suspects.get(address)
+        if suspicion is None:
+            return onset
+        return onset._replace(began=Bounds(suspicion.since, max(suspicion.since, onset.began.high)))
+
+    def _note_moves(self, config: Config) -> None:
+        for name in self._follower.dead.moved:
+            for failure in self.incidents.lasting_of(("address", name)):
+                self.incidents.note_endpoint(failure, config.addresses[name].endpoint)
+
+    def _follow_awaited(self, state: EngineState) -> list[str]:
+        """Returns the addresses that no longer wait for a result."""
+        before = self._awaited
+        self._awaited = {name for name in self._follower.dead.suspects if state.current.addresses[name].awaits_result}
+        return sorted(before - self._awaited)
 
     def _add_failovers(self, caught: Iterable[Exposure], step: _Step) -> None:
         """Records the users who have got another answer. Those who still have no service are recorded as that."""
@@ -390,7 +415,7 @@ class IncidentTracker:
         kind, name = failure.cause
         status = self._follower.failing.get(name) if kind == "address" else None
         if status is None:
-            return False
+            return kind == "address" and name in self._awaited
         if failure.parts:
             return any(fails_in(status, part) for part in failure.parts)
         last = self.incidents.last_failure(failure.cause) or failure
@@ -407,7 +432,8 @@ class IncidentTracker:
         reason = status.reason if status else NO_ENABLED_ADDRESS
         lines = cut_lines(status) if status and not onset.is_widespread else ()
         last = self.incidents.last_failure(cause)
-        if last and not last.ended and began.low <= last.detected:
+        is_continued = is_checked and name in self._follower.dead.suspects
+        if last and not last.ended and (is_continued or began.low <= last.detected):
             parts = last.parts and last.parts | parts
             last = last.as_partial(onset) if onset.failed_percent else last
             return self.incidents.store(replace(last, reason=reason, parts=parts, lines=lines))
@@ -423,10 +449,11 @@ class IncidentTracker:
             endpoint=config.addresses[name].endpoint if status else "",
             lines=lines,
             is_checked=is_checked,
-            revision=self._revision_before(cause, began, config, is_checked=is_checked),
+            revision=0 if is_continued else self._revision_before(cause, began, config, is_checked=is_checked),
             failed_percent=onset.failed_percent,
             failing_locations=onset.failing_locations,
             locations=onset.locations,
+            is_continued=is_continued,
         )
         return self.incidents.add(failure, config.settings.alerts.flapping_seconds)
 
@@ -437,7 +464,7 @@ class IncidentTracker:
 
     def _revision_before(self, cause: Key, began: Bounds, config: Config, *, is_checked: bool) -> int:
         """The revision that may have caused a failure; 0 if there is none. What checks find, only a change of the
-        address or its monitors can have caused."""
+        address or its monitors can have caused, and none that came after the first failed check."""
         revision = config.revision
         if is_checked:
             monitors = (("monitor", reference.monitor) for reference in config.addresses[cause[1]].monitors)
@@ -446,7 +473,7 @@ class IncidentTracker:
             if change.at < began.low:
                 break
             if change.first <= revision <= change.last:
-                return revision
+                return revision if change.at <= began.high + DELIVERY_TIME else 0
         return 0
 
     def _add(self, failure: Failure, *interruptions: Interruption) -> None:

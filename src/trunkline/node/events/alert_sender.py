@@ -15,7 +15,8 @@ from typing import Protocol
 from trunkline.alerts.channels import title_of, url_of
 from trunkline.alerts.compose import NODE
 from trunkline.alerts.gate import Gate
-from trunkline.alerts.grouping import Addressed, Grouping
+from trunkline.alerts.grouping import Grouping
+from trunkline.alerts.kept import Addressed
 from trunkline.alerts.text import Alert
 from trunkline.documents.config import Config
 from trunkline.documents.contact_group import BAD, ContactGroup
@@ -62,7 +63,7 @@ class AlertSender:
     node that has sent a failure also sends its end, because the next sender may never have seen the failure.
 
     `last` is the time up to which this node has sent all its alerts. `console_url` is the URL of this node's
-    console, if it has one.
+    console, if it has one. For `as_of_now`, see `Grouping`.
     """
 
     def __init__(
@@ -72,9 +73,10 @@ class AlertSender:
         is_sender: Callable[[], bool],
         console_url: str,
         gate: Gate,
+        as_of_now: Callable[[Alert], Alert | None] = lambda end: end,
     ) -> None:
         self._gate = gate
-        self._grouping = Grouping(gate)
+        self._grouping = Grouping(gate, as_of_now)
         self._timer: asyncio.TimerHandle | None = None
         self._delivery = delivery
         self._config = config
@@ -86,6 +88,8 @@ class AlertSender:
         self.last = 0.0
         self.on_alert: Callable[[Alert], None] = lambda alert: None
         """Called with each alert as it arises."""
+        self.on_dropped: Callable[[Addressed], None] = lambda addressed: None
+        """Called with each alert that a later one has made needless."""
 
     def send(self, alerts: Iterable[Alert]) -> None:
         """Sends alerts to their contact groups."""
@@ -150,6 +154,8 @@ class AlertSender:
             self._newest_sent = max(self._newest_sent, alert.at)
             with skipped_on_error("sending an alert"):
                 self._delivery.take(replace(alert, time_zone=time_zone, console_url=console), groups)
+        for addressed in self._grouping.take_dropped():
+            self.on_dropped(addressed)
         oldest_unsent = min(self._grouping.oldest_kept, self._gate.oldest_failure)
         self.last = min(self._newest_sent, oldest_unsent - SHARED_PROBLEM_SPREAD)
         if self._timer:

@@ -42,6 +42,7 @@ OPTIONAL_FIELDS = (
     "logged_at",
     "failing_locations",
     "locations",
+    "is_continued",
 )
 """Fields of a failure that are logged as they are. Entries of earlier releases lack them."""
 

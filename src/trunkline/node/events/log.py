@@ -14,6 +14,7 @@ from typing import NamedTuple
 from trunkline.alerts.channels import title_of
 from trunkline.alerts.compose import Situation, TeamNews, alerts_for, node_alert, reminder_alert, team_alert
 from trunkline.alerts.gate import Gate
+from trunkline.alerts.kept import Addressed
 from trunkline.alerts.text import Alert
 from trunkline.documents.config import Config
 from trunkline.documents.contact_group import BAD, Event, Severity
@@ -61,6 +62,8 @@ WAKING_TIME = 1.0
 
 FROM_BACKUP = "not sent, because it is from before a restore"
 
+OVERTAKEN = "not sent, because it was no news when its message was due"
+
 
 class _Publication(NamedTuple):
     """What the alerts and incidents of one moment are made from. `state` is None if the answers have not changed."""
@@ -106,8 +109,9 @@ class EventLog:
         self._problems = problems or Problems()
         self._node = node
         self._gate = Gate()
-        self._alerts = AlertSender(delivery, config, is_sender, console_url, self._gate)
         self._statuses = StatusTracker()
+        self._alerts = AlertSender(delivery, config, is_sender, console_url, self._gate, self._as_of_now)
+        self._alerts.on_dropped = self._log_dropped
         self._left_out: set[str] = set()
         """The codes of problems for which no alert was sent."""
         self._reported: dict[str, Alert] = {}
@@ -199,6 +203,20 @@ class EventLog:
         """Called with the result of a delivery. `at` is in seconds since the epoch."""
         self._delivered.append((at, result))
         self._due.set()
+
+    def _as_of_now(self, end: Alert) -> Alert | None:
+        with skipped_on_error("bringing an alert up to date"):
+            return self._statuses.as_of_now(end, time.time())
+        return end
+
+    def _log_dropped(self, addressed: Addressed) -> None:
+        """Without a result in the log, the next process would send the alert."""
+        alert, groups = addressed
+        for group in groups:
+            channels = (channel for channel in group.channels if channel.wants(alert.event, alert.severity))
+            for title in map(title_of, channels):
+                result = DeliveryResult(alert.number, group.name, title, False, 0, OVERTAKEN, skipped=True)
+                self.delivered(result, time.time())
 
     def node_problem(self, problem: NodeProblem, exists: bool) -> None:
         """Called when a problem of this node begins or ends. Sends an alert if the problem lasts."""

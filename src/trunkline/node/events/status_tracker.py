@@ -11,11 +11,14 @@ from functools import cache
 from typing import NamedTuple, cast
 
 from trunkline.alerts.deaths import where_dead
+from trunkline.alerts.ends import as_recovered, as_withdrawn, with_present_status
+from trunkline.alerts.text import Alert
 from trunkline.documents.config import Config
 from trunkline.documents.contact_group import BAD
 from trunkline.documents.index import names_by_kind
 from trunkline.documents.pool import Address, Pool
 from trunkline.health.availability import Availability
+from trunkline.health.dead_endpoints import DeadEndpoints
 from trunkline.health.events import StatusChange, StatusRecord, Subject, SubjectKey, alert_event, in_maintenance
 from trunkline.health.status import Status
 from trunkline.health.tally import CANNOT_CHECK
@@ -42,6 +45,9 @@ class StatusTracker:
         self._availability = Availability()
         self._config = Config()
         self._held: frozenset[str] = frozenset()
+        self._dead = DeadEndpoints(lambda name, config: config.addresses[name].enabled)
+        self._awaited: Statuses = {}
+        """The last failures of the subjects that count as up only because a check has had no result yet."""
         self._not_compared: set[SubjectKey] | None = set()
         """Subjects whose earlier status is only in the log; None after the log was read."""
 
@@ -53,38 +59,76 @@ class StatusTracker:
     def take(self, update: EngineUpdate) -> tuple[Statuses, list[StatusChange]]:
         """Returns the statuses that this update changed, and the changes that can cause alerts."""
         changed = changed_since(self._availability, self._held, update)
-        edits = Edits(self._config, update.config, update.current.addresses)
+        addresses = [name for kind, name in update.reevaluated if kind == Address.kind]
+        self._dead.take(update.config, update.current.addresses, addresses, update.at)
+        edits = Edits(self._config, update.config, update.current.addresses, self._dead)
         self._config = update.config
         self._availability = update.current
         self._held = frozenset(update.held)
         for kind, name in update.reevaluated:
             if (kind, name) not in update.config.documents:
                 self.newest.pop((cast(Subject, kind), name), None)
+                self._awaited.pop((cast(Subject, kind), name), None)
         _log_statuses(changed, self.newest, update.config)
         events = []
-        for subject, status in changed.items():
+        decided = (subject for subject in self._awaited if subject not in changed and not edits.awaits_result(subject))
+        confirmed = {subject: replace(self.newest[subject], at=update.at) for subject in decided}
+        for subject, status in (changed | confirmed).items():
             if change := self._change(subject, status, edits):
                 events.append(change)
         self.newest |= changed
         return changed, events
 
     def _change(self, subject: SubjectKey, status: StatusRecord, edits: Edits) -> StatusChange | None:
-        before = edits.status_before(subject, self.newest.get(subject), status)
+        last = self._awaited.pop(subject, None) or self.newest.get(subject)
+        before = edits.status_before(subject, last, status)
         if self._not_compared is not None and (before is None or before.because == UNKNOWN.detail):
             self._not_compared.add(subject)
             return None
         kind, _ = subject
         event = alert_event(kind, before, status)
+        if before and event and event not in BAD and edits.awaits_result(subject):
+            self._awaited[subject] = before
+            return None
         if event and self._not_compared:
             self._not_compared.discard(subject)
         return _marked(StatusChange(event, subject, status, before), edits) if event else None
+
+    @property
+    def _without_edit(self) -> Edits:
+        return Edits(self._config, self._config, self._availability.addresses, self._dead)
+
+    def as_of_now(self, end: Alert, now: float) -> Alert | None:
+        """The end of an alert as it is true now. None if an edit has brought the failure back, or may have."""
+        if end.kind not in (Address.kind, Pool.kind) or not self._config.documents:
+            return end
+        kind = cast(Subject, end.kind)
+        subject = kind, end.key
+        exists = subject in self._config.documents
+        status = self.newest.get(subject)
+        if not (exists and status and status.enabled):
+            has_returned = any(self._dead.has_just_returned(endpoint, now) for endpoint in end.endpoints)
+            return None if has_returned else as_withdrawn(end, exists=exists)
+        edits = self._without_edit
+        if edits.rests_on(subject, lambda name: self._dead.is_in_doubt(name, now)):
+            return None
+        if alert_event(kind, end.change.status if end.change else status.as_well, status) in BAD:
+            return None if end.is_unchecked or edits.has_got_dead_machine(subject) else end
+        endpoint = self._config.addresses[end.key].endpoint if kind == "address" else None
+        is_moved = bool(endpoint and end.endpoints) and endpoint not in end.endpoints
+        is_moved_back = end.change is not None and end.change.is_moved and end.is_end and not is_moved
+        if end.is_withdrawal or is_moved_back:
+            is_unchecked = edits.is_unchecked_recovery(subject)
+            recovery = StatusChange(end.event, subject, status, is_unchecked=is_unchecked, is_moved=is_moved)
+            return as_recovered(end, recovery, self._config)
+        return with_present_status(end, status)
 
     def missed(self, logged: Statuses) -> list[StatusChange]:
         """The changes that happened while the node was not running.
 
         For each subject that has not been compared with the log yet, its present status is compared with `logged`.
         """
-        edits = Edits(self._config, self._config, self._availability.addresses)
+        edits = self._without_edit
         changes = []
         for subject in sorted(self._not_compared or ()):
             status = self.newest.get(subject)
@@ -104,8 +148,12 @@ class StatusTracker:
 
 
 def _marked(change: StatusChange, edits: Edits) -> StatusChange:
-    is_unchecked = change.event not in BAD and edits.is_unchecked_recovery(change.subject)
-    return replace(change, is_unchecked=True) if is_unchecked else change
+    kind, name = change.subject
+    if change.event in BAD:
+        return replace(change, follows_edit=True) if edits.has_got_dead_machine(change.subject) else change
+    if edits.is_unchecked_recovery(change.subject):
+        return replace(change, is_unchecked=True)
+    return replace(change, is_moved=True) if kind == "address" and name in edits.dead.moved else change
 
 
 def changed_since(before: Availability, held: Collection[str], update: EngineUpdate) -> Statuses:

@@ -52,6 +52,10 @@ TEXTS = {
         "[{address}][pool {pool}] was deleted or renamed, which ends its alert",
         "[{address}][地址池 {pool}] 已删除或改名，其告警随之结束",
     ),
+    "alert_moved": Text(
+        "{address} has another endpoint now, which ends its alert",
+        "{address} 已改用其他 IP 或域名，其告警随之结束",
+    ),
     "no_recovery": Text("This does not mean that it works again", "这并不表示故障已排除"),
     "unconfirmed_recovery": Text(
         "No location on {lines:, } has reached it since it failed. Other locations decide now",

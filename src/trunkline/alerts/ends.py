@@ -1,0 +1,54 @@
+"""The end of an alert waits for its message. This brings it up to date when that is sent."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+
+from trunkline.alerts.changes import addresses_of
+from trunkline.alerts.servers import sentences_of
+from trunkline.alerts.text import Alert
+from trunkline.documents.config import Config
+from trunkline.health.events import AlertReasons, StatusChange, StatusRecord, status_sentences
+from trunkline.reasons.reason import Reason
+
+
+def withdrawal_message(kind: str, key: str, *, exists: bool) -> AlertReasons:
+    """The end of the alert about an address or a pool that is disabled, or no longer exists."""
+    return AlertReasons(Reason("alert_disabled" if exists else "alert_deleted", **{kind: key}), Reason("no_recovery"))
+
+
+def as_withdrawn(end: Alert, *, exists: bool) -> Alert:
+    """The end for a subject that is now disabled or deleted. That a check has seen a server recover remains true."""
+    if end.kind == "address" and not end.is_unchecked:
+        return end
+    return replace(end, parts=()).saying(withdrawal_message(end.kind, end.key, exists=exists))
+
+
+def as_recovered(end: Alert, recovery: StatusChange, config: Config) -> Alert:
+    """The end for a subject whose edit was undone, and that does not fail."""
+    body = Reason("message", sentences=tuple(status_sentences(recovery)))
+    members = addresses_of(recovery.subject, config) if end.kind == "pool" else ()
+    return replace(end, parts=(), caused_by_addresses=tuple(members)).saying(AlertReasons(_title(recovery), body))
+
+
+def _title(recovery: StatusChange) -> Reason:
+    kind, key = recovery.subject
+    if recovery.is_unchecked:
+        return Reason("up_unchecked", **{kind: key})
+    if kind == "pool":
+        return Reason("pool_back", pool=key)
+    return Reason("alert_moved" if recovery.is_moved else "address_passes", address=key)
+
+
+def with_present_status(end: Alert, status: StatusRecord) -> Alert:
+    """A server is up as soon as most locations say so. By now the others may have found it up too."""
+    if not (end.change and end.reasons) or end.change.status == status:
+        return end
+    first, *others = status_sentences(end.change)
+    sentences: list[Reason] = []
+    for sentence in sentences_of(end.reasons.body):
+        if sentence == first:
+            sentences += status_sentences(replace(end.change, status=status))
+        elif sentence not in others:
+            sentences.append(sentence)
+    return replace(end, reasons=replace(end.reasons, body=Reason("message", sentences=tuple(sentences))))
