@@ -49,11 +49,21 @@ def line_effect(rule_name: str, reason: Reason, *, spills: bool) -> str:
     return "reduced" if replacing_steps else "normal"
 
 
+def skips_enabled_member(reason: Reason) -> bool:
+    """Whether an answer leaves out a member for another cause than that it is disabled."""
+    causes = (dict(step.parameters)["cause"] for step in _steps(reason) if step.code in SKIPPING_STEPS)
+    return any(cause.code != "disabled" for cause in causes)
+
+
 def step_codes(reason: Reason) -> Iterator[str]:
     """The codes of the reasons that a reason combines, in order, without their causes."""
+    return (step.code for step in _steps(reason))
+
+
+def _steps(reason: Reason) -> Iterator[Reason]:
     if reason.code not in ("steps", "several"):
-        yield reason.code
+        yield reason
         return
     for _, parts in reason.parameters:
         for part in parts:
-            yield from step_codes(part)
+            yield from _steps(part)

@@ -8,7 +8,7 @@ from trunkline.console.console_state import ObjectStatus
 from trunkline.console.i18n import Translator
 from trunkline.console.parts.markup import Markup, icon, join_markup, span
 from trunkline.reasons.causes import DEAD_ENDS, fails_somewhere, spares_users
-from trunkline.reasons.line_effect import line_effect, step_codes
+from trunkline.reasons.line_effect import line_effect, skips_enabled_member, step_codes
 from trunkline.reasons.reason import Reason
 from trunkline.results.logs import LoggedStatus
 from trunkline.results.status import (
@@ -150,7 +150,7 @@ def _health_state(health: str, reason: Reason) -> State:
 def changed_within_pools(row: DomainStatus) -> LineStatus | None:
     """An answer that lacks some of its usual servers, although all pools are available."""
     answers = row.answers if row.health == "ok" else ()
-    return next((answer for answer in answers if line_state(answer) in (FAILED_OVER, REDUCED)), None)
+    return next((answer for answer in answers if skips_enabled_member(answer.reason)), None)
 
 
 def _reduced_state(row: DomainStatus) -> State:
