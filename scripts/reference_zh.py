@@ -138,6 +138,7 @@ TEXTS = {
     "a name for the machine, such as mobile-1. Addresses with the same such name, or with the same endpoint, are one server, which one drain can take out. Each keeps its own health": "机器的名称，如 mobile-1。该名称相同或 endpoint 相同的地址属于同一台服务器，可以一次全部摘除；各地址的健康状态相互独立",
     "false: never used in answers, whatever its health": "false：无论健康状态如何，都不会出现在解析结果中",
     "auto: health checks decide whether it is used; manual: manual_status decides": "auto：由健康检查决定是否使用；manual：由 manual_status 决定",
+    "true: it was disabled apart from its server, so enabling the server leaves it disabled": "true：该地址是单独停用的，启用其服务器时仍保持停用",
     "used in manual mode only": "仅在 manual 模式下生效",
     "how many of its monitors must find it up": "须有多少个监控判为正常",
     "monitor reference": "监控引用",

@@ -13,7 +13,7 @@ from trunkline.api.router import JSON, V1Router
 from trunkline.control.documents.change import Change
 from trunkline.control.documents.plan import plan
 from trunkline.control.documents.undrain import undrain
-from trunkline.control.roles import OPERATORS, VIEWERS
+from trunkline.control.roles import OPERATORS, VIEWERS, Principal
 from trunkline.documents.reading.read import read_document
 from trunkline.documents.undrain import Undrain
 from trunkline.results.documents import ApplyResult, Plan
@@ -33,19 +33,19 @@ def _body_schema() -> dict[str, Any]:
     response_model=ApplyResult,
     body=_body_schema,
 )
-async def undrain_addresses(request: Writing) -> Response:
+async def undrain_addresses(request: Writing, caller: Caller) -> Response:
     """Ends the drains and forced states of the addresses. With `planned` or `series`, it cancels their planned
     maintenance instead. The status is 404 if there is nothing to end."""
-    result = await request.submit(await _read_change(request.http))
+    result = await request.submit(await _read_change(request.http, caller))
     return await respond_in_parts(result, etag=result.revision)
 
 
 @router.add("POST /plan/undrain", VIEWERS, "Plan putting addresses back", response_model=Plan, body=_body_schema)
 async def plan_undrain(request: Request, node: ThisNode, caller: Caller) -> Response:
     """Nothing is written. The ETag is the revision that the plan was compared with."""
-    result = await plan(node, await _read_change(request), caller, is_tried=wants_trial(request))
+    result = await plan(node, await _read_change(request, caller), caller, is_tried=wants_trial(request))
     return await respond_in_parts(result, etag=result.revision)
 
 
-async def _read_change(request: Request) -> Change:
-    return undrain(read_document(Undrain, await read_json(request), lambda path: ""))
+async def _read_change(request: Request, caller: Principal) -> Change:
+    return undrain(read_document(Undrain, await read_json(request), lambda path: ""), caller)

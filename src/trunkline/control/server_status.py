@@ -10,6 +10,7 @@ from functools import cache
 
 from trunkline.control.documents.servers import domains_using, pools_using
 from trunkline.documents.config import Config
+from trunkline.documents.drain_tags import given_tag
 from trunkline.documents.pool import Pool
 from trunkline.documents.servers import Server
 from trunkline.health.status import Health
@@ -109,9 +110,11 @@ def _orders(addresses: Sequence[str], config: Config) -> tuple[ServerOrder, ...]
 
 def _orders_of_address(name: str, config: Config) -> Iterator[ServerOrder]:
     if override := config.overrides.get(name):
-        yield ServerOrder(override.state, override.reason, override.by, override.since, override.expires, override.tag)
+        yield ServerOrder(
+            override.state, override.reason, override.by, override.since, override.expires, given_tag(override.tag)
+        )
         for drain in override.others:
-            yield ServerOrder("drain", drain.reason, drain.by, override.since, drain.expires, drain.tag)
+            yield ServerOrder("drain", drain.reason, drain.by, override.since, drain.expires, given_tag(drain.tag))
     if planned := config.maintenance.get(name):
         yield ServerOrder("maintenance", planned.reason, planned.by, *planned.upcoming)
     if silence := config.silences.get(name):

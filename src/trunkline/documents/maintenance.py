@@ -11,7 +11,8 @@ from zoneinfo import ZoneInfo
 from pydantic import AwareDatetime, Field, StringConstraints, model_validator
 
 from trunkline.documents.document import Document, Name
-from trunkline.documents.pool import Override
+from trunkline.documents.drain_tags import given_tag
+from trunkline.documents.pool import Drain, Override
 from trunkline.documents.reading.text_length import REASON, SHORT_TEXT
 from trunkline.documents.time_zones import find_time_zone
 from trunkline.reasons.reason import Reason
@@ -134,8 +135,11 @@ class Maintenance(Document):
 
     def has_started(self, override: Override) -> bool:
         """Whether the override has the drain of an occurrence of this series."""
-        drain = override.drain_with(None) if override.state == "drain" else None
-        return bool(self.repeat and drain and drain.expires is not None and drain.reason == self.reason)
+        return override.state == "drain" and any(map(self.is_cause_of, override.drains))
+
+    def is_cause_of(self, drain: Drain) -> bool:
+        """Whether the drain is that of an occurrence of this series."""
+        return bool(self.repeat and not given_tag(drain.tag) and drain.expires and drain.reason == self.reason)
 
     def _occurrence_at(self, starts: float) -> Occurrence:
         return Occurrence(within_calendar(starts), within_calendar(starts + self.duration))

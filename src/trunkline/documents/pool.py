@@ -47,6 +47,9 @@ class Address(TeamObject):
         "endpoint, are one server, which one drain can take out. Each keeps its own health",
     )
     enabled: bool = Field(True, description="false: never used in answers, whatever its health")
+    stays_disabled: bool = Field(
+        False, description="true: it was disabled apart from its server, so enabling the server leaves it disabled"
+    )
     mode: Literal["auto", "manual"] = Field(
         "auto", description="auto: health checks decide whether it is used; manual: manual_status decides"
     )
@@ -71,6 +74,11 @@ class Address(TeamObject):
     def shown_endpoint(self) -> str:
         """The endpoint as answers show it: with ALIAS if it is flattened."""
         return shown_endpoint(self.endpoint, is_flattened=self.flatten)
+
+    @field_validator("stays_disabled")
+    @classmethod
+    def _ends_when_enabled(cls, stays_disabled: bool, info: ValidationInfo) -> bool:
+        return stays_disabled and not info.data.get("enabled")
 
     @field_validator("flatten")
     @classmethod

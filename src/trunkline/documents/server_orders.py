@@ -3,12 +3,11 @@ holds for the addresses that it gets later too."""
 
 from __future__ import annotations
 
-from collections.abc import Container, Iterable, Iterator, Mapping, Sequence
-from functools import cache
+from collections.abc import Container, Iterable, Iterator, Sequence
 
-from trunkline.documents.config import Config, Key
+from trunkline.documents.config import Config
 from trunkline.documents.document import Document
-from trunkline.documents.kind_names import OPERATIONS
+from trunkline.documents.overlapping_drains import drains_of, with_only
 from trunkline.documents.pool import Address, Override
 from trunkline.documents.servers import Server
 from trunkline.errors import Problem
@@ -36,11 +35,14 @@ def common_orders(addresses: Sequence[str], config: Config) -> Iterator[Document
 
 
 def _common_drains(overrides: Sequence[Override]) -> Iterator[Override]:
-    tags = set.intersection(*({drain.tag for drain in override.drains} for override in overrides))
-    if tags:
+    """Different drains with one tag keep the server out too, until the shortest of them ends."""
+    lists = [drains_of(override, override.since) for override in overrides]
+    ids = set.intersection(*map(set, lists))
+    tags = set.intersection(*({id.tag for id in drains} for drains in lists)) - {id.tag for id in ids}
+    if ids or tags:
         shortest = min(overrides, key=lambda override: override.drains[0].ends)
-        drains = [drain for drain in shortest.drains if drain.tag in tags]
-        yield shortest.with_drains(drains) if shortest.others else shortest
+        drains = [drain for id, drain in drains_of(shortest, shortest.since).items() if id in ids or id.tag in tags]
+        yield from filter(None, [with_only(shortest, drains)])
 
 
 def inherited_orders(before: Config, after: Config, written: Iterable[Address]) -> tuple[list[Document], list[Problem]]:
@@ -56,6 +58,7 @@ def inherited_orders(before: Config, after: Config, written: Iterable[Address]) 
         earlier = _earlier_members(server, changed, before)
         names = [name for name in candidates if name not in earlier]
         in_use = [address for address in earlier.values() if address.name in before.servers.of(address.name).types]
+        in_use = in_use or [address for address in earlier.values() if not address.enabled]
         of_all_teams = {order.kind for order in common_orders([address.name for address in in_use], after)}
         for team in dict.fromkeys(after.addresses[name].team for name in names):
             trusted = [address.name for address in in_use if address.team in (team, None)]
@@ -85,53 +88,29 @@ def _may_have_joined(address: Address, before: Config) -> bool:
     return former is None or (former.endpoint, former.server) != (address.endpoint, address.server)
 
 
-def later_copies(keys: Iterable[Key], config: Config, revision: int) -> Iterator[Key]:
-    """The drains, maintenance and silences that addresses have taken over from these, after that revision."""
-    orders = (config.documents[key] for key in keys if key[0] in OPERATIONS)
-    for server, order in {(config.servers.of(order.name), _nameless(order)) for order in orders}:
-        for address in server.addresses:
-            other = config.of_kind(order.kind).get(address.name)
-            if other and _nameless(other) == order and config.revisions[address.kind, address.name] > revision:
-                yield other.kind, other.name
-
-
-def missed_orders(deleted: Mapping[Key, Document], former: Config, present: Config) -> dict[Key, Document | None]:
-    """The orders with which deleted addresses return, where these differ from the deleted ones. None is no order.
-
-    An address that had the same order as the others with its endpoint gets what those have now. `former` is the
-    configuration just after the deletion.
-    """
-    remaining: dict[str, list[Address]] = {}
-    for name, address in former.addresses.items():
-        if name in present.addresses and name in former.servers.of(name).types:
-            remaining.setdefault(address.endpoint, []).append(present.addresses[name])
-
-    @cache
-    def then_and_now(endpoint: str, team: str | None) -> list[dict[str, Document]]:
-        trusted = [other.name for other in remaining.get(endpoint, ()) if other.team in (team, None)]
-        return [{order.kind: order for order in common_orders(trusted, config)} for config in (former, present)]
-
-    missed: dict[Key, Document | None] = {}
-    for (_, name), document in deleted.items():
-        if isinstance(document, Address) and name not in present.addresses:
-            then, now = then_and_now(document.endpoint, document.team)
-            for kind in OPERATIONS:
-                if _effect(deleted.get((kind, name))) == _effect(then.get(kind)) != _effect(now.get(kind)):
-                    missed[kind, name] = now[kind].model_copy(update={"name": name}) if kind in now else None
-    return missed
-
-
-def orders_for_later_addresses(restored: Sequence[Document], former: Config, present: Config) -> list[Document]:
-    """Copies of the restored orders of servers, for the addresses that these have got since `former`."""
-    wanted = {(order.kind, present.servers.of(order.name)) for order in restored if order.kind in OPERATIONS}
-    addresses = [address for _, server in wanted for address in server.addresses]
-    orders, _ = inherited_orders(former, present.changed(restored, (), present.revision), addresses)
-    return [order for order in orders if (order.kind, present.servers.of(order.name)) in wanted]
+def following(
+    name: str,
+    own: Document | None,
+    old: Document | None,
+    new: Document | None,
+    now: float,
+    *,
+    only_if_had: bool = False,
+) -> Document | None:
+    """The order of the address `name`, if it changes as another's does from `old` to `new`. What was ordered for this
+    address alone stays. With `only_if_had`, it changes only if it has what the other loses."""
+    own_drains, old_drains, new_drains = (drains_of(order, now) for order in (own, old, new))
+    if isinstance(own, Override) and own_drains:
+        ended = old_drains.keys() - new_drains.keys()
+        if only_if_had and ended.isdisjoint(own_drains):
+            return own
+        drains = {id: drain for id, drain in own_drains.items() if id not in ended}
+        drains |= {id: drain for id, drain in new_drains.items() if id not in old_drains}
+        return own if drains.keys() == own_drains.keys() else with_only(own, drains.values())
+    if _effect(own) == _effect(old) != _effect(new) and (own or not only_if_had):
+        return new and new.model_copy(update={"name": name})
+    return own
 
 
 def _effect(order: Document | None) -> object:
     return order and order.model_dump(exclude={"name", "reason", "by", "since"})
-
-
-def _nameless(order: Document) -> Document:
-    return order.model_copy(update={"name": ""})

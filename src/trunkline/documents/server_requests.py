@@ -55,7 +55,10 @@ class ChangeServer(Part):
         (), max_length=MAX_ITEMS, description="each new one replaces the one of its IP version that is not listed"
     )
     share: PerCent | None = Field(None, description=SHARE)
-    enabled: StrictBool | None = Field(None, description="true enables all its addresses, false disables them")
+    enabled: StrictBool | None = Field(
+        None,
+        description="false disables all its addresses; true enables all but those that were disabled apart from it",
+    )
 
 
 class RemoveServer(Part):

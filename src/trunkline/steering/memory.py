@@ -173,6 +173,14 @@ def untied_pools(domain: AccessDomain, config: Config) -> Iterator[tuple[Pool, O
         yield from ((pool, twin) for twin in twins if _have_same_servers(pool, twin, config))
 
 
+def lists_with_other_servers(domain: AccessDomain, config: Config) -> Iterator[tuple[Owner, Owner]]:
+    """The lists of an access domain, each with a twin that would move together with it if both had the same servers."""
+    for owner in _lists([domain], config):
+        is_named = any(server.is_named for servers in _servers_by_member(owner, config).values() for server in servers)
+        twins = _twins(owner, config) if is_named else ()
+        yield from ((owner, twin) for twin in twins if not _have_same_servers(owner, twin, config))
+
+
 def _are_apart(owner: Owner, twin: Owner, config: Config) -> bool:
     ours = _servers_by_member(owner, config)
     theirs = _servers_by_member(twin, config)

@@ -137,7 +137,7 @@ def test_in_a_script_the_warning_and_the_undo_go_to_standard_error(run: Run, gtm
     forced = run("override", *SERVERS, "down", "--reason", "racks", "--json")
     assert json.loads(forced.stdout)["harm"]["confirmation"] == "3"  # with gtm.example.com, and its CNAME www
     assert "will have no working server" in forced.stderr
-    assert run("override", *SERVERS, "clear").stderr.count("to undo it") == 3
+    assert run("override", *SERVERS, "clear").stderr.count("to undo it") == 1
 
 
 def test_the_history_sums_up_a_bulk_change(run: Run, gtm: Client) -> None:

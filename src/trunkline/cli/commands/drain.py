@@ -36,6 +36,7 @@ from trunkline.cli.session import Session
 from trunkline.cli.tables import describe_other_drain
 from trunkline.client import Client
 from trunkline.client.drains import DrainPreview, preview_drain
+from trunkline.documents.drain_tags import given_tag
 from trunkline.errors import Conflict, NotReady, Problem
 from trunkline.reasons.reason import Reason, several
 from trunkline.reasons.shell import shell_word
@@ -142,7 +143,8 @@ def drain(
     replaced = {
         change.key: earlier_overrides[change.key] for change in result.documents if change.key in earlier_overrides
     }
-    for title, (noun, details) in selection.grouped(_replaced_drains(replaced, tag)):
+    present = _overrides(session.client, names) if replaced else {}
+    for title, (noun, details) in selection.grouped(_replaced_drains(replaced, present, tag)):
         print_error(f"this replaces the {noun} of {title} {details}")
     _print_drains(session, selection, tag, browser_seconds, wait=wait, is_single_address=len(names) == 1 and not pools)
 
@@ -239,7 +241,7 @@ def _print_drains(
 def _way_back(selection: Selection, tag: str | None, drains: Mapping[str, OverrideStatus]) -> str:
     """The hint for ending this drain, and no other."""
     option = f"--tag {shell_word(tag)} " if tag else ""
-    if not tag and any(drain.tag for override in drains.values() for drain in _all_of(override)):
+    if not tag and any(given_tag(drain.tag) for override in drains.values() for drain in _all_of(override)):
         option = "--untagged "
     return "to end the drain: " + hint(f"trunkline undrain {option}{selection.arguments}")
 
@@ -259,10 +261,15 @@ def _all_of(override: OverrideStatus) -> Sequence[OverrideStatus | OtherDrain]:
     return override, *override.others
 
 
-def _replaced_drains(overrides: Mapping[str, OverrideStatus], tag: str | None) -> Iterator[tuple[str, tuple[str, str]]]:
+def _replaced_drains(
+    overrides: Mapping[str, OverrideStatus], present: Mapping[str, OverrideStatus], tag: str | None
+) -> Iterator[tuple[str, tuple[str, str]]]:
     """For each address: what a drain with this tag replaces, and its details, because its author may rely on it."""
     for name, override in overrides.items():
-        earlier = next((drain for drain in _all_of(override) if drain.tag == tag or override.state == "up"), None)
+        others = [drain for drain in _all_of(present.get(name, override)) if drain.tag != tag]
+        continuing = {(drain.reason, drain.expires) for drain in others if given_tag(drain.tag) == tag}
+        alike = (drain for drain in _all_of(override) if given_tag(drain.tag) == tag or override.state == "up")
+        earlier = next((drain for drain in alike if (drain.reason, drain.expires) not in continuing), None)
         if earlier is None:
             continue
         noun = "drain" if override.state == "drain" else f"override ({override.state})"

@@ -130,7 +130,7 @@ def override(
     if action is Action.CLEAR:
         warn_of_unused("with clear", {"--for": duration})
         with confirm_harm(lambda: session.client.plan_undrain(names), yes=yes, refuse=refuse_harm) as confirmed:
-            result = _clear_overrides(session.client, names, reason, at_once=refuse_harm or is_interactive())
+            result = _clear_overrides(session.client, names, reason)
     else:
         make_plan = partial(plan_overrides, session.client, names, action.value, reason, duration)
         with confirm_harm(make_plan, yes=yes, refuse=refuse_harm) as confirmed:
@@ -138,11 +138,9 @@ def override(
     print_change(session, result, wait, confirmed=confirmed)
 
 
-def _clear_overrides(client: NodeClient, names: list[str], reason: str, *, at_once: bool) -> ApplyResult:
-    """Ends the overrides. `at_once` makes that one write, so that their harm is judged together."""
-    if at_once and len(names) > 1:
-        with suppress(NotFound):  # nothing to end, or a node without the route
-            return client.undrain(names, why=reason)
+def _clear_overrides(client: NodeClient, names: list[str], reason: str) -> ApplyResult:
+    with suppress(NotFound):  # nothing to end, or a node without the route
+        return client.undrain(names, why=reason)
     return delete_each(client, "override", names, reason)
 
 
@@ -210,6 +208,9 @@ def _set_enabled(
 
     with confirm_harm(make_plan, yes=yes, refuse=refuse) as confirmed:
         result = session.client.patch(kind, key, {"enabled": enabled}, why=reason)
+    if kind == "address" and not (enabled or result.documents) and _is_part_of_disabled_server(session.client, key):
+        with suppress(DocumentError):  # an older node does not know the field
+            result = session.client.patch(kind, key, {"stays_disabled": True}, why=reason)
     print_warnings(result)
 
     def render(result: ApplyResult) -> Output:
@@ -223,6 +224,14 @@ def _set_enabled(
             yield from _remaining_overrides(session.client, kind, key)
 
     print_change(session, result, wait, render, confirmed)
+
+
+def _is_part_of_disabled_server(client: NodeClient, address: str) -> bool:
+    try:
+        server = client.server(address)
+    except TrunklineError:  # as from a node of an earlier release
+        return False
+    return server.state == "disabled" and len(server.addresses) > 1
 
 
 def _remaining_overrides(client: NodeClient, kind: str, key: str) -> Output:

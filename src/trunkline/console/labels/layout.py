@@ -234,6 +234,11 @@ ADDRESS = Layout(
             "capacity", "Capacity", "DNS queries at one node; with spill-over, at all nodes together", unit="queries/s"
         ),
         ENABLED,
+        Field(
+            "stays_disabled",
+            "Stays disabled when its server is enabled",
+            applies=lambda values: values.get("enabled") is False,
+        ),
         REMARK,
     ),
 )

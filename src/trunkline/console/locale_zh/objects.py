@@ -162,6 +162,7 @@ WORDS = {
     "Status": "状态",
     "From health checks": "由健康检查决定",
     "Set by hand": "手动设置",
+    "Stays disabled when its server is enabled": "启用服务器时仍保持停用",
     "Status set by hand": "手动状态",
     "Ping": "Ping",
     "Port": "端口",

@@ -97,9 +97,11 @@ async def end_silence(ctx: PageContext, *addresses: str) -> ApplyResult:
 async def put_back(ctx: PageContext, *addresses: str) -> None:
     """Removes the overrides of the addresses after a preview, and of all that were drained with them on a server."""
     name, *others = await with_same_orders(ctx, addresses, OUT)
-    if others:
+    machines = await servers_of(ctx, [name, *others])
+    orders = (order for server in machines for order in server.orders if order.kind in OUT)
+    if others or any(name in order.addresses and len(order.addresses) > 1 for order in orders):
         names = [name, *others]
-        servers = [server.name for server in await servers_of(ctx, names)]
+        servers = [server.name for server in machines if others]
         subject = ctx.t("Put {name} back", name=shorten_list(servers or names))
         plan = await ctx.call(ctx.client.plan_undrain, names)
         await confirm_write(ctx, plan, ctx.client.undrain, names, subject=subject)

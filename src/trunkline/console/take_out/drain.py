@@ -25,7 +25,7 @@ from trunkline.console.previews.confirm import (
 )
 from trunkline.console.previews.harm import as_previewed, confirm_harm, draw_harm
 from trunkline.console.take_out.inputs import NO_END, draw_reason, durations, input_error, submit_on_enter
-from trunkline.console.take_out.whole_servers import own_addresses
+from trunkline.console.take_out.whole_servers import OUT, own_addresses, servers_of
 from trunkline.documents.maintenance import Maintenance
 from trunkline.documents.pool import Override
 from trunkline.documents.reading.read import read_document
@@ -177,7 +177,11 @@ class _DrainForm:
             with as_previewed(preview.plan.harm):
                 return await ctx.write(ctx.client.put, document, why=reason, expected=0)
         stored = await ctx.call(ctx.client.list, document.kind)
-        if taken_names := tuple(body["name"] for body in stored.body if body["name"] in names):
+        states = {body["name"]: body.get("state") for body in stored.body if body["name"] in names}
+        servers = await servers_of(ctx, [name for name, state in states.items() if state in OUT])
+        wider = (server for server in servers if set(server.addresses).intersection(names) - states.keys())
+        continuing = {name for server in wider for name in server.addresses if states.get(name) in OUT}
+        if taken_names := tuple(name for name in states if name not in continuing):
             code = "already_overridden" if isinstance(document, Override) else "already_planned"
             raise input_error("name", Reason(code, names=taken_names))
         documents = [document.model_copy(update={"name": name}) for name in names]

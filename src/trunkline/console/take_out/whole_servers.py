@@ -27,8 +27,12 @@ async def servers_of(ctx: PageContext, addresses: Iterable[str]) -> list[ServerS
 
 async def with_same_orders(ctx: PageContext, addresses: Sequence[str], kinds: Collection[str]) -> list[str]:
     """The addresses, and the others of their servers that were drained or silenced together with them."""
-    orders = (order for server in await servers_of(ctx, addresses) for order in server.orders if order.kind in kinds)
-    together = [name for order in orders if not set(addresses).isdisjoint(order.addresses) for name in order.addresses]
+    orders = [order for server in await servers_of(ctx, addresses) for order in server.orders if order.kind in kinds]
+    together: list[str] = []
+    for name in addresses:  # the narrowest, so that putting a part back leaves the drain of its server
+        if groups := [order.addresses for order in orders if name in order.addresses]:
+            narrowest = min(groups, key=len)
+            together += narrowest
     return list(dict.fromkeys([*addresses, *await own_addresses(ctx, together)]))
 
 

@@ -6,7 +6,8 @@ from collections.abc import Collection, Container, Iterator, Mapping, Sequence
 from itertools import count, takewhile
 
 from trunkline.control.documents.change import Change, Draft
-from trunkline.control.documents.servers import domains_using, pools_using, refusal
+from trunkline.control.documents.servers import check_share, domains_using, latest, pools_using, refusal
+from trunkline.control.documents.standby_pools import separate_standbys
 from trunkline.control.lookup import find_keys, find_server, labelled_server, line_code
 from trunkline.documents.access_domain import AccessDomain
 from trunkline.documents.config import Config
@@ -34,16 +35,25 @@ def add_server(request: AddServer, teams: Collection[str]) -> Change:
         if request.name in present.addresses or any(not teams or old.team in (None, *teams) for old in namesakes):
             raise refusal(Reason("server_exists", name=request.name))
         models = {name for text in request.beside for name in _addresses_meant(text, present, teams)}
-        pools = pools_using(models, present)
-        server = _NewServer(request, present, _by_type(request.endpoints, pools), models)
+        separated = _with_room(request, models, present)
+        config = present.changed(separated, (), present.revision) if separated else present
+        pools = pools_using(models, config)
+        server = _NewServer(request, config, _by_type(request.endpoints, pools), models)
         suitable = [pool for pool in pools if pool.type in server.endpoints]
         for missing in sorted({pool.type for pool in pools} - server.endpoints.keys() - {"domain"}):
             server.warnings.append(Reason("server_lacks_version", name=request.name, version=missing))
         changed = server.serve_lines(suitable) if request.lines else server.join(suitable)
         warnings = tuple(Problem("", "", reason) for reason in dict.fromkeys(server.warnings))
-        return Draft(put=[*server.addresses.values()], carried_over=changed, warnings=warnings)
+        return Draft(put=[*server.addresses.values()], carried_over=latest([*separated, *changed]), warnings=warnings)
 
     return Change(derive, reason=str(Reason("change_server_added", name=request.name)), covers_all=True)
+
+
+def _with_room(request: AddServer, models: set[str], config: Config) -> list[Document]:
+    """The changes with which the server comes before the standbys from other lines."""
+    types = set() if request.lines else set(map(endpoint_type, request.endpoints))
+    pools = [pool for pool in pools_using(models, config) if pool.type in types]
+    return separate_standbys(pools, models.issuperset, config)
 
 
 def _addresses_meant(text: str, config: Config, teams: Collection[str]) -> list[str]:
@@ -86,8 +96,7 @@ class _NewServer:
         after = self.config.changed([*self.addresses.values()], (), self.config.revision)
         names = {address.name for address in self.addresses.values()}
         weighted = [self._weighted(pool, names, after) for pool in joined]
-        if not any(weighted):
-            raise refusal(Reason("server_takes_no_share", name=self.request.name))
+        self.warnings += check_share(self.request.name, self.models, [*filter(None, weighted)], self.config)
         return [new or old for new, old in zip(weighted, joined, strict=True)]
 
     def _joined(self, pool: Pool) -> Pool:

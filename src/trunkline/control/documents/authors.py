@@ -4,8 +4,9 @@ from __future__ import annotations
 
 from trunkline.documents.config import Config
 from trunkline.documents.document import Document
+from trunkline.documents.drain_tags import given_tag
 from trunkline.documents.maintenance import Maintenance
-from trunkline.documents.pool import Override
+from trunkline.documents.pool import Drain, Override
 from trunkline.documents.silence import Silence
 from trunkline.errors import DocumentError, Problem
 from trunkline.reasons.reason import Reason
@@ -49,8 +50,9 @@ def _override_with_author(override: Override, stored: Override | None, author: s
     since = override.since if override.expires is None else 0  # 0: not set yet
     if stored and stored.state == override.state:
         since = since or stored.since
-        if (stored.reason, stored.expires, stored.tag) == (override.reason, override.expires, override.tag):
-            author = stored.by or author
+        orders: list[Override | Drain] = [stored, *stored.others]
+        authors = {(order.reason, order.expires, given_tag(order.tag)): order.by for order in orders}
+        author = authors.get((override.reason, override.expires, given_tag(override.tag))) or author
     elif stored and stored.since == since:  # the client has read the override, and writes it back with another state
         since = 0
     return override.model_copy(update={"by": author, "since": since or now})

@@ -3,15 +3,16 @@
 from __future__ import annotations
 
 import time
-from collections.abc import Iterable, Sequence
+from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, replace
 
 from trunkline.alerts.channels import channel_problems, with_apprise_urls
 from trunkline.control.documents.authors import with_author
 from trunkline.control.documents.change import Change, Draft
-from trunkline.control.documents.former_endpoints import warn_of_former_endpoints
 from trunkline.control.documents.former_names import warn_of_former_names
 from trunkline.control.documents.new_problems import find_new_problems
+from trunkline.control.documents.server_comparison import compare_servers
+from trunkline.control.documents.servers import listing
 from trunkline.control.roles import Principal
 from trunkline.control.teams.handover import warn_of_handovers
 from trunkline.control.teams.losses import warn_of_losses
@@ -21,6 +22,7 @@ from trunkline.documents.config import Config, Key
 from trunkline.documents.contact_group import ContactGroup
 from trunkline.documents.document import Document
 from trunkline.documents.kind_names import OPERATIONS
+from trunkline.documents.overlapping_drains import with_room_for
 from trunkline.documents.pool import Address, Override
 from trunkline.documents.role import Role
 from trunkline.documents.secrets import ignoring_new_secrets, without_secrets
@@ -59,6 +61,8 @@ def prepare(
     """
     change.expected.require_of_store(present)
     draft = _with_authors(change.derive(present), present, principal)
+    is_for_all_names = change.covers_all and not (draft.as_sent or draft.warnings)  # or else it says what it leaves
+    draft = _without_unreadable_marks(draft, cluster)
     draft = _with_orders_of_servers(_with_apprise_urls(draft), present)
     if principal.role is Role.VIEWER:
         draft = _without_guesses(draft, present)
@@ -92,7 +96,7 @@ def prepare(
     warnings = [*draft.warnings, *warn_of_handovers(present, after, changed_keys)]
     if not (draft.is_renaming or change.revision_only):
         warnings += warn_of_losses(present, after, changed_keys, principal.teams)
-        warnings += warn_of_former_endpoints(present, after, changed_keys)
+        warnings += compare_servers(present, after, changed_keys, is_for_all_names=is_for_all_names)
         warnings += warn_of_fewer_partners(present, after)
         warnings += warn_of_former_names(present, after, draft.deleted)
     return _with_active_members(PreparedChange(present, after, replace(draft, warnings=tuple(warnings)), changed_keys))
@@ -143,15 +147,18 @@ def _with_authors(draft: Draft, present: Config, principal: Principal) -> Draft:
     now = time.time()
     put = [with_author(document, present, by=principal.name, at=now) for document in draft.put]
     if draft.as_sent:  # an undo restores an override as a whole
-        put = [_beside_other_drains(document, present, now) for document in put]
+        # An override with a start time is no new order: it has been read from the node, and edited or exported.
+        orders = [document for document in draft.put if type(document) is Override and not document.since]
+        stored = {**present.overrides, **with_room_for(orders, present, now)}
+        put = [_beside_other_drains(document, stored, now) for document in put]
     return replace(draft, put=put)
 
 
-def _beside_other_drains(document: Document, present: Config, now: float) -> Document:
+def _beside_other_drains(document: Document, stored: Mapping[str, Override], now: float) -> Document:
     if type(document) is not Override:
         return document
     signed = tuple(drain.model_copy(update={"by": document.by}) for drain in document.others)
-    return document.model_copy(update={"others": signed}).beside(present.overrides.get(document.name), now)
+    return document.model_copy(update={"others": signed}).beside(stored.get(document.name), now)
 
 
 def _with_orders_of_servers(draft: Draft, present: Config) -> Draft:
@@ -165,6 +172,17 @@ def _with_orders_of_servers(draft: Draft, present: Config) -> Draft:
     deleted = set(draft.deleted)
     carried_over = [*draft.carried_over, *(order for order in orders if key_of(order) not in deleted)]
     return replace(draft, carried_over=carried_over, warnings=(*draft.warnings, *warnings))
+
+
+def _without_unreadable_marks(draft: Draft, cluster: Cluster) -> Draft:
+    """A server can be disabled although an older node does not know the field `stays_disabled`."""
+    marked = {key_of(new): new for new in draft.carried_over if type(new) is Address and new.stays_disabled}
+    if not (marked and cluster.unreadable_by_others(marked.values())):
+        return draft
+    unmarked = {key: address.model_copy(update={"stays_disabled": False}) for key, address in marked.items()}
+    carried_over = [unmarked.get(key_of(document), document) for document in draft.carried_over]
+    warning = Problem("", "", listing("disabled_part_forgotten", [name for _, name in marked]))
+    return replace(draft, carried_over=carried_over, warnings=(*draft.warnings, warning))
 
 
 def _with_apprise_urls(draft: Draft) -> Draft:

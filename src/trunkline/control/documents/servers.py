@@ -2,9 +2,10 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection, Iterable, Iterator, Mapping
+from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 
 from trunkline.control.documents.change import Change, Draft
+from trunkline.control.documents.standby_pools import first_pools, separate_standbys
 from trunkline.control.lookup import find_server
 from trunkline.control.other_ways import MAX_NAMED_RECORDS, records_with
 from trunkline.documents.access_domain import AccessDomain
@@ -22,6 +23,8 @@ from trunkline.errors import DocumentError, Problem
 from trunkline.policies import find_policy
 from trunkline.reasons.reason import Reason
 
+MAX_NAMED = 3
+
 
 def change_server(request: ChangeServer, teams: Collection[str]) -> Change:
     """The addresses keep their names, and so their drains and maintenance."""
@@ -29,13 +32,20 @@ def change_server(request: ChangeServer, teams: Collection[str]) -> Change:
     def derive(present: Config) -> Draft:
         server = find_server(present, request.name, teams)
         moves = _new_endpoints(request, server, present)
-        changed: list[Document] = [_changed(address, moves, enabled=request.enabled) for address in server.addresses]
+        addresses = [moved(address, moves) for address in _switched(server, enabled=request.enabled)]
+        changed: list[Document] = [*addresses]
+        warnings = [*_warn_of_records(moves, present)]
+        if request.enabled and (left := [address.name for address in addresses if not address.enabled]):
+            warnings.append(Problem("", "", listing("part_stays_disabled", left, name=server.name)))
         if request.share:
-            lists = list(_lists_with_share(server, request.share, present))
-            if not lists:
-                raise refusal(Reason("server_takes_no_share", name=server.name))
-            changed += lists
-        return Draft(carried_over=changed, warnings=tuple(_warn_of_records(moves, present)))
+            names = {address.name for address in server.addresses}
+            pools = pools_using(names, present)
+            separated = separate_standbys(pools, lambda own: bool(own & names and own - names), present)
+            config = present.changed(separated, (), present.revision)
+            lists = list(_lists_with_share(names, request.share, config))
+            warnings += (Problem("", "", reason) for reason in check_share(server.name, names, lists, config))
+            changed += latest([*separated, *lists])
+        return Draft(carried_over=changed, warnings=tuple(warnings))
 
     return Change(derive, reason=str(Reason("change_server_changed", name=request.name)), covers_all=True)
 
@@ -43,34 +53,75 @@ def change_server(request: ChangeServer, teams: Collection[str]) -> Change:
 def _new_endpoints(request: ChangeServer, server: Server, config: Config) -> dict[str, str]:
     """The new endpoint for each that is replaced."""
     owners = {address.endpoint: address.name for address in config.addresses.values()}
+    names = {address.name for address in server.addresses}
     present = {address.endpoint for address in server.addresses}
+    pools = (pool.name for pool in pools_using(names, config))
+    domains = {domain.settings: domain for domain in domains_using(pools, config)}.values()
+    answered_together = [{address.endpoint for address in config.addresses_of([domain])} for domain in domains]
     moves: dict[str, str] = {}
-    for new in sorted(set(request.endpoints) - present):
-        if new in owners:
-            raise refusal(Reason("endpoint_of_other_server", endpoint=new, name=config.servers.of(owners[new]).name))
+    for new in sorted(set(request.endpoints), key=lambda endpoint: (endpoint in present, endpoint)):
         replaceable = present - {*request.endpoints, *moves}
         candidates = sorted(old for old in replaceable if endpoint_type(old) == endpoint_type(new))
-        if not candidates:
+        beside = [old for old in candidates if any({old, new} <= endpoints for endpoints in answered_together)]
+        if new in present:  # a part of the server has moved, and the rest follows
+            is_only = sum(endpoint_type(other) == endpoint_type(new) for other in set(request.endpoints)) == 1
+            if beside or (candidates and not is_only):
+                raise refusal(Reason("endpoints_not_listed", name=server.name, names=tuple(candidates)))
+        elif new in owners and (beside or (server.is_named and config.servers.of(owners[new]).is_named)):
+            raise refusal(Reason("endpoint_of_other_server", endpoint=new, name=config.servers.of(owners[new]).name))
+        elif not candidates:
             raise refusal(Reason("no_endpoint_to_replace", name=server.name, endpoint=new))
-        if len(candidates) > 1:
+        elif len(candidates) > 1:
             raise refusal(Reason("several_endpoints_to_replace", endpoint=new, names=tuple(candidates)))
-        moves[candidates[0]] = new
+        moves |= dict.fromkeys(candidates, new)
     return moves
 
 
-def _changed(address: Address, moves: Mapping[str, str], *, enabled: bool | None) -> Address:
+def _switched(server: Server, *, enabled: bool | None) -> Iterator[Address]:
+    """Enabling a server takes back its disabling: the addresses that were disabled before stay so."""
+    is_disabled = not any(address.enabled for address in server.addresses)
+    has_unmarked = any(not (address.enabled or address.stays_disabled) for address in server.addresses)
+    for address in server.addresses:
+        if enabled:
+            stays = address.stays_disabled and has_unmarked
+            yield address.model_copy(update={"enabled": not stays, "stays_disabled": False})
+        elif enabled is None or is_disabled:
+            yield address
+        else:
+            yield address.model_copy(update={"enabled": False, "stays_disabled": not address.enabled})
+
+
+def moved(address: Address, moves: Mapping[str, str]) -> Address:
+    """The address with the new endpoint for each old one, also in its checks."""
     monitors = tuple(
         ref.model_copy(update={"endpoint": moves[ref.endpoint]}) if ref.endpoint and ref.endpoint in moves else ref
         for ref in address.monitors
     )
     endpoint = moves.get(address.endpoint, address.endpoint)
-    is_enabled = address.enabled if enabled is None else enabled
-    return address.model_copy(update={"endpoint": endpoint, "monitors": monitors, "enabled": is_enabled})
+    return address.model_copy(update={"endpoint": endpoint, "monitors": monitors})
 
 
-def _lists_with_share(server: Server, per_cent: int, config: Config) -> Iterator[Document]:
+def check_share(server: str, addresses: Collection[str], lists: Sequence[Document], config: Config) -> Iterator[Reason]:
+    """Names the pools of these addresses whose users the server should share, and does not. `lists` are the pools and
+    access domains in which it has its share. Raises DocumentError if there are none."""
+    weighted = {(document.kind, document.key) for document in lists}
+    pools = {pool.name: pool for pool in pools_using(addresses, config)}
+    dividing = {name for kind, name in weighted if kind == Pool.kind}
+    firsts = {name: min(pool.addresses, key=lambda ref: ref.serial).address for name, pool in pools.items()}
+    led = {name for name, first in firsts.items() if first in addresses}
+    left: set[str] = set()
+    for domain in domains_using(pools, config):
+        used = pools.keys() & domain.settings.pool_names
+        if (domain.kind, domain.key) not in weighted:
+            left |= led & first_pools(domain) - dividing if used & dividing else used
+    if not lists:
+        raise refusal(Reason("server_takes_no_share", name=server))
+    if left:
+        yield listing("pools_take_no_share", left, name=server)
+
+
+def _lists_with_share(names: Collection[str], per_cent: int, config: Config) -> Iterator[Document]:
     """The pools that the server shares with others, and the access domains that weigh pools with only this server."""
-    names = {address.name for address in server.addresses}
     pools = pools_using(names, config)
     yield from filter(None, (pool_with_share(pool, names, per_cent, config) for pool in pools))
     own_pools = {pool.name for pool in pools if all(ref.address in names for ref in pool.addresses)}
@@ -86,24 +137,30 @@ def remove_server(request: RemoveServer, teams: Collection[str]) -> Change:
     def derive(present: Config) -> Draft:
         server = find_server(present, request.name, teams)
         names = {address.name for address in server.addresses}
-        pools = [
-            pool.model_copy(update={"addresses": tuple(ref for ref in pool.addresses if ref.address not in names)})
-            for pool in pools_using(names, present)
-        ]
-        emptied = {pool.name for pool in pools if not pool.addresses}
-        domains = [
-            domain.model_copy(update={"pools": tuple(ref for ref in domain.pools if ref.pool not in emptied)})
-            for domain in domains_using(emptied, present)
-        ]
-        if keys := [domain.key for domain in domains if not domain.pools]:
-            raise refusal(Reason("last_server", name=server.name, domain=keys[0], more=len(keys) - 1 or None))
-        changed: list[Document] = [*(pool for pool in pools if pool.addresses), *domains]
-        deleted = sorted(key for key in _with_states(names, emptied) if key in present.documents)
+        changed, deleted = without_addresses(names, server.name, present)
         deleted += left_unused(present, changed, deleted)
         warnings = _warn_of_records({address.endpoint for address in server.addresses}, present)
         return Draft(carried_over=changed, deleted=deleted, warnings=tuple(warnings))
 
     return Change(derive, reason=str(Reason("change_server_removed", name=request.name)), covers_all=True)
+
+
+def without_addresses(names: Collection[str], server: str, present: Config) -> tuple[list[Document], list[Key]]:
+    """What changes and what is deleted if these addresses of a server go. Raises DocumentError."""
+    pools = [
+        pool.model_copy(update={"addresses": tuple(ref for ref in pool.addresses if ref.address not in names)})
+        for pool in pools_using(names, present)
+    ]
+    emptied = {pool.name for pool in pools if not pool.addresses}
+    domains = [
+        domain.model_copy(update={"pools": tuple(ref for ref in domain.pools if ref.pool not in emptied)})
+        for domain in domains_using(emptied, present)
+    ]
+    if keys := [domain.key for domain in domains if not domain.pools]:
+        raise refusal(Reason("last_server", name=server, domain=keys[0], more=len(keys) - 1 or None))
+    changed: list[Document] = [*(pool for pool in pools if pool.addresses), *domains]
+    deleted = sorted(key for key in _with_states(names, emptied) if key in present.documents)
+    return changed, deleted
 
 
 def _warn_of_records(endpoints: Iterable[str], config: Config) -> Iterator[Problem]:
@@ -135,6 +192,17 @@ def domains_using(pools: Iterable[str], config: Config) -> list[AccessDomain]:
     """The access domains with any of these pools, by key."""
     keys = {key for pool in pools for key in config.domains_of_pool.get(pool, ())}
     return [config.access_domains[key] for key in sorted(keys)]
+
+
+def latest(documents: Iterable[Document]) -> list[Document]:
+    """The last version of each object."""
+    return [*{(document.kind, document.key): document for document in documents}.values()]
+
+
+def listing(code: str, names: Collection[str], **parameters: str) -> Reason:
+    """A reason that has the first of the names, and counts the others."""
+    named = tuple(sorted(names)[:MAX_NAMED])
+    return Reason(code, names=named, more=len(names) - len(named) or None, **parameters)
 
 
 def refusal(reason: Reason) -> DocumentError:

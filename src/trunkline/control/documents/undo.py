@@ -12,16 +12,17 @@ from trunkline.control.documents.change import Change, Draft
 from trunkline.control.documents.prepare import key_of
 from trunkline.control.documents.rollback import config_at
 from trunkline.control.documents.submit import wait_for_unknown_revision
+from trunkline.control.documents.undo_of_copies import Restored, changes_of_copies
 from trunkline.control.teams.former_owners import FormerOwners
 from trunkline.documents.config import Config, Key
 from trunkline.documents.document import Document
 from trunkline.documents.kind_names import OPERATIONS, SECTION_OF
 from trunkline.documents.kinds import KINDS
 from trunkline.documents.maintenance import Maintenance
-from trunkline.documents.pool import Address, Drain, Override
+from trunkline.documents.overlapping_drains import drains_of, with_only
+from trunkline.documents.pool import Address, Override, Pool
 from trunkline.documents.reading.read import read_document
 from trunkline.documents.rename import RENAMABLE, RENAMED_ALONG
-from trunkline.documents.server_orders import later_copies, missed_orders, orders_for_later_addresses
 from trunkline.documents.settings import DEFAULT_SETTINGS, Settings
 from trunkline.documents.silence import Silence
 from trunkline.documents.team import NameOwners, TeamObject
@@ -35,9 +36,6 @@ from trunkline.store.document_codec import body_of, document_of
 from trunkline.store.json_object import encode
 
 Fields = Mapping[str, Any]
-
-Restored = dict[Key, Document | None]
-"""The objects after the undo, by key. None stands for an object that the undo deletes."""
 
 
 class _Versions(NamedTuple):
@@ -59,49 +57,27 @@ async def undo(node: Node, revision: Revision) -> Change:
     if not writes or writes[0].revision != revision:
         raise NotFound(Reason("not_in_history", revision=revision))
     owners = await FormerOwners.read(node.store, node.stored)
-    former = await config_at(node.documents, revision) if _deletions(writes[0]) else None
+    is_about_servers = any(change.kind in (Address.kind, Pool.kind, *OPERATIONS) for change in writes[0].changes)
+    former = await config_at(node.documents, revision) if is_about_servers else None
     derive = partial(_derive, writes[0], owners.at(revision - 1), former)
     return Change(derive, reason=str(Reason("change_undone", revision=revision)), covers_all=True)
-
-
-def _deletions(write: Write) -> list[StoredChange]:
-    """Its deletions of addresses and their orders. A write that also creates addresses counts as a rename."""
-    if any(change.kind == Address.kind and change.before is None for change in write.changes):
-        return []
-    return [change for change in write.changes if change.kind in (Address.kind, *OPERATIONS) and change.after is None]
 
 
 def _derive(write: Write, former_owners: NameOwners, former: Config | None, present: Config) -> Draft:
     configured_objects = _restore_configured_objects(write, present)
     internal_objects = _restore_renamed_internal_objects(write, present)
-    put = _differing(configured_objects.values(), present)
+    copies = changes_of_copies(configured_objects, former, present) if former else {}
+    # A restored override has no start time yet, and gets one like any that is sent.
+    for key in [key for key, copy in copies.items() if isinstance(copy, Override) and not copy.since]:
+        configured_objects[key] = copies.pop(key)
+    put = _differing((document for key, document in configured_objects.items() if key not in copies), present)
     carried_over = _differing(internal_objects.values(), present)
-    if former is not None:
-        _refuse_retired_endpoints(put, former, present)
-        gone = filter(None, (_versions(change, present).before for change in _deletions(write)))
-        missed = missed_orders({key_of(document): document for document in gone}, former, present)
-        put = [document for document in put if key_of(document) not in missed]
-        put += orders_for_later_addresses(put, former, present)
-        carried_over += filter(None, missed.values())
-    restored = configured_objects | internal_objects
+    carried_over += (copy for key, copy in copies.items() if copy and copy != present.documents.get(key))
+    restored = configured_objects | internal_objects | copies
     deleted = [key for key, document in restored.items() if document is None and key in present.documents]
-    ended = [(kind, name) for kind, name in deleted if (Address.kind, name) not in restored]
-    deleted = list(dict.fromkeys([*deleted, *later_copies(ended, present, write.revision)]))
     if not (put or carried_over or deleted):
         raise DocumentError([Problem("", "", Reason("nothing_to_undo", revision=write.revision))])
     return Draft(put=put, deleted=deleted, carried_over=carried_over, refusal=_refusal, former_owners=former_owners)
-
-
-def _refuse_retired_endpoints(restored: Iterable[Document], former: Config, present: Config) -> None:
-    """A deleted copy must not lead users to an IP address that a later write has taken from its server."""
-    in_use = {address.endpoint for address in present.addresses.values()}
-    retired = {address.endpoint: name for name, address in former.addresses.items() if address.endpoint not in in_use}
-    for address in restored:
-        if isinstance(address, Address) and address.endpoint in retired:
-            name = retired[address.endpoint]
-            revision = present.revisions.get((Address.kind, name))
-            reason = Reason("changed_later", revision=revision) if revision else Reason("deleted_later")
-            raise DocumentError([Problem(f"{Address.kind} {name}", "endpoint", reason)])
 
 
 def _differing(documents: Iterable[Document | None], present: Config) -> list[Document]:
@@ -188,13 +164,11 @@ def _restore(change: StoredChange, written_at: float, present: Config) -> Docume
         return before
     if isinstance(now, Override) and any(_has_tags(version) for version in (before, after, now)):
         return _merge_drains(_Versions(before, after, now), now, present)
-    return _merge((change.kind, change.key), _Versions(before, after, now), present)
-
-
-def _drains_of(version: Document | None) -> dict[str | None, Drain]:
-    """The drains that have not ended, by tag, and without their authors."""
-    drains = version.drains if isinstance(version, Override) else ()
-    return {drain.tag: drain.model_copy(update={"by": ""}) for drain in drains if drain.ends > time.time()}
+    merged = _merge((change.kind, change.key), _Versions(before, after, now), present)
+    if isinstance(merged, Address) and isinstance(now, Address) and now.stays_disabled and merged.enabled:
+        # The address and its server are both disabled, and the undo takes back only one of the two orders.
+        return merged.model_copy(update={"enabled": False})
+    return merged
 
 
 def _has_tags(version: Document | None) -> bool:
@@ -203,20 +177,21 @@ def _has_tags(version: Document | None) -> bool:
 
 def _merge_drains(versions: _Versions, override: Override, present: Config) -> Override | None:
     """Reverts only the drains that the write changed. Raises DocumentError if a later write has changed them too."""
-    before, after, now = map(_drains_of, versions)
-    drains = {drain.tag: drain for drain in present.overrides[override.name].drains if drain.tag in now}
-    for tag in before.keys() | after.keys():
-        if before.get(tag) in (after.get(tag), now.get(tag)):
-            continue
-        if now.get(tag) != after.get(tag) or override.state == "up":
-            reason = Reason("changed_later", revision=present.revisions.get(key_of(override)))
-            raise DocumentError([Problem(f"{override.kind} {override.name}", "", reason)])
-        drains.pop(tag, None)
-        if tag in before:
-            drains[tag] = before[tag]
+    before, after = (drains_of(version, time.time()) for version in versions[:2])
+    now = drains_of(present.overrides[override.name], time.time())
+    ended = after.keys() - before.keys()
+    returning = {id: drain for id, drain in before.items() if id not in after and id not in now}
+    later_tags = {id.tag for id in now if id not in before and id not in after}
+    replaced_tags = {id.tag for id in ended if id in now}
+    unsettled = {id.tag for id in (*returning, *ended)} - replaced_tags
+    has_ended_since = any(id.tag in unsettled for id in ended) and bool(returning)
+    if unsettled & later_tags or has_ended_since or (returning and override.state == "up"):
+        reason = Reason("changed_later", revision=present.revisions.get(key_of(override)))
+        raise DocumentError([Problem(f"{override.kind} {override.name}", "", reason)])
     if override.state == "up":
         return override
-    return override.with_drains([*drains.values()]).model_copy(update={"by": ""}) if drains else None
+    merged = with_only(override, [drain for id, drain in (now | returning).items() if id not in ended])
+    return merged and merged.model_copy(update={"by": ""})
 
 
 def _merge(key: Key, versions: _Versions, present: Config) -> Document:

@@ -3,21 +3,23 @@
 from __future__ import annotations
 
 import time
-from collections.abc import Iterable
+from collections.abc import Iterator, Mapping, Set
 
 from trunkline.control.documents.apply import require_document
 from trunkline.control.documents.change import Change, Draft
-from trunkline.control.roles import name_documents
+from trunkline.control.roles import Principal, name_documents
 from trunkline.documents.config import Config, Key
+from trunkline.documents.drain_tags import given_tag
 from trunkline.documents.maintenance import Maintenance
-from trunkline.documents.pool import Address, Override
+from trunkline.documents.overlapping_drains import Coverage, DrainId, coverage_of, drains_of, drains_to_end, with_only
+from trunkline.documents.pool import Address, Drain, Override
 from trunkline.documents.silence import Silence
 from trunkline.documents.undrain import Undrain
-from trunkline.errors import NotFound
+from trunkline.errors import Forbidden, NotFound
 from trunkline.reasons.reason import Reason
 
 
-def undrain(request: Undrain) -> Change:
+def undrain(request: Undrain, caller: Principal | None = None) -> Change:
     """The change for the request. It is refused with NotFound if an address is unknown, or if there is nothing to end.
 
     Maintenance is cancelled only if the request sets `planned` or `series`. Without this rule, an operator who ends a
@@ -32,11 +34,8 @@ def undrain(request: Undrain) -> Change:
             require_document(present, (Address.kind, name))
         if request.silences:
             draft = Draft(deleted=[(Silence.kind, name) for name in names if name in present.silences])
-        elif ends_one_drain:
-            overrides = (present.overrides[name] for name in names if name in present.overrides)
-            draft = _end_drains((override for override in overrides if override.drain_with(request.tag)), request.tag)
         elif ends_overrides:
-            draft = Draft(deleted=[(Override.kind, name) for name in names if name in present.overrides])
+            draft = _draft(_put_back(request, caller, present))
         else:
             draft = _cancel_maintenance(names, request, present)
         if not (draft.written or draft.deleted):
@@ -46,17 +45,69 @@ def undrain(request: Undrain) -> Change:
     return Change(derive, overwrites=ends_overrides and not ends_one_drain, is_urgent=ends_overrides)
 
 
-def _end_drains(overrides: Iterable[Override], tag: str | None) -> Draft:
-    """Ends the drains with this tag. The other drains of the same addresses continue."""
+def _put_back(request: Undrain, caller: Principal | None, config: Config) -> dict[str, Override | None]:
+    """What remains of each override that changes. Raises Forbidden if the only drains to end are those that others have
+    ordered for more than the caller's teams own."""
     now = time.time()
-    rests = {override.name: override.without(tag, now) for override in overrides}
+    rests = {}
+    refusal = None
+    for server, names in config.servers.grouped(request.addresses).items():
+        coverage = coverage_of(server, config, now)
+        for name, meant in _drains_meant(request, set(names), coverage, config):
+            drains = drains_of(config.overrides[name], now)
+            foreign = [id for id in meant if caller and _is_of_others(drains[id], coverage[id], caller, config)]
+            if foreign and foreign == meant:
+                refusal = Reason("drain_of_others", name=server.name, by=drains[meant[0]].by, why=meant[0].reason)
+                continue
+            lasting = [drain for id, drain in drains.items() if id in foreign or id not in meant]
+            rests[name] = with_only(config.overrides[name], lasting)
+    if refusal and not rests:
+        raise Forbidden(refusal)
+    return rests
+
+
+def _drains_meant(
+    request: Undrain, names: Set[str], coverage: Coverage, config: Config
+) -> Iterator[tuple[str, list[DrainId]]]:
+    """The addresses of one server whose overrides are meant, each with the drains to end. A forced `up` has none."""
+    overrides = {name: config.overrides[name] for name in sorted(names) if name in config.overrides}
+    if request.tag:
+        for name in (name for name, override in overrides.items() if override.drain_with(request.tag)):
+            yield (
+                name,
+                [id for id, drain in drains_of(overrides[name], time.time()).items() if drain.tag == request.tag],
+            )
+        return
+    candidates = {id: covered for id, covered in coverage.items() if not (id.tag and request.untagged)}
+    for name, ids in drains_to_end(names, candidates):
+        if name not in overrides or (request.untagged and not ids):
+            continue
+        # If the drain of a server has just expired, the operator does not mean the one of its part.
+        has_expired = _has_expired_beside_earlier(overrides[name], time.time())
+        yield name, [id for id in ids if not (has_expired and coverage[id] < names)]
+
+
+def _has_expired_beside_earlier(override: Override, now: float) -> bool:
+    untagged = [drain for drain in override.drains if not given_tag(drain.tag)]
+    return len(untagged) > 1 and any(drain.ends <= now for drain in untagged)
+
+
+def _is_of_others(drain: Drain, covered: Set[str], caller: Principal, config: Config) -> bool:
+    if not caller.teams or drain.by == caller.name:
+        return False
+    foreign = [name for name in covered if config.addresses[name].team not in caller.teams]
+    authors = {other.by for name in foreign for other in config.overrides[name].drains}
+    return drain.by in authors and len(foreign) < len(covered)
+
+
+def _draft(rests: Mapping[str, Override | None]) -> Draft:
     deleted = [(Override.kind, name) for name, rest in rests.items() if rest is None]
     return Draft(carried_over=[rest for rest in rests.values() if rest], deleted=deleted)
 
 
 def _cancel_maintenance(names: list[str], request: Undrain, present: Config) -> Draft:
     shortened_series = []
-    running = []
+    rests = {}
     deleted: list[Key] = []
     for name in names:
         maintenance = present.maintenance.get(name)
@@ -68,8 +119,9 @@ def _cancel_maintenance(names: list[str], request: Undrain, present: Config) -> 
         deleted.append((Maintenance.kind, name))
         override = present.overrides.get(name)
         if override and not request.planned and maintenance.has_started(override):
-            running.append(override)
-    ended = _end_drains(running, tag=None)
+            drains = drains_of(override, time.time()).values()
+            rests[name] = with_only(override, [drain for drain in drains if not maintenance.is_cause_of(drain)])
+    ended = _draft(rests)
     return Draft(carried_over=[*shortened_series, *ended.carried_over], deleted=[*deleted, *ended.deleted])
 
 

@@ -9,6 +9,7 @@ from trunkline.control.other_ways import OtherWays
 from trunkline.documents.access_domain import AccessDomain
 from trunkline.documents.config import Config, Key
 from trunkline.documents.host import Host
+from trunkline.documents.kind_names import OPERATIONS
 from trunkline.documents.line import CustomLine
 from trunkline.documents.pool import Address, Override, Pool
 from trunkline.documents.warn import warn
@@ -25,7 +26,7 @@ from trunkline.lines.unmatched import warn_of_unmatched
 from trunkline.policies import find_policy
 from trunkline.reasons.reason import Reason
 from trunkline.results.documents import DocumentChange
-from trunkline.steering.memory import untied_pools
+from trunkline.steering.memory import lists_with_other_servers, untied_pools
 
 
 def find_warnings(config: Config, table: LineTable, changes: Collection[DocumentChange]) -> tuple[Problem, ...]:
@@ -39,12 +40,13 @@ def find_warnings(config: Config, table: LineTable, changes: Collection[Document
         *warn_of_unmatched(config, table.unmatched, changed_keys),
         *_warn_of_unknown_asns(config, table, changed_keys),
         *_warn_of_lines_without_ipv6(config, changed_keys),
-        *_warn_of_untied_pools(config, changed_keys),
+        *_warn_of_untied_lists(config, changed_keys),
     )
 
 
-def _warn_of_untied_pools(config: Config, changed_keys: Iterable[Key]) -> Iterator[Problem]:
-    keys = config.dependent_names(changed_keys).get(AccessDomain.kind, ()) if config.teams else ()
+def _warn_of_untied_lists(config: Config, changed_keys: Iterable[Key]) -> Iterator[Problem]:
+    steering = [key for key in changed_keys if key[0] not in OPERATIONS]
+    keys = sorted(config.dependent_names(steering).get(AccessDomain.kind, ()))
     domains = (config.access_domains[key] for key in keys if key in config.access_domains)
     distinct = {domain.settings: domain for domain in domains}.values()
     pairs = {
@@ -52,6 +54,9 @@ def _warn_of_untied_pools(config: Config, changed_keys: Iterable[Key]) -> Iterat
     }
     for name, other in sorted(pairs):
         yield Problem(f"{Pool.kind} {name}", "team", Reason("pools_not_tied", other=other))
+    unequal = (pair for domain in distinct for pair in lists_with_other_servers(domain, config))
+    for kind, name, other in sorted({(one.kind, *sorted((one.key, twin.key))) for one, twin in unequal}):
+        yield Problem(f"{kind} {name}", "", Reason("lists_not_tied", other=other))
 
 
 def _warn_of_lines_without_ipv6(config: Config, changed_keys: Iterable[Key]) -> Iterator[Problem]:

@@ -8,6 +8,7 @@ from typing import ClassVar, NamedTuple
 
 from trunkline.documents.config import Config
 from trunkline.documents.maintenance import Maintenance
+from trunkline.documents.overlapping_drains import with_room_for
 from trunkline.documents.pool import Override
 from trunkline.documents.silence import Silence
 from trunkline.node.loops.loop import DerivedChange, Loop, Now, Outcome, Trigger
@@ -115,11 +116,13 @@ class MaintenanceStarts(Loop):
         clock = now.earliest or now.wall
         remaining = {name: planned.upcoming.starts - clock for name, planned in config.maintenance.items()}
         starting = [config.maintenance[name] for name, seconds in remaining.items() if seconds <= 0]
+        drains = filter(None, (planned.drain(None, clock) for planned in starting))
+        stored = with_room_for([*drains], config, clock)
         written: list[Override | Maintenance] = []
         deleted = []
         for planned in starting:
             has_address = planned.name in config.addresses
-            if has_address and (drain := planned.drain(config.overrides.get(planned.name), clock)):
+            if has_address and (drain := planned.drain(stored.get(planned.name), clock)):
                 written.append(drain)
             if has_address and (rest_of_series := planned.after(clock)):
                 written.append(rest_of_series)

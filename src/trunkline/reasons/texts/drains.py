@@ -77,6 +77,14 @@ TEXTS = {
         "for them too",
         "对其他团队而言，{name} {state}，但新地址不受影响 | 如果涉及整台机器，请对新地址执行相同的操作",
     ),
+    "order_replaced": Text(
+        "for {names:, }[ and {more} more], this replaces an earlier order ({why}) | repeat that order afterwards",
+        "此操作会替换 {names:、}[ 及另外 {more} 个地址] 上先前的操作（{why}） | 请在结束后重新执行先前的操作",
+    ),
+    "drain_of_others": Text(
+        "{by} has drained {name} not only for your team ({why}) | ask {by} or an admin to put it back",
+        "{by} 对 {name} 的摘除不只涉及你的团队（{why}） | 请联系 {by} 或管理员恢复",
+    ),
     "server_is_out": Text("is drained", "已被摘除"),
     "server_has_maintenance": Text("has planned maintenance", "有计划维护"),
     "server_is_silenced": Text("is silenced", "已静默"),

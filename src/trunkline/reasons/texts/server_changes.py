@@ -35,9 +35,52 @@ TEXTS = {
     ),
     "server_takes_no_share": Text(
         "no pool divides users between {name} and another server | a share needs two servers in a pool with the "
-        "policy round_robin or weight",
-        "没有地址池在 {name} 和其他服务器之间分配用户 | 两台服务器须同在策略为 round_robin 或 weight 的地址池中",
+        "policy round_robin or weight: `trunkline set pool NAME policy=weight`",
+        "没有地址池在 {name} 和其他服务器之间分配用户 | 两台服务器须同在策略为 round_robin 或 weight 的地址池中："
+        "`trunkline set pool NAME policy=weight`",
     ),
+    "pools_take_no_share": Text(
+        "{name} does not get this share in {names:, }[ and {more} more] | a share needs two servers in a pool with "
+        "the policy round_robin or weight: `trunkline set pool NAME policy=weight`",
+        "该比例对 {names:、}[ 及另外 {more} 个地址池] 中的 {name} 不生效 | 两台服务器须同在策略为 round_robin 或 "
+        "weight 的地址池中：`trunkline set pool NAME policy=weight`",
+    ),
+    "server_loses_share": Text(
+        "{name} loses its share of {pool} | to keep it, list it before the standbys from other lines, and run "
+        "`trunkline server set {name} --share PERCENT`",
+        "{name} 将不再分担 {pool} 的用户 | 如需保留，请将其列在其他线路的备用服务器之前，再运行 "
+        "`trunkline server set {name} --share PERCENT`",
+    ),
+    "endpoints_not_listed": Text(
+        "{name} also has {names:, } | give those that stay too, or the IP addresses that replace them",
+        "{name} 还有 {names:、} | 请同时填写保持不变的地址，或用于替换的 IP 地址",
+    ),
+    "part_stays_disabled": Text(
+        "what was disabled apart from {name} stays so: {names:, }[ and {more} more] | repeat the command to enable "
+        "that too",
+        "{name} 上单独停用的地址保持停用：{names:、}[ 及另外 {more} 个] | 如需一并启用，请再次执行此命令",
+    ),
+    "disabled_part_forgotten": Text(
+        "while an older node runs, enabling the server will also enable {names:, }[ and {more} more] | drain these "
+        "addresses to keep them out",
+        "有旧版本节点在运行，启用该服务器时也会启用 {names:、}[ 及另外 {more} 个地址] | 如需保持下线，请摘除这些地址",
+    ),
+    "server_partly_enabled": Text(
+        "{name} is disabled, but not {names:, }[ and {more} more] | disable these addresses too",
+        "{name} 已停用，但 {names:、}[ 及另外 {more} 个地址] 未停用 | 请一并停用这些地址",
+    ),
+    "server_differs": Text(
+        "the change does not cover all names of {name}: {difference} then differs between {first} and {second} | "
+        "undo the later changes first, or use the commands for the whole server",
+        "此变更未覆盖 {name} 的所有域名，{first} 与 {second} 将在以下方面不一致：{difference} | "
+        "请先撤销之后的变更，或使用针对整台服务器的命令",
+    ),
+    "some_names": Text("{names:, }[ (and {more} more)]", "{names:、}[（及另外 {more} 个）]"),
+    "differs_in_presence": Text("whether it is used", "是否使用该服务器"),
+    "differs_in_endpoints": Text("its IP address", "服务器的 IP 地址"),
+    "differs_in_enabled": Text("whether it is enabled", "服务器是否启用"),
+    "differs_in_drains": Text("its drain", "服务器的摘除"),
+    "differs_in_shares": Text("its share", "服务器的比例"),
     "share_too_fine": Text(
         "{percent} % cannot be divided among {count} members, because each needs 1 % | choose another share",
         "每个成员至少占 1 %，{percent} % 无法分给 {count} 个成员 | 请使用其他比例",
@@ -74,8 +117,9 @@ TEXTS = {
     ),
     "former_endpoint_stays": Text(
         "{endpoint} is still the endpoint of {names:, }[ and {more} more] | "
-        "`trunkline server set` changes it for the whole server",
-        "{names:、}[ 及另外 {more} 个地址] 仍使用 {endpoint} | 可用 `trunkline server set` 修改整台服务器",
+        "`trunkline server set[ {name} {other}]` changes it for the whole server",
+        "{names:、}[ 及另外 {more} 个地址] 仍使用 {endpoint} | "
+        "可用 `trunkline server set[ {name} {other}]` 修改整台服务器",
     ),
     "records_keep_endpoint": Text(
         "{endpoint} stays in the static records or `all_down_records` of {names:, }[ and {more} more] | change them",

@@ -24,6 +24,12 @@ TEXTS = {
         "and their name the same team",
         "该地址池不会与 {other} 一起切换，因此 A 和 AAAA 可能停留在不同的服务器 | 请让两个地址池及其域名属于同一团队",
     ),
+    "lists_not_tied": Text(
+        "it has other servers than {other}, so after a failover A and AAAA may stay on different servers | give each "
+        "server both IP versions, with the same `server`",
+        "其服务器与 {other} 不同，故障切换后 A 和 AAAA 可能停留在不同的服务器 | "
+        "请为每台服务器同时配置 IPv4 和 IPv6 地址，并设置相同的 `server`",
+    ),
     "ambiguous_server": Text(
         "teams use the name {given} for different servers | write {names: or }",
         "多个团队用 {given} 指代不同的服务器 | 请写成 {names: 或 }",

@@ -1,0 +1,76 @@
+"""A pool either divides users or has standbys. To do both for a line, its standbys move to a second pool."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterable, Sequence
+from itertools import chain, count, takewhile
+
+from trunkline.documents.access_domain import AccessDomain
+from trunkline.documents.config import Config
+from trunkline.documents.document import Document
+from trunkline.documents.pool import Pool
+from trunkline.documents.reference import AddressReference, Judgement
+from trunkline.lines.catalogue import DEFAULT
+from trunkline.policies import find_policy
+
+MAX_STEM_LENGTH = 110
+
+
+def separate_standbys(pools: Iterable[Pool], is_wanted: Callable[[set[str]], bool], config: Config) -> list[Document]:
+    """The changed objects, if the sequences among the pools keep only their line's own servers, as round_robin.
+
+    That is done where servers of other lines follow these, and if it `is_wanted` for their addresses.
+    """
+    changed: dict[str, Pool] = {}
+    domains: dict[str, AccessDomain] = {}
+    for pool in pools:
+        if (pool.policy, pool.sequence_mode, pool.judgement) != ("sequence", "preemptive", Judgement.ANY_OK):
+            continue
+        users = [config.access_domains[key] for key in config.domains_of_pool.get(pool.name, ())]
+        members = _ordered(pool)
+        own = _own_members(pool, users, config)
+        if not (0 < len(own) < len(members) and is_wanted({ref.address for ref in own})):
+            continue
+        stem = f"{pool.name[:MAX_STEM_LENGTH]} standby"
+        names = chain([stem], (f"{stem} {number}" for number in count(2)))
+        name = next(name for name in names if name not in config.pools and name not in changed)
+        changed[pool.name] = pool.model_copy(update={"policy": "round_robin", "addresses": own})
+        changed[name] = pool.model_copy(update={"name": name, "addresses": members[len(own) :]})
+        domains |= {user.key: _with_standby(domains.get(user.key, user), pool.name, name) for user in users}
+    return [*changed.values(), *domains.values()]
+
+
+def first_pools(domain: AccessDomain) -> set[str]:
+    """The pools that the users of a line other than `default` get first."""
+    references = sorted(domain.pools, key=lambda ref: -ref.serial) if find_policy(domain.policy).by_line else []
+    by_line = {line: ref.pool for ref in references for line in ref.lines}
+    return {pool for line, pool in by_line.items() if line != DEFAULT}
+
+
+def _own_members(pool: Pool, users: Sequence[AccessDomain], config: Config) -> tuple[AddressReference, ...]:
+    """The members before the first that is there for another line; none unless the pool is the first of a line."""
+    others: set[str] = set()
+    for domain in {user.settings: user for user in users}.values():
+        pools = first_pools(domain)
+        if pool.name not in pools:
+            return ()
+        for other in (config.pools[name] for name in pools - {pool.name}):
+            others.update(
+                ref.address for ref in (_ordered(other)[:1] if other.policy == "sequence" else other.addresses)
+            )
+    members = _ordered(pool)
+    return *members[:1], *takewhile(lambda ref: ref.address not in others, members[1:])
+
+
+def _ordered(pool: Pool) -> tuple[AddressReference, ...]:
+    return tuple(sorted(pool.addresses, key=lambda ref: ref.serial))
+
+
+def _with_standby(domain: AccessDomain, pool: str, standby: str) -> AccessDomain:
+    serial = next(ref.serial for ref in domain.pools if ref.pool == pool)
+    references = []
+    for ref in domain.pools:
+        references.append(ref.model_copy(update={"serial": ref.serial + 1}) if ref.serial > serial else ref)
+        if ref.pool == pool:
+            references.append(ref.model_copy(update={"pool": standby, "serial": serial + 1}))
+    return domain.model_copy(update={"pools": tuple(references)})

@@ -1,0 +1,13 @@
+"""The tags with which a node keeps several drains of one address apart; see `overlapping_drains.py`."""
+
+import re
+
+
+def earlier_tag(number: int) -> str:
+    """The tag for a drain that was ordered without one, and continues beside a later one."""
+    return f"earlier-{number}"
+
+
+def given_tag(tag: str | None) -> str | None:
+    """The tag with which a drain was ordered."""
+    return None if tag is None or re.fullmatch(r"earlier-\d+", tag) else tag
