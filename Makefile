@@ -173,8 +173,8 @@ cluster-faults: install ## test a primary with replicas, and three nodes over et
 secondaries: install ## compare BIND, Knot DNS, NSD and PowerDNS with a node that they copy zones from, through CHANGES random changes; SEED=: those of one run again
 	$(BIN)/python -m tests.secondaries --seed $(SEED) --changes $(or $(CHANGES),300)
 
-previews: install ## compare the previews of 2,000 random changes, or of CHANGES=, with what DNS then answers; PAGES=1: judge 1,000 by the pages that users load; SEED=: those of one run again
-	@PYTHONHASHSEED=0 $(BIN)/python -m tests.previews$(if $(PAGES),.pages) --seed $(SEED) $(if $(CHANGES),--changes $(CHANGES))
+previews: install ## compare the previews of 2,000 random changes, or of CHANGES=, with what DNS then answers; PAGES=1: judge 1,000 by the pages that users load; SERVERS=1: commands for servers; SEED=: those of one run again
+	@PYTHONHASHSEED=0 $(BIN)/python -m tests.previews$(if $(PAGES),.pages)$(if $(SERVERS),.servers) --seed $(SEED) $(if $(CHANGES),--changes $(CHANGES))
 
 FUZZ_SECONDS ?= 60
 fuzz: install ## run each fuzz target for FUZZ_SECONDS: arbitrary bytes, and random configurations compared with models (nightly toolchain, cargo-fuzz)

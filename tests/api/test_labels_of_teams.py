@@ -1,4 +1,4 @@
-"""Whatever team a does with labels and shared pools, the databases of team b answer as they would without."""
+"""Whatever team a does with labels, servers and shared pools, the databases of team b answer as they would without."""
 
 from itertools import product
 from random import Random
@@ -35,13 +35,24 @@ def domain(name, version, pool):
     return {"name": name, "type": TYPES[version], "enabled": True, "pools": [pool]}
 
 
-def write_of_a(random):
+def write_of_a(random, revisions):
     version = random.choice([4, 6])
     labels = LABELS[:2] if random.random() < 0.6 else random.choices(LABELS, k=2)
     pools = [f"a{version}", f"shared.b.example{version}", "mixed.b.example4"]
     address = f"a{version}-{random.choice([1, 2])}"
+    server = random.choice([*LABELS[:3], address, f"{NETWORKS[version]}1"])
+    ips = [f"{NETWORKS[version]}{random.randint(1, 5)}"]
+    change = random.choice([{"endpoints": ips}, {"share": 30}, {"enabled": False}, {"enabled": True}])
     return random.choice(
         [
+            ("POST /servers/add", {"name": random.choice(["db-2", "db-3"]), "endpoints": ips, "beside": [address]}),
+            ("POST /servers/add", {"name": "app-1", "endpoints": ips, "beside": [server]}),
+            ("POST /servers/change", {"name": server, **change}),
+            ("POST /servers/remove", {"name": server}),
+            ("POST /share", {"names": ["db.a.example"], "pools_of": random.choice([*DATABASES])}),
+            ("POST /unshare", {"name": random.choice(["db.a.example", "shared.b.example"])}),
+            ("POST /undrain", {"addresses": [address]}),
+            (f"POST /undo?revision={random.choice(revisions[-3:])}", None),
             ("POST /apply", pool_with_addresses(f"a{version}", version, "a", labels)),
             ("POST /apply", {"access_domains": [domain("db.a.example", version, random.choice(pools))]}),
             (f"PUT /overrides/{address}", {"state": "drain", "reason": "by a"}),
@@ -75,11 +86,15 @@ async def answers_during_drains(folder, seed, writes_between):
                 domains = [domain(name if name in DATABASES else "db.a.example", version, pool)]
                 sections = pool_with_addresses(pool, version, team, LABELS[:2]) | {"access_domains": domains}
                 await teams.do("admin", "POST /apply", sections)
+        revisions = [teams.node.stored.revision]
         for _ in range(8):
             before = await settled_answers(teams)
             for _ in range(writes_between):
-                write = write_of_a(of_a)
-                await teams.send("a", *write)
+                write = write_of_a(of_a, revisions)
+                response = await teams.send("a", *write)
+                assert not response.is_server_error, write
+                if response.is_success:
+                    revisions.append(response.json()["revision"])
                 assert await settled_answers(teams) == before, write
             address = f"{of_admin.choice([*DATABASES])}{of_admin.choice([4, 6])}-{of_admin.choice([1, 2])}"
             await teams.do("admin", f"PUT /overrides/{address}", {"state": "drain", "reason": "reboot"})
@@ -94,4 +109,4 @@ async def answers_during_drains(folder, seed, writes_between):
 async def test_random_writes_of_one_team_change_no_answer_of_another(tmp_path, seed):
     alone = await answers_during_drains(tmp_path / "alone", seed, writes_between=0)
     assert len(set(map(tuple, alone))) > 1
-    assert await answers_during_drains(tmp_path / "beside", seed, writes_between=8) == alone
+    assert await answers_during_drains(tmp_path / "beside", seed, writes_between=16) == alone

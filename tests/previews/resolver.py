@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import socket
+from collections import Counter
 from collections.abc import Iterable
 from functools import cache, lru_cache
 from itertools import product
@@ -47,6 +48,17 @@ class Resolver:
                 data = data.union(*(_read(response).data for response in responses))
             answers[question] = Answer(data, ttl)
         return answers
+
+    def shares(self, question: Question, draws: int) -> dict[str, float]:
+        """The share of each IP address in that many answers. Only the first goes through the socket."""
+        query = _query(question)
+        responses = Counter(self._engine.answer(query, "127.0.0.1", tcp=True) for _ in range(draws - 1))
+        responses[self._exchange(query)] += 1
+        counts: Counter[str] = Counter()
+        for response, count in responses.items():
+            ips = _read(response).data
+            counts.update({ip: count / len(ips) for ip in ips})
+        return {ip: count / draws for ip, count in counts.items()}
 
     def signed_zones(self) -> dict[str, str]:
         """The DS record that each signed zone needs. Raises ValidationFailure for a wrong signature."""

@@ -55,7 +55,8 @@ Change = Command | Request
 
 
 class Terminal:
-    def __init__(self, stage: Stage, folder: Path) -> None:
+    def __init__(self, stage: Stage, folder: Path, token: str = "admin") -> None:
+        self._token = token
         self._stage = stage
         self._folder = folder
         self._bodies: list[Json] = []
@@ -90,7 +91,7 @@ class Terminal:
             arguments.append("--refuse-harm")
         self._printed = io.StringIO()
         with (
-            patch.dict(os.environ, TRUNKLINE_URL=URL, TRUNKLINE_TOKEN="admin"),
+            patch.dict(os.environ, TRUNKLINE_URL=URL, TRUNKLINE_TOKEN=self._token),
             patch.object(httpx.HTTPTransport, "handle_request", self._exchange),
             refusing_harm() if refuses_harm and not has_option else nullcontext(),
             redirect_stdout(self._printed),
@@ -101,7 +102,7 @@ class Terminal:
 
     def _request(self, request: Request, refuses_harm: bool) -> tuple[str, str]:
         url = httpx.URL(f"{URL}/v1{request.path}").copy_merge_params({"refuse_harm": refuses_harm})
-        headers = {"Authorization": "Bearer admin"}
+        headers = {"Authorization": f"Bearer {self._token}"}
         response = self._exchange(httpx.Request(request.method, url, json=request.body, headers=headers))
         body = response.json()
         if response.is_success:

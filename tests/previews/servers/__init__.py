@@ -1,0 +1,1 @@
+"""Random commands for servers, judged by a model of what each name should answer."""

@@ -1,0 +1,56 @@
+"""The node of `tests.previews.stage`, for the command line. It runs only during the calls of this stage."""
+
+from __future__ import annotations
+
+import asyncio
+from collections.abc import Iterator
+from contextlib import AsyncExitStack, contextmanager
+from pathlib import Path
+
+import httpx
+
+from tests.previews import stage
+from tests.previews.scene import Question
+from tests.previews.servers.model import Part
+from tests.support.waiting import wait_until
+
+TYPES = {4: "A", 6: "AAAA"}
+
+
+class Stage(stage.Stage):
+    runner: asyncio.Runner
+
+    @property
+    def revision(self) -> int:
+        return self._node.stored.revision
+
+    def send(self, request: httpx.Request) -> httpx.Response:
+        return self.runner.run(self._client.send(request))
+
+    def token_of(self, team: str) -> str:
+        body = {"name": team, "role": "operator", "teams": [team]}
+        return self.runner.run(super().send("POST /tokens", body)).raise_for_status().json()["secret"]
+
+    def settle(self) -> None:
+        self.runner.run(wait_until(lambda: self._node.answering is self._node.stored))
+
+    def shares(self, name: str, version: int, line: str, draws: int) -> dict[str, float]:
+        return self._resolver.shares(Question(f"{name}.example.com", TYPES[version], line), draws)
+
+    def address_of(self, part: Part) -> str:
+        """The name that an operator would look up."""
+        config = self._node.stored
+        addresses = config.addresses_of([config.access_domains[f"{part.owner}.example.com/{TYPES[part.version]}"]])
+        return next((address.name for address in addresses if address.server == part.server), f"missing {part.server}")
+
+
+@contextmanager
+def running_stage(folder: Path) -> Iterator[Stage]:
+    with asyncio.Runner() as runner:
+        stack = AsyncExitStack()
+        try:
+            running = runner.run(stack.enter_async_context(stage.running_stage(folder, Stage)))
+            running.runner = runner
+            yield running
+        finally:
+            runner.run(stack.aclose())
