@@ -120,7 +120,7 @@ def test_a_script_can_refuse_every_way_to_lose_a_setting(run: Run, gtm: Client) 
 @pytest.mark.parametrize(
     ("before", "protocol", "after", "lost"),
     [
-        ({"protocol": "https"}, "tcp", {"port": 443, "tls": False}, ""),
+        ({"protocol": "https"}, "tcp", {"port": 443, "tls": None}, ""),
         ({"protocol": "https", "verify": True}, "tcp", {"tls": True, "verify": True}, ""),
         ({"protocol": "https", "path": "/up", "port": 443}, "http", {"path": "/up", "port": None}, "port"),
         ({"protocol": "http", "port": 8080}, "https", {"port": 8080}, ""),
