@@ -51,7 +51,7 @@ class Story:
                 is_undo = self._writes and self._random.random() < 0.15
                 if complaints := [*(self._undo() if is_undo else self._command())]:
                     title = f"make previews SERVERS=1 SEED={self._seed} CHANGES={self.counts['commands']}"
-                    self.failures.append("\n  ".join([title, *self._steps[-8:], *complaints[:3]]))
+                    self.failures.append("\n  ".join([title, *self._steps[-12:], *complaints[:3]]))
 
     def _command(self) -> Iterator[str]:
         before = deepcopy(self._operator.model)
@@ -79,7 +79,7 @@ class Story:
                 self.counts["undo that names what it leaves"] += 1
                 yield from self._wrong_answers(undone, excused=self._reply.text)
                 self._admin.output_of(Command(f"undo {self._stage.revision}"))
-                self._steps.append(f"{self._stage.revision}: that undo is taken back")
+                self._steps.append(f"{self._stage.revision}: taken back, because {self._reply.text}")
             else:
                 self._operator.model = write.before if is_last else undone
         elif is_last or ("undrain" in self._reply.text and write.before.owners == write.after.owners):

@@ -165,6 +165,9 @@ def _with_orders_of_servers(draft: Draft, present: Config) -> Draft:
     """Adds the drains, maintenance and silences that new addresses take over from their servers."""
     has_orders = any(map(present.count, OPERATIONS))
     addresses = [document for document in draft.written if type(document) is Address] if has_orders else []
+    if draft.former_owners is not None and addresses:  # an undo knows which orders its copies have missed
+        in_service = {old.endpoint for name, old in present.addresses.items() if name not in present.overrides}
+        addresses = [new for new in addresses if new.name in present.addresses or new.endpoint not in in_service]
     if draft.is_renaming or not addresses:
         return draft
     after = present.changed(draft.written, draft.deleted, present.revision)

@@ -29,6 +29,7 @@ class _Use(NamedTuple):
     enabled: frozenset[tuple[bool, bool]]
     drains: frozenset[object]
     shares: frozenset[int]
+    pool_count: int
 
 
 _Uses = Mapping[str, _Use]
@@ -151,6 +152,7 @@ def _difference(aspect: str) -> Reason:
         "endpoints": Reason("differs_in_endpoints"),
         "enabled": Reason("differs_in_enabled"),
         "drains": Reason("differs_in_drains"),
+        "pool_count": Reason("differs_in_pools"),
         "shares": Reason("differs_in_shares"),
     }[aspect]
 
@@ -188,13 +190,14 @@ def _uses_of(keys: Iterable[str], config: Config) -> dict[str, _Uses]:
     return {key: through(tuple(config.access_domains[key].settings.pool_names)) for key in keys}
 
 
-def _use(names: Collection[str], pools: Iterable[Pool], config: Config, now: float) -> _Use:
+def _use(names: Collection[str], pools: Sequence[Pool], config: Config, now: float) -> _Use:
     addresses = [config.addresses[name] for name in names]
     return _Use(
         endpoints=frozenset(address.endpoint for address in addresses),
         enabled=frozenset((address.enabled, address.stays_disabled) for address in addresses),
         drains=frozenset(id for name in names for id in drains_of(config.overrides.get(name), now)),
         shares=frozenset(_per_cent(names, pool) for pool in pools) - {0, 100},
+        pool_count=sum(any(ref.address in names for ref in pool.addresses) for pool in pools),
     )
 
 

@@ -80,6 +80,7 @@ TEXTS = {
     "differs_in_endpoints": Text("its IP address", "服务器的 IP 地址"),
     "differs_in_enabled": Text("whether it is enabled", "服务器是否启用"),
     "differs_in_drains": Text("its drain", "服务器的摘除"),
+    "differs_in_pools": Text("which pools it is in", "服务器所在的地址池"),
     "differs_in_shares": Text("its share", "服务器的比例"),
     "share_too_fine": Text(
         "{percent} % cannot be divided among {count} members, because each needs 1 % | choose another share",
