@@ -352,7 +352,7 @@ class _Impacts:
         differed_by_line = change.before is not None and bool(change.before.lines)
         if is_problem and is_degraded(kind, change.status):
             return Impact()
-        if not is_problem and (site_fault := _site_fault(change, situation)):
+        if not is_problem and (site_fault := site_fault_of(change.subject, situation)):
             return Impact(site_fault=site_fault)
         if differed_by_line and not is_problem:
             return Impact(unconfirmed_lines=_unconfirmed_lines(change, situation))
@@ -561,12 +561,13 @@ def _overloads(users: Users, situation: Situation) -> tuple[Reason, ...]:
     return tuple(warnings[:MAX_LISTED_NAMES])
 
 
-def _site_fault(change: StatusChange, situation: Situation) -> Reason | None:
+def site_fault_of(subject: SubjectKey, situation: Situation) -> Reason | None:
     """Why a recovery is none for users. A pool has recovered if one of its available addresses has."""
-    kind, _ = change.subject
+    kind, key = subject
+    pool = situation.config.pools.get(key) if kind == "pool" else None
     statuses = situation.availability.addresses
     fault = None
-    for address in _addresses(change, situation.config):
+    for address in [reference.address for reference in pool.addresses] if pool else [key]:
         if kind == "address" or (address in statuses and statuses[address].anywhere.available):
             fault = situation.site_fault(address)
             if fault is None:

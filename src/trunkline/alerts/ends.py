@@ -31,6 +31,12 @@ def as_recovered(end: Alert, recovery: StatusChange, config: Config) -> Alert:
     return replace(end, parts=(), caused_by_addresses=tuple(members)).saying(AlertReasons(_title(recovery), body))
 
 
+def with_site_fault(end: Alert, fault: Reason) -> Alert:
+    """The end for a subject whose checks now pass with a 4xx status or a refused certificate."""
+    title = Reason("passes_with_fault", **{end.kind: end.key})
+    return end.saying(AlertReasons(title, Reason("fault_remains", cause=fault)))
+
+
 def _title(recovery: StatusChange) -> Reason:
     kind, key = recovery.subject
     if recovery.is_unchecked:

@@ -9,10 +9,19 @@ from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence, Set
 from dataclasses import replace
 from functools import partial
 from itertools import chain, islice
-from typing import NamedTuple
+from typing import NamedTuple, cast
 
 from trunkline.alerts.channels import title_of
-from trunkline.alerts.compose import Situation, TeamNews, alerts_for, node_alert, reminder_alert, team_alert
+from trunkline.alerts.compose import (
+    Situation,
+    TeamNews,
+    alerts_for,
+    node_alert,
+    reminder_alert,
+    site_fault_of,
+    team_alert,
+)
+from trunkline.alerts.ends import with_site_fault
 from trunkline.alerts.gate import Gate
 from trunkline.alerts.kept import Addressed
 from trunkline.alerts.text import Alert
@@ -20,7 +29,7 @@ from trunkline.documents.config import Config
 from trunkline.documents.contact_group import BAD, Event, Severity
 from trunkline.documents.pool import Address
 from trunkline.errors import StoreUnreadable
-from trunkline.health.events import AlertReasons, StatusChange
+from trunkline.health.events import AlertReasons, StatusChange, Subject
 from trunkline.impact.history.news import IncidentNews
 from trunkline.node.engine_update import EngineUpdate
 from trunkline.node.events.alert_sender import ALL_NODES, RESEND_WINDOW, AlertDelivery, AlertSender, logged_alerts
@@ -206,7 +215,11 @@ class EventLog:
 
     def _as_of_now(self, end: Alert) -> Alert | None:
         with skipped_on_error("bringing an alert up to date"):
-            return self._statuses.as_of_now(end, time.time())
+            present = self._statuses.as_of_now(end, time.time())
+            if present is None or present.is_unchecked or not (present.is_end and present.kind in ("address", "pool")):
+                return present
+            fault = site_fault_of((cast(Subject, present.kind), present.key), self._situation)
+            return with_site_fault(present, fault) if fault else present
         return end
 
     def _log_dropped(self, addressed: Addressed) -> None:
