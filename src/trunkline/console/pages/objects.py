@@ -283,7 +283,7 @@ class ObjectTable:
                 ui.space()
                 create = ui.button(t(NEW_LABELS[self._kind]), icon="add", on_click=self._create)
                 if self._kind == "address":
-                    create.props("outline")
+                    create.props("outline", remove="icon")  # so that both buttons fit beside each other on a phone
                     ui.button(t("Add a server …"), icon="add", on_click=lambda: add_server(self._ctx))
 
     async def _create(self) -> None:
