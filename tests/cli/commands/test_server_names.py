@@ -98,3 +98,9 @@ def test_a_server_with_one_address_is_shown_and_drained_by_its_name(run):
     create(run, WWW)
     assert succeed(run, "show mobile-1").split()[:2] == ["server", "mobile-1"]
     assert "trunkline undrain mobile-1" in succeed(run, "drain mobile-1 --reason disks --yes")
+
+
+def test_two_files_that_give_one_name_to_two_machines_get_a_warning(run):
+    first, second = (create(run, f"{text} --dry-run") for text in (WWW, f"shop --mobile {THREE}"))
+    assert "both the server" not in run("apply", "-", typed=first).output
+    assert f"{THREE} and {ONE} are both the server mobile-1" in run("apply", "-", typed=second, COLUMNS="300").output

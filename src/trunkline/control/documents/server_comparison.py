@@ -42,6 +42,7 @@ def compare_servers(before: Config, after: Config, keys: Sequence[Key], *, is_fo
     pools = [name for kind, name in keys if kind == Pool.kind]
     yield from _former_endpoints(before, after, addresses)
     reasons = [*_partly_enabled(before, after, addresses), *_lost_shares(before, after, pools)]
+    reasons += _joined_machines(before, after, addresses)
     reasons += _replaced_orders(before, after, keys)
     if is_for_all_names:
         reasons += _names_apart(before, after, keys)
@@ -79,6 +80,18 @@ def _partly_enabled(before: Config, after: Config, addresses: Iterable[str]) -> 
         others = [address for address in server.addresses if address.name in before.addresses]
         if server.is_named and others and not any(address.enabled for address in others):
             yield listing("server_partly_enabled", names, name=server.name)
+
+
+def _joined_machines(before: Config, after: Config, addresses: Iterable[str]) -> Iterator[Reason]:
+    """The new addresses that have the name of a server, and a second IP address of one version. The files of two
+    scenarios do that if both were written before either was applied."""
+    created = [name for name in addresses if name not in before.addresses and after.addresses[name].server]
+    for server, names in after.servers.grouped(created).items() if created else ():
+        types = {address.endpoint: address.type for address in server.addresses if address.name in before.addresses}
+        for new in map(after.addresses.__getitem__, names):
+            alike = [endpoint for endpoint, type_ in types.items() if type_ == new.type]
+            if alike and new.endpoint not in alike:
+                yield Reason("server_gets_second_endpoint", name=server.name, endpoint=new.endpoint, other=min(alike))
 
 
 def _lost_shares(before: Config, after: Config, pools: Iterable[str]) -> Iterator[Reason]:

@@ -69,6 +69,11 @@ TEXTS = {
         "{name} is disabled, but not {names:, }[ and {more} more] | disable these addresses too",
         "{name} 已停用，但 {names:、}[ 及另外 {more} 个地址] 未停用 | 请一并停用这些地址",
     ),
+    "server_gets_second_endpoint": Text(
+        "{endpoint} and {other} are both the server {name}, so one drain takes out both | if they are two machines, "
+        "give the new addresses another `server`",
+        "{endpoint} 和 {other} 同属服务器 {name}，摘除时会一并摘除 | 如果是两台机器，请为新地址设置另一个 `server`",
+    ),
     "server_differs": Text(
         "the change does not cover all names of {name}: {difference} then differs between {first} and {second} | "
         "undo the later changes first, or use the commands for the whole server",
