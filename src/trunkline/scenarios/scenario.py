@@ -397,13 +397,18 @@ class ServerScenario(Scenario):
         return (self._monitor(monitor), *addresses.values(), *pools)
 
     def _first_machines(self) -> dict[str | None, str | None]:
-        """For a machine that is given for several pools: its first name, by each later one."""
+        """For a machine that is given for several pools: its first name, by each later one. Machines that share only
+        one of their two IP addresses stay apart."""
+        endpoints_of: dict[str | None, set[str]] = {}
+        for server in (server for plan in self.pools() for server in plan.servers):
+            endpoints_of.setdefault(server.machine, set()).add(server.endpoint)
         by_endpoint: dict[str, str | None] = {}
         first_names: dict[str | None, str | None] = {}
-        for server in (server for plan in self.pools() for server in plan.servers):
-            first = by_endpoint.setdefault(server.endpoint, server.machine)
-            if first != server.machine:
-                first_names[server.machine] = first_names.get(first, first)
+        for machine, endpoints in endpoints_of.items():
+            for endpoint in sorted(endpoints):
+                first = by_endpoint.setdefault(endpoint, machine)
+                if first != machine and (endpoints <= endpoints_of[first] or endpoints >= endpoints_of[first]):
+                    first_names[machine] = first_names.get(first, first)
         return first_names
 
     def _flattened_endpoints(self, *, is_apex: bool) -> set[str]:
