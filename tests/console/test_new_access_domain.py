@@ -308,6 +308,8 @@ def test_checks_ask_for_the_typed_name_and_a_404_is_questioned_before_enabling(
         field(page, t("Domain name")).fill("shop.example.com")
         field(page, t("China Mobile addresses")).fill("127.0.0.1")
         field(page, t("Port")).fill(str(port))
+        page.get_by_text(t("400 and above"), exact=True).filter(visible=True).click()
+        page.get_by_role("option", name=t("500 and above")).click()
         choose_time(page, t, 10)
         expect(page.locator(".promise")).to_contain_text(re.compile(r"\b9 "))
         page.get_by_text(t("More"), exact=True).filter(visible=True).click()

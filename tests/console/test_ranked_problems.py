@@ -170,7 +170,7 @@ def test_home_has_the_same_order_and_shows_the_outage_without_scrolling(
     rows = page.locator(".problem-summary")
     expect(headline).to_contain_text({"en": "20 names are down", "zh": "20 个域名不可用"}[t.language])
     expect(headline).to_be_in_viewport(ratio=1)
-    expect(rows.first).to_contain_text(re.compile("n0.example.com.*19.*dead"))
+    expect(rows.first).to_contain_text(re.compile("n0.example.com (and|及另外) 18 .*dead"))
     expect(rows.first).to_be_in_viewport(ratio=1)
     assert page.evaluate("document.documentElement.scrollWidth") <= PHONE["width"]
     expect(rows).to_have_count(7)  # the six worst, and the drain because of the overload
