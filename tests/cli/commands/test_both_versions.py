@@ -275,13 +275,14 @@ def thresholds(gtm):
 
 
 def test_further_names_and_ipv6_follow_the_advised_options(run, gtm):
-    create(run, "www", f"--mobile 127.1.1.1 --evaluation-count 3 --interval 60 {ADVISED}")
+    create(run, "www", f"--mobile 127.1.1.1 --evaluation-count 100 --interval 60 {ADVISED}")
     create(run, "www", f"{MOBILE} --path /six")
     create(run, "shop", "--pools-of www.example.com")
     create(run, "pay", "--servers-of www.example.com")
     create(run, "api", "--servers-of www.example.com --status-threshold 500")
     assert thresholds(gtm) == {"www check": 400, "www AAAA check": 400, "pay check": 400, "api check": 500}
-    assert run("unshare", "shop.example.com").exit_code == 0
+    unshared = run("unshare", "shop.example.com")
+    assert unshared.exit_code == 0, unshared.output
     assert thresholds(gtm)["shop check"] == 400
     fallbacks = {(body["type"], body["all_down"]) for body in gtm.list("access_domain").body}
     assert fallbacks == {("A", "responding"), ("AAAA", "empty")}
