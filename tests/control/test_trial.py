@@ -172,6 +172,12 @@ WITH_KEY = {"headers": {"X-Api-Key": "secret"}}
 STEERED_API = [address("new", NEW), given.pool("API", ["new"]), given.domain("api.example.com", ["API"])]
 OTHER_SETUPS = {
     "a port is repaired": ({444: "off"}, [checked_by("first", FIRST, port=444)], [address("first", FIRST)], ""),
+    "a port is repaired, with a faulty machine": (
+        {444: "off", NEW: "expired"},
+        [web(port=444)],
+        [web(), *MOVED],
+        "worse dead_server:2",
+    ),
     "only /health works": ({(SECOND, "/"): 502}, [web(path="/health")], DRAINED, "worse dead_server:2"),
     "checks go elsewhere": (
         {NEW: "off"},

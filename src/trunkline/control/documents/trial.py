@@ -27,6 +27,7 @@ from trunkline.documents.monitors.tcp import TcpMonitor
 from trunkline.documents.role import Role
 from trunkline.errors import CannotProbe
 from trunkline.health.assignment import runs_at
+from trunkline.health.name_faults import Grade
 from trunkline.health.resolution import Resolution
 from trunkline.impact.forecast import Transition
 from trunkline.impact.present import Present
@@ -167,6 +168,8 @@ class Trial:
         monitor = request.monitor
         if request.page:
             result, _ = await ask_for_name(self._node.prober, request.page, monitor, request.endpoint)
+            if result.grade and self._node.shared_names.has_had_home_page(request.page.name):
+                result = result._replace(grade=Grade.FAILS)  # a 404 serves its users no better than a 502
             return Response.of_page(monitor, result)
         whole = _without_credentials(monitor)
         sent = whole or _only_connecting(monitor)

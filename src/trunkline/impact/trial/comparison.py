@@ -160,7 +160,7 @@ class Comparison:
 
     def _pages_of(self, move: Move, target: str, keys: Iterable[str]) -> Iterator[Page]:
         origins = move.origins[:MAX_ORIGINS]
-        at_origins = list(filter(None, map(self._old.way_to_pages, origins)))
+        at_origins = list(filter(None, (self._way_at_origin(origin, target) for origin in origins)))
         endpoint = self._new.config.addresses[target].endpoint
         for key in keys if at_origins else ():
             former = self._peers_in(key).get(endpoint, "")
@@ -172,6 +172,15 @@ class Comparison:
                 page = Page(name, key, move, way.for_page(name, key), others)
                 if not (is_known and self._is_seen_no_worse(page)):
                     yield page
+
+    def _way_at_origin(self, origin: str, target: str) -> Request | None:
+        """A check that gets no response may have the wrong port, while users are served at that of the new check."""
+        old = self._old.way_to_pages(origin)
+        new = self._new.way_to_pages(target)
+        if not (old and new) or old.task.port == new.task.port:
+            return old
+        present = self._old.response_of(origin)
+        return replace(new, endpoint=old.endpoint) if present.fails and not present.status else old
 
     def _way_to_pages(self, former: str, target: str, at_origin: Request) -> Request | None:
         """The old or the new check may have a mistyped port. Users most likely have that of the other servers."""
@@ -200,6 +209,8 @@ class Comparison:
         seen = self._last_seen(page.request)
         if seen is None or not seen.faults:
             return seen is not None
+        if any(other.page == page.request.page for other in page.at_origins):  # the watch does not ask there
+            return False
         return all(present and not seen.is_worse_than(present) for present in map(self._last_seen, page.at_origins))
 
     def _last_seen(self, request: Request) -> Response | None:

@@ -74,7 +74,8 @@ class Findings:
         reasons = [Reason("trial_worse", place=self._location, cause=cause) for cause, _ in _described(self._worse)]
         for cause, response in _described(self._failed - self._worse):
             warning = Reason("trial_failed", place=self._location, cause=cause)
-            reasons.append(warning.with_remedy(Reason("trial_usual_status")) if _is_4xx(response) else warning)
+            is_of_threshold = cause.code == "trial_check" and _is_4xx(response)
+            reasons.append(warning.with_remedy(Reason("trial_usual_status")) if is_of_threshold else warning)
         if self._untried:
             reasons.append(self._note())
         return [Problem("", "", reason) for reason in reasons]

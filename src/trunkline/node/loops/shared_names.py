@@ -19,6 +19,7 @@ from trunkline.health.health_state import HealthState
 from trunkline.health.name_faults import CONFIRM_SECONDS, NameResult
 from trunkline.health.observation import Report, Task
 from trunkline.health.shared_names import ROUND_SECONDS, NameCheck
+from trunkline.health.symptoms import Symptom
 from trunkline.health.unexpected_status import passed_status, reports_of_up
 from trunkline.health.visits import Visit
 from trunkline.node.cluster import Cluster
@@ -83,6 +84,11 @@ class SharedNameWatch(Loop):
         """The last response to a check; None if there is none. May be called from another thread."""
         visit = self._visit_of.get(check)
         return self._faults.results.get(visit) if visit else None
+
+    def has_had_home_page(self, name: str) -> bool:
+        """Whether a 4xx status is a fault of this shared name, unlike that of an API."""
+        visits = self._faults.visits_of_name.get(name, ())
+        return any(self._faults.baselines.is_fault(visit, Symptom.CLIENT_ERROR) for visit in visits)
 
     def _update_queues(self) -> None:
         server_of = self._faults.server_of
