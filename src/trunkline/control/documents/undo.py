@@ -74,10 +74,18 @@ def _derive(write: Write, former_owners: NameOwners, former: Config | None, pres
     carried_over = _differing(internal_objects.values(), present)
     carried_over += (copy for key, copy in copies.items() if copy and copy != present.documents.get(key))
     restored = configured_objects | internal_objects | copies
+    _require_addresses(put, restored, present)
     deleted = [key for key, document in restored.items() if document is None and key in present.documents]
     if not (put or carried_over or deleted):
         raise DocumentError([Problem("", "", Reason("nothing_to_undo", revision=write.revision))])
     return Draft(put=put, deleted=deleted, carried_over=carried_over, refusal=_refusal, former_owners=former_owners)
+
+
+def _require_addresses(put: Iterable[Document], restored: Restored, present: Config) -> None:
+    """Validation would advise ending an order that does not exist any more."""
+    for order in (document for document in put if document.kind in OPERATIONS):
+        if order.name not in present.addresses and (Address.kind, order.name) not in restored:
+            raise DocumentError([Problem(f"{Address.kind} {order.name}", "", Reason("deleted_later"))])
 
 
 def _differing(documents: Iterable[Document | None], present: Config) -> list[Document]:
