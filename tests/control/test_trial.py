@@ -178,6 +178,8 @@ OTHER_SETUPS = {
         [web(), *MOVED],
         "worse dead_server:2",
     ),
+    "the port is wrong everywhere": ({444: "off"}, [web(port=444)], MOVED, "failed incomplete"),
+    "users had no page before": ({(FIRST, PAY): "expired", (SECOND, PAY): 502}, [], DRAINED, ""),
     "only /health works": ({(SECOND, "/"): 502}, [web(path="/health")], DRAINED, "worse dead_server:2"),
     "checks go elsewhere": (
         {NEW: "off"},

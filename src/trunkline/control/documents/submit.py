@@ -141,7 +141,7 @@ class _Submission:
         # has not seen yet.
         self._change = replace(change, overwrites=False) if principal.teams else change
         self._principal = principal
-        self.trial = Trial(node, change, principal)
+        self.trial = Trial(node, change, principal, can_stop=change.refuses_harm)
         self.prepared: PreparedChange | None = None
         """The change of the latest attempt, once it is valid and authorised."""
         self.counted: Counted | None = None

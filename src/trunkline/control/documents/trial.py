@@ -31,7 +31,7 @@ from trunkline.health.name_faults import Grade
 from trunkline.health.resolution import Resolution
 from trunkline.impact.forecast import Transition
 from trunkline.impact.present import Present
-from trunkline.impact.trial.comparison import Comparison, Page
+from trunkline.impact.trial.comparison import Comparison, Page, Watched
 from trunkline.impact.trial.findings import Findings
 from trunkline.impact.trial.responses import Request, Response, Result
 from trunkline.node.node import Node
@@ -59,8 +59,10 @@ RATE_LIMIT_PAUSE = 1.1
 class Trial:
     """The trial of one change. It keeps its results, so a write that is derived again sends nothing again."""
 
-    def __init__(self, node: Node, change: Change, principal: Principal) -> None:
+    def __init__(self, node: Node, change: Change, principal: Principal, *, can_stop: bool = True) -> None:
         self._node = node
+        # The results of the watch can be minutes old. That is enough only for a warning after the write.
+        self._watched: Watched = (lambda check: None) if can_stop else node.shared_names.last_result
         self._seconds = min(URGENT_SECONDS, MAX_SECONDS) if change.is_urgent else MAX_SECONDS
         self._may_connect = principal.role is not Role.VIEWER
         self._new_hosts: Mapping[Host, Resolution] = {}
@@ -98,7 +100,7 @@ class Trial:
         return self._findings_of(comparisons)
 
     def _compare(self, transitions: Sequence[Transition]) -> list[Comparison]:
-        return [Comparison(step, self._node.shared_names.last_result, self._results) for step in transitions]
+        return [Comparison(step, self._watched, self._results) for step in transitions]
 
     def _findings_of(self, comparisons: Sequence[Comparison]) -> Findings:
         findings = Findings(self._node.place)
@@ -123,7 +125,7 @@ class Trial:
                 response = await self._response_to(page.request)
                 for request in page.at_origins if response and response.faults else ():
                     present = await self._response_to(request)
-                    if response and present and response.is_worse_than(present):
+                    if response and present and response.takes_page_from(present):
                         break
 
         await asyncio.gather(*(ask_in_turn() for _ in pages[:PAGES_AT_ONCE]))

@@ -204,8 +204,8 @@ class Comparison:
         return hosts & {*hosts_of_target, key.rpartition("/")[0]} if hosts_of_target else hosts
 
     def _is_seen_no_worse(self, page: Page) -> bool:
-        """What the watch has seen spares a request, so that a drain costs busy servers nothing. But only a new response
-        can stop a change, because the server may have been repaired since."""
+        """What the watch has seen spares a request, so that a drain costs busy servers nothing. A worse page is asked
+        for again, because the server may have been repaired since."""
         seen = self._last_seen(page.request)
         if seen is None or not seen.faults:
             return seen is not None
@@ -244,8 +244,10 @@ class Comparison:
         if response is None or not response.faults:
             return
         responses = {request: self._response_to(request) for request in page.at_origins}
-        if any(present and response.is_worse_than(present) for present in responses.values()):
+        if any(present and response.takes_page_from(present) for present in responses.values()):
             findings.add_worse(page.request, response, [page.key], page.move.loss)
+        elif page.move.loss and all(other and not other.status for other in (response, *responses.values())):
+            findings.add_result(page.request, Reason("trial_nothing_responds", port=page.request.task.port))
         else:
             for request in (request for request, present in responses.items() if present is None):
                 findings.add_result(request, self._results.get(request))

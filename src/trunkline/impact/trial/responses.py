@@ -104,6 +104,10 @@ class Response(NamedTuple):
         has_private_authority = all(map(is_about_chain, present.refusals))
         return not present.refusals or (has_private_authority and not all(map(is_about_chain, self.refusals)))
 
+    def takes_page_from(self, present: Response) -> bool:
+        """For home pages. With an expired certificate or one for another name, users have no page to lose."""
+        return self.is_worse_than(present) and all(map(is_about_chain, present.refusals or ()))
+
 
 Result = Response | Reason
 """A response, or why the request was not tried."""

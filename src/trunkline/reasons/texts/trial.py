@@ -29,6 +29,9 @@ TEXTS = {
     "trial_names": Text("{count:name|names}", "{count} 个域名"),
     "trial_over_limit": Text("a trial is limited in requests and time", "预检的请求数和时间有限"),
     "trial_no_response_yet": Text("the trial ended before the response", "预检结束时尚未收到响应"),
+    "trial_nothing_responds": Text(
+        "the present servers give no response at port {port} either", "现有服务器的 {port} 端口同样没有响应"
+    ),
     "trial_by_viewer": Text("a viewer's plan connects to no server", "只读用户的预览不会连接任何服务器"),
     "trial_other_locations": Text(
         "only other locations run the monitor {monitor}", "监控 {monitor} 只在其他探测点运行"
