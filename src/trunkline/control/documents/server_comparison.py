@@ -97,7 +97,7 @@ def _joined_machines(before: Config, after: Config, addresses: Iterable[str]) ->
 def _lost_shares(before: Config, after: Config, pools: Iterable[str]) -> Iterator[Reason]:
     """The servers that had a share of a pool, and are only standbys since it has become a sequence."""
     for name in (name for name in pools if name in before.pools and name in after.pools):
-        if before.pools[name].policy == "weight" and after.pools[name].policy == "sequence":
+        if find_policy(before.pools[name].policy).by_weight and find_policy(after.pools[name].policy).keeps_active:
             first = [ref.address for ref in sorted(after.pools[name].addresses, key=lambda ref: ref.serial)[:1]]
             others = (ref.address for ref in before.pools[name].addresses if ref.address not in first)
             for server in after.servers.grouped(others):

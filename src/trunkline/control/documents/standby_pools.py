@@ -24,7 +24,7 @@ def separate_standbys(pools: Iterable[Pool], is_wanted: Callable[[set[str]], boo
     changed: dict[str, Pool] = {}
     domains: dict[str, AccessDomain] = {}
     for pool in pools:
-        if (pool.policy, pool.sequence_mode, pool.judgement) != ("sequence", "preemptive", Judgement.ANY_OK):
+        if not (_is_sequence(pool) and pool.sequence_mode == "preemptive" and pool.judgement == Judgement.ANY_OK):
             continue
         users = [config.access_domains[key] for key in config.domains_of_pool.get(pool.name, ())]
         members = _ordered(pool)
@@ -55,11 +55,13 @@ def _own_members(pool: Pool, users: Sequence[AccessDomain], config: Config) -> t
         if pool.name not in pools:
             return ()
         for other in (config.pools[name] for name in pools - {pool.name}):
-            others.update(
-                ref.address for ref in (_ordered(other)[:1] if other.policy == "sequence" else other.addresses)
-            )
+            others.update(ref.address for ref in (_ordered(other)[:1] if _is_sequence(other) else other.addresses))
     members = _ordered(pool)
     return *members[:1], *takewhile(lambda ref: ref.address not in others, members[1:])
+
+
+def _is_sequence(pool: Pool) -> bool:
+    return find_policy(pool.policy).keeps_active
 
 
 def _ordered(pool: Pool) -> tuple[AddressReference, ...]:

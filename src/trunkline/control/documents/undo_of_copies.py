@@ -18,6 +18,7 @@ from trunkline.documents.overlapping_drains import drains_of
 from trunkline.documents.pool import Address, Override, Pool
 from trunkline.documents.server_orders import common_orders, following
 from trunkline.errors import DocumentError, Problem
+from trunkline.policies import find_policy
 from trunkline.reasons.reason import Reason
 
 T = TypeVar("T", bound=Hashable)
@@ -73,7 +74,8 @@ class _Undo:
 
     def returning_addresses(self) -> _Changes:
         """They get the later changes of the addresses that replaced them, or else to all with their endpoint."""
-        former, present = self.former, self.present
+        former = self.former
+        present = self.present
         domains = (former.access_domains[key] for key in self._domains if key in former.access_domains)
         replacing = {address.name for address in former.addresses_of(domains)}
         by_endpoint = defaultdict(list)
@@ -99,7 +101,8 @@ class _Undo:
 
     def later_addresses(self) -> _Changes:
         """They follow the earlier addresses with their endpoint, or else those of their server."""
-        present, result = self.present, self.result
+        present = self.present
+        result = self.result
         changed = (name for kind, name in self._restored if kind == Address.kind or kind in OPERATIONS)
         for server in present.servers.grouped(changed):
             earlier = [address for address in server.addresses if address.name not in self._later]
@@ -114,7 +117,8 @@ class _Undo:
 
     def _later_order(self, kind: str, name: str, originals: Sequence[str]) -> Document | None:
         """It loses what any of the originals loses, and gets what they all get."""
-        old_orders, new_orders = self.present.of_kind(kind), self.result.of_kind(kind)
+        old_orders = self.present.of_kind(kind)
+        new_orders = self.result.of_kind(kind)
         then, now = (
             next(
                 (order for order in common_orders(_in_use(originals, self.present), config) if order.kind == kind), None
@@ -136,7 +140,7 @@ class _Undo:
     def later_pools(self) -> _Changes:
         """They get the former weights of the pools that they equal."""
         present = self.present
-        weighted = [pool for pool in pools_using(self._later, present) if pool.policy == "weight"]
+        weighted = [pool for pool in pools_using(self._later, present) if find_policy(pool.policy).by_weight]
         copies = [pool for pool in weighted if all(ref.address in self._later for ref in pool.addresses)]
         pools = [pool for pool in self._restored.values() if isinstance(pool, Pool) and pool.name in present.pools]
         for copy in copies:
@@ -153,7 +157,8 @@ class _Undo:
 
     def later_names(self) -> _Changes:
         """If pools come or go with a server, the names that share the other pools follow."""
-        present, result = self.present, self.result
+        present = self.present
+        result = self.result
         is_restored = any(
             len(server.addresses) == len(names) for server, names in result.servers.grouped(self.returning).items()
         )
