@@ -69,8 +69,8 @@ def documents_of(installation, addresses):
         is_settings = isinstance(document, Settings)
         yield document.model_copy(update={"alerts": AlertSettings(time_zone="UTC")}) if is_settings else document
     certificate = client_fields(trustme.CA(), not_before=date_of(0), not_after=date_of(CERTIFICATE_ENDS))
-    yield given.monitor("mutual", protocol="https", **certificate)
-    yield given.address("backend", monitors=["mutual"], enabled=False)
+    yield given.monitor("mutual", protocol="https", port=9, **certificate)
+    yield given.address("backend", "127.0.0.1", monitors=["mutual"], enabled=False)
     yield given.address("standby", addresses.of["mail"], monitors=["web"])
     yield given.address("reserve")
     yield given.pool("standbys", ["standby", "reserve"])
