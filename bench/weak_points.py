@@ -23,10 +23,10 @@ from trunkline.health.assignment import expected_of
 from trunkline.health.demand import NO_DEMAND, Demand
 from trunkline.health.health_state import HealthState
 from trunkline.health.observation import Report, Task
-from trunkline.impact.counted import Counted
-from trunkline.impact.forecast import Transition
+from trunkline.impact.changes.forecast import Transition
+from trunkline.impact.load.counted import Counted
+from trunkline.impact.load.traffic import divide
 from trunkline.impact.present import Present
-from trunkline.impact.traffic import divide
 from trunkline.impact.weak_points.created import warn_of_weak_points
 from trunkline.impact.weak_points.report import report
 from trunkline.impact.weak_points.search import Search

@@ -13,9 +13,9 @@ from trunkline.api import activity, pagination
 from trunkline.checks.agent_protocol import MAX_REPORTS
 from trunkline.console.line_table import MAX_FILE_SIZE
 from trunkline.control.transfers.exchange import MAX_MEGABYTES
-from trunkline.documents.check import MAX_LIST_LENGTH
 from trunkline.documents.document import Name
 from trunkline.documents.reading import text_length, yaml_text
+from trunkline.documents.validation.check import MAX_LIST_LENGTH
 from trunkline.documents.zones import reader, records
 from trunkline.importers.by_line import sheet_limits
 from trunkline.line_tables.formats import text

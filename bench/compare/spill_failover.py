@@ -30,7 +30,7 @@ from trunkline.health.assignment import expected_of
 from trunkline.health.demand import Demand
 from trunkline.health.health_state import HealthState
 from trunkline.health.observation import Report, Task
-from trunkline.impact.traffic import divide
+from trunkline.impact.load.traffic import divide
 from trunkline.lines.catalogue import DEFAULT
 from trunkline.lines.embedded import with_provinces
 from trunkline.lines.table import LineTable

@@ -21,8 +21,8 @@ from trunkline.documents.pool import Address, Pool
 from trunkline.documents.zones.zone import Zone
 from trunkline.health.demand import Demand
 from trunkline.health.given import Given
-from trunkline.impact.counted import Counted
-from trunkline.impact.loads import Distribution
+from trunkline.impact.load.counted import Counted
+from trunkline.impact.load.loads import Distribution
 from trunkline.node.loops.senders import MAX_SAMPLES
 from trunkline.results.traffic import overload_threshold
 from trunkline.snapshot.compile import Compiler, steered_key

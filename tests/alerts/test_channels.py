@@ -5,8 +5,8 @@ import pytest
 from tests.alerts.sent_alerts import group
 from trunkline.alerts.channels import FORMS, channel_problems, title_of, url_of
 from trunkline.alerts.send import known_schemes, plugin_of
-from trunkline.documents.alert_services import CHATS
 from trunkline.documents.contact_group import Channel, ContactGroup
+from trunkline.documents.values.alert_services import CHATS
 
 SECRET = "5ecre7-c0de-0123456789abcdef0123456789abcdef01"
 HEX = "0123456789abcdef" * 3

@@ -11,7 +11,7 @@ from tests.support.local_servers import Webhook
 from trunkline.alerts.attempt import send, send_test
 from trunkline.alerts.limits import TextLimit
 from trunkline.alerts.text import message_of_all
-from trunkline.documents.alert_services import CHATS, channel_url
+from trunkline.documents.values.alert_services import CHATS, channel_url
 from trunkline.health.events import Message
 
 pytestmark = pytest.mark.anyio

@@ -24,10 +24,10 @@ from trunkline.health.address_status import tasks_of
 from trunkline.health.availability import Availability
 from trunkline.health.events import AlertReasons, Message
 from trunkline.health.verdict import UNKNOWN
-from trunkline.impact.dead_ends import find_dead_ends
-from trunkline.impact.incidents import find_incidents
-from trunkline.impact.outages import find_outages
-from trunkline.impact.server_problems import critical_addresses
+from trunkline.impact.changes.dead_ends import find_dead_ends
+from trunkline.impact.problems.incidents import find_incidents
+from trunkline.impact.problems.outages import find_outages
+from trunkline.impact.problems.server_problems import critical_addresses
 from trunkline.node.engine_update import EngineUpdate
 from trunkline.node.events.entries import alert_entry, alert_of
 from trunkline.node.events.status_tracker import StatusTracker

@@ -9,7 +9,7 @@ import pytest
 from tests.support.given import address, domain, pool, zone
 from trunkline.client import Client
 from trunkline.documents.access_domain import AccessDomain
-from trunkline.documents.bulk_edit import BulkEdit, edited
+from trunkline.documents.editing.bulk_edit import BulkEdit, edited
 from trunkline.errors import DocumentError, NotFound, StillReferenced
 from trunkline.results.status import DomainStatus
 

@@ -10,10 +10,10 @@ from pydantic import TypeAdapter
 
 from trunkline.checks.prober import NetworkProber
 from trunkline.documents import monitors
-from trunkline.documents.check import check
 from trunkline.documents.config import Config
 from trunkline.documents.monitors.monitor import PROTOCOLS, Monitor
 from trunkline.documents.reading.read import read_data
+from trunkline.documents.validation.check import check
 
 MEMCACHED = r'''
 from typing import ClassVar, Literal

@@ -9,9 +9,9 @@ from tests.support import given
 from tests.support.in_process_node import DOWN, UP, NodeHarness, web
 from tests.support.waiting import wait_until
 from trunkline.control import object_status
-from trunkline.documents.check import check
 from trunkline.documents.config import Config
 from trunkline.documents.document import Document
+from trunkline.documents.validation.check import check
 from trunkline.health.assignment import assignments_of
 from trunkline.health.observation import Report, Task
 from trunkline.reasons.reason import text

@@ -15,8 +15,8 @@ from trunkline.console.i18n import Translator
 from trunkline.console.labels.field_names import change_line, field_title
 from trunkline.console.locale_zh.fields import FIELDS
 from trunkline.console.settings_form import setting_fields
-from trunkline.documents.differences import field_changes
 from trunkline.documents.document import Document
+from trunkline.documents.editing.differences import field_changes
 from trunkline.documents.kinds import SECTIONS
 from trunkline.documents.monitors.monitor import PROTOCOLS
 from trunkline.documents.settings import Settings

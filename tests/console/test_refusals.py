@@ -8,10 +8,10 @@ from typing import Any
 import pytest
 
 from trunkline.console.i18n import Translator
-from trunkline.documents.check import check
 from trunkline.documents.config import Config
 from trunkline.documents.reading.read import read_data
-from trunkline.documents.warn import warn
+from trunkline.documents.validation.check import check
+from trunkline.documents.validation.warn import warn
 from trunkline.errors import DocumentError, Problem
 
 COMMAND = re.compile("“trunkline .*?”")

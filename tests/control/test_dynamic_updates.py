@@ -25,7 +25,7 @@ from trunkline.control.dns_requests.dispatch import Dispatch
 from trunkline.control.dns_requests.tsig import key_of
 from trunkline.control.logs import history
 from trunkline.documents.document import Document
-from trunkline.documents.warn import warn
+from trunkline.documents.validation.warn import warn
 from trunkline.documents.zones.primaries import TsigKey
 from trunkline.documents.zones.zone import Zone
 from trunkline.node.node import Node

@@ -10,7 +10,7 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from trunkline.alerts.send import plugin_of
-from trunkline.documents.alert_services import CHATS, MailServer, channel_url, describe, mail_url, service_of
+from trunkline.documents.values.alert_services import CHATS, MailServer, channel_url, describe, mail_url, service_of
 
 TOKEN = "0123456789abcdef" * 4
 KEY = "693a91f6-7aaa-4bc4-97a0-0ec2sifa5aaa"

@@ -1,7 +1,7 @@
 """One change of many access domains."""
 
 from tests.support.given import domain
-from trunkline.documents.bulk_edit import BulkEdit, edited
+from trunkline.documents.editing.bulk_edit import BulkEdit, edited
 
 
 def test_access_domains_that_have_the_value_already_are_not_written() -> None:

@@ -22,7 +22,6 @@ from tests.support.given import (
     zone,
 )
 from trunkline.documents.access_domain import AccessDomain
-from trunkline.documents.check import check
 from trunkline.documents.document import Document
 from trunkline.documents.line import CustomLine
 from trunkline.documents.maintenance import Maintenance
@@ -31,6 +30,7 @@ from trunkline.documents.reference import PoolReference
 from trunkline.documents.settings import Settings
 from trunkline.documents.silence import Silence
 from trunkline.documents.team import Team
+from trunkline.documents.validation.check import check
 
 AB = addresses("a", "b")
 P = pool("P", ["a"])

@@ -4,8 +4,8 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from trunkline.documents import copy_on_write
-from trunkline.documents.copy_on_write import with_changes
+from trunkline.documents.containers import copy_on_write
+from trunkline.documents.containers.copy_on_write import with_changes
 
 KEYS = st.integers(0, copy_on_write.MAX_COPIED_SIZE + 20).map(
     lambda number: number * 7 % (copy_on_write.MAX_COPIED_SIZE + 21)

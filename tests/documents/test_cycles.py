@@ -8,7 +8,7 @@ from collections.abc import Iterable
 import hypothesis
 from hypothesis import strategies as st
 
-from trunkline.documents.cycles import Cycles
+from trunkline.documents.validation.cycles import Cycles
 
 NAMES = st.sampled_from("abcdefg")
 

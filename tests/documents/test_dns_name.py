@@ -10,7 +10,7 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from trunkline.documents.dns_name import (
+from trunkline.documents.values.dns_name import (
     host_in_url,
     normalize_name,
     parse_name,

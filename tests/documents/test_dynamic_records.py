@@ -10,7 +10,7 @@ from dns.rdatatype import RdataType
 
 from tests.support import given
 from trunkline.control.documents.differences import changed_fields
-from trunkline.documents.differences import field_changes
+from trunkline.documents.editing.differences import field_changes
 from trunkline.documents.reading.read import read_data
 from trunkline.documents.reading.secret_values import HIDDEN
 from trunkline.documents.secrets import body_without_secrets, with_stored_secrets, without_secrets

@@ -9,10 +9,10 @@ import pytest
 
 from tests.support import given
 from tests.support.given import KNOWN_LINES, config, records
-from trunkline.documents import check, warn
 from trunkline.documents.document import Document
 from trunkline.documents.field_problem import FieldProblem
 from trunkline.documents.reading import read
+from trunkline.documents.validation import check, warn
 from trunkline.errors import DocumentError
 from trunkline.reasons.reason import text
 

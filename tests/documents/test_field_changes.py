@@ -8,8 +8,8 @@ import pytest
 
 from tests.support.given import address, domain, monitor, records, zone
 from trunkline.documents.contact_group import ContactGroup
-from trunkline.documents.differences import body_changes, difference_lines, field_changes, new_value_text
 from trunkline.documents.document import Document
+from trunkline.documents.editing.differences import body_changes, difference_lines, field_changes, new_value_text
 from trunkline.documents.line import CustomLine
 
 PAIR = ["A", {"pool": "B", "lines": ["mobile"]}]

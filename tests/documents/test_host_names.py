@@ -3,7 +3,7 @@
 import pytest
 
 from tests.support import given
-from trunkline.documents.check import check
+from trunkline.documents.validation.check import check
 from trunkline.store.document_codec import body_of, document_of
 
 SPELLINGS = {

@@ -9,7 +9,7 @@ import pytest
 from tests.support import given
 from tests.support.given import address, config, domain, pool, records, warnings
 from trunkline.documents.document import Document
-from trunkline.documents.warn import warn
+from trunkline.documents.validation.warn import warn
 from trunkline.documents.zones.zone import Zone
 
 

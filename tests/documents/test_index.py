@@ -8,8 +8,8 @@ from hypothesis import strategies as st
 from tests.support import given
 from tests.support.random_configs import Situation, changes, situations
 from trunkline.documents.config import Config, Key, differences
+from trunkline.documents.containers.index import Index
 from trunkline.documents.document import Document
-from trunkline.documents.index import Index
 
 CHANGES = st.lists(st.tuples(changes, st.booleans()), max_size=5)
 """Documents with whether each is deleted."""

@@ -9,7 +9,7 @@ import pytest
 from tests.support.given import address, config, domain, monitor, pool
 from trunkline.documents.document import Document
 from trunkline.documents.settings import Settings
-from trunkline.documents.warn import warn
+from trunkline.documents.validation.warn import warn
 
 MEMBERS: list[Document] = [
     monitor("web"), address("a", monitors=["web"]), address("b"), pool("P", ["a"]), pool("Q", ["a"]),

@@ -7,8 +7,8 @@ from dataclasses import replace
 
 import pytest
 
-from trunkline.documents.invitation_text import InvitationText, read_invitation
 from trunkline.documents.role import MemberRole
+from trunkline.documents.values.invitation_text import InvitationText, read_invitation
 from trunkline.errors import Unauthorized
 from trunkline.reasons.reason import reason_of
 from trunkline.reasons.shell import shell_word

@@ -5,9 +5,9 @@ from __future__ import annotations
 import pytest
 
 from tests.support import given
-from trunkline.documents.endpoint import normalize_endpoint
-from trunkline.documents.ip_text import read_address, read_network
 from trunkline.documents.line import CustomLine
+from trunkline.documents.values.endpoint import normalize_endpoint
+from trunkline.documents.values.ip_text import read_address, read_network
 
 MAPPED = "::ffff:202.96.128.86"
 

@@ -6,8 +6,8 @@ import random
 
 import pytest
 
-from trunkline.documents.index import in_order
-from trunkline.documents.large_sort import STEP_SIZE, sorted_in_steps
+from trunkline.documents.containers.index import in_order
+from trunkline.documents.containers.large_sort import STEP_SIZE, sorted_in_steps
 
 
 @pytest.mark.parametrize("count", [0, 1, STEP_SIZE, 3 * STEP_SIZE + 5])

@@ -5,10 +5,10 @@ from __future__ import annotations
 import pytest
 
 from tests.support.given import KNOWN_LINES, address, addresses, config, domain, limits, monitor, pool, problems, zone
-from trunkline.documents.check import check
 from trunkline.documents.config import Key
 from trunkline.documents.document import Document
 from trunkline.documents.settings import Settings
+from trunkline.documents.validation.check import check
 from trunkline.lines.catalogue import catalogue
 from trunkline.store.document_codec import document_of, edit_of
 
@@ -55,7 +55,7 @@ def test_each_document_above_a_limit_is_reported(
 def test_settings_cannot_exceed_the_limit_of_the_engine(
     limit: str, documents: list[Document], message: str, changed: Key, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr("trunkline.documents.check.MAX_LIST_LENGTH", 2)
+    monkeypatch.setattr("trunkline.documents.validation.check.MAX_LIST_LENGTH", 2)
     (problem,) = problems(documents, limits(**{limit: 3}))
     assert problem == f"{message}, and a list has at most 2 (remove some)"
 

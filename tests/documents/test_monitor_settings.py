@@ -8,9 +8,9 @@ from cryptography.hazmat.primitives import serialization
 
 from tests.support import given
 from tests.support.certificates import client_fields
-from trunkline.documents.check import check
 from trunkline.documents.reading.read import read_data
 from trunkline.documents.secrets import with_stored_secrets, without_private_key, without_secrets
+from trunkline.documents.validation.check import check
 from trunkline.errors import DocumentError
 
 AUTHORITY = trustme.CA()

@@ -14,7 +14,7 @@ from hypothesis import strategies as st
 
 from tests.support.given import config, records, zone
 from trunkline.documents.reading.read import read_document
-from trunkline.documents.warn import warn
+from trunkline.documents.validation.warn import warn
 from trunkline.documents.zones.keys import SigningKey, ZoneKeys
 from trunkline.documents.zones.move import MoveProgress
 from trunkline.documents.zones.pasted_keys import read_keys

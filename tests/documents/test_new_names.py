@@ -5,8 +5,8 @@ from __future__ import annotations
 import pytest
 
 from tests.support import given
-from trunkline.documents.check import refused_names
 from trunkline.documents.document import Document
+from trunkline.documents.validation.check import refused_names
 
 REFUSED: dict[str, tuple[Document, str]] = {
     "a URL as a zone": (given.zone("https://example.com"), "write example.com"),

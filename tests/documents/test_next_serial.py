@@ -18,7 +18,7 @@ from trunkline.control.documents.prepare import PreparedChange, with_serials
 from trunkline.documents.config import Config, Key
 from trunkline.documents.document import Document
 from trunkline.documents.node_documents import KeptSerial, Promotion, SerialSkip
-from trunkline.documents.warn import warn
+from trunkline.documents.validation.warn import warn
 from trunkline.documents.zones.serial import (
     copied_revisions,
     corrections,

@@ -7,7 +7,7 @@ import pytest
 from tests.support.given import records, zone
 from trunkline.documents.config import Config
 from trunkline.documents.reading.decode import decode, guess_warning
-from trunkline.documents.warn import warn
+from trunkline.documents.validation.warn import warn
 from trunkline.documents.zones.warnings import odd_character
 from trunkline.documents.zones.zone import Zone
 from trunkline.documents.zones.zone_file import read_zone_file

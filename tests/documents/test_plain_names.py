@@ -3,9 +3,9 @@
 import random
 
 from tests.support import given
-from trunkline.documents.check import check
 from trunkline.documents.config import Config
-from trunkline.documents.warn import warn
+from trunkline.documents.validation.check import check
+from trunkline.documents.validation.warn import warn
 from trunkline.documents.zones import records
 
 LABELS = ["a", "b", "*", "a\\.b"]

@@ -4,7 +4,7 @@ import pytest
 
 from trunkline.documents.config import Config
 from trunkline.documents.reading.read import read_data
-from trunkline.documents.warn import warn
+from trunkline.documents.validation.warn import warn
 
 PUBLIC = "203.0.113.1"
 PRIVATE = "10.0.0.12"

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from trunkline.documents.differences import field_changes
+from trunkline.documents.editing.differences import field_changes
 from trunkline.documents.reading.read import read_texts
 from trunkline.documents.settings import Settings
 from trunkline.errors import DocumentError

@@ -10,9 +10,9 @@ from hypothesis import given as given_by
 from hypothesis import strategies as st
 
 from tests.support.given import address, config, domain, pool, problems, records, zone
-from trunkline.documents.check import check
 from trunkline.documents.document import Document
-from trunkline.documents.endpoint import endpoint_type, normalize_endpoint
+from trunkline.documents.validation.check import check
+from trunkline.documents.values.endpoint import endpoint_type, normalize_endpoint
 from trunkline.policies import all_policies
 
 HOME = zone("example.com")

@@ -8,9 +8,9 @@ from tests.support.given import active_member, address, domain, last_good, monit
 from trunkline.documents.config import Config
 from trunkline.documents.contact_group import ContactGroup
 from trunkline.documents.document import Document
+from trunkline.documents.editing.rename import renamed
 from trunkline.documents.line import CustomLine
 from trunkline.documents.monitors.monitor import Location
-from trunkline.documents.rename import renamed
 from trunkline.documents.settings import Settings
 from trunkline.errors import DocumentError
 

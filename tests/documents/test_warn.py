@@ -14,7 +14,7 @@ from trunkline.documents.contact_group import ContactGroup
 from trunkline.documents.document import Document
 from trunkline.documents.node_documents import ClusterNode
 from trunkline.documents.settings import Settings
-from trunkline.documents.warn import warn
+from trunkline.documents.validation.warn import warn
 from trunkline.documents.zones.keys import ZoneKeys
 from trunkline.documents.zones.secondary_zone import zone_problems
 from trunkline.documents.zones.wildcard_gaps import MAX_LISTED_GAPS

@@ -5,7 +5,7 @@ import pytest
 from tests.support.given import address
 from trunkline.documents.kind_names import plural_of
 from trunkline.documents.line_names import names_of_line
-from trunkline.documents.words import has_words
+from trunkline.documents.values.words import has_words
 
 
 @pytest.mark.parametrize(

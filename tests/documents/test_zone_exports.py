@@ -7,7 +7,7 @@ import pytest
 from tests.support.given import records as record_set
 from tests.support.given import zone
 from trunkline.documents.config import Config
-from trunkline.documents.warn import warn
+from trunkline.documents.validation.warn import warn
 from trunkline.documents.zones.zone_file import read_zone_file
 from trunkline.errors import DocumentError
 from trunkline.snapshot.zone import compile_zone

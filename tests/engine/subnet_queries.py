@@ -8,7 +8,7 @@ from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 from functools import cache
 
-from trunkline.documents.dns_name import text_to_wire
+from trunkline.documents.values.dns_name import text_to_wire
 from trunkline.engine import Engine
 from trunkline.lines.networks import to_address
 

@@ -13,8 +13,8 @@ import pytest
 from tests.engine.published import Published
 from tests.support.given import addresses, domain, pool, zone
 from tests.support.hosting import Host
-from trunkline.documents.dns_name import text_to_wire
 from trunkline.documents.document import Document
+from trunkline.documents.values.dns_name import text_to_wire
 from trunkline.engine import Engine
 from trunkline.snapshot.snapshot import Change, Limits
 

@@ -24,7 +24,7 @@ from tests.engine.random_networks import LAST_V4, MAPPED, World, client_networks
 from tests.engine.subnet_queries import Question, Reply, query_directly, query_over_udp
 from tests.support.given import availability, config
 from tests.support.marks import LONG_RUN
-from trunkline.documents.dns_name import text_to_wire
+from trunkline.documents.values.dns_name import text_to_wire
 from trunkline.engine import Engine
 from trunkline.snapshot.compile import Compiler
 from trunkline.snapshot.format import whole

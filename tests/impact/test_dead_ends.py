@@ -12,8 +12,8 @@ from trunkline.documents.config import Config
 from trunkline.documents.document import Document
 from trunkline.documents.zones.zone import Zone
 from trunkline.health.status import Health
-from trunkline.impact.dead_ends import DeadEnds, causes, find_dead_ends
-from trunkline.impact.incidents import find_incidents
+from trunkline.impact.changes.dead_ends import DeadEnds, causes, find_dead_ends
+from trunkline.impact.problems.incidents import find_incidents
 from trunkline.snapshot.advance import advance
 from trunkline.snapshot.compile import Compiler
 

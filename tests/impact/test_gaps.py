@@ -19,7 +19,6 @@ from trunkline.cli.commands.set_fields import read_assignments
 from trunkline.console.i18n import Translator
 from trunkline.control.doctor import table_layers
 from trunkline.documents.accepted_gap import AcceptedGap, name_for
-from trunkline.documents.check import check
 from trunkline.documents.config import Config
 from trunkline.documents.contact_group import ContactGroup
 from trunkline.documents.document import Document
@@ -29,7 +28,8 @@ from trunkline.documents.node_documents import ClusterNode, FoundLines
 from trunkline.documents.reading.read import read_texts
 from trunkline.documents.settings import Settings
 from trunkline.documents.token import Token
-from trunkline.documents.warn import warn
+from trunkline.documents.validation.check import check
+from trunkline.documents.validation.warn import warn
 from trunkline.health.delegation import BROKEN, FAULTY, Fault, Observation
 from trunkline.health.observation import Task
 from trunkline.health.site_survey import SiteFault, SiteSurvey

@@ -14,8 +14,8 @@ from trunkline.documents.monitors.monitor import Location
 from trunkline.health.observation import Task
 from trunkline.health.verdict import Verdict
 from trunkline.impact.analyses import incidents_of, outages_of
-from trunkline.impact.grid import GridMaker, LocationResult
-from trunkline.impact.server_problems import OpenIncident, server_problems
+from trunkline.impact.problems.grid import GridMaker, LocationResult
+from trunkline.impact.problems.server_problems import OpenIncident, server_problems
 from trunkline.reasons.reason import text
 from trunkline.results.checks import TaskState
 from trunkline.results.problem_kinds import NOTICE, rank

@@ -9,16 +9,16 @@ import pytest
 
 from tests.support import given
 from tests.support.given import address, domain, override, pool, records, zone
-from trunkline.documents.dns_name import text_to_wire
+from trunkline.documents.editing.rename import renamed
 from trunkline.documents.line import CustomLine
 from trunkline.documents.monitors.monitor import Location
-from trunkline.documents.rename import renamed
+from trunkline.documents.values.dns_name import text_to_wire
 from trunkline.documents.zones.keys import ZoneKeys
 from trunkline.documents.zones.public_key import ds_text
-from trunkline.impact.forecast import forecast
-from trunkline.impact.harm import find_harm
-from trunkline.impact.safeguards import lost_safeguards, warn_of_fewer_partners
-from trunkline.impact.side_effects import with_side_effects
+from trunkline.impact.changes.forecast import forecast
+from trunkline.impact.changes.harm import find_harm
+from trunkline.impact.changes.safeguards import lost_safeguards, warn_of_fewer_partners
+from trunkline.impact.changes.side_effects import with_side_effects
 from trunkline.impact.simulation import simulate_failures
 from trunkline.node.loops.signing_keys import new_key
 

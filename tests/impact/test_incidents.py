@@ -24,7 +24,7 @@ from tests.support.sites import KEY, Sites, carrier_domain, sites
 from trunkline.documents.config import Config
 from trunkline.documents.document import Document
 from trunkline.documents.node_documents import LineOrder, Ranking
-from trunkline.impact.incidents import find_effects, find_incidents
+from trunkline.impact.problems.incidents import find_effects, find_incidents
 from trunkline.results.answers import Incident
 from trunkline.snapshot.compile import Compiler
 
@@ -170,7 +170,7 @@ def test_names_that_compete_for_servers_are_compared_with_their_usual_shares() -
 
 
 def test_of_many_different_settings_only_some_are_examined(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr("trunkline.impact.incidents.MAX_GROUPS", 2)
+    monkeypatch.setattr("trunkline.impact.problems.incidents.MAX_GROUPS", 2)
     different = [domain(f"{end}.example.com", [*ON_LINES, pool.name], **NEAR) for end, pool in OWN_POOLS.items()]
     (incident,) = incidents(config(servers(), OWN_POOLS.values(), different), "u")
     assert incident.effect == "5 names affected: clients on unicom now get d"

@@ -10,8 +10,8 @@ from tests.support.given import address, addresses, availability, carriers, conf
 from trunkline.documents.config import Config, Key, affected_domains, differences
 from trunkline.documents.document import Document
 from trunkline.documents.zones.zone import Zone
-from trunkline.impact.losses import Loss, find_losses
-from trunkline.impact.maintenance import outage_while_drained
+from trunkline.impact.changes.losses import Loss, find_losses
+from trunkline.impact.changes.maintenance import outage_while_drained
 from trunkline.snapshot.compile import Compiler
 from trunkline.snapshot.state import EngineState
 

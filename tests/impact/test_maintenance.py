@@ -6,7 +6,7 @@ import pytest
 
 from tests.support.given import address, config, domain, pool, state, zone
 from trunkline.documents.document import Document
-from trunkline.impact.maintenance import outage_while_drained
+from trunkline.impact.changes.maintenance import outage_while_drained
 from trunkline.snapshot.sources import Sources
 
 

@@ -25,11 +25,11 @@ from trunkline.documents.config import Config
 from trunkline.documents.document import Document
 from trunkline.documents.silence import Silence
 from trunkline.health.availability import Availability, domain_status
-from trunkline.impact.dead_ends import find_dead_ends
-from trunkline.impact.incidents import find_incidents
-from trunkline.impact.moved_load import moved_load
-from trunkline.impact.outages import Outage, find_outages
-from trunkline.impact.server_problems import headline, server_problems
+from trunkline.impact.changes.dead_ends import find_dead_ends
+from trunkline.impact.load.moved_load import moved_load
+from trunkline.impact.problems.incidents import find_incidents
+from trunkline.impact.problems.outages import Outage, find_outages
+from trunkline.impact.problems.server_problems import headline, server_problems
 from trunkline.reasons.flapping import Flaps
 from trunkline.results.problem_kinds import KINDS, rank
 from trunkline.results.problems import ListedProblem

@@ -5,8 +5,8 @@ import pytest
 from tests.support import given
 from tests.support.line_table import table
 from tests.support.sites import KEY, Sites, carrier_domain, sites
-from trunkline.impact.spilled_lines import find_spills
-from trunkline.impact.traffic import divide, queries_with_views
+from trunkline.impact.load.spilled_lines import find_spills
+from trunkline.impact.load.traffic import divide, queries_with_views
 
 SETUP = Sites.of(sites(dict.fromkeys(("mobile", "telecom", "unicom"))), carrier_domain())
 COMPILED = SETUP.compile({})

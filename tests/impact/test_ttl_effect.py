@@ -9,9 +9,9 @@ import pytest
 from tests.support import given
 from tests.support.sites import KEY, percent_on, sites
 from trunkline.health.demand import Demand
-from trunkline.impact.counted import Counted
-from trunkline.impact.forecast import forecast
-from trunkline.impact.loads import changed_loads
+from trunkline.impact.changes.forecast import forecast
+from trunkline.impact.load.counted import Counted
+from trunkline.impact.load.loads import changed_loads
 
 RATES = {(KEY, ("default",)): (80.0,)}
 

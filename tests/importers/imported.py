@@ -10,8 +10,8 @@ from math import prod
 from dns.rdatatype import from_text as type_from_text
 
 from trunkline.cli.commands.export import sections_to_yaml
-from trunkline.documents.dns_name import parse_name
-from trunkline.documents.endpoint import endpoint_type
+from trunkline.documents.values.dns_name import parse_name
+from trunkline.documents.values.endpoint import endpoint_type
 from trunkline.health.address_status import address_status
 from trunkline.health.availability import Availability, pool_status
 from trunkline.health.observation import Task

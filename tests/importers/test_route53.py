@@ -6,7 +6,7 @@ import pytest
 
 from tests.importers.imported import imported, same_answers
 from tests.importers.route53_records import SOA, alias, check, records, response
-from trunkline.documents.warn import warn
+from trunkline.documents.validation.warn import warn
 
 ONE, TWO, THREE, FOUR = (f"192.0.2.{number}" for number in range(1, 5))
 WWW = "www.example.com"

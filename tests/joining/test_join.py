@@ -27,9 +27,9 @@ from tests.support.processes import Node, environment, running_node
 from tests.support.waiting import TIMEOUT, eventually
 from trunkline.__main__ import main
 from trunkline.client import Client
-from trunkline.documents.invitation_text import SECRET_BYTES, read_invitation
 from trunkline.documents.monitors.monitor import Location
 from trunkline.documents.role import MemberRole
+from trunkline.documents.values.invitation_text import SECRET_BYTES, read_invitation
 from trunkline.errors import Unauthorized
 from trunkline.joining.join import carrier_warnings
 from trunkline.joining.nodes import first_node, port_of

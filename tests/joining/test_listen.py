@@ -17,7 +17,7 @@ from tests.support.forked import run
 from tests.support.ports import free_port
 from tests.support.processes import environment
 from tests.support.waiting import TIMEOUT, eventually
-from trunkline.documents.invitation_text import read_invitation
+from trunkline.documents.values.invitation_text import read_invitation
 from trunkline.errors import Conflict
 from trunkline.joining.listen import RunningNode, choose_name, merge_options
 from trunkline.results.nodes import Member, NodeRole

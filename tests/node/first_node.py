@@ -6,7 +6,7 @@ from dataclasses import dataclass, field
 from types import SimpleNamespace
 
 from tests.support import given
-from trunkline.impact.counted import Counted
+from trunkline.impact.load.counted import Counted
 from trunkline.node.traffic.query_sum import QuerySum, Reading
 from trunkline.snapshot.state import EngineState
 

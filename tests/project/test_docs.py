@@ -15,10 +15,10 @@ from manual.pages import hand_written_pages, is_generated
 
 from trunkline.__main__ import command_line
 from trunkline.cli.files import read_paths
-from trunkline.documents.check import check
 from trunkline.documents.config import Config
 from trunkline.documents.kinds import SECTIONS
 from trunkline.documents.reading.read import read_texts
+from trunkline.documents.validation.check import check
 from trunkline.lines.catalogue import published_codes
 
 ROOT = Path(__file__).parents[2]

@@ -14,7 +14,7 @@ from tests.replication.in_process_cluster import Cluster, Member
 from tests.support.waiting import wait_until
 from trunkline.health.demand import Demand
 from trunkline.health.given import Given
-from trunkline.impact.counted import Counted
+from trunkline.impact.load.counted import Counted
 from trunkline.node.loops.loop import Outcome
 from trunkline.node.loops.query_readings import QueryReadings
 from trunkline.node.traffic.query_sum import Reading

@@ -17,7 +17,7 @@ from tests.support.in_process_node import NodeHarness, healthy
 from trunkline.control.documents import apply as applying
 from trunkline.control.documents.undrain import undrain
 from trunkline.documents.document import Document
-from trunkline.documents.undrain import Undrain
+from trunkline.documents.drains.undrain import Undrain
 from trunkline.errors import HarmRefused
 from trunkline.node.node import Node
 from trunkline.store.contract import IdempotencyKey

@@ -21,8 +21,8 @@ from tests.support.store_primary import join_etcd
 from trunkline.control.documents import submit
 from trunkline.control.documents.bulk import edit_access_domains
 from trunkline.control.documents.new_problems import check_again
-from trunkline.documents.bulk_edit import BulkEdit
 from trunkline.documents.document import Document
+from trunkline.documents.editing.bulk_edit import BulkEdit
 from trunkline.errors import Conflict, DocumentError, StillReferenced, StoreUnreadable
 from trunkline.node.node import Node
 from trunkline.replication import history, mesh

@@ -10,8 +10,8 @@ from tests.replication.two_writers import with_primary
 from tests.support.changes import put, request
 from trunkline.control.documents import submit
 from trunkline.control.documents.undrain import undrain
+from trunkline.documents.drains.undrain import Undrain
 from trunkline.documents.pool import Override
-from trunkline.documents.undrain import Undrain
 
 pytestmark = pytest.mark.anyio
 

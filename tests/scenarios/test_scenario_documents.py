@@ -8,8 +8,8 @@ import pytest
 
 from tests.support.given import KNOWN_LINES, choice, zone
 from trunkline.documents.access_domain import AccessDomain
-from trunkline.documents.check import check
 from trunkline.documents.config import Config
+from trunkline.documents.validation.check import check
 from trunkline.scenarios.presets import SCENARIOS, read_scenario
 
 KEY = "gtm.example.com/A"

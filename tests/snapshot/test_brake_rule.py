@@ -18,7 +18,7 @@ from trunkline.health.address_status import tasks_of
 from trunkline.health.demand import Demand
 from trunkline.health.resolution import NOTHING_RESOLVED
 from trunkline.impact.analyses import incidents_of, outages_of
-from trunkline.impact.server_problems import server_problems
+from trunkline.impact.problems.server_problems import server_problems
 from trunkline.lines.catalogue import DEFAULT, canonical
 from trunkline.node.disk.saved_state import SavedState, rows_of, state_of
 from trunkline.snapshot.advance import advance, advance_health

@@ -25,8 +25,8 @@ from tests.support.given import (
 )
 from tests.support.random_configs import Situation, situations
 from trunkline.documents.config import Config
-from trunkline.documents.dns_name import text_to_wire
 from trunkline.documents.document import Document
+from trunkline.documents.values.dns_name import text_to_wire
 from trunkline.documents.zones.keys import SigningKey, ZoneKeys
 from trunkline.snapshot.compile import Compiler
 from trunkline.snapshot.zone_copy import ZoneCopy, copy_zone

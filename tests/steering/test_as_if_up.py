@@ -15,7 +15,7 @@ from trunkline.documents.document import Document
 from trunkline.documents.host import Host
 from trunkline.health.availability import Availability, domain_status
 from trunkline.health.resolution import HostResult, Resolution, Resolutions
-from trunkline.impact.incidents import find_incidents
+from trunkline.impact.problems.incidents import find_incidents
 from trunkline.impact.simulation import simulate_failures
 from trunkline.lines.catalogue import chain
 from trunkline.node.engine_update import EngineUpdate

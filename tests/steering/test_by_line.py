@@ -22,7 +22,7 @@ from trunkline.health.demand import Demand
 from trunkline.health.health_state import HealthState
 from trunkline.health.observation import Report
 from trunkline.health.status import Health
-from trunkline.impact.incidents import find_incidents
+from trunkline.impact.problems.incidents import find_incidents
 from trunkline.lines.catalogue import chain
 from trunkline.lines.embedded import embedded
 from trunkline.reasons.reason import Reason

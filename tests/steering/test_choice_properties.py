@@ -12,8 +12,8 @@ from tests.support.given import KNOWN_LINES, pool
 from tests.support.marks import runs
 from tests.support.random_configs import Situation, downs, drawn, situations
 from trunkline.documents.access_domain import AccessDomain
-from trunkline.documents.check import check
 from trunkline.documents.config import Config
+from trunkline.documents.validation.check import check
 from trunkline.health.availability import domain_status, is_non_preemptive, lines_without_pool
 from trunkline.lines.catalogue import chain
 from trunkline.steering.choice import WITHOUT_RECORDS, Choice, Draw

@@ -6,8 +6,8 @@ from math import inf
 import pytest
 
 from tests.support import given
+from trunkline.documents.editing.rename import renamed
 from trunkline.documents.monitors.monitor import Location
-from trunkline.documents.rename import renamed
 from trunkline.documents.settings import Settings
 from trunkline.documents.staged import delayed
 from trunkline.lines.catalogue import chain

@@ -17,7 +17,7 @@ from trunkline.documents.settings import Settings
 from trunkline.health.availability import pool_status
 from trunkline.health.demand import Demand
 from trunkline.health.status import Health, Status, split_status
-from trunkline.impact.traffic import divide
+from trunkline.impact.load.traffic import divide
 from trunkline.lines.catalogue import DEFAULT, canonical
 from trunkline.reasons.reason import text
 from trunkline.snapshot.compile import Compiler, steered_key

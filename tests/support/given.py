@@ -10,7 +10,6 @@ from typing import Any
 from tests.support.line_table import table
 from trunkline.control.roles import Principal
 from trunkline.documents.access_domain import AccessDomain
-from trunkline.documents.check import check
 from trunkline.documents.config import Config
 from trunkline.documents.document import Document
 from trunkline.documents.monitors.monitor import Monitor
@@ -19,7 +18,8 @@ from trunkline.documents.pool import Address, Override, Pool
 from trunkline.documents.reading.read import read_texts
 from trunkline.documents.role import Role
 from trunkline.documents.settings import Settings
-from trunkline.documents.warn import warn
+from trunkline.documents.validation.check import check
+from trunkline.documents.validation.warn import warn
 from trunkline.documents.zones.zone import Zone
 from trunkline.health.address_status import tasks_of
 from trunkline.health.availability import Availability

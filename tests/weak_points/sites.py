@@ -18,7 +18,7 @@ from trunkline.documents.monitors.monitor import Location
 from trunkline.documents.settings import Settings
 from trunkline.health.address_status import tasks_of
 from trunkline.health.observation import Report
-from trunkline.impact.counted import Counted
+from trunkline.impact.load.counted import Counted
 from trunkline.node.node import Node
 from trunkline.reasons.reason import text
 from trunkline.results.checks import TaskState

@@ -18,7 +18,7 @@ from trunkline.health.assignment import expected_of
 from trunkline.health.demand import Demand
 from trunkline.health.health_state import HealthState
 from trunkline.health.observation import Report
-from trunkline.impact.counted import Counted, Sources
+from trunkline.impact.load.counted import Counted, Sources
 from trunkline.impact.present import Present
 from trunkline.impact.simulation import simulate_failures
 from trunkline.impact.weak_points.overloads import percent_before

@@ -19,7 +19,7 @@ from trunkline.health.demand import Demand
 from trunkline.health.given import Given
 from trunkline.health.health_state import HealthState
 from trunkline.health.resolution import HostResult, Resolution, Resolutions
-from trunkline.impact.counted import Counted
+from trunkline.impact.load.counted import Counted
 from trunkline.impact.present import Present
 from trunkline.impact.simulation import simulate_failures
 from trunkline.impact.weak_points.search import Search

@@ -15,8 +15,8 @@ from tests.support.changes import plan
 from tests.weak_points.sites import CARRIERS, name_with, replay, running, server
 from trunkline.control.diagnostics.weak_points import find_weak_points
 from trunkline.health.demand import Demand
-from trunkline.impact.counted import Counted, Sources
-from trunkline.impact.learned import learned_capacities
+from trunkline.impact.load.counted import Counted, Sources
+from trunkline.impact.load.learned import learned_capacities
 from trunkline.node.loops.loop import Outcome
 from trunkline.node.loops.spill_over import DemandSteps
 from trunkline.node.loops.stated_loads import StatedLoads

@@ -8,8 +8,8 @@ from difflib import get_close_matches
 from urllib.parse import unquote
 
 from trunkline.alerts.credentials import misread_credentials
-from trunkline.documents.alert_services import CHATS, channel_url, service_of
 from trunkline.documents.contact_group import Channel, ContactGroup
+from trunkline.documents.values.alert_services import CHATS, channel_url, service_of
 from trunkline.errors import Problem
 from trunkline.reasons.reason import Reason
 from trunkline.runtime.optional_parts import ALERTS, has_alerts

@@ -35,11 +35,11 @@ from trunkline.health.events import (
 )
 from trunkline.health.status import Health
 from trunkline.health.utilisation import Overload
-from trunkline.impact.checked_pages import only_checked
-from trunkline.impact.faults import Faults
 from trunkline.impact.history.news import IncidentNews, UserNews
 from trunkline.impact.history.parts import Parts, Readers
-from trunkline.impact.moved_load import MovedLoad
+from trunkline.impact.load.moved_load import MovedLoad
+from trunkline.impact.problems.checked_pages import only_checked
+from trunkline.impact.problems.faults import Faults
 from trunkline.lines.catalogue import DEFAULT, chain
 from trunkline.reasons.reason import Reason, reasons_among
 from trunkline.results.problem_types import LOCATIONS_SILENT, UNREACHABLE, ProblemType
@@ -532,14 +532,14 @@ class _Impacts:
 
 
 def _servers_in(effect: Reason) -> Iterator[str]:
-    """The servers that clients get according to an effect of `impact.incidents`."""
+    """The servers that clients get according to an effect of `impact.problems.incidents`."""
     for change in reasons_among([dict(effect.parameters).get("changes")]):
         for server in dict(change.parameters).get("after", ()):
             yield dict(server.parameters)["name"] if isinstance(server, Reason) else server
 
 
 def _with_servers(effect: Reason, servers: Servers) -> Reason:
-    """An effect of `impact.incidents` in which clients get servers in place of addresses."""
+    """An effect of `impact.problems.incidents` in which clients get servers in place of addresses."""
     changes = []
     for change in reasons_among([dict(effect.parameters).get("changes")]):
         parameters = dict(change.parameters)

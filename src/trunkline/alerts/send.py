@@ -36,7 +36,7 @@ from trunkline.alerts.limits import TextLimit, limit_of
 from trunkline.alerts.markup import as_plain_text
 from trunkline.alerts.refusals import reason_of, refusal_of
 from trunkline.alerts.text import ComposeMessage, FinalError, PartialError, TooLargeError
-from trunkline.documents.alert_services import TLS_PORT
+from trunkline.documents.values.alert_services import TLS_PORT
 from trunkline.health.events import Message
 from trunkline.runtime.destinations import Destinations
 

@@ -7,10 +7,10 @@ from typing import NamedTuple
 
 from trunkline.documents.servers import Server, Title
 from trunkline.health.events import MAX_LISTED_NAMES, AlertReasons
-from trunkline.impact.faults import Faults, NameFault
-from trunkline.impact.moved_load import MovedLoad
+from trunkline.impact.load.moved_load import MovedLoad
 from trunkline.impact.name_counts import count_names
-from trunkline.impact.server_problems import first_names
+from trunkline.impact.problems.faults import Faults, NameFault
+from trunkline.impact.problems.server_problems import first_names
 from trunkline.reasons.reason import Reason
 
 MAX_SENTENCES = 5

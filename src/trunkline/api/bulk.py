@@ -21,8 +21,8 @@ from trunkline.control.documents.change import Change, Precondition
 from trunkline.control.documents.plan import plan
 from trunkline.control.roles import OPERATORS, VIEWERS
 from trunkline.documents.access_domain import AccessDomain
-from trunkline.documents.bulk_edit import BulkEdit
 from trunkline.documents.config import Config
+from trunkline.documents.editing.bulk_edit import BulkEdit
 from trunkline.documents.reading.read import read_document
 from trunkline.impact.name_counts import names_of
 from trunkline.node.node import Node

@@ -20,9 +20,9 @@ from starlette.routing import Match
 
 from trunkline import errors
 from trunkline.api.bodies import BodyTooLarge, encode
-from trunkline.documents.ip_text import unmap_ipv4
 from trunkline.documents.reading.secret_values import shown_path
 from trunkline.documents.reading.value_errors import value_error
+from trunkline.documents.values.ip_text import unmap_ipv4
 from trunkline.reasons.reason import Reason, reason_of, text
 from trunkline.runtime.logs import LogLimit, log
 

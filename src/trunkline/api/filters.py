@@ -13,13 +13,13 @@ from trunkline.control.lookup import find_keys
 from trunkline.control.status import zone_finder
 from trunkline.documents.access_domain import AccessDomain, RecordType, SharedSettings
 from trunkline.documents.config import Config
-from trunkline.documents.dns_name import normalize_name, unicode_name
+from trunkline.documents.containers.index import REFERRER
 from trunkline.documents.document import Document
-from trunkline.documents.endpoint import EndpointType
-from trunkline.documents.index import REFERRER
 from trunkline.documents.line_names import code_of_line
 from trunkline.documents.monitors.monitor import Monitor
 from trunkline.documents.pool import Address, Override, Pool
+from trunkline.documents.values.dns_name import normalize_name, unicode_name
+from trunkline.documents.values.endpoint import EndpointType
 from trunkline.documents.zones.zone import Zone
 from trunkline.health.status import Health, Status
 from trunkline.lines.catalogue import DEFAULT, ancestors, canonical

@@ -24,14 +24,14 @@ from trunkline.control.documents.submit import catch_up, submit
 from trunkline.control.invitations import admit, find_invitation, invite, require_invitation, similar_name
 from trunkline.control.roles import ADMINS, Principal
 from trunkline.control.tokens import hash_of
-from trunkline.documents.check import invisible_characters
 from trunkline.documents.config import Config
 from trunkline.documents.document import NAME, LineReference, Part
 from trunkline.documents.invitation import Hash, Invitation
-from trunkline.documents.invitation_text import MAX_LIFETIME, SECRET_BYTES, InvitationText
-from trunkline.documents.ip_text import is_address
 from trunkline.documents.reading.read import read_document
 from trunkline.documents.role import MemberRole, Role
+from trunkline.documents.validation.check import invisible_characters
+from trunkline.documents.values.invitation_text import MAX_LIFETIME, SECRET_BYTES, InvitationText
+from trunkline.documents.values.ip_text import is_address
 from trunkline.errors import Conflict, DocumentError, Problem, StoreUnreadable
 from trunkline.impact.gaps.locations import other_carrier
 from trunkline.node.node import Node

@@ -15,7 +15,7 @@ from trunkline.control.incidents import find_incident, list_incidents, name_avai
 from trunkline.control.logs import history, read_log, read_moments
 from trunkline.control.lookup import read_parameter
 from trunkline.control.roles import VIEWERS
-from trunkline.documents.dns_name import normalize_name
+from trunkline.documents.values.dns_name import normalize_name
 from trunkline.impact.typed_names import name_behind
 from trunkline.results.documents import HistoryEntry
 from trunkline.results.incidents import LoggedIncident, NameAvailability, RecordExtent

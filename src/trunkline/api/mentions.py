@@ -21,7 +21,7 @@ from trunkline.documents.document import Document
 from trunkline.documents.line_names import names_of_line
 from trunkline.documents.monitors.monitor import Monitor
 from trunkline.documents.pool import Pool
-from trunkline.documents.words import has_word
+from trunkline.documents.values.words import has_word
 from trunkline.health.status import Status
 from trunkline.impact.typed_names import name_behind
 from trunkline.snapshot.compile import Compiled

@@ -22,7 +22,7 @@ from trunkline.documents.config import Config
 from trunkline.errors import NotReady
 from trunkline.health.status import Status
 from trunkline.impact.analyses import domain_statuses_of, spills_of
-from trunkline.impact.spilled_lines import spilled_lines
+from trunkline.impact.load.spilled_lines import spilled_lines
 from trunkline.node.node import Node
 from trunkline.node.problems import NodeProblem
 from trunkline.node.traffic.series_recorder import MAX_NAMES, traffic

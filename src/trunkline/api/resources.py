@@ -23,7 +23,6 @@ from trunkline.control.roles import TEAM_KINDS, Principal, is_owned, readable_ke
 from trunkline.control.teams.rights import require_owned
 from trunkline.documents.access_domain import AccessDomain
 from trunkline.documents.config import Config, Key
-from trunkline.documents.dns_name import normalize_name
 from trunkline.documents.document import Document
 from trunkline.documents.kinds import SECTIONS
 from trunkline.documents.monitors.monitor import Monitor
@@ -32,6 +31,7 @@ from trunkline.documents.reading.read import read_document
 from trunkline.documents.reading.value_errors import coerced_booleans
 from trunkline.documents.secrets import without_private_key, without_secrets
 from trunkline.documents.settings import DEFAULT_SETTINGS, Settings
+from trunkline.documents.values.dns_name import normalize_name
 from trunkline.documents.zones.zone import Zone
 from trunkline.documents.zones.zone_file import write_zone_file
 from trunkline.errors import DocumentError, NotFound, Problem

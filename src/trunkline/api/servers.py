@@ -21,8 +21,8 @@ from trunkline.control.roles import OPERATORS, VIEWERS
 from trunkline.control.server_status import server_statuses
 from trunkline.control.traffic import present_loads
 from trunkline.documents.document import Part
+from trunkline.documents.editing.server_requests import SERVER, AddServer, ChangeServer, RemoveServer
 from trunkline.documents.reading.read import read_document
-from trunkline.documents.server_requests import SERVER, AddServer, ChangeServer, RemoveServer
 from trunkline.results.documents import ApplyResult, Plan
 from trunkline.results.servers import ServerStatus
 

@@ -18,8 +18,8 @@ from trunkline.control.documents.prepare import prepare
 from trunkline.control.documents.sharing import failing_addresses, share, unshare
 from trunkline.control.price import price_of_change
 from trunkline.control.roles import OPERATORS, VIEWERS
+from trunkline.documents.editing.sharing import Share, Unshare
 from trunkline.documents.reading.read import read_document
-from trunkline.documents.sharing import Share, Unshare
 from trunkline.node.node import Node
 from trunkline.results.documents import ApplyResult, Plan
 from trunkline.results.traffic import Price

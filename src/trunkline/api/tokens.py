@@ -21,11 +21,11 @@ from trunkline.api.router import JSON, Schemas, V1Router, allowed_routes
 from trunkline.control.documents.submit import ORDERED_TIMEOUT, catch_up
 from trunkline.control.roles import ADMINS, ALL, VIEWERS, writable_kinds
 from trunkline.control.tokens import create_token, has_secret, list_tokens, new_secret, revoke_token, tokens_named
-from trunkline.documents.check import invisible_characters
 from trunkline.documents.config import Config
 from trunkline.documents.document import Name, Part
 from trunkline.documents.reading.read import read_document
 from trunkline.documents.role import ROLES_WITH_TEAMS, Role
+from trunkline.documents.validation.check import invisible_characters
 from trunkline.errors import DocumentError, Problem, StoreUnreadable
 from trunkline.reasons.reason import Reason
 from trunkline.replication.revocations import confirm_revocation

@@ -14,8 +14,8 @@ from trunkline.control.documents.change import Change
 from trunkline.control.documents.plan import plan
 from trunkline.control.documents.undrain import undrain
 from trunkline.control.roles import OPERATORS, VIEWERS, Principal
+from trunkline.documents.drains.undrain import Undrain
 from trunkline.documents.reading.read import read_document
-from trunkline.documents.undrain import Undrain
 from trunkline.results.documents import ApplyResult, Plan
 
 router = V1Router("operations")

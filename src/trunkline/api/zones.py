@@ -23,7 +23,7 @@ from trunkline.control.roles import OPERATORS, VIEWERS, Principal
 from trunkline.control.teams.rights import require_owned
 from trunkline.control.transfers.fetch import retransfer
 from trunkline.documents.config import Config
-from trunkline.documents.ip_text import read_address
+from trunkline.documents.values.ip_text import read_address
 from trunkline.documents.zones.keys import ZoneKeys
 from trunkline.documents.zones.zone import Zone
 from trunkline.results.diagnostics import Delegation, ParentDs

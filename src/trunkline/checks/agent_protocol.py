@@ -14,12 +14,12 @@ from typing import Annotated, Any, Literal, Self
 
 from pydantic import AfterValidator, ConfigDict, Field, ValidationError, field_validator, model_validator
 
-from trunkline.documents.dns_name import DomainName
 from trunkline.documents.document import Name, Part, Ttl
 from trunkline.documents.host import AddressType, Host
 from trunkline.documents.monitors.http import WebMonitor
 from trunkline.documents.monitors.load_header import MAX_LOAD_LENGTH
 from trunkline.documents.monitors.monitor import Monitor, Port
+from trunkline.documents.values.dns_name import DomainName
 from trunkline.health.assignment import Assignment
 from trunkline.health.lookup import MAX_IPS, Lookup
 from trunkline.health.observation import Report, Task

@@ -29,9 +29,9 @@ from dns.rdatatype import RdataType
 from trunkline.checks.target import Target
 from trunkline.checks.transports import exchange
 from trunkline.checks.wire_records import WireMessage, WireQuestion, WireRecord, read_name, split_message
-from trunkline.documents.dns_name import text_to_wire, to_text
 from trunkline.documents.host import Host
-from trunkline.documents.ip_text import is_address, join_host_port
+from trunkline.documents.values.dns_name import text_to_wire, to_text
+from trunkline.documents.values.ip_text import is_address, join_host_port
 from trunkline.errors import CannotProbe, TrunklineError
 from trunkline.health.lookup import MAX_IPS
 from trunkline.reasons.reason import Reason, reason_of, text

@@ -22,8 +22,8 @@ from trunkline.checks.local_cause import LocalCause
 from trunkline.checks.target import Target, family_of
 from trunkline.checks.time_limit import TimeLimit
 from trunkline.checks.transports import connect, echo
-from trunkline.documents.endpoint import endpoint_type
-from trunkline.documents.ip_text import join_host_port
+from trunkline.documents.values.endpoint import endpoint_type
+from trunkline.documents.values.ip_text import join_host_port
 from trunkline.errors import CannotProbe
 from trunkline.reasons.reason import Reason
 from trunkline.runtime.destinations import DEFAULT, Destinations

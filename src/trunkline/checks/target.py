@@ -12,7 +12,7 @@ from time import monotonic
 from typing import Any, TypeVar
 
 from trunkline.checks.resolver import resolver
-from trunkline.documents.ip_text import is_address
+from trunkline.documents.values.ip_text import is_address
 from trunkline.errors import CannotProbe
 from trunkline.reasons.reason import Reason
 from trunkline.runtime.destinations import DEFAULT, Destinations

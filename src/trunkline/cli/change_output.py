@@ -207,7 +207,7 @@ def groups_of(answers: Iterable[R], *, list_all: bool) -> Sequence[AnswerGroup[R
 
 def _document_changes(changes: Iterable[DocumentChange]) -> Iterator[Text]:
     """Each changed document, with the values of its fields before and after."""
-    from trunkline.documents.differences import difference_lines  # slow to import
+    from trunkline.documents.editing.differences import difference_lines  # slow to import
 
     changed = [change for change in changes if change.what in SIGNS]
     for change in changed[:MAX_ROWS]:

@@ -139,7 +139,7 @@ def keys_behind(client: Client, text: str) -> list[str]:
 
 def _normalized(name: str) -> str:
     """A domain name in its normal form; an invalid one stays as it is."""
-    from trunkline.documents.dns_name import normalize_name  # slow to import
+    from trunkline.documents.values.dns_name import normalize_name  # slow to import
 
     with suppress(ValueError):
         return normalize_name(name)

@@ -171,7 +171,7 @@ def display_key(key: str) -> str:
     """A key as it is printed. An internationalized domain name is in Unicode, followed by its ASCII form."""
     if "xn--" not in key:
         return key
-    from trunkline.documents.dns_name import unicode_name  # few names need it, and it takes long to load
+    from trunkline.documents.values.dns_name import unicode_name  # few names need it, and it takes long to load
 
     name, slash, type_ = key.partition("/")
     in_unicode = unicode_name(name)

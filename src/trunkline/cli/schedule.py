@@ -42,7 +42,7 @@ def read_schedule(
     DocumentError."""
     from trunkline.documents.maintenance import Maintenance  # slow to import
     from trunkline.documents.reading.read import read_document
-    from trunkline.documents.time_zones import find_time_zone
+    from trunkline.documents.values.time_zones import find_time_zone
 
     if repeat and not time_zone:
         time_zone = _local_time_zone()
@@ -58,7 +58,7 @@ def read_schedule(
 
 def _local_time_zone() -> str:
     """The IANA name of this machine's time zone. Raises a usage error if it has none."""
-    from trunkline.documents.time_zones import find_time_zone  # slow to import
+    from trunkline.documents.values.time_zones import find_time_zone  # slow to import
 
     setting = os.environ.get("TZ", "").removeprefix(":") or "/etc/localtime"
     if setting.startswith("/"):

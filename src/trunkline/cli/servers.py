@@ -11,7 +11,7 @@ from trunkline.cli.kinds import full_key
 from trunkline.cli.output import first_names, format_time, grid, state_text, table
 from trunkline.cli.session import Session
 from trunkline.client import Client
-from trunkline.documents.ip_text import is_address
+from trunkline.documents.values.ip_text import is_address
 from trunkline.errors import DocumentError, NotFound, NotReady, Problem
 from trunkline.reasons.reason import Reason
 from trunkline.reasons.shell import shell_arguments

@@ -19,7 +19,7 @@ from trunkline.compare.other_server import ServerAddress
 from trunkline.compare.report import report
 from trunkline.compare.result import Comparison
 from trunkline.compare.watch import watch
-from trunkline.documents.dns_name import normalize_name
+from trunkline.documents.values.dns_name import normalize_name
 from trunkline.errors import OtherServerFailed
 
 Source = StrEnum("Source", {name: name for name in SOURCES})  # type: ignore[misc]  # the names are data

@@ -10,8 +10,8 @@ from pathlib import Path
 
 from trunkline.cli.zone_files import read_zone
 from trunkline.compare.plan import seen_in_zone
-from trunkline.documents.dns_name import with_parents
 from trunkline.documents.reading.decode import decode
+from trunkline.documents.values.dns_name import with_parents
 from trunkline.documents.zones.zone import Zone
 from trunkline.errors import DocumentError, Problem
 from trunkline.importers import providers

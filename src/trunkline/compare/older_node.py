@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from trunkline.control.diagnostics.possible_records import possible_records
 from trunkline.documents.config import Config
-from trunkline.documents.endpoint import RECORD_TYPE_OF, endpoint_type
+from trunkline.documents.values.endpoint import RECORD_TYPE_OF, endpoint_type
 from trunkline.results.diagnostics import Considered, Explanation, PossibleRecord
 from trunkline.steering.choice import Choice, ChosenAddress, ChosenPool, Draw
 

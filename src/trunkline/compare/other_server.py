@@ -23,8 +23,8 @@ from dns.rdatatype import RdataType
 from trunkline.compare.pace import Pace
 from trunkline.compare.records import NODATA, NXDOMAIN, Answer, Record
 from trunkline.control.diagnostics.engine_query import client_query
-from trunkline.documents.dns_name import parse_name
-from trunkline.documents.ip_text import without_brackets
+from trunkline.documents.values.dns_name import parse_name
+from trunkline.documents.values.ip_text import without_brackets
 from trunkline.errors import OtherServerFailed
 
 MAX_PORT = 65_535

@@ -11,7 +11,7 @@ import dns.rdatatype
 from trunkline.compare.draws import WEIGHTED_FACTOR
 from trunkline.documents.access_domain import AccessDomain
 from trunkline.documents.config import Config
-from trunkline.documents.dns_name import MAX_NAME_LENGTH, to_text, with_parents
+from trunkline.documents.values.dns_name import MAX_NAME_LENGTH, to_text, with_parents
 from trunkline.documents.zones.alias import ALIAS
 from trunkline.documents.zones.zone import Zone
 from trunkline.importers.answers import ADDRESS_TYPES

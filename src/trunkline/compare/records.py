@@ -11,7 +11,7 @@ import dns.rdata
 import dns.rdatatype
 from dns.rdtypes.txtbase import TXTBase
 
-from trunkline.documents.endpoint import RECORD_TYPE_OF, endpoint_type
+from trunkline.documents.values.endpoint import RECORD_TYPE_OF, endpoint_type
 from trunkline.documents.zones.record_data import data_text, split_long_string
 
 

@@ -13,9 +13,9 @@ from trunkline.compare.older_node import derive_records
 from trunkline.compare.other_server import Question
 from trunkline.compare.records import NODATA, Answer, Record, endpoint_record, read_record
 from trunkline.documents.config import Config
-from trunkline.documents.dns_name import parse_name, with_parents
 from trunkline.documents.kinds import SECTIONS
 from trunkline.documents.reading.newer import read_known_fields
+from trunkline.documents.values.dns_name import parse_name, with_parents
 from trunkline.documents.zones.zone import Zone
 from trunkline.errors import NotFound
 from trunkline.reasons.reason import Reason

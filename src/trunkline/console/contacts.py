@@ -26,10 +26,10 @@ from trunkline.console.parts.state import State, chip
 from trunkline.console.parts.widgets import Text, named, on_page, row_button, title_row
 from trunkline.console.previews.confirm import confirm_by_name
 from trunkline.console.teams import draw_team_choice, with_team
-from trunkline.documents.alert_services import CHATS, MAIL, WEBHOOK, channel_url, describe
 from trunkline.documents.contact_group import Channel, ContactGroup, Severity
 from trunkline.documents.reading.read import read_data
 from trunkline.documents.settings import Settings
+from trunkline.documents.values.alert_services import CHATS, MAIL, WEBHOOK, channel_url, describe
 from trunkline.errors import Conflict
 from trunkline.reasons.reason import Reason
 from trunkline.results.documents import ApplyResult

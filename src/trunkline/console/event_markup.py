@@ -25,7 +25,7 @@ from trunkline.console.parts.state import (
     state_of,
 )
 from trunkline.documents.contact_group import BAD
-from trunkline.documents.differences import body_changes, new_value_text, value_text
+from trunkline.documents.editing.differences import body_changes, new_value_text, value_text
 from trunkline.documents.field_change import FieldChange
 from trunkline.documents.kind_names import SECTION_OF, plural_of
 from trunkline.reasons.reason import Reason

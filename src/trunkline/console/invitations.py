@@ -12,7 +12,7 @@ from trunkline.console.parts import widgets
 from trunkline.console.parts.fields import Fields, fill_in
 from trunkline.console.parts.relative_time import format_time
 from trunkline.documents.role import MemberRole
-from trunkline.documents.words import items_of
+from trunkline.documents.values.words import items_of
 from trunkline.results.joining import MadeInvitation
 
 

@@ -34,10 +34,10 @@ from trunkline.console.parts.state import DISABLED, OVERLOADED, UNKNOWN, UP, chi
 from trunkline.console.parts.widgets import Text
 from trunkline.console.series_panels import draw_traffic, draw_uptime
 from trunkline.documents.document import Document
-from trunkline.documents.ip_text import join_host_port
 from trunkline.documents.kinds import KINDS
 from trunkline.documents.pool import Address, Pool
 from trunkline.documents.reference import MonitorReference
+from trunkline.documents.values.ip_text import join_host_port
 from trunkline.policies import find_policy
 from trunkline.reasons.reason import Reason, several
 from trunkline.results.documents import HistoryEntry

@@ -17,7 +17,7 @@ from pathlib import Path
 
 from trunkline.client import plain_http_warning
 from trunkline.console.pacing import Pacing
-from trunkline.documents.ip_text import join_host_port
+from trunkline.documents.values.ip_text import join_host_port
 from trunkline.errors import AddressInUse
 from trunkline.reasons.reason import Reason
 from trunkline.results.problem_types import ProblemType

@@ -24,8 +24,8 @@ from trunkline.console.parts.markup import Markup, MarkupElement, html_tag, icon
 from trunkline.console.parts.search_words import search_filter
 from trunkline.console.parts.widgets import named
 from trunkline.console.readers import NodeReader
-from trunkline.documents.dns_name import unicode_name
-from trunkline.documents.words import has_words
+from trunkline.documents.values.dns_name import unicode_name
+from trunkline.documents.values.words import has_words
 from trunkline.results.status import AddressStatus, DomainStatus, ZoneStatus
 
 PATH = "/search"

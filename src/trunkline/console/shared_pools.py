@@ -16,10 +16,10 @@ from trunkline.console.parts.fields import Fields, search_select
 from trunkline.console.parts.formatting import MAX_LISTED
 from trunkline.documents.access_domain import AccessDomain
 from trunkline.documents.config import Config
-from trunkline.documents.dns_name import unicode_name
+from trunkline.documents.editing.sharing import MAX_NAMES
 from trunkline.documents.monitors.http import WebMonitor
 from trunkline.documents.monitors.monitor import Monitor
-from trunkline.documents.sharing import MAX_NAMES
+from trunkline.documents.values.dns_name import unicode_name
 from trunkline.errors import TrunklineError
 from trunkline.results.documents import Plan
 from trunkline.results.status import DomainStatus

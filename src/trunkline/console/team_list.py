@@ -16,7 +16,7 @@ from trunkline.console.parts.formatting import shorten_list
 from trunkline.console.parts.markup import span, with_note
 from trunkline.console.parts.widgets import Text, row_button, title_row
 from trunkline.documents.team import Team
-from trunkline.documents.words import items_of
+from trunkline.documents.values.words import items_of
 
 
 def draw_teams(ctx: PageContext) -> None:

@@ -15,10 +15,10 @@ from trunkline.console.page import PageContext
 from trunkline.console.parts.fields import Fields
 from trunkline.console.parts.widgets import Text
 from trunkline.documents.access_domain import AccessDomain
-from trunkline.documents.dns_name import parse_name, to_text
 from trunkline.documents.kind_names import OPERATIONS
 from trunkline.documents.pool import Address
 from trunkline.documents.team import Team
+from trunkline.documents.values.dns_name import parse_name, to_text
 from trunkline.documents.zones.records import owner_name
 from trunkline.documents.zones.zone import Zone
 from trunkline.errors import TrunklineError

@@ -14,7 +14,7 @@ from trunkline.control.delegation.moves.check import check_move
 from trunkline.control.dns_client import Lookup
 from trunkline.control.documents.change import Change, Draft
 from trunkline.documents.config import Config
-from trunkline.documents.dns_name import text_to_wire
+from trunkline.documents.values.dns_name import text_to_wire
 from trunkline.documents.zones.keys import ZoneKeys
 from trunkline.documents.zones.move_rules import other_keys
 from trunkline.documents.zones.public_key import ds_text

@@ -6,7 +6,7 @@ import json
 from collections import Counter
 from collections.abc import Callable, Iterable, Mapping
 
-from trunkline.documents.differences import body_changes
+from trunkline.documents.editing.differences import body_changes
 from trunkline.documents.field_change import FieldChange
 from trunkline.documents.kind_names import SECTION_OF
 from trunkline.documents.zones.zone import Zone

@@ -9,10 +9,10 @@ from typing import TypeVar
 
 from trunkline.documents.access_domain import ANSWERS_WITH, AccessDomain
 from trunkline.documents.config import Config, Key
-from trunkline.documents.dns_name import normalize_name, with_parents
-from trunkline.documents.endpoint import normalize_endpoint
 from trunkline.documents.pool import Address, Pool
 from trunkline.documents.servers import Server
+from trunkline.documents.values.dns_name import normalize_name, with_parents
+from trunkline.documents.values.endpoint import normalize_endpoint
 from trunkline.errors import DocumentError, NotFound, Problem
 from trunkline.impact.typed_names import name_behind
 from trunkline.lines.catalogue import canonical, catalogue, published_codes

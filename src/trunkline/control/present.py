@@ -6,7 +6,7 @@ import asyncio
 import time
 from dataclasses import replace
 
-from trunkline.impact.learned import learned_capacities
+from trunkline.impact.load.learned import learned_capacities
 from trunkline.impact.present import Present
 from trunkline.node.node import Node
 

@@ -13,12 +13,12 @@ from trunkline.checks.target import family_of
 from trunkline.control.lookup import dependencies
 from trunkline.control.roles import Principal
 from trunkline.documents.config import Config, Key
-from trunkline.documents.ip_text import is_address
 from trunkline.documents.monitors.http import WebMonitor
 from trunkline.documents.monitors.monitor import Monitor
 from trunkline.documents.monitors.requests import CheckCost
 from trunkline.documents.pool import Address
 from trunkline.documents.role import Role
+from trunkline.documents.values.ip_text import is_address
 from trunkline.errors import CannotProbe, NotFound
 from trunkline.health.assignment import Assignment, assignment_of
 from trunkline.health.observation import Task

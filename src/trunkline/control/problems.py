@@ -12,7 +12,7 @@ from functools import partial
 from trunkline.health.address_status import tasks_of
 from trunkline.health.observation import Report
 from trunkline.impact.analyses import incidents_of
-from trunkline.impact.grid import GridMaker, LocationResult
+from trunkline.impact.problems.grid import GridMaker, LocationResult
 from trunkline.node.cluster_problems import with_other_nodes
 from trunkline.node.node import Node
 from trunkline.results.answers import Incident, Incidents

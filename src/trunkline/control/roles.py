@@ -8,8 +8,8 @@ from dataclasses import dataclass
 from trunkline.documents.accepted_gap import AcceptedGap
 from trunkline.documents.access_domain import AccessDomain
 from trunkline.documents.config import Config, Key
+from trunkline.documents.containers.index import in_order
 from trunkline.documents.document import Document
-from trunkline.documents.index import in_order
 from trunkline.documents.kind_names import KINDS_WITH_TEAM, OPERATIONS, SECTION_OF
 from trunkline.documents.line import CustomLine
 from trunkline.documents.monitors.monitor import Location, Monitor

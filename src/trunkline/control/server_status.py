@@ -10,7 +10,7 @@ from functools import cache
 
 from trunkline.control.documents.servers import domains_using, pools_using
 from trunkline.documents.config import Config
-from trunkline.documents.drain_tags import given_tag
+from trunkline.documents.drains.drain_tags import given_tag
 from trunkline.documents.pool import Pool
 from trunkline.documents.servers import Server
 from trunkline.health.status import Health

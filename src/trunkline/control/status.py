@@ -12,9 +12,9 @@ from functools import cache
 from trunkline.control.object_status import monitor_statuses
 from trunkline.documents.access_domain import AccessDomain
 from trunkline.documents.config import Config
-from trunkline.documents.ip_text import join_host_port
 from trunkline.documents.kind_names import SECTION_OF
 from trunkline.documents.pool import Address, Pool
+from trunkline.documents.values.ip_text import join_host_port
 from trunkline.errors import NotReady
 from trunkline.health.address_status import tasks_of
 from trunkline.health.assignment import runs_at

@@ -6,7 +6,7 @@ from collections.abc import Collection
 
 from trunkline.errors import NotFound
 from trunkline.impact.analyses import spills_of
-from trunkline.impact.loads import Distribution
+from trunkline.impact.load.loads import Distribution
 from trunkline.node.traffic.query_rates import QueryMeter
 from trunkline.node.traffic.query_sum import QuerySum
 from trunkline.reasons.reason import Reason

@@ -9,11 +9,9 @@ from weakref import WeakValueDictionary
 
 from pydantic import Field, model_validator
 
-from trunkline.documents.compact import construct, fields_from
 from trunkline.documents.contact_group import DOMAIN_EVENTS, DomainEvent, Groups
-from trunkline.documents.dns_name import DomainName
+from trunkline.documents.containers.compact import construct, fields_from
 from trunkline.documents.document import Document, Part
-from trunkline.documents.endpoint import Endpoint, EndpointType, endpoint_type
 from trunkline.documents.reference import (
     DEFAULT_POLICY,
     POLICIES,
@@ -24,6 +22,8 @@ from trunkline.documents.reference import (
     SequenceMode,
     Sticky,
 )
+from trunkline.documents.values.dns_name import DomainName
+from trunkline.documents.values.endpoint import Endpoint, EndpointType, endpoint_type
 from trunkline.reasons.reason import Reason
 
 F = TypeVar("F")

@@ -17,12 +17,11 @@ from typing import NamedTuple, TypeVar, cast
 from trunkline.documents import node_documents
 from trunkline.documents.access_domain import ANSWERS_WITH, AccessDomain
 from trunkline.documents.contact_group import ContactGroup
-from trunkline.documents.copy_on_write import with_changes
-from trunkline.documents.dns_name import with_parents
+from trunkline.documents.containers.copy_on_write import with_changes
+from trunkline.documents.containers.index import REFERRER, Index, Names, Referrers, names_by_kind
+from trunkline.documents.containers.index import Key as Key
 from trunkline.documents.document import Document
 from trunkline.documents.host import TYPE_OF_POOL, Alias, Host
-from trunkline.documents.index import REFERRER, Index, Names, Referrers, names_by_kind
-from trunkline.documents.index import Key as Key
 from trunkline.documents.invitation import Invitation
 from trunkline.documents.kind_names import OPERATIONS
 from trunkline.documents.line import CustomLine
@@ -34,6 +33,7 @@ from trunkline.documents.settings import DEFAULT_SETTINGS, Settings
 from trunkline.documents.silence import Silence
 from trunkline.documents.team import NameOwners, Team, team_of
 from trunkline.documents.token import Token
+from trunkline.documents.values.dns_name import with_parents
 from trunkline.documents.zones.chains import Chains
 from trunkline.documents.zones.hosted_names import look_up
 from trunkline.documents.zones.keys import ZoneKeys

@@ -8,7 +8,7 @@ from typing import Annotated, Any, ClassVar, Self, get_args
 
 from pydantic import BaseModel, BeforeValidator, ConfigDict, Field, StringConstraints
 
-from trunkline.documents.compact import compact_copy, make_compact
+from trunkline.documents.containers.compact import compact_copy, make_compact
 from trunkline.documents.line_names import code_of_line
 from trunkline.documents.new_fields import omit_new_defaults
 from trunkline.documents.reading.text_length import REMARK

@@ -11,8 +11,8 @@ from typing import Annotated, Any, ClassVar, Self
 from pydantic import AfterValidator, BeforeValidator, Field, model_validator
 
 from trunkline.documents.document import Document, LineCode
-from trunkline.documents.ip_text import IPNetwork, read_network
 from trunkline.documents.reading.text_length import SHORT_TEXT
+from trunkline.documents.values.ip_text import IPNetwork, read_network
 from trunkline.reasons.reason import Reason
 
 MAX_ASN = (1 << 32) - 1

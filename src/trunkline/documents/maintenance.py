@@ -11,10 +11,10 @@ from zoneinfo import ZoneInfo
 from pydantic import AwareDatetime, Field, StringConstraints, model_validator
 
 from trunkline.documents.document import Document, Name
-from trunkline.documents.drain_tags import given_tag
+from trunkline.documents.drains.drain_tags import given_tag
 from trunkline.documents.pool import Drain, Override
 from trunkline.documents.reading.text_length import REASON, SHORT_TEXT
-from trunkline.documents.time_zones import find_time_zone
+from trunkline.documents.values.time_zones import find_time_zone
 from trunkline.reasons.reason import Reason
 from trunkline.reasons.times import within_calendar
 

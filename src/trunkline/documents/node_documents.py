@@ -7,8 +7,8 @@ from typing import Annotated, Any, ClassVar, Literal
 
 from pydantic import Field, StringConstraints
 
-from trunkline.documents.dns_name import DomainName
 from trunkline.documents.document import Document, Name, Part
+from trunkline.documents.values.dns_name import DomainName
 
 
 class ActiveMember(Document):

@@ -9,7 +9,6 @@ from typing import Annotated, ClassVar, Literal, Self
 from pydantic import Field, StringConstraints, ValidationInfo, field_validator, model_validator
 
 from trunkline.documents.document import Document, Name, Part
-from trunkline.documents.endpoint import Endpoint, EndpointType, endpoint_type
 from trunkline.documents.host import shown_endpoint
 from trunkline.documents.reading.text_length import REASON, SHORT_TEXT
 from trunkline.documents.reference import (
@@ -25,6 +24,7 @@ from trunkline.documents.reference import (
     Sticky,
 )
 from trunkline.documents.team import TeamObject
+from trunkline.documents.values.endpoint import Endpoint, EndpointType, endpoint_type
 from trunkline.reasons.reason import Reason
 
 

@@ -9,8 +9,8 @@ from typing import Annotated, Any, ClassVar, Literal, TypeVar
 from pydantic import AfterValidator, Field, ValidationInfo, WrapValidator, model_validator
 
 from trunkline.documents.document import LineReference, Name, Part, Serial, Weight
-from trunkline.documents.endpoint import Endpoint
 from trunkline.documents.monitors.monitor import Port
+from trunkline.documents.values.endpoint import Endpoint
 from trunkline.policies import all_policies, find_policy, policies_with
 from trunkline.reasons.reason import Reason
 

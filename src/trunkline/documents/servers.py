@@ -16,7 +16,7 @@ from dataclasses import dataclass
 from functools import cached_property
 from unicodedata import normalize
 
-from trunkline.documents.index import Referrers
+from trunkline.documents.containers.index import Referrers
 from trunkline.documents.pool import Address
 from trunkline.reasons.reason import Reason
 

@@ -13,7 +13,7 @@ from trunkline.documents.contact_group import DOMAIN_EVENTS, Event, Groups
 from trunkline.documents.document import PRINTABLE, Document, Name, Part
 from trunkline.documents.line import normalize_prefixes
 from trunkline.documents.sign_in import SignIn
-from trunkline.documents.time_zones import find_time_zone
+from trunkline.documents.values.time_zones import find_time_zone
 from trunkline.reasons.reason import Reason
 
 MAX_EXEMPT = 1000

@@ -7,8 +7,8 @@ from typing import Annotated, ClassVar
 
 from pydantic import AfterValidator, Field, StringConstraints
 
-from trunkline.documents.dns_name import DomainName, with_parents
 from trunkline.documents.document import Document
+from trunkline.documents.values.dns_name import DomainName, with_parents
 from trunkline.reasons.reason import Reason
 
 Variable = Annotated[str, StringConstraints(pattern=r"^[A-Za-z_][A-Za-z0-9_]*$", max_length=500)]

@@ -13,9 +13,9 @@ from functools import cache, cached_property
 
 from trunkline.documents.access_domain import SteeringSettings
 from trunkline.documents.config import Config, Key
-from trunkline.documents.copy_on_write import with_changes
+from trunkline.documents.containers.copy_on_write import with_changes
+from trunkline.documents.containers.index import names_by_kind
 from trunkline.documents.host import TYPE_OF_POOL
-from trunkline.documents.index import names_by_kind
 from trunkline.documents.pool import Address, Pool
 from trunkline.health.address_status import Verdicts, address_status
 from trunkline.health.resolution import NOTHING_RESOLVED, Resolutions

@@ -8,10 +8,10 @@ from typing import TypeVar
 from weakref import WeakKeyDictionary
 
 from trunkline.health.availability import DomainStatuses
-from trunkline.impact.dead_ends import DeadEnds, find_dead_ends
-from trunkline.impact.incidents import find_incidents
-from trunkline.impact.outages import Outage, find_outages
-from trunkline.impact.spilled_lines import Spills, find_spills
+from trunkline.impact.changes.dead_ends import DeadEnds, find_dead_ends
+from trunkline.impact.load.spilled_lines import Spills, find_spills
+from trunkline.impact.problems.incidents import find_incidents
+from trunkline.impact.problems.outages import Outage, find_outages
 from trunkline.results.answers import Incident
 from trunkline.snapshot.state import EngineState
 

@@ -11,7 +11,7 @@ from trunkline.documents.host import Host
 from trunkline.health.health_state import HealthState
 from trunkline.health.resolution import Resolution, Resolutions
 from trunkline.impact.assumed_checks import AssumedChecks
-from trunkline.impact.counted import NO_QUERIES, Counted
+from trunkline.impact.load.counted import NO_QUERIES, Counted
 from trunkline.snapshot.state import EngineState
 
 

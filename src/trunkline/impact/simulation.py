@@ -9,7 +9,7 @@ from itertools import chain
 from trunkline.documents.node_documents import Ranking
 from trunkline.health.status import Health, Status
 from trunkline.impact.assumed_checks import Cut
-from trunkline.impact.loads import changed_loads
+from trunkline.impact.load.loads import changed_loads
 from trunkline.impact.present import Present
 from trunkline.results.diagnostics import Fallback, LostLine, Simulation
 from trunkline.snapshot.advance import advance, brake_refusal, settle

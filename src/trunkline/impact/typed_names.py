@@ -13,9 +13,9 @@ from heapq import nsmallest
 from typing import NamedTuple
 
 from trunkline.documents.config import Config
-from trunkline.documents.dns_name import with_parents
 from trunkline.documents.monitors.host import host_for
 from trunkline.documents.monitors.http import WebMonitor
+from trunkline.documents.values.dns_name import with_parents
 from trunkline.health.demand import Counts
 from trunkline.scenarios.way_in import parent_of, usual_alias
 

@@ -7,7 +7,7 @@ from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from typing import NamedTuple
 
-from trunkline.documents.dns_name import normalize_hosted_name
+from trunkline.documents.values.dns_name import normalize_hosted_name
 from trunkline.importers.alibaba_gtm.convert import convert_gtm
 from trunkline.importers.alibaba_gtm.responses import NO_EFFECT as NO_EFFECT_IN_GTM
 from trunkline.importers.alibaba_gtm.responses import Responses

@@ -9,9 +9,9 @@ from fractions import Fraction
 from math import lcm
 from typing import Any
 
-from trunkline.documents.endpoint import endpoint_type, normalize_endpoint
 from trunkline.documents.monitors.host import host_for
 from trunkline.documents.reference import Judgement
+from trunkline.documents.values.endpoint import endpoint_type, normalize_endpoint
 from trunkline.lines.catalogue import DEFAULT
 
 Body = dict[str, Any]

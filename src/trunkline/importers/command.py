@@ -16,8 +16,8 @@ from trunkline.cli.commands.export import sections_to_yaml
 from trunkline.cli.errors import TEST_FAILED, escape, exit_codes
 from trunkline.cli.limited_file import name_of, read_limited
 from trunkline.cli.output_encoding import print_data
-from trunkline.documents.dns_name import normalize_name
-from trunkline.documents.endpoint import endpoint_type, normalize_endpoint
+from trunkline.documents.values.dns_name import normalize_name
+from trunkline.documents.values.endpoint import endpoint_type, normalize_endpoint
 from trunkline.importers import providers
 from trunkline.importers.answers import Check
 from trunkline.importers.conversion import Conversion

@@ -11,11 +11,11 @@ from functools import lru_cache
 from ipaddress import ip_address
 from typing import Any, NamedTuple
 
-from trunkline.documents.dns_name import normalize_hosted_name, with_parents
-from trunkline.documents.endpoint import is_one_host, normalize_endpoint
-from trunkline.documents.ip_text import read_network
 from trunkline.documents.monitors.monitor import Monitor
 from trunkline.documents.reading.read import read_data
+from trunkline.documents.values.dns_name import normalize_hosted_name, with_parents
+from trunkline.documents.values.endpoint import is_one_host, normalize_endpoint
+from trunkline.documents.values.ip_text import read_network
 from trunkline.errors import DocumentError, TrunklineError
 from trunkline.importers.answers import POOL_TYPE_OF, Body, Check, Server, Steering, normalize_server
 from trunkline.importers.listing import Listing

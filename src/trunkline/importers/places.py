@@ -11,7 +11,7 @@ from collections.abc import Callable, Hashable, Iterable, Iterator, Mapping
 from functools import cache, lru_cache
 from typing import TypeVar
 
-from trunkline.documents.ip_text import IPNetwork
+from trunkline.documents.values.ip_text import IPNetwork
 from trunkline.lines.catalogue import (
     CARRIERS_WITH_AREAS,
     CARRIERS_WITH_PROVINCES,

@@ -15,9 +15,9 @@ import dns.name
 
 from trunkline.cli.files import documents_of
 from trunkline.cli.output import count
-from trunkline.documents.check import check, refused_names
 from trunkline.documents.config import Config
 from trunkline.documents.reading.read import read_data
+from trunkline.documents.validation.check import check, refused_names
 from trunkline.documents.zones.alias import type_from_text
 from trunkline.documents.zones.record_data import read_record_data
 from trunkline.errors import DocumentError, Problem

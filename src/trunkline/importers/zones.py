@@ -11,8 +11,8 @@ from collections.abc import Collection, Iterator, Sequence
 from dataclasses import dataclass, field
 from typing import NamedTuple
 
-from trunkline.documents.dns_name import with_parents
-from trunkline.documents.endpoint import RECORD_TYPE_OF, endpoint_type, normalize_endpoint
+from trunkline.documents.values.dns_name import with_parents
+from trunkline.documents.values.endpoint import RECORD_TYPE_OF, endpoint_type, normalize_endpoint
 from trunkline.importers.answers import POOL_TYPE_OF, Body, Group, Server, Steering
 from trunkline.importers.conversion import Conversion, RecordSet, Steered, zone_of
 

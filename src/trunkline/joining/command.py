@@ -14,8 +14,8 @@ import typer
 from trunkline.cli.errors import escape, exit_codes, print_error
 from trunkline.cli.node_address import DEFAULT_STATE
 from trunkline.cli.session import print_json
-from trunkline.documents.invitation_text import has_invitation, read_invitation
 from trunkline.documents.role import MemberRole
+from trunkline.documents.values.invitation_text import has_invitation, read_invitation
 from trunkline.errors import PrivilegeError, Unauthorized
 from trunkline.joining.folder import MemberFolder
 from trunkline.joining.join import Joined, join

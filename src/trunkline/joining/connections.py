@@ -6,7 +6,7 @@ from collections.abc import Sequence
 from contextlib import ExitStack
 from dataclasses import dataclass, replace
 
-from trunkline.documents.ip_text import join_host_port
+from trunkline.documents.values.ip_text import join_host_port
 from trunkline.errors import AddressInUse, TrunklineError, Unreachable
 from trunkline.joining.nodes import InvitingNode, greeting_at, hash_of, port_of
 from trunkline.reasons.reason import Reason, reason_of

@@ -8,8 +8,8 @@ from contextlib import suppress
 from dataclasses import dataclass, replace
 from typing import Any
 
-from trunkline.documents.invitation_text import InvitationText
 from trunkline.documents.role import MemberRole
+from trunkline.documents.values.invitation_text import InvitationText
 from trunkline.errors import Conflict, NotReady, TrunklineError, Unreachable
 from trunkline.joining.connections import check_as_agent, check_as_node
 from trunkline.joining.folder import MemberFolder

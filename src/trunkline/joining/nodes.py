@@ -15,7 +15,7 @@ from urllib.parse import urlsplit
 from trunkline.authority import HANDSHAKE_NAMES, key_hash, member_context, unverified_context
 from trunkline.client import Client
 from trunkline.client.tls import load_client_certificate
-from trunkline.documents.invitation_text import InvitationText
+from trunkline.documents.values.invitation_text import InvitationText
 from trunkline.errors import NotTrunkline, StoreUnreadable, TrunklineError, Unreachable
 from trunkline.reasons.reason import Reason, reason_of
 from trunkline.results.joining import Welcome

@@ -10,10 +10,10 @@ from pathlib import Path
 from typing import Any
 
 from trunkline.control.tokens import LOCAL, local_name
-from trunkline.documents.ip_text import is_internal, join_host_port
 from trunkline.documents.node_documents import Authority, ClusterNode, Promotion
 from trunkline.documents.role import MemberRole
 from trunkline.documents.token import Token
+from trunkline.documents.values.ip_text import is_internal, join_host_port
 from trunkline.errors import Conflict, NotFound, StoreUnreadable
 from trunkline.joining.nodes import port_of
 from trunkline.node.disk.backup import origin_of

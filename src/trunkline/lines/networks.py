@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from ipaddress import IPv4Address, IPv6Address
 
-from trunkline.documents.ip_text import IPAddress as IPAddress
-from trunkline.documents.ip_text import read_address, read_network, unmap_ipv4
+from trunkline.documents.values.ip_text import IPAddress as IPAddress
+from trunkline.documents.values.ip_text import read_address, read_network, unmap_ipv4
 
 
 def parse_network(text: str) -> tuple[int, int, int]:

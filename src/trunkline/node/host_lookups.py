@@ -18,8 +18,8 @@ from trunkline.checks.host_query import HostResponse, Question, Resolve
 from trunkline.checks.lookup_scheduler import LookupScheduler
 from trunkline.checks.subnet_round import attempt
 from trunkline.documents.config import Config
-from trunkline.documents.endpoint import is_one_host
 from trunkline.documents.host import Host
+from trunkline.documents.values.endpoint import is_one_host
 from trunkline.engine import Engine
 from trunkline.health.by_line import lines_of_location
 from trunkline.health.host_status import why_without_ips

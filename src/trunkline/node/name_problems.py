@@ -13,7 +13,7 @@ from trunkline.health.shared_names import NO_WEB_SITE
 from trunkline.health.site_survey import failing_everywhere
 from trunkline.health.unexpected_status import MAX_NAMED, named_servers
 from trunkline.health.visits import Visit
-from trunkline.impact.server_problems import first_names
+from trunkline.impact.problems.server_problems import first_names
 from trunkline.node.problems import Finding
 from trunkline.reasons.reason import Reason, several
 from trunkline.results.problem_types import SERVER_CERTIFICATE_REFUSED, SHARED_NAME_FAILS, ProblemType

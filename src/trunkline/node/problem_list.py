@@ -12,10 +12,10 @@ from threading import Lock
 from trunkline.documents.config import Config, Key
 from trunkline.health.utilisation import Overload
 from trunkline.impact.analyses import incidents_of, outages_of, spills_of
+from trunkline.impact.changes.maintenance import outage_while_drained
 from trunkline.impact.history.incident import Incident
-from trunkline.impact.incidents import MAX_EXAMPLES
-from trunkline.impact.maintenance import outage_while_drained
-from trunkline.impact.server_problems import OpenIncident, first_names, headline, server_problems
+from trunkline.impact.problems.incidents import MAX_EXAMPLES
+from trunkline.impact.problems.server_problems import OpenIncident, first_names, headline, server_problems
 from trunkline.node.problems import NodeProblem
 from trunkline.reasons.flapping import Flaps
 from trunkline.reasons.reason import Reason, several

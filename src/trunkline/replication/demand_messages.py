@@ -17,7 +17,7 @@ from pydantic import Field, TypeAdapter
 
 from trunkline.health.demand import MAX_SALT, MIN_CEILING, MIN_LEARNED_CAPACITY, Counts, Demand, Lines, by_lines
 from trunkline.health.given import Answers, Given
-from trunkline.impact.counted import Counted
+from trunkline.impact.load.counted import Counted
 from trunkline.node.node import Node
 from trunkline.node.traffic.agreed_demand import NOTHING_AGREED, AgreedDemand, Version
 from trunkline.node.traffic.query_sum import MAX_READING_INTERVAL, Reading

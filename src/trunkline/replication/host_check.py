@@ -9,7 +9,7 @@ from contextlib import suppress
 from trunkline.control.documents.rollback import config_at
 from trunkline.documents.config import Config
 from trunkline.errors import NotFound, NotReady, StoreUnreadable
-from trunkline.impact.unresolved_hosts import new_uses, unresolved_hosts
+from trunkline.impact.changes.unresolved_hosts import new_uses, unresolved_hosts
 from trunkline.node.node import Node
 from trunkline.reasons.reason import Reason
 from trunkline.results.nodes import Member

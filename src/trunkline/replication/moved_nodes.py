@@ -13,7 +13,7 @@ from dataclasses import replace
 from pathlib import Path
 from urllib.parse import urlsplit
 
-from trunkline.documents.ip_text import join_host_port
+from trunkline.documents.values.ip_text import join_host_port
 from trunkline.errors import StoreUnreadable, TrunklineError
 from trunkline.reasons.reason import Reason, several
 from trunkline.replication.members import Members

@@ -7,10 +7,10 @@ from collections.abc import Iterator, Sequence
 from trunkline.documents.access_domain import AccessDomain
 from trunkline.documents.config import Config
 from trunkline.documents.document import Document
+from trunkline.documents.editing.unused import left_unused
 from trunkline.documents.failover_time import monitor_detection_time
 from trunkline.documents.monitors.monitor import Monitor
 from trunkline.documents.pool import Address
-from trunkline.documents.unused import left_unused
 from trunkline.scenarios.scenario import Scenario, ServerScenario
 
 _INHERITED = ("public_names", "alert_mode", "alert_groups", "alert_events")

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Collection, Iterator
 
-from trunkline.documents.dns_name import with_parents
+from trunkline.documents.values.dns_name import with_parents
 from trunkline.reasons.reason import Reason
 from trunkline.reasons.shell import shell_arguments
 from trunkline.scenarios.presets import CARRIERS, ActiveActiveMultiIsp, ActiveStandbyMultiIsp, MultiIsp

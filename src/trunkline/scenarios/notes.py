@@ -8,10 +8,10 @@ from itertools import islice
 
 from trunkline.documents.access_domain import AccessDomain
 from trunkline.documents.config import Config
+from trunkline.documents.editing.sharing import MAX_NAMES
 from trunkline.documents.failover_time import domain_failover
 from trunkline.documents.monitors.http import WebMonitor
 from trunkline.documents.pool import Address
-from trunkline.documents.sharing import MAX_NAMES
 from trunkline.reasons.reason import Reason
 from trunkline.reasons.shell import shell_arguments, shell_word
 

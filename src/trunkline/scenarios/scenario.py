@@ -15,9 +15,8 @@ from pydantic import Field, PrivateAttr, model_validator
 
 from trunkline.documents.access_domain import AccessDomain, RecordType
 from trunkline.documents.config import Config
-from trunkline.documents.dns_name import DomainName, with_parents
 from trunkline.documents.document import Document, Name, Part, Weight
-from trunkline.documents.endpoint import Endpoint, endpoint_type
+from trunkline.documents.editing.sharing import DomainNames
 from trunkline.documents.failover_time import monitor_detection_time
 from trunkline.documents.kinds import SECTIONS
 from trunkline.documents.monitors.host import host_for
@@ -25,7 +24,8 @@ from trunkline.documents.monitors.http import WebMonitor
 from trunkline.documents.monitors.monitor import Monitor
 from trunkline.documents.reading.read import read_document
 from trunkline.documents.reference import DEFAULT_POLICY, Judgement
-from trunkline.documents.sharing import DomainNames
+from trunkline.documents.values.dns_name import DomainName, with_parents
+from trunkline.documents.values.endpoint import Endpoint, endpoint_type
 from trunkline.errors import DocumentError, Problem
 from trunkline.reasons.reason import Reason
 from trunkline.scenarios.extras import AVOID_UNSTEADY, OWN_REDIRECTS

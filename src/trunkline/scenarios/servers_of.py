@@ -7,9 +7,9 @@ from operator import attrgetter
 
 from trunkline.documents.access_domain import AccessDomain
 from trunkline.documents.config import Config
+from trunkline.documents.drains.server_orders import common_orders
 from trunkline.documents.monitors.http import WebMonitor
 from trunkline.documents.pool import Override
-from trunkline.documents.server_orders import common_orders
 from trunkline.errors import DocumentError
 from trunkline.health.availability import is_non_preemptive
 from trunkline.reasons.reason import Reason

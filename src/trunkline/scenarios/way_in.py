@@ -9,9 +9,9 @@ from __future__ import annotations
 import re
 from collections.abc import Iterable
 
-from trunkline.documents.dns_name import with_parents
-from trunkline.documents.ip_text import is_address
 from trunkline.documents.monitors.host import host_for
+from trunkline.documents.values.dns_name import with_parents
+from trunkline.documents.values.ip_text import is_address
 
 SMALL_ZONE_LABEL = "gtm"
 

@@ -28,7 +28,7 @@ from trunkline.control.transfers.announce import Announcements
 from trunkline.control.transfers.copy_watch import CopyWatch
 from trunkline.control.transfers.follow import SecondaryZones
 from trunkline.control.transfers.sources import known_addresses
-from trunkline.documents.ip_text import join_host_port
+from trunkline.documents.values.ip_text import join_host_port
 from trunkline.engine import Engine
 from trunkline.line_tables.tables import LineTables
 from trunkline.node.disk.backup import take_lines_of_backup

@@ -8,7 +8,7 @@ from collections.abc import AsyncIterator, Sequence
 from contextlib import asynccontextmanager, suppress
 from pathlib import Path
 
-from trunkline.documents.ip_text import join_host_port
+from trunkline.documents.values.ip_text import join_host_port
 from trunkline.runtime.logs import log
 from trunkline.runtime.supervise import restart_on_error
 from trunkline.runtime.tls_files import TlsFiles

@@ -12,7 +12,7 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Self
 
-from trunkline.documents.ip_text import join_host_port
+from trunkline.documents.values.ip_text import join_host_port
 from trunkline.engine import Engine, Sockets, XdpSockets
 from trunkline.errors import AddressInUse
 from trunkline.runtime.addresses import machine_addresses

@@ -12,7 +12,7 @@ from pathlib import Path
 from typing import Any
 
 from trunkline.cli.node_address import URL_FILE, is_locked
-from trunkline.documents.ip_text import join_host_port
+from trunkline.documents.values.ip_text import join_host_port
 from trunkline.runtime.logs import log
 
 RETRY_DELAY = 1.0

@@ -6,8 +6,8 @@ from collections.abc import Iterable
 from functools import lru_cache
 from ipaddress import IPv6Address
 
-from trunkline.documents.dns_name import text_to_wire
-from trunkline.documents.endpoint import endpoint_type
+from trunkline.documents.values.dns_name import text_to_wire
+from trunkline.documents.values.endpoint import endpoint_type
 from trunkline.snapshot.snapshot import Answer, Group
 from trunkline.steering.choice import WITHOUT_RECORDS, Choice, ChosenAddress, ChosenPool, Draw
 from trunkline.steering.sticky import Kind, member_key

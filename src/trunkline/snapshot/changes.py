@@ -7,7 +7,7 @@ from functools import cache, cached_property, lru_cache
 from typing import NamedTuple
 
 from trunkline.documents.access_domain import AccessDomain
-from trunkline.documents.large_sort import sorted_in_steps
+from trunkline.documents.containers.large_sort import sorted_in_steps
 from trunkline.health.availability import NO_ENABLED_ADDRESS
 from trunkline.health.by_line import category_of
 from trunkline.health.status import DISABLED

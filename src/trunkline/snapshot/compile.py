@@ -18,11 +18,11 @@ import dns.rdatatype
 from trunkline.documents.access_domain import ANSWERS_WITH, AccessDomain
 from trunkline.documents.capacity import spill_addresses, spills_over
 from trunkline.documents.config import Config, Key
-from trunkline.documents.copy_on_write import with_changes
-from trunkline.documents.dns_name import text_to_wire
+from trunkline.documents.containers.copy_on_write import with_changes
+from trunkline.documents.containers.large_sort import sorted_in_steps
 from trunkline.documents.field_problem import internal_error
 from trunkline.documents.host import Host
-from trunkline.documents.large_sort import sorted_in_steps
+from trunkline.documents.values.dns_name import text_to_wire
 from trunkline.documents.zones.serial import copied_revisions, have_same_zones
 from trunkline.documents.zones.zone import Zone
 from trunkline.health.availability import Availability

@@ -13,7 +13,7 @@ from array import array
 from collections.abc import Iterable
 from zlib import crc32
 
-from trunkline.documents.large_sort import sorted_in_steps
+from trunkline.documents.containers.large_sort import sorted_in_steps
 from trunkline.errors import SnapshotUnreadable
 from trunkline.lines.catalogue import DEFAULT
 from trunkline.lines.ranges import ClientClasses, Ranges

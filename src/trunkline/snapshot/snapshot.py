@@ -13,7 +13,7 @@ from dataclasses import dataclass, field
 from enum import IntFlag
 from typing import NamedTuple
 
-from trunkline.documents.copy_on_write import changed_keys
+from trunkline.documents.containers.copy_on_write import changed_keys
 from trunkline.lines.ranges import ClientClasses
 from trunkline.policies.policy import Draw as Draw
 

@@ -19,8 +19,8 @@ from dns.rdata import Rdata
 from dns.rdatatype import RdataType, from_text
 
 from trunkline.documents.access_domain import ANSWERS_WITH
-from trunkline.documents.dns_name import normalize_name, parse_name, with_parents
 from trunkline.documents.host import shown_endpoint
+from trunkline.documents.values.dns_name import normalize_name, parse_name, with_parents
 from trunkline.documents.zones.alias import ALIAS
 from trunkline.documents.zones.hosted_names import existing_name
 from trunkline.documents.zones.records import Contents

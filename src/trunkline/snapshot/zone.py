@@ -10,8 +10,8 @@ import dns.rdata
 import dns.rdataclass
 from dns.rdatatype import RdataType
 
-from trunkline.documents.copy_on_write import with_changes
-from trunkline.documents.dns_name import to_wire
+from trunkline.documents.containers.copy_on_write import with_changes
+from trunkline.documents.values.dns_name import to_wire
 from trunkline.documents.zones.alias import ALIAS
 from trunkline.documents.zones.dnssec_records import asks_for_removal, replaced_types
 from trunkline.documents.zones.keys import SigningKey, ZoneKeys

@@ -16,11 +16,11 @@ from dns.rdatatype import RdataType
 
 from trunkline.documents.access_domain import AccessDomain, SharedSettings
 from trunkline.documents.config import Config
-from trunkline.documents.dns_name import text_to_wire
-from trunkline.documents.endpoint import endpoint_type
 from trunkline.documents.node_documents import ActiveMember, LastGood, Ranking
 from trunkline.documents.pool import Override
 from trunkline.documents.silence import Silence
+from trunkline.documents.values.dns_name import text_to_wire
+from trunkline.documents.values.endpoint import endpoint_type
 from trunkline.documents.zones.zone import Zone
 from trunkline.health.address_status import address_status
 from trunkline.health.availability import Availability, pool_status

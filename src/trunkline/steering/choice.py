@@ -6,9 +6,9 @@ from collections.abc import Mapping
 from dataclasses import dataclass, field
 from typing import NamedTuple
 
-from trunkline.documents.endpoint import endpoint_type
 from trunkline.documents.host import shown_endpoint
 from trunkline.documents.pool import Address
+from trunkline.documents.values.endpoint import endpoint_type
 from trunkline.health.status import Health, Status
 from trunkline.policies.policy import Draw as Draw
 from trunkline.reasons.reason import Reason, several, steps

@@ -12,7 +12,7 @@ from trunkline.cli.commands.set_fields import read_assignments
 from trunkline.client import Client
 from trunkline.documents.config import Config
 from trunkline.documents.settings import Settings
-from trunkline.impact.safeguards import lost_safeguards
+from trunkline.impact.changes.safeguards import lost_safeguards
 
 GROUP: dict[str, Any] = {"name": "ops", "channels": [{"url": "json://127.0.0.1:9/secret-path"}]}
 SIGN_IN = {"issuer": "https://login.example.com"}

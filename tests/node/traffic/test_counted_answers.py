@@ -18,8 +18,8 @@ from trunkline.documents.host import Host
 from trunkline.engine import Engine
 from trunkline.health.given import Given
 from trunkline.health.resolution import HostResult, Resolution, Resolutions
-from trunkline.impact.counted import Counted
-from trunkline.impact.loads import Distribution, changed_loads
+from trunkline.impact.load.counted import Counted
+from trunkline.impact.load.loads import Distribution, changed_loads
 from trunkline.node.traffic.query_rates import QueryMeter
 from trunkline.node.traffic.query_sum import QuerySum, Reading
 from trunkline.snapshot.advance import advance

@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 
 from tests.node.first_node import KEY, FirstNode, counted
-from trunkline.impact.counted import NO_QUERIES, Counted
+from trunkline.impact.load.counted import NO_QUERIES, Counted
 from trunkline.node.traffic import query_sum
 from trunkline.node.traffic.query_sum import Reading, within_limit
 

@@ -13,7 +13,7 @@ from trunkline.health.availability import Availability
 from trunkline.health.demand import Demand
 from trunkline.health.given import Given
 from trunkline.health.resolution import HostResult, Resolution, Resolutions
-from trunkline.impact.counted import Counted
+from trunkline.impact.load.counted import Counted
 from trunkline.node.traffic.ttl_scale import TtlScale
 from trunkline.snapshot.compile import steered_key
 from trunkline.snapshot.spill_steps import Measured, Pacer

@@ -10,12 +10,12 @@ from trunkline.cli.errors import escape
 from trunkline.cli.files import documents_of, read_paths, reading_warnings, with_source_lines
 from trunkline.cli.output import count
 from trunkline.cli.session import print_json
-from trunkline.documents.check import check, refused_names
 from trunkline.documents.config import Config
 from trunkline.documents.contact_group import ContactGroup
 from trunkline.documents.reading.long_texts import texts_too_long
 from trunkline.documents.reading.secret_values import HIDDEN
-from trunkline.documents.warn import warn
+from trunkline.documents.validation.check import check, refused_names
+from trunkline.documents.validation.warn import warn
 from trunkline.documents.zones.secondary_zone import has_only_settings
 from trunkline.errors import DocumentError, Problem
 from trunkline.reasons.reason import Reason

@@ -36,7 +36,7 @@ from trunkline.cli.session import Session
 from trunkline.cli.tables import describe_other_drain
 from trunkline.client import Client
 from trunkline.client.drains import DrainPreview, preview_drain
-from trunkline.documents.drain_tags import given_tag
+from trunkline.documents.drains.drain_tags import given_tag
 from trunkline.errors import Conflict, NotReady, Problem
 from trunkline.reasons.reason import Reason, several
 from trunkline.reasons.shell import shell_word

@@ -10,8 +10,8 @@ import typer
 from trunkline.cli.errors import print_error
 from trunkline.cli.options import read_duration
 from trunkline.cli.session import Session, create_group
-from trunkline.documents.invitation_text import MAX_LIFETIME
 from trunkline.documents.role import MemberRole
+from trunkline.documents.values.invitation_text import MAX_LIFETIME
 from trunkline.reasons.reason import Reason
 from trunkline.results.joining import MadeInvitation
 

@@ -109,7 +109,7 @@ def _render_writes(writes: Iterable[HistoryEntry], *, with_values: bool) -> outp
 
 def _group_text(group: ChangeGroup) -> str:
     """What a write did to many objects: `TTL → 30 on 120 access domains`."""
-    from trunkline.documents.differences import new_value_text  # slow to import
+    from trunkline.documents.editing.differences import new_value_text  # slow to import
 
     objects = f"{group.count:,} {plural_of(group.kind)}"
     if not group.differences:
@@ -118,7 +118,7 @@ def _group_text(group: ChangeGroup) -> str:
 
 
 def _change(change: RecordedChange, *, with_values: bool) -> Text:
-    from trunkline.documents.differences import body_changes, change_text  # slow to import
+    from trunkline.documents.editing.differences import body_changes, change_text  # slow to import
 
     action = action_of(change)
     text = Text(f"{SIGNS[action]} {output.document_title(change.kind, change.key)}", output.STYLES[action])

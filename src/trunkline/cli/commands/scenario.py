@@ -19,7 +19,7 @@ from trunkline.cli.output import Output
 from trunkline.cli.output_encoding import print_data
 from trunkline.cli.session import Command, Session, create_group
 from trunkline.client import Json
-from trunkline.documents.words import items_of
+from trunkline.documents.values.words import items_of
 from trunkline.results.documents import ScenarioSetUp
 from trunkline.scenarios.presets import SCENARIOS
 from trunkline.scenarios.scenario import Scenario, schema_of

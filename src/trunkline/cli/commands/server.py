@@ -17,8 +17,8 @@ from trunkline.cli.options import AllNodes, DryRun, Reason
 from trunkline.cli.output import Output, count
 from trunkline.cli.servers import show_servers
 from trunkline.cli.session import Session, create_group
-from trunkline.documents.ip_text import is_address
-from trunkline.documents.words import items_of
+from trunkline.documents.values.ip_text import is_address
+from trunkline.documents.values.words import items_of
 from trunkline.errors import DocumentError
 
 if TYPE_CHECKING:

@@ -9,8 +9,8 @@ from trunkline.console.drafts.draft import changed_fields, values_of
 from trunkline.console.i18n import Translator
 from trunkline.console.labels.field_names import translated_change
 from trunkline.console.parts.formatting import document_title, field_label
-from trunkline.documents.differences import value_text
 from trunkline.documents.document import Document
+from trunkline.documents.editing.differences import value_text
 from trunkline.documents.field_change import FieldChange
 from trunkline.documents.pool import Override
 

@@ -17,7 +17,7 @@ from trunkline.console.parts.chips import Chips
 from trunkline.console.parts.data_table import Pager, Rows
 from trunkline.console.parts.widgets import Text, focus, icon_button
 from trunkline.documents.line_names import code_of_line
-from trunkline.documents.words import has_words
+from trunkline.documents.values.words import has_words
 
 Reference = dict[str, Json]
 """A reference, as JSON."""

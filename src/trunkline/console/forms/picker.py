@@ -13,7 +13,7 @@ from trunkline.console.i18n import Translator
 from trunkline.console.parts.markup import Markup, MarkupElement, html_tag, span
 from trunkline.console.parts.refresh import RefreshTask
 from trunkline.console.parts.widgets import Text, named
-from trunkline.documents.words import items_of
+from trunkline.documents.values.words import items_of
 from trunkline.errors import TrunklineError
 
 ON_KEY = """(event) => {

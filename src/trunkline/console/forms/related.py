@@ -16,13 +16,13 @@ from trunkline.console.page import PageContext
 from trunkline.documents.access_domain import AccessDomain
 from trunkline.documents.config import Config
 from trunkline.documents.document import Document
-from trunkline.documents.endpoint import endpoint_type, normalize_endpoint
 from trunkline.documents.failover_time import address_failover, domain_failover, monitor_failover
 from trunkline.documents.host import shown_endpoint
 from trunkline.documents.kinds import KINDS
 from trunkline.documents.monitors.monitor import Monitor
 from trunkline.documents.pool import Address
-from trunkline.documents.words import has_words, plain_punctuation, words_of
+from trunkline.documents.values.endpoint import endpoint_type, normalize_endpoint
+from trunkline.documents.values.words import has_words, plain_punctuation, words_of
 from trunkline.errors import DocumentError, NotFound
 from trunkline.reasons.reason import Reason
 from trunkline.results.status import AddressStatus, MonitorStatus

@@ -13,7 +13,7 @@ from trunkline.console.labels.layout import LAYOUTS, Field
 from trunkline.console.locale_zh.fields import FIELDS
 from trunkline.console.parts.formatting import policy_name
 from trunkline.console.parts.state import BY_CODE
-from trunkline.documents.differences import change_text, with_date
+from trunkline.documents.editing.differences import change_text, with_date
 from trunkline.documents.field_change import FieldChange
 from trunkline.documents.reading.secret_values import HIDDEN
 

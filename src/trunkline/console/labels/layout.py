@@ -8,9 +8,9 @@ from dataclasses import dataclass, field
 from typing import Literal
 
 from trunkline.client import Json
-from trunkline.documents.endpoint import endpoint_type, normalize_endpoint
 from trunkline.documents.monitors.monitor import PROTOCOLS
 from trunkline.documents.monitors.tls import TLS_FIELDS
+from trunkline.documents.values.endpoint import endpoint_type, normalize_endpoint
 from trunkline.policies import all_policies
 from trunkline.reasons.reason import JUDGEMENT
 from trunkline.scenarios.extras import ADVISED_THRESHOLD, AVOID_UNSTEADY, OWN_REDIRECTS

@@ -27,10 +27,10 @@ from trunkline.console.shared_pools import checked_hosts, draw_name_choice
 from trunkline.console.unsaved_input import leave_page
 from trunkline.documents.access_domain import AccessDomain
 from trunkline.documents.config import Config
-from trunkline.documents.dns_name import host_in_url, normalize_hosted_name, unicode_name
-from trunkline.documents.ip_text import is_address
-from trunkline.documents.sharing import MAX_NAMES
-from trunkline.documents.words import plain_punctuation
+from trunkline.documents.editing.sharing import MAX_NAMES
+from trunkline.documents.values.dns_name import host_in_url, normalize_hosted_name, unicode_name
+from trunkline.documents.values.ip_text import is_address
+from trunkline.documents.values.words import plain_punctuation
 from trunkline.errors import DocumentError, TrunklineError
 from trunkline.reasons.reason import reason_of
 from trunkline.results.documents import ScenarioSetUp

@@ -24,7 +24,7 @@ from trunkline.console.previews.confirm import confirm_action, confirm_plan, dra
 from trunkline.console.previews.harm import as_previewed
 from trunkline.console.shared_pools import names_without_ipv6
 from trunkline.documents.access_domain import AccessDomain
-from trunkline.documents.dns_name import with_parents
+from trunkline.documents.values.dns_name import with_parents
 from trunkline.reasons.reason import Reason
 from trunkline.results.diagnostics import ProbeRow
 from trunkline.results.status import AddressStatus

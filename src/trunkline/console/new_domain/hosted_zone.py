@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from trunkline.console.page import PageContext
-from trunkline.documents.dns_name import with_parents
+from trunkline.documents.values.dns_name import with_parents
 from trunkline.results.status import ZoneStatus
 
 

@@ -18,8 +18,8 @@ from trunkline.console.parts.fields import Fields, field_error
 from trunkline.console.parts.widgets import Text, named
 from trunkline.console.previews.confirm import draw_warning
 from trunkline.console.zone.new_zone import NameServerInputs
-from trunkline.documents.dns_name import normalize_hosted_name, with_parents
-from trunkline.documents.ip_text import is_address
+from trunkline.documents.values.dns_name import normalize_hosted_name, with_parents
+from trunkline.documents.values.ip_text import is_address
 from trunkline.errors import DocumentError, Problem, TrunklineError
 from trunkline.reasons.reason import Reason, reason_of
 from trunkline.results.nodes import Member

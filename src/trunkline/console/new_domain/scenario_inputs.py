@@ -15,7 +15,7 @@ from trunkline.console.page import PageContext
 from trunkline.console.parts.fields import Fields, Schema, field_error
 from trunkline.console.parts.widgets import Text
 from trunkline.documents.pool import Address
-from trunkline.documents.words import items_of, plain_punctuation
+from trunkline.documents.values.words import items_of, plain_punctuation
 from trunkline.reasons.reason import Reason
 from trunkline.results.documents import ScenarioSetUp
 from trunkline.scenarios.extras import notes_on_left_out

@@ -29,7 +29,7 @@ from trunkline.console.parts.state import chip
 from trunkline.console.parts.widgets import Text, icon_button, named
 from trunkline.console.series_panels import draw_present_traffic, draw_queries_of
 from trunkline.console.teams import draw_owner_note
-from trunkline.documents.dns_name import unicode_name
+from trunkline.documents.values.dns_name import unicode_name
 from trunkline.reasons.reason import Reason
 from trunkline.results.status import DomainStatus, LineStatus
 

@@ -30,7 +30,7 @@ from trunkline.console.parts.search_words import search_filter
 from trunkline.console.parts.state import DISABLED, UP, changed_within_pools, chip, state_of
 from trunkline.console.parts.widgets import Text, focus, named, search_input
 from trunkline.console.teams import TeamFilter, with_team
-from trunkline.documents.dns_name import unicode_name
+from trunkline.documents.values.dns_name import unicode_name
 from trunkline.results.status import DomainStatus, PoolStatus, ZoneStatus
 from trunkline.results.traffic import rate_text
 

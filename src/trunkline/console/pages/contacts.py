@@ -20,9 +20,9 @@ from trunkline.console.page import Group, Page, PageContext
 from trunkline.console.parts.fields import Fields
 from trunkline.console.parts.widgets import Text, named, panel
 from trunkline.console.teams import draw_team_choice
-from trunkline.documents.alert_services import MAIL, MailServer, channel_url, mail_url, service_of
 from trunkline.documents.contact_group import ContactGroup, Severity
 from trunkline.documents.reading.read import read_document
+from trunkline.documents.values.alert_services import MAIL, MailServer, channel_url, mail_url, service_of
 from trunkline.errors import DocumentError, Problem, TrunklineError
 from trunkline.reasons.reason import reason_of
 

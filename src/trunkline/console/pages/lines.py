@@ -22,7 +22,7 @@ from trunkline.console.parts.refresh import RefreshTask
 from trunkline.console.parts.widgets import Text, panel, row_button, search_input, title_row
 from trunkline.documents.line import CustomLine
 from trunkline.documents.line_names import names_of_line
-from trunkline.documents.words import has_words, items_of
+from trunkline.documents.values.words import has_words, items_of
 from trunkline.errors import DocumentError, TrunklineError
 from trunkline.reasons.reason import Reason
 from trunkline.results.line_table import ClientLines, LineCoverage, TableCoverage, TableStatus

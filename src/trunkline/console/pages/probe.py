@@ -24,7 +24,7 @@ from trunkline.console.parts.refresh import RefreshTask
 from trunkline.console.parts.relative_time import format_time
 from trunkline.console.parts.widgets import Text
 from trunkline.documents.line_names import names_of_line
-from trunkline.documents.words import has_words
+from trunkline.documents.values.words import has_words
 from trunkline.results.diagnostics import ProbeRow
 
 REPEAT_INTERVAL = 3.0

@@ -18,7 +18,7 @@ from trunkline.console.page import PageContext
 from trunkline.console.parts.markup import MarkupElement, html_tag
 from trunkline.console.parts.refresh import RefreshTask
 from trunkline.console.parts.widgets import dialog_buttons, dialog_result, titled_dialog
-from trunkline.documents.words import items_of
+from trunkline.documents.values.words import items_of
 from trunkline.errors import DocumentError, Problem, TrunklineError
 from trunkline.reasons.reason import Reason
 

@@ -22,7 +22,7 @@ from trunkline.console.parts.state import (
     SOME_FAIL,
     UNSTEADY,
 )
-from trunkline.documents.words import words_of
+from trunkline.documents.values.words import words_of
 
 MAX_WORDS = 20
 MAX_LENGTH = 255

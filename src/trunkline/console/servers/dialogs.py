@@ -12,7 +12,7 @@ from trunkline.console.page import PageContext
 from trunkline.console.parts.fields import Fields, field_error, fill_in, read_number
 from trunkline.console.parts.widgets import Text
 from trunkline.console.previews.confirm import confirm_write
-from trunkline.documents.words import items_of
+from trunkline.documents.values.words import items_of
 from trunkline.results.servers import ServerStatus
 
 Submit = Callable[[], Awaitable[bool | None]]

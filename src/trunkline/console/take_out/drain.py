@@ -29,7 +29,7 @@ from trunkline.console.take_out.whole_servers import OUT, own_addresses, servers
 from trunkline.documents.maintenance import Maintenance
 from trunkline.documents.pool import Override
 from trunkline.documents.reading.read import read_document
-from trunkline.documents.time_zones import find_time_zone
+from trunkline.documents.values.time_zones import find_time_zone
 from trunkline.errors import DocumentError, TrunklineError
 from trunkline.reasons.reason import Reason
 from trunkline.results.documents import ApplyResult, Plan

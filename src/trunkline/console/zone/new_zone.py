@@ -8,7 +8,7 @@ from trunkline.client import Json
 from trunkline.console.i18n import Translator
 from trunkline.console.parts.fields import Fields, field_error
 from trunkline.documents.reading.read import read_document
-from trunkline.documents.words import plain_punctuation
+from trunkline.documents.values.words import plain_punctuation
 from trunkline.documents.zones.targets import nameserver_problems
 from trunkline.documents.zones.zone import Zone
 from trunkline.errors import DocumentError, Problem

@@ -22,7 +22,7 @@ from dns.rdatatype import RdataType
 
 from trunkline.control.dns_client import DnsClient, Lookup
 from trunkline.documents.config import Config
-from trunkline.documents.dns_name import parse_name, to_text, with_parents
+from trunkline.documents.values.dns_name import parse_name, to_text, with_parents
 from trunkline.errors import NotReady
 from trunkline.impact.gaps.installation import Alias, AliasTrace
 from trunkline.lines.catalogue import LARGE_CARRIERS

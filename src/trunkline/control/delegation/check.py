@@ -22,8 +22,8 @@ from dns.rdatatype import RdataType
 from trunkline.control.delegation import parent_zone
 from trunkline.control.dns_client import Lookup
 from trunkline.documents.config import Config
-from trunkline.documents.dns_name import to_text
-from trunkline.documents.ip_text import is_internal
+from trunkline.documents.values.dns_name import to_text
+from trunkline.documents.values.ip_text import is_internal
 from trunkline.documents.zones.keys import ZoneKeys
 from trunkline.documents.zones.move_rules import listed_nameservers
 from trunkline.documents.zones.zone import Zone

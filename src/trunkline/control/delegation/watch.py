@@ -19,7 +19,7 @@ from trunkline.control.delegation.aliases import AliasTraces
 from trunkline.control.delegation.check import addresses_in_zone, observe_delegation
 from trunkline.control.delegation.parent_zone import parents_have_ds
 from trunkline.control.dns_client import DnsClient
-from trunkline.documents.dns_name import parse_name
+from trunkline.documents.values.dns_name import parse_name
 from trunkline.documents.zones.dnssec_records import hosted_ds
 from trunkline.documents.zones.keys import ZoneKeys
 from trunkline.documents.zones.move_rules import listed_nameservers

@@ -20,8 +20,8 @@ from trunkline.control.diagnostics.flattened import find_alias, without_empty_ho
 from trunkline.control.diagnostics.possible_records import possible_records
 from trunkline.documents.capacity import spills_over
 from trunkline.documents.config import Config
-from trunkline.documents.dns_name import normalize_name
 from trunkline.documents.host import Alias
+from trunkline.documents.values.dns_name import normalize_name
 from trunkline.lines.table import Match
 from trunkline.reasons.reason import Reason, several
 from trunkline.results.diagnostics import PossibleRecord

@@ -20,9 +20,9 @@ from trunkline.control.diagnostics.times import MemberReasons, with_times
 from trunkline.control.object_status import check_warning
 from trunkline.documents.access_domain import AccessDomain
 from trunkline.documents.config import Config
-from trunkline.documents.dns_name import parse_name, with_parents
 from trunkline.documents.pool import Address
 from trunkline.documents.reference import PoolReference
+from trunkline.documents.values.dns_name import parse_name, with_parents
 from trunkline.documents.zones.hosted_names import existing_name
 from trunkline.documents.zones.records import ALLOWED_WITH_CNAME
 from trunkline.documents.zones.rules import cname_targets

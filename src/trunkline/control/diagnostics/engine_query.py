@@ -13,7 +13,7 @@ import dns.rcode
 import dns.rdatatype
 
 from trunkline.control.lookup import read_parameter
-from trunkline.documents.dns_name import host_in_url, normalize_name
+from trunkline.documents.values.dns_name import host_in_url, normalize_name
 from trunkline.documents.zones.record_data import data_text
 from trunkline.engine import Engine
 from trunkline.reasons.reason import Reason

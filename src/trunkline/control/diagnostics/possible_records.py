@@ -10,7 +10,7 @@ from collections import defaultdict
 from collections.abc import Iterable, Mapping, Sequence
 from itertools import islice
 
-from trunkline.documents.endpoint import RECORD_TYPE_OF, endpoint_type
+from trunkline.documents.values.endpoint import RECORD_TYPE_OF, endpoint_type
 from trunkline.results.diagnostics import PossibleRecord
 from trunkline.snapshot.answers import answer_of, endpoint_to_wire
 from trunkline.snapshot.snapshot import Answer, Group

@@ -21,7 +21,7 @@ from dns.update import UpdateMessage
 from trunkline.control.dns_requests.update_message import UpdateRefused
 from trunkline.documents.access_domain import ANSWERS_WITH
 from trunkline.documents.config import Config
-from trunkline.documents.dns_name import to_text
+from trunkline.documents.values.dns_name import to_text
 from trunkline.documents.zones.alias import ALIAS
 from trunkline.documents.zones.dynamic_updates import UpdatePermission, may_change
 from trunkline.documents.zones.records import ALLOWED_WITH_CNAME, InvalidRecord, ParsedRecordSet, read_dynamic_set

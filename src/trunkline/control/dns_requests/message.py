@@ -11,7 +11,7 @@ from dns.opcode import Opcode
 from dns.rcode import Rcode
 from dns.rdatatype import RdataType
 
-from trunkline.documents.dns_name import to_text
+from trunkline.documents.values.dns_name import to_text
 from trunkline.snapshot.snapshot import RequestKinds
 
 HEADER = 12

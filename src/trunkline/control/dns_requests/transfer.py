@@ -21,7 +21,7 @@ from dns.rdatatype import RdataType
 
 from trunkline.control.dns_requests.message import HEADER, after_name, error_response, question_of, zone_of
 from trunkline.control.dns_requests.tsig import Keys, NotAccepted, Signature, verify
-from trunkline.documents.dns_name import text_to_wire, to_wire
+from trunkline.documents.values.dns_name import text_to_wire, to_wire
 from trunkline.documents.zones.dynamic_updates import UpdatePermission, may_change, parts_of_names
 from trunkline.documents.zones.primaries import read_primary
 from trunkline.documents.zones.serial import is_newer

@@ -28,7 +28,7 @@ from dns.rcode import Rcode
 from dns.rdatatype import RdataType
 
 from trunkline.control.dns_requests.message import HEADER, after_name, error_response
-from trunkline.documents.dns_name import text_to_wire
+from trunkline.documents.values.dns_name import text_to_wire
 from trunkline.documents.zones.primaries import TsigKey
 from trunkline.documents.zones.zone import Zone
 from trunkline.node.store_session import StoreSession

@@ -27,8 +27,8 @@ from trunkline.control.documents.change import Change, Draft
 from trunkline.control.documents.submit import PUBLISH_TIMEOUT, submit
 from trunkline.control.roles import Principal
 from trunkline.documents.config import Config
-from trunkline.documents.dns_name import text_to_wire, to_text
 from trunkline.documents.role import Role
+from trunkline.documents.values.dns_name import text_to_wire, to_text
 from trunkline.documents.zones.dynamic_updates import keys_of
 from trunkline.documents.zones.secondary_zone import with_dynamic_sets
 from trunkline.documents.zones.wildcard_gaps import gap_at

@@ -12,11 +12,11 @@ from trunkline.control.lookup import find_keys, find_server, labelled_server, li
 from trunkline.documents.access_domain import AccessDomain
 from trunkline.documents.config import Config
 from trunkline.documents.document import Document
-from trunkline.documents.endpoint import endpoint_type
-from trunkline.documents.per_cent import pool_with_share
+from trunkline.documents.editing.per_cent import pool_with_share
+from trunkline.documents.editing.server_requests import AddServer
 from trunkline.documents.pool import Address, Pool
 from trunkline.documents.reference import PoolReference
-from trunkline.documents.server_requests import AddServer
+from trunkline.documents.values.endpoint import endpoint_type
 from trunkline.errors import Problem
 from trunkline.impact.typed_names import typed_name
 from trunkline.lines.catalogue import canonical

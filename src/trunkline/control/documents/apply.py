@@ -18,14 +18,14 @@ from trunkline.control.roles import name_documents
 from trunkline.control.teams.assignment import as_stored, with_teams
 from trunkline.control.teams.scope import Scope
 from trunkline.documents.config import Config, Key
-from trunkline.documents.dns_name import normalize_name, parse_name
 from trunkline.documents.document import Document
+from trunkline.documents.editing.unused import left_unused
 from trunkline.documents.monitors.monitor import Location
 from trunkline.documents.pool import Address, Override
 from trunkline.documents.role import MemberRole
 from trunkline.documents.secrets import with_stored_secrets
 from trunkline.documents.silence import Silence
-from trunkline.documents.unused import left_unused
+from trunkline.documents.values.dns_name import normalize_name, parse_name
 from trunkline.documents.zones.secondary_zone import unused_records, with_records, with_stored_records
 from trunkline.documents.zones.zone import RecordSet, Zone
 from trunkline.errors import NotFound, Problem, StillReferenced

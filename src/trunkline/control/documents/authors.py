@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from trunkline.documents.config import Config
 from trunkline.documents.document import Document
-from trunkline.documents.drain_tags import given_tag
+from trunkline.documents.drains.drain_tags import given_tag
 from trunkline.documents.maintenance import Maintenance
 from trunkline.documents.pool import Drain, Override
 from trunkline.documents.silence import Silence

@@ -7,8 +7,8 @@ from collections.abc import Sequence
 from trunkline.control.documents.apply import require_document, still_referenced
 from trunkline.control.documents.change import Change, Draft
 from trunkline.documents.access_domain import AccessDomain
-from trunkline.documents.bulk_edit import BulkEdit, PoolReplacement, edited
 from trunkline.documents.config import Config
+from trunkline.documents.editing.bulk_edit import BulkEdit, PoolReplacement, edited
 from trunkline.documents.pool import Pool
 from trunkline.errors import DocumentError, Problem
 from trunkline.reasons.reason import Reason

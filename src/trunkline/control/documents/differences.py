@@ -12,16 +12,16 @@ from dns.rdatatype import RdataType
 from trunkline.control.roles import readers
 from trunkline.documents.access_domain import AccessDomain
 from trunkline.documents.config import Config, Key, differences
-from trunkline.documents.differences import field_changes
-from trunkline.documents.dns_name import to_text
+from trunkline.documents.containers.index import in_order
 from trunkline.documents.document import Document
+from trunkline.documents.editing.differences import field_changes
 from trunkline.documents.failover_time import monitor_failover, slow_failover_hint
 from trunkline.documents.field_change import FieldChange
-from trunkline.documents.index import in_order
 from trunkline.documents.kind_names import SECTION_OF
 from trunkline.documents.monitors.monitor import Monitor
 from trunkline.documents.reading.secret_values import HIDDEN
 from trunkline.documents.role import Role
+from trunkline.documents.values.dns_name import to_text
 from trunkline.documents.zones.zone import RECORD_FIELDS, Zone, changed_names
 from trunkline.reasons.reason import Reason
 from trunkline.results.documents import ChangeKind, DocumentChange

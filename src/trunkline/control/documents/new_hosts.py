@@ -12,8 +12,8 @@ from trunkline.documents.config import Config
 from trunkline.documents.host import Host
 from trunkline.errors import Problem
 from trunkline.health.resolution import Resolution
+from trunkline.impact.changes.unresolved_hosts import hosts_by_name, may_change_hosts
 from trunkline.impact.present import Present
-from trunkline.impact.unresolved_hosts import hosts_by_name, may_change_hosts
 from trunkline.node.host_lookups import HostLookups
 from trunkline.reasons.reason import Reason
 

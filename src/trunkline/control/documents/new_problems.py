@@ -9,11 +9,11 @@ from __future__ import annotations
 
 from collections.abc import Collection, Sequence
 
-from trunkline.documents.check import check, refused_names
 from trunkline.documents.config import Config, Key
 from trunkline.documents.document import Document
 from trunkline.documents.kinds import KINDS
 from trunkline.documents.reading.long_texts import texts_too_long
+from trunkline.documents.validation.check import check, refused_names
 from trunkline.documents.zones.secondary_zone import can_affect_others, zone_problems
 from trunkline.documents.zones.zone import Zone
 from trunkline.errors import Conflict, Problem

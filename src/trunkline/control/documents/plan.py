@@ -33,14 +33,14 @@ from trunkline.health.assignment import addresses_with_changed_checks, may_chang
 from trunkline.health.health_state import ReportsByTask
 from trunkline.health.status import Health
 from trunkline.impact.analyses import dead_ends_of
-from trunkline.impact.dead_ends import causes
-from trunkline.impact.forecast import Forecast, Transition, forecast
-from trunkline.impact.harm import find_harm
-from trunkline.impact.loads import changed_loads
+from trunkline.impact.changes.dead_ends import causes
+from trunkline.impact.changes.forecast import Forecast, Transition, forecast
+from trunkline.impact.changes.harm import find_harm
+from trunkline.impact.changes.safeguards import lost_safeguards
+from trunkline.impact.changes.side_effects import with_side_effects
+from trunkline.impact.load.loads import changed_loads
 from trunkline.impact.name_counts import names_of
 from trunkline.impact.present import Present
-from trunkline.impact.safeguards import lost_safeguards
-from trunkline.impact.side_effects import with_side_effects
 from trunkline.impact.trial.findings import Findings
 from trunkline.impact.weak_points.created import WEAK_POINT_CODES, warn_of_weak_points
 from trunkline.node.node import Node

@@ -21,15 +21,15 @@ from trunkline.documents.access_domain import AccessDomain
 from trunkline.documents.config import Config, Key
 from trunkline.documents.contact_group import ContactGroup
 from trunkline.documents.document import Document
+from trunkline.documents.drains.overlapping_drains import with_room_for
+from trunkline.documents.drains.server_orders import inherited_orders
 from trunkline.documents.kind_names import OPERATIONS
-from trunkline.documents.overlapping_drains import with_room_for
 from trunkline.documents.pool import Address, Override
 from trunkline.documents.role import Role
 from trunkline.documents.secrets import ignoring_new_secrets, without_secrets
-from trunkline.documents.server_orders import inherited_orders
 from trunkline.documents.zones.serial import kept_serials, noted_deletions
 from trunkline.errors import DocumentError, Problem
-from trunkline.impact.safeguards import warn_of_fewer_partners
+from trunkline.impact.changes.safeguards import warn_of_fewer_partners
 from trunkline.node.cluster import Cluster
 from trunkline.reasons.reason import Reason
 from trunkline.steering.memory import inherited_members

@@ -10,7 +10,7 @@ from trunkline.control.documents.prepare import key_of
 from trunkline.control.roles import name_documents
 from trunkline.control.teams.scope import Scope, owners_of, teams_named_by
 from trunkline.documents.config import Config, Key
-from trunkline.documents.index import in_order
+from trunkline.documents.containers.index import in_order
 from trunkline.documents.kind_names import OPERATIONS, SECTION_OF
 from trunkline.errors import DocumentError, Problem
 from trunkline.reasons.reason import Reason

@@ -10,7 +10,7 @@ from typing import NamedTuple
 from dns.name import Name
 from dns.rdatatype import RdataType
 
-from trunkline.documents.dns_name import to_text
+from trunkline.documents.values.dns_name import to_text
 from trunkline.documents.zones.records import NamedSets, ParsedRecordSet
 from trunkline.documents.zones.zone import Zone, changed_names
 from trunkline.results.documents import ChangeKind, DocumentChange, RecordChange, ZoneChange

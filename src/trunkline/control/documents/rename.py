@@ -10,12 +10,12 @@ from trunkline.control.documents.prepare import key_of
 from trunkline.control.lookup import find_server
 from trunkline.documents.access_domain import AccessDomain
 from trunkline.documents.config import Config, Key
+from trunkline.documents.editing.rename import RENAMABLE, renamed
 from trunkline.documents.invitation import TOKEN_PREFIX
-from trunkline.documents.ip_text import is_address
 from trunkline.documents.pool import Address, Pool
 from trunkline.documents.reading.read import read_document
-from trunkline.documents.rename import RENAMABLE, renamed
 from trunkline.documents.token import Token
+from trunkline.documents.values.ip_text import is_address
 from trunkline.errors import DocumentError, Problem
 from trunkline.reasons.reason import Reason
 

@@ -13,17 +13,17 @@ from trunkline.control.documents.prepare import key_of
 from trunkline.control.teams.assignment import with_teams
 from trunkline.documents.access_domain import AccessDomain
 from trunkline.documents.config import Config
-from trunkline.documents.dns_name import parse_name, with_parents
 from trunkline.documents.document import Document
 from trunkline.documents.monitors.host import host_for
 from trunkline.documents.monitors.monitor import Monitor
 from trunkline.documents.pool import Address, Pool
+from trunkline.documents.values.dns_name import parse_name, with_parents
 from trunkline.documents.zones.move_rules import listed_nameservers
 from trunkline.documents.zones.zone import Zone
 from trunkline.errors import DocumentError, Problem
 from trunkline.health.by_line import locations_by_line
 from trunkline.impact.gaps.name_servers import public_address
-from trunkline.impact.unwatched_names import where_asked
+from trunkline.impact.problems.unwatched_names import where_asked
 from trunkline.reasons.reason import Reason
 from trunkline.results.nodes import Member
 from trunkline.scenarios.later_ipv6 import beside_ipv4

@@ -5,7 +5,7 @@ from __future__ import annotations
 from trunkline.control.documents.prepare import key_of
 from trunkline.documents.access_domain import AccessDomain
 from trunkline.documents.config import Config
-from trunkline.documents.dns_name import with_parents
+from trunkline.documents.values.dns_name import with_parents
 from trunkline.documents.zones.zone import Zone
 from trunkline.errors import DocumentError
 from trunkline.impact.typed_names import name_behind

@@ -12,8 +12,8 @@ from typing import NamedTuple
 from trunkline.control.documents.servers import domains_using, listing, pools_using
 from trunkline.documents.access_domain import AccessDomain
 from trunkline.documents.config import Config, Key
+from trunkline.documents.drains.overlapping_drains import drains_of
 from trunkline.documents.kind_names import OPERATIONS
-from trunkline.documents.overlapping_drains import drains_of
 from trunkline.documents.pool import Address, Pool
 from trunkline.documents.servers import Server
 from trunkline.errors import Problem

@@ -11,14 +11,14 @@ from trunkline.control.other_ways import MAX_NAMED_RECORDS, records_with
 from trunkline.documents.access_domain import AccessDomain
 from trunkline.documents.config import Config, Key
 from trunkline.documents.document import Document
-from trunkline.documents.endpoint import endpoint_type
+from trunkline.documents.editing.per_cent import pool_with_share, with_share
+from trunkline.documents.editing.server_requests import ChangeServer, RemoveServer
+from trunkline.documents.editing.unused import left_unused
 from trunkline.documents.kind_names import OPERATIONS
 from trunkline.documents.node_documents import ActiveMember, Ranking, list_name
-from trunkline.documents.per_cent import pool_with_share, with_share
 from trunkline.documents.pool import Address, Pool
-from trunkline.documents.server_requests import ChangeServer, RemoveServer
 from trunkline.documents.servers import Server
-from trunkline.documents.unused import left_unused
+from trunkline.documents.values.endpoint import endpoint_type
 from trunkline.errors import DocumentError, Problem
 from trunkline.policies import find_policy
 from trunkline.reasons.reason import Reason

@@ -9,23 +9,23 @@ from trunkline.control.documents.change import Change, Draft
 from trunkline.control.documents.prepare import key_of
 from trunkline.documents.access_domain import AccessDomain
 from trunkline.documents.config import Config, Key
-from trunkline.documents.copies import CopyComparison
 from trunkline.documents.document import Document
+from trunkline.documents.editing.copies import CopyComparison
+from trunkline.documents.editing.rename import with_new_names
+from trunkline.documents.editing.sharing import Share, Unshare
+from trunkline.documents.editing.unused import left_unused
 from trunkline.documents.kind_names import OPERATIONS
 from trunkline.documents.monitors.host import host_for
 from trunkline.documents.monitors.http import WebMonitor
 from trunkline.documents.monitors.monitor import Monitor
 from trunkline.documents.node_documents import ActiveMember, LastGood, Ranking, list_name
 from trunkline.documents.pool import Address, Pool
-from trunkline.documents.rename import with_new_names
 from trunkline.documents.secrets import without_secrets
-from trunkline.documents.sharing import Share, Unshare
-from trunkline.documents.unused import left_unused
 from trunkline.errors import DocumentError, NotFound, Problem
 from trunkline.health.availability import Availability
 from trunkline.health.unexpected_status import named_servers
+from trunkline.impact.problems.unwatched_names import likely_names, unwatched_domains, where_asked
 from trunkline.impact.typed_names import name_behind, typed_name, typed_names
-from trunkline.impact.unwatched_names import likely_names, unwatched_domains, where_asked
 from trunkline.reasons.reason import Reason
 from trunkline.scenarios.scenario import build_document
 from trunkline.scenarios.way_in import alias_of, label_of

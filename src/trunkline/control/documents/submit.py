@@ -42,7 +42,7 @@ from trunkline.documents.pool import Address, Override, Pool
 from trunkline.documents.settings import Settings
 from trunkline.documents.token import Token
 from trunkline.errors import Conflict, NotReady, Problem, StoreUnreadable, TrunklineError
-from trunkline.impact.counted import Counted
+from trunkline.impact.load.counted import Counted
 from trunkline.impact.present import Present
 from trunkline.node.node import Node
 from trunkline.reasons.reason import Reason, reason_of

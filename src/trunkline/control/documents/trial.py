@@ -29,7 +29,7 @@ from trunkline.errors import CannotProbe
 from trunkline.health.assignment import runs_at
 from trunkline.health.name_faults import Grade
 from trunkline.health.resolution import Resolution
-from trunkline.impact.forecast import Transition
+from trunkline.impact.changes.forecast import Transition
 from trunkline.impact.present import Present
 from trunkline.impact.trial.comparison import Comparison, Page, Watched
 from trunkline.impact.trial.findings import Findings

@@ -16,13 +16,13 @@ from trunkline.control.documents.undo_of_copies import Restored, changes_of_copi
 from trunkline.control.teams.former_owners import FormerOwners
 from trunkline.documents.config import Config, Key
 from trunkline.documents.document import Document
+from trunkline.documents.drains.overlapping_drains import drains_of, with_only
+from trunkline.documents.editing.rename import RENAMABLE, RENAMED_ALONG
 from trunkline.documents.kind_names import OPERATIONS, SECTION_OF
 from trunkline.documents.kinds import KINDS
 from trunkline.documents.maintenance import Maintenance
-from trunkline.documents.overlapping_drains import drains_of, with_only
 from trunkline.documents.pool import Address, Override, Pool
 from trunkline.documents.reading.read import read_document
-from trunkline.documents.rename import RENAMABLE, RENAMED_ALONG
 from trunkline.documents.settings import DEFAULT_SETTINGS, Settings
 from trunkline.documents.silence import Silence
 from trunkline.documents.team import NameOwners, TeamObject

@@ -13,10 +13,10 @@ from trunkline.control.documents.servers import domains_using, moved, pools_usin
 from trunkline.documents.access_domain import AccessDomain
 from trunkline.documents.config import Config, Key
 from trunkline.documents.document import Document
+from trunkline.documents.drains.overlapping_drains import drains_of
+from trunkline.documents.drains.server_orders import common_orders, following
 from trunkline.documents.kind_names import OPERATIONS
-from trunkline.documents.overlapping_drains import drains_of
 from trunkline.documents.pool import Address, Override, Pool
-from trunkline.documents.server_orders import common_orders, following
 from trunkline.errors import DocumentError, Problem
 from trunkline.policies import find_policy
 from trunkline.reasons.reason import Reason

@@ -9,12 +9,19 @@ from trunkline.control.documents.apply import require_document
 from trunkline.control.documents.change import Change, Draft
 from trunkline.control.roles import Principal, name_documents
 from trunkline.documents.config import Config, Key
-from trunkline.documents.drain_tags import given_tag
+from trunkline.documents.drains.drain_tags import given_tag
+from trunkline.documents.drains.overlapping_drains import (
+    Coverage,
+    DrainId,
+    coverage_of,
+    drains_of,
+    drains_to_end,
+    with_only,
+)
+from trunkline.documents.drains.undrain import Undrain
 from trunkline.documents.maintenance import Maintenance
-from trunkline.documents.overlapping_drains import Coverage, DrainId, coverage_of, drains_of, drains_to_end, with_only
 from trunkline.documents.pool import Address, Drain, Override
 from trunkline.documents.silence import Silence
-from trunkline.documents.undrain import Undrain
 from trunkline.errors import Forbidden, NotFound
 from trunkline.reasons.reason import Reason
 

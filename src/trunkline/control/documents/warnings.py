@@ -12,7 +12,7 @@ from trunkline.documents.host import Host
 from trunkline.documents.kind_names import OPERATIONS
 from trunkline.documents.line import CustomLine
 from trunkline.documents.pool import Address, Override, Pool
-from trunkline.documents.warn import warn
+from trunkline.documents.validation.warn import warn
 from trunkline.documents.zones.zone import Zone
 from trunkline.errors import Problem
 from trunkline.health.health_state import ReportsByTask

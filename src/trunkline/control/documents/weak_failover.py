@@ -10,12 +10,12 @@ from functools import cache, partial
 
 from trunkline.documents.access_domain import AccessDomain, OncePerSettings, SteeringSettings
 from trunkline.documents.config import Config
-from trunkline.documents.endpoint import endpoint_type
 from trunkline.documents.field_problem import FieldProblem, FieldProblems
 from trunkline.documents.monitors.tcp import TcpMonitor
 from trunkline.documents.monitors.udp import UdpMonitor
 from trunkline.documents.pool import Address, Pool
 from trunkline.documents.reference import AddressReference, Judgement, PoolReference
+from trunkline.documents.values.endpoint import endpoint_type
 from trunkline.errors import Problem
 from trunkline.lines.catalogue import DEFAULT, ancestors, canonical
 from trunkline.policies import find_policy

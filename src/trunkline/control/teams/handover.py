@@ -7,8 +7,8 @@ from collections.abc import Iterable, Iterator
 import dns.name
 
 from trunkline.documents.config import Config, Key
-from trunkline.documents.dns_name import with_parents
 from trunkline.documents.team import Team
+from trunkline.documents.values.dns_name import with_parents
 from trunkline.documents.zones.zone import Zone
 from trunkline.errors import Problem
 from trunkline.reasons.reason import Reason

@@ -7,10 +7,10 @@ from collections.abc import Collection, Iterable, Iterator
 from trunkline.control.documents.record_changes import record_differences
 from trunkline.control.roles import first_titles
 from trunkline.documents.config import Config, Key
-from trunkline.documents.dns_name import to_text
 from trunkline.documents.document import Document
 from trunkline.documents.kind_names import OPERATIONS
 from trunkline.documents.team import Team, TeamObject
+from trunkline.documents.values.dns_name import to_text
 from trunkline.documents.zones.zone import Zone
 from trunkline.errors import Problem
 from trunkline.reasons.reason import Reason

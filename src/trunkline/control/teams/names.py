@@ -12,7 +12,7 @@ from typing import NamedTuple
 from dns.rdatatype import RdataType
 
 from trunkline.documents.config import Config
-from trunkline.documents.dns_name import MAX_NAME_LENGTH, parse_name, to_text, with_parents
+from trunkline.documents.values.dns_name import MAX_NAME_LENGTH, parse_name, to_text, with_parents
 from trunkline.documents.zones.zone import Zone
 
 TYPES_FOR_ALL_BELOW = frozenset(

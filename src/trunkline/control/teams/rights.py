@@ -13,7 +13,6 @@ from trunkline.control.teams.names import ForeignName, NameRights
 from trunkline.documents.access_domain import AccessDomain
 from trunkline.documents.config import Config, Key
 from trunkline.documents.contact_group import ContactGroup
-from trunkline.documents.dns_name import to_text
 from trunkline.documents.document import Document
 from trunkline.documents.kind_names import KINDS_WITH_TEAM, OPERATIONS, SECTION_OF
 from trunkline.documents.node_documents import ActiveMember, LastGood, Ranking
@@ -21,6 +20,7 @@ from trunkline.documents.pool import Address
 from trunkline.documents.reading.secret_values import HIDDEN
 from trunkline.documents.secrets import without_secrets
 from trunkline.documents.team import NameOwners
+from trunkline.documents.values.dns_name import to_text
 from trunkline.documents.zones.keys import ZoneKeys
 from trunkline.documents.zones.zone import RECORD_FIELDS, Zone
 from trunkline.errors import Forbidden

@@ -12,9 +12,9 @@ from dataclasses import dataclass
 from typing import Self
 
 from trunkline.documents.config import Config
-from trunkline.documents.dns_name import to_text
 from trunkline.documents.document import Document
 from trunkline.documents.team import Team
+from trunkline.documents.values.dns_name import to_text
 from trunkline.documents.zones.secondary_zone import with_records
 from trunkline.documents.zones.zone import RECORD_FIELDS, RecordSet, Zone
 from trunkline.errors import NotFound

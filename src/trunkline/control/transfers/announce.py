@@ -31,7 +31,7 @@ from trunkline.control.dns_client import DnsClient
 from trunkline.control.dns_requests.message import HEADER, rcode_of
 from trunkline.control.dns_requests.tsig import key_of
 from trunkline.control.transfers.exchange import reason_of_failure
-from trunkline.documents.dns_name import text_to_wire
+from trunkline.documents.values.dns_name import text_to_wire
 from trunkline.documents.zones.primaries import TsigKey
 from trunkline.documents.zones.zone import Zone
 from trunkline.errors import CannotProbe, NotReady

@@ -21,8 +21,8 @@ from trunkline.control.dns_client import DnsClient
 from trunkline.control.transfers.exchange import Primary, TransferFailed, serial_at
 from trunkline.control.transfers.follow import MAX_NAMED_ZONES, summarize
 from trunkline.documents.config import Config
-from trunkline.documents.dns_name import text_to_wire
 from trunkline.documents.node_documents import KeptSerial
+from trunkline.documents.values.dns_name import text_to_wire
 from trunkline.documents.zones.serial import SERIALS, copied_revisions, is_newer, published_serial
 from trunkline.documents.zones.zone import Zone
 from trunkline.errors import CannotProbe, NotReady

@@ -24,7 +24,7 @@ from trunkline.checks.errors import describe_error
 from trunkline.checks.target import Target
 from trunkline.control.dns_requests.tsig import key_of
 from trunkline.control.transfers.received_zone import ReceivedZone
-from trunkline.documents.ip_text import join_host_port
+from trunkline.documents.values.ip_text import join_host_port
 from trunkline.documents.zones.primaries import TsigKey
 from trunkline.documents.zones.zone import RecordSet, Zone
 from trunkline.errors import CannotProbe

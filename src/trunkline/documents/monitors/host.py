@@ -9,9 +9,9 @@ from urllib.parse import urlsplit
 
 from pydantic import AfterValidator
 
-from trunkline.documents.dns_name import MAX_LABEL_LENGTH, MAX_NAME_LENGTH, host_in_url, normalize_name
 from trunkline.documents.field_problem import FieldProblem, FieldProblems
-from trunkline.documents.ip_text import is_address, unmap_ipv4
+from trunkline.documents.values.dns_name import MAX_LABEL_LENGTH, MAX_NAME_LENGTH, host_in_url, normalize_name
+from trunkline.documents.values.ip_text import is_address, unmap_ipv4
 from trunkline.reasons.reason import Reason
 
 _NAME = re.compile(r"[a-z0-9_-]+(\.[a-z0-9_-]+)*")

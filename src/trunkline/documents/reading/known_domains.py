@@ -10,8 +10,8 @@ from typing import Any
 from pydantic_core import to_json
 
 from trunkline.documents.access_domain import MAX_PUBLIC_NAMES, AccessDomain
-from trunkline.documents.dns_name import is_normalized
 from trunkline.documents.reading.value_errors import coerced_booleans
+from trunkline.documents.values.dns_name import is_normalized
 
 MAX_KNOWN = 4096
 """The most access domains in the cache."""

@@ -14,10 +14,10 @@ import dns.rdatatype
 from dns.rdatatype import RdataType
 from dns.rdtypes.nsbase import UncompressedNS
 
-from trunkline.documents.dns_name import to_text
-from trunkline.documents.endpoint import endpoint_type, normalize_endpoint
 from trunkline.documents.field_problem import FieldProblem, FieldProblems
-from trunkline.documents.ip_text import is_address
+from trunkline.documents.values.dns_name import to_text
+from trunkline.documents.values.endpoint import endpoint_type, normalize_endpoint
+from trunkline.documents.values.ip_text import is_address
 from trunkline.reasons.reason import Reason
 
 ALIAS_NUMBER = 65401

@@ -9,8 +9,8 @@ import dns.rdata
 from dns.rdatatype import RdataType
 
 from trunkline.documents.config import Config
-from trunkline.documents.dns_name import parse_name, to_text, to_wire
 from trunkline.documents.field_problem import FieldProblem, FieldProblems
+from trunkline.documents.values.dns_name import parse_name, to_text, to_wire
 from trunkline.documents.zones.keys import ZoneKeys
 from trunkline.documents.zones.public_key import ds_text
 from trunkline.documents.zones.records import DNSSEC_TYPES, Contents

@@ -13,8 +13,8 @@ from dns.rdatatype import RdataType
 
 from trunkline.documents.access_domain import ANSWERS_WITH, AccessDomain
 from trunkline.documents.config import Config, Key
-from trunkline.documents.dns_name import parse_name, to_text, with_parents
 from trunkline.documents.field_problem import FieldProblem, FieldProblems
+from trunkline.documents.values.dns_name import parse_name, to_text, with_parents
 from trunkline.documents.zones.hosted_names import existing_name
 from trunkline.documents.zones.hosts import HostRecord, HostRecords, service_host
 from trunkline.documents.zones.targets import Target, Targets

@@ -7,8 +7,8 @@ from typing import Protocol
 
 from dns.rdatatype import RdataType
 
-from trunkline.documents.dns_name import parse_name, to_text, with_parents
-from trunkline.documents.endpoint import endpoint_type
+from trunkline.documents.values.dns_name import parse_name, to_text, with_parents
+from trunkline.documents.values.endpoint import endpoint_type
 from trunkline.documents.zones.alias import ALIAS
 from trunkline.documents.zones.chains import Step
 from trunkline.documents.zones.targets import Target, Targets

@@ -10,7 +10,7 @@ from dns.rdata import Rdata
 from dns.rdatatype import RdataType
 from dns.rdtypes.svcbbase import ParamKey
 
-from trunkline.documents.dns_name import to_text
+from trunkline.documents.values.dns_name import to_text
 from trunkline.documents.zones.records import NamedSets
 
 NO_ALIAS_TYPES = frozenset({RdataType.MX, RdataType.NS, RdataType.SRV})

@@ -6,8 +6,8 @@ from typing import Annotated, ClassVar
 
 from pydantic import ConfigDict, Field, StringConstraints
 
-from trunkline.documents.dns_name import DomainName
 from trunkline.documents.document import Document, Part
+from trunkline.documents.values.dns_name import DomainName
 from trunkline.documents.zones.move import MoveProgress
 from trunkline.documents.zones.public_key import ENTRY_POINT, SHA256, ZONE_KEY, PublicKey
 

@@ -10,8 +10,8 @@ from typing import Any, Literal
 from pydantic import Field, field_validator
 
 from trunkline.documents.document import Part
-from trunkline.documents.endpoint import Endpoint
-from trunkline.documents.words import items_of
+from trunkline.documents.values.endpoint import Endpoint
+from trunkline.documents.values.words import items_of
 from trunkline.documents.zones.pasted_keys import read_keys
 from trunkline.documents.zones.public_key import PublicKey
 from trunkline.reasons.reason import Reason

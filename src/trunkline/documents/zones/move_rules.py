@@ -6,8 +6,8 @@ from collections.abc import Collection
 
 from dns.rdatatype import RdataType
 
-from trunkline.documents.dns_name import to_text, to_wire
 from trunkline.documents.field_problem import FieldProblem, FieldProblems
+from trunkline.documents.values.dns_name import to_text, to_wire
 from trunkline.documents.zones.keys import ALGORITHM, ZoneKeys
 from trunkline.documents.zones.move import MAX_KEYS
 from trunkline.documents.zones.public_key import PublicKey

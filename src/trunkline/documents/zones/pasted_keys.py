@@ -13,7 +13,7 @@ from typing import NamedTuple
 
 from dns.dnssectypes import Algorithm
 
-from trunkline.documents.dns_name import normalize_name
+from trunkline.documents.values.dns_name import normalize_name
 from trunkline.documents.zones.public_key import PROTOCOL, ZONE_KEY, PublicKey
 from trunkline.reasons.reason import Reason
 

@@ -9,12 +9,12 @@ from typing import Annotated, Literal
 
 from pydantic import AfterValidator, Field
 
-from trunkline.documents.dns_name import DomainName
 from trunkline.documents.document import Part
-from trunkline.documents.endpoint import normalize_endpoint
-from trunkline.documents.ip_text import join_host_port, read_address
 from trunkline.documents.reading.secret_values import HIDDEN
 from trunkline.documents.reading.text_length import SHORT_TEXT
+from trunkline.documents.values.dns_name import DomainName
+from trunkline.documents.values.endpoint import normalize_endpoint
+from trunkline.documents.values.ip_text import join_host_port, read_address
 from trunkline.reasons.reason import Reason
 
 DNS_PORT = 53

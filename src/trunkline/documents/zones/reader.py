@@ -14,8 +14,8 @@ import dns.rdatatype
 from dns.rdataclass import IN
 from dns.rdatatype import RdataType
 
-from trunkline.documents.dns_name import to_text
 from trunkline.documents.reading.decode import SURROGATE
+from trunkline.documents.values.dns_name import to_text
 from trunkline.documents.zones import lexer
 from trunkline.documents.zones.alias import ALIAS
 from trunkline.documents.zones.record_data import data_text, invalid_data, is_text_type, text_record

@@ -13,7 +13,7 @@ import dns.tokenizer
 from dns.rdatatype import RdataType
 from dns.rdtypes.txtbase import TXTBase
 
-from trunkline.documents.dns_name import TYPOGRAPHIC_QUOTES
+from trunkline.documents.values.dns_name import TYPOGRAPHIC_QUOTES
 from trunkline.documents.zones.alias import ALIAS
 from trunkline.documents.zones.lexer import not_closed, without_apex_labels
 from trunkline.reasons.reason import Reason, reason_of

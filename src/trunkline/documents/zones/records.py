@@ -15,9 +15,9 @@ import dns.rdata
 import dns.rdatatype
 from dns.rdatatype import RdataType
 
-from trunkline.documents.copy_on_write import with_changes
-from trunkline.documents.dns_name import parse_name, refuse_typographic_quotes, to_text
+from trunkline.documents.containers.copy_on_write import with_changes
 from trunkline.documents.field_problem import FieldProblem, FieldProblems
+from trunkline.documents.values.dns_name import parse_name, refuse_typographic_quotes, to_text
 from trunkline.documents.zones import record_data
 from trunkline.documents.zones.alias import ALIAS, alias_problems, type_from_text
 from trunkline.documents.zones.lexer import without_apex_label

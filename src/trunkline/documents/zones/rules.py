@@ -9,10 +9,10 @@ from dns.rdatatype import RdataType
 
 from trunkline.documents.access_domain import AccessDomain, SteeringSettings
 from trunkline.documents.config import Config
-from trunkline.documents.cycles import Cycles
-from trunkline.documents.dns_name import parse_name, to_text
-from trunkline.documents.endpoint import endpoint_type
 from trunkline.documents.field_problem import FieldProblem, FieldProblems
+from trunkline.documents.validation.cycles import Cycles
+from trunkline.documents.values.dns_name import parse_name, to_text
+from trunkline.documents.values.endpoint import endpoint_type
 from trunkline.documents.zones.zone import Zone
 from trunkline.reasons.reason import Reason
 

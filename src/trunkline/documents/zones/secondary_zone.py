@@ -14,7 +14,7 @@ import dns.rdatatype
 from dns.rdatatype import RdataType
 
 from trunkline.documents.config import Config
-from trunkline.documents.copy_on_write import with_changes
+from trunkline.documents.containers.copy_on_write import with_changes
 from trunkline.documents.document import Document
 from trunkline.documents.field_problem import FieldProblem, FieldProblems
 from trunkline.documents.zones.alias import ALIAS, type_from_text

@@ -17,10 +17,10 @@ from types import MappingProxyType
 
 from trunkline.documents.access_domain import AccessDomain
 from trunkline.documents.config import Config, Key, differences
-from trunkline.documents.dns_name import with_parents
 from trunkline.documents.document import Document
 from trunkline.documents.node_documents import KeptSerial, Promotion, SerialSkip, ZoneDeletion
 from trunkline.documents.pool import Address, Pool
+from trunkline.documents.values.dns_name import with_parents
 from trunkline.documents.zones.keys import ZoneKeys
 from trunkline.documents.zones.zone import Zone
 

@@ -10,8 +10,8 @@ import dns.name
 import dns.rdata
 from dns.rdatatype import RdataType
 
-from trunkline.documents.dns_name import host_in_url, to_text
 from trunkline.documents.field_problem import FieldProblem, FieldProblems
+from trunkline.documents.values.dns_name import host_in_url, to_text
 from trunkline.documents.zones.alias import ALIAS
 from trunkline.documents.zones.hosts import SERVICE_TYPES
 from trunkline.documents.zones.records import Contents, ParsedRecordSet

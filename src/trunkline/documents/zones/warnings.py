@@ -16,8 +16,8 @@ from dns.rdtypes.txtbase import TXTBase
 
 from trunkline.documents.access_domain import ANSWERS_WITH
 from trunkline.documents.config import Config
-from trunkline.documents.dns_name import parse_name, to_text, with_parents
 from trunkline.documents.field_problem import FieldProblem, FieldProblems
+from trunkline.documents.values.dns_name import parse_name, to_text, with_parents
 from trunkline.documents.zones.alias import ALIAS, type_from_text
 from trunkline.documents.zones.dnssec_records import dnssec_problems, signing_problems
 from trunkline.documents.zones.host_warnings import static_aliases

@@ -15,9 +15,9 @@ from dns.rdatatype import RdataType
 
 from trunkline.documents.access_domain import ANSWERS_WITH, AccessDomain
 from trunkline.documents.config import Config
-from trunkline.documents.dns_name import parse_name, to_text, with_parents
 from trunkline.documents.field_problem import FieldProblem, FieldProblems
 from trunkline.documents.monitors.host import host_for
+from trunkline.documents.values.dns_name import parse_name, to_text, with_parents
 from trunkline.documents.zones.alias import ALIAS
 from trunkline.documents.zones.zone import Zone
 from trunkline.reasons.reason import Reason

@@ -12,10 +12,10 @@ import dns.name
 from dns.rdatatype import RdataType
 from pydantic import Field, ValidationInfo, field_validator
 
-from trunkline.documents.copy_on_write import changed_keys, is_copy
-from trunkline.documents.dns_name import DomainName, to_text
+from trunkline.documents.containers.copy_on_write import changed_keys, is_copy
 from trunkline.documents.document import Document, Part, Ttl
 from trunkline.documents.host import Alias, Host
+from trunkline.documents.values.dns_name import DomainName, to_text
 from trunkline.documents.zones import hosts
 from trunkline.documents.zones.alias import ALIAS
 from trunkline.documents.zones.dynamic_updates import UpdatePermission

@@ -15,7 +15,7 @@ import dns.name
 import dns.rdata
 from dns.rdatatype import RdataType
 
-from trunkline.documents.dns_name import normalize_hosted_name
+from trunkline.documents.values.dns_name import normalize_hosted_name
 from trunkline.documents.zones.reader import ZoneReader
 from trunkline.documents.zones.secondary_zone import with_records
 from trunkline.documents.zones.targets import nameserver_problems

@@ -9,9 +9,9 @@ from urllib.parse import urlsplit
 
 from dns.rdatatype import RdataType
 
-from trunkline.documents.dns_name import parse_name
-from trunkline.documents.endpoint import endpoint_type
-from trunkline.documents.ip_text import is_internal
+from trunkline.documents.values.dns_name import parse_name
+from trunkline.documents.values.endpoint import endpoint_type
+from trunkline.documents.values.ip_text import is_internal
 from trunkline.documents.zones.move_rules import listed_nameservers
 from trunkline.documents.zones.zone import RecordSet, Zone
 from trunkline.health.delegation import BROKEN, Observation

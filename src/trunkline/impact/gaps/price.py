@@ -6,7 +6,7 @@ from itertools import islice
 
 from trunkline.documents.access_domain import AccessDomain
 from trunkline.documents.config import Config
-from trunkline.documents.copies import CopyComparison
+from trunkline.documents.editing.copies import CopyComparison
 from trunkline.impact.gaps.installation import Finding, Findings, Installation
 from trunkline.impact.price import ServerPrice, price_notes, server_prices, tasks_by_server
 from trunkline.impact.typed_names import typed_name

@@ -7,15 +7,15 @@ from itertools import islice
 
 from trunkline.documents.access_domain import AccessDomain
 from trunkline.documents.config import Config
-from trunkline.documents.ip_text import is_address
+from trunkline.documents.editing.sharing import MAX_NAMES
 from trunkline.documents.monitors.host import host_for
 from trunkline.documents.monitors.http import HttpsMonitor, WebMonitor
-from trunkline.documents.sharing import MAX_NAMES
+from trunkline.documents.values.ip_text import is_address
 from trunkline.health.shared_names import NO_WEB_SITE
 from trunkline.health.symptoms import Symptom
 from trunkline.health.unexpected_status import named_servers
 from trunkline.impact.gaps.installation import Finding, Findings, Installation, Unknown, set_command
-from trunkline.impact.unwatched_names import likely_names, unwatched_domains
+from trunkline.impact.problems.unwatched_names import likely_names, unwatched_domains
 from trunkline.reasons.reason import Reason
 from trunkline.reasons.shell import shell_arguments
 from trunkline.results.doctor import FieldChange

@@ -20,7 +20,7 @@ from trunkline.impact.gaps.installation import (
     free_name,
     set_command,
 )
-from trunkline.impact.server_problems import first_names
+from trunkline.impact.problems.server_problems import first_names
 from trunkline.reasons.reason import Reason
 from trunkline.reasons.shell import shell_arguments, shell_word
 from trunkline.results.line_table import FETCHED_PROVINCES

@@ -12,10 +12,10 @@ from trunkline.documents.kind_names import ACCESS_DOMAIN_TYPES
 from trunkline.documents.line_names import lines_in
 from trunkline.health.by_line import category_of, main_lines
 from trunkline.health.status import Health, Rank, Status
-from trunkline.impact.dead_ends import DeadEnds
-from trunkline.impact.incidents import ANY, keys_by_choices, widest_lines
+from trunkline.impact.changes.dead_ends import DeadEnds
 from trunkline.impact.name_counts import names_of
-from trunkline.impact.outages import Outage, outages_among
+from trunkline.impact.problems.incidents import ANY, keys_by_choices, widest_lines
+from trunkline.impact.problems.outages import Outage, outages_among
 from trunkline.lines.catalogue import DEFAULT, Category, ancestors, chain
 from trunkline.results.incidents import Level
 from trunkline.snapshot.state import EngineState

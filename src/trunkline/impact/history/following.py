@@ -12,13 +12,13 @@ from typing import NamedTuple, TypeVar
 
 from trunkline.documents.access_domain import AccessDomain
 from trunkline.documents.config import Config, Key, affected_domains, differences
-from trunkline.documents.copy_on_write import changed_keys
+from trunkline.documents.containers.copy_on_write import changed_keys
 from trunkline.documents.kind_names import ACCESS_DOMAIN_TYPES
 from trunkline.documents.pool import Address, Pool
 from trunkline.health.dead_endpoints import DeadEndpoints
 from trunkline.health.status import Rank, Status
 from trunkline.impact.analyses import dead_ends_of
-from trunkline.impact.dead_ends import DeadEnds
+from trunkline.impact.changes.dead_ends import DeadEnds
 from trunkline.impact.history.exposure import Exposure, is_failing, is_in_use, is_kept, unserved_users
 from trunkline.impact.name_counts import names_of
 from trunkline.snapshot.state import EngineState

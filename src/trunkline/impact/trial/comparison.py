@@ -22,9 +22,9 @@ from trunkline.health.assignment import addresses_with_changed_checks
 from trunkline.health.name_faults import NameResult
 from trunkline.health.shared_names import NameCheck, permitted_names
 from trunkline.health.status import Health
-from trunkline.impact.forecast import Transition
-from trunkline.impact.losses import Loss
-from trunkline.impact.services import Service
+from trunkline.impact.changes.forecast import Transition
+from trunkline.impact.changes.losses import Loss
+from trunkline.impact.changes.services import Service
 from trunkline.impact.trial.checks import Checks
 from trunkline.impact.trial.findings import Findings
 from trunkline.impact.trial.moves import Move, find_moves

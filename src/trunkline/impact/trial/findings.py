@@ -9,8 +9,8 @@ from typing import NamedTuple
 
 from trunkline.errors import Problem
 from trunkline.health.unexpected_status import named_servers
-from trunkline.impact.losses import Loss
-from trunkline.impact.services import Service
+from trunkline.impact.changes.losses import Loss
+from trunkline.impact.changes.services import Service
 from trunkline.impact.trial.responses import OVER_LIMIT, Request, Response, Result
 from trunkline.reasons.reason import Reason, several
 

@@ -7,8 +7,8 @@ from collections.abc import Iterable, Iterator
 from typing import NamedTuple
 
 from trunkline.documents.config import Config
-from trunkline.impact.losses import Loss
-from trunkline.impact.services import Service
+from trunkline.impact.changes.losses import Loss
+from trunkline.impact.changes.services import Service
 from trunkline.snapshot.compile import Choices
 from trunkline.snapshot.sources import Sources
 from trunkline.snapshot.state import EngineState

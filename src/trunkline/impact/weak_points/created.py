@@ -14,8 +14,8 @@ from typing import NamedTuple
 from trunkline.documents.access_domain import AccessDomain
 from trunkline.documents.pool import Address
 from trunkline.errors import Problem
-from trunkline.impact.counted import NO_QUERIES
-from trunkline.impact.forecast import Transition
+from trunkline.impact.changes.forecast import Transition
+from trunkline.impact.load.counted import NO_QUERIES
 from trunkline.impact.name_counts import names_of
 from trunkline.impact.present import Present
 from trunkline.impact.weak_points.layouts import Group

@@ -12,7 +12,7 @@ from operator import mul
 from trunkline.documents.capacity import has_limit
 from trunkline.health.demand import Lines
 from trunkline.health.status import Status
-from trunkline.impact.loads import Distribution, forecast_of, with_learned
+from trunkline.impact.load.loads import Distribution, forecast_of, with_learned
 from trunkline.impact.present import Present
 from trunkline.impact.weak_points.balance import Balance, Reach
 from trunkline.impact.weak_points.layouts import Group, Trial, steering_of

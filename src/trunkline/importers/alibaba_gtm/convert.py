@@ -6,8 +6,8 @@ import json
 from collections.abc import Sequence
 from typing import NamedTuple
 
-from trunkline.documents.dns_name import normalize_hosted_name
 from trunkline.documents.reference import Judgement
+from trunkline.documents.values.dns_name import normalize_hosted_name
 from trunkline.importers.alibaba_gtm.monitors import Template, read_template
 from trunkline.importers.alibaba_gtm.responses import (
     ADDRESS,

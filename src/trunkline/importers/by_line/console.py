@@ -8,7 +8,7 @@ from collections.abc import Iterator, Sequence
 from pathlib import PurePath
 from typing import NamedTuple
 
-from trunkline.documents.dns_name import normalize_hosted_name, unicode_name
+from trunkline.documents.values.dns_name import normalize_hosted_name, unicode_name
 from trunkline.importers.by_line.reader import RecordReader, ZoneEntry
 from trunkline.importers.by_line.sheets import MIN_COLUMNS, Sheet, read_sheets
 from trunkline.importers.export import ExportFile, refused

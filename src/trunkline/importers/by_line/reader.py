@@ -8,8 +8,8 @@ from collections.abc import Iterable, Sequence
 from ipaddress import IPv4Address, IPv6Address
 from typing import ClassVar, NamedTuple
 
-from trunkline.documents.dns_name import normalize_name
-from trunkline.documents.endpoint import endpoint_type
+from trunkline.documents.values.dns_name import normalize_name
+from trunkline.documents.values.endpoint import endpoint_type
 from trunkline.importers.by_line.record_data import TYPES_WITH_PRIORITY, record_data
 from trunkline.importers.by_line.steering import HOST_TYPES, LineRecord, convert_name
 from trunkline.importers.conversion import Conversion, full_name

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Collection, Sequence
 
-from trunkline.documents.dns_name import normalize_name, with_parents
+from trunkline.documents.values.dns_name import normalize_name, with_parents
 from trunkline.importers.conversion import Conversion
 from trunkline.importers.export import ExportFile, Provider, refused
 from trunkline.importers.f5.global_settings import read_global_settings

@@ -6,8 +6,8 @@ from collections.abc import Sequence
 from dataclasses import dataclass, field, replace
 from typing import NamedTuple
 
-from trunkline.documents.dns_name import normalize_name
-from trunkline.documents.endpoint import endpoint_type
+from trunkline.documents.values.dns_name import normalize_name
+from trunkline.documents.values.endpoint import endpoint_type
 from trunkline.importers.answers import POOL_TYPE_OF, Group, Server
 from trunkline.importers.f5.chains import Chain, group_of, without_repeats, without_weight
 from trunkline.importers.f5.destinations import read_address

@@ -13,7 +13,7 @@ from functools import cache
 from ipaddress import ip_network
 from itertools import islice
 
-from trunkline.documents.ip_text import IPNetwork
+from trunkline.documents.values.ip_text import IPNetwork
 from trunkline.importers.f5.destinations import without_route_domain
 from trunkline.importers.f5.objects import EXPORT_ALL, Entry, Objects, plain_name, without_folder
 from trunkline.importers.f5.syntax import RECORD_TYPES

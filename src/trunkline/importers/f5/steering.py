@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 from dataclasses import dataclass, field, replace
 
-from trunkline.documents.endpoint import endpoint_type
+from trunkline.documents.values.endpoint import endpoint_type
 from trunkline.importers.answers import Group, Server, Steering, by_line
 from trunkline.importers.f5.chains import Chain, Draw, as_one_group, can_fail, merged, merges_exactly, without_repeats
 from trunkline.importers.f5.pools import Pool

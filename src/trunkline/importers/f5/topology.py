@@ -9,7 +9,7 @@ from functools import cache, lru_cache
 from ipaddress import ip_network
 from typing import NamedTuple, TypeVar
 
-from trunkline.documents.ip_text import IPNetwork
+from trunkline.documents.values.ip_text import IPNetwork
 from trunkline.importers.f5.global_settings import GlobalSettings
 from trunkline.importers.f5.objects import Entry, Objects
 from trunkline.importers.f5.selectors import Selector, Selectors, Trait, Traits

@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 from dataclasses import dataclass, field, replace
 
-from trunkline.documents.dns_name import normalize_name
+from trunkline.documents.values.dns_name import normalize_name
 from trunkline.importers.answers import POOL_TYPE_OF, Steering
 from trunkline.importers.f5.global_settings import read_failure_rcode
 from trunkline.importers.f5.objects import (

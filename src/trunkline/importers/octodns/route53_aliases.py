@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Mapping
 from dataclasses import dataclass
 
-from trunkline.documents.dns_name import normalize_name
+from trunkline.documents.values.dns_name import normalize_name
 from trunkline.importers.answers import Group, Server, Steering
 from trunkline.importers.conversion import Conversion, full_name
 from trunkline.importers.octodns.values import host_name, values_key

@@ -9,7 +9,7 @@ import os
 from collections.abc import Collection, Iterator, Sequence
 from pathlib import Path
 
-from trunkline.documents.dns_name import unicode_name
+from trunkline.documents.values.dns_name import unicode_name
 from trunkline.importers.export import ExportFile
 from trunkline.importers.settings import Settings
 

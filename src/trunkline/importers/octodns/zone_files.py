@@ -10,7 +10,7 @@ from functools import cached_property
 from pathlib import Path
 from typing import Any
 
-from trunkline.documents.dns_name import normalize_name
+from trunkline.documents.values.dns_name import normalize_name
 from trunkline.documents.zones.file_names import zone_before_suffix, zone_of_part
 from trunkline.importers.conversion import Conversion
 from trunkline.importers.export import ExportFile, refused

@@ -7,7 +7,7 @@ from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, field
 from ipaddress import ip_network
 
-from trunkline.documents.ip_text import IPNetwork
+from trunkline.documents.values.ip_text import IPNetwork
 from trunkline.importers.conversion import Conversion
 from trunkline.importers.export import refused
 from trunkline.importers.places import with_supernets

@@ -8,8 +8,8 @@ from dataclasses import dataclass, field, replace
 from functools import cached_property
 from ipaddress import IPv4Address, IPv6Address
 
-from trunkline.documents.dns_name import normalize_name, with_parents
-from trunkline.documents.endpoint import normalize_endpoint
+from trunkline.documents.values.dns_name import normalize_name, with_parents
+from trunkline.documents.values.endpoint import normalize_endpoint
 from trunkline.importers.conversion import BY_HAND, Conversion, zone_of
 from trunkline.importers.export import refused
 from trunkline.importers.places import CONTINENTS

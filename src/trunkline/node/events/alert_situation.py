@@ -11,10 +11,10 @@ from trunkline.health.name_faults import NameFaults
 from trunkline.health.observation import Report
 from trunkline.impact.analyses import incidents_of, outages_of
 from trunkline.impact.history.partial import fails_where_up
-from trunkline.impact.incidents import find_effects
-from trunkline.impact.moved_load import MovedLoad, moved_load
-from trunkline.impact.passed_faults import fault_in_passes
-from trunkline.impact.server_problems import critical_addresses
+from trunkline.impact.load.moved_load import MovedLoad, moved_load
+from trunkline.impact.problems.incidents import find_effects
+from trunkline.impact.problems.passed_faults import fault_in_passes
+from trunkline.impact.problems.server_problems import critical_addresses
 from trunkline.node.health_checks import HealthChecks
 from trunkline.node.loops.overload import OverloadWatch
 from trunkline.node.publisher import Publisher

@@ -15,7 +15,7 @@ from trunkline.alerts.ends import as_recovered, as_withdrawn, with_present_statu
 from trunkline.alerts.text import Alert
 from trunkline.documents.config import Config
 from trunkline.documents.contact_group import BAD
-from trunkline.documents.index import names_by_kind
+from trunkline.documents.containers.index import names_by_kind
 from trunkline.documents.pool import Address, Pool
 from trunkline.health.availability import Availability
 from trunkline.health.dead_endpoints import DeadEndpoints

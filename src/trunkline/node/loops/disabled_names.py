@@ -14,7 +14,7 @@ from dns.rdatatype import RdataType
 
 from trunkline.documents.access_domain import AccessDomain
 from trunkline.documents.config import Config
-from trunkline.documents.dns_name import parse_name
+from trunkline.documents.values.dns_name import parse_name
 from trunkline.engine import Sample
 from trunkline.impact.name_counts import names_of
 from trunkline.impact.typed_names import typed_name

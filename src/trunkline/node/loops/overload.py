@@ -11,7 +11,7 @@ from trunkline.documents.pool import Address
 from trunkline.engine import Engine
 from trunkline.health.utilisation import Overload, StatedOverload
 from trunkline.impact.analyses import spills_of
-from trunkline.impact.loads import Distribution
+from trunkline.impact.load.loads import Distribution
 from trunkline.node.loops.loop import WATCH_CPU_SHARE, Loop, Now, Outcome
 from trunkline.node.loops.senders import Senders, first_sender, main_senders
 from trunkline.node.problems import Finding

@@ -7,8 +7,8 @@ from collections.abc import Collection, Mapping
 from typing import ClassVar, NamedTuple
 
 from trunkline.documents.config import Config
+from trunkline.documents.drains.overlapping_drains import with_room_for
 from trunkline.documents.maintenance import Maintenance
-from trunkline.documents.overlapping_drains import with_room_for
 from trunkline.documents.pool import Override
 from trunkline.documents.silence import Silence
 from trunkline.node.loops.loop import DerivedChange, Loop, Now, Outcome, Trigger

@@ -8,7 +8,7 @@ from collections.abc import Callable, Iterator, Sequence
 from typing import Protocol
 
 from trunkline.documents.config import Config
-from trunkline.documents.dns_name import with_parents
+from trunkline.documents.values.dns_name import with_parents
 from trunkline.engine import Engine, Sample
 from trunkline.node.loops.loop import WATCH_CPU_SHARE, Loop, Now, Outcome
 from trunkline.node.traffic.query_rates import name_text, type_text

@@ -15,7 +15,7 @@ from trunkline.health.observation import Report
 from trunkline.health.status_faults import StatusFaults
 from trunkline.health.symptoms import Baselines
 from trunkline.health.unexpected_status import reports_of_up, warning_of
-from trunkline.impact.passed_faults import fault_in_passes
+from trunkline.impact.problems.passed_faults import fault_in_passes
 from trunkline.node.disk.status_faults_file import read_status_faults, write_status_faults
 from trunkline.node.loops.loop import WATCH_CPU_SHARE, Loop, Now, Outcome
 from trunkline.node.problems import Finding, NodeProblem

@@ -6,7 +6,7 @@ from collections import defaultdict
 from collections.abc import Iterable, Iterator
 
 from trunkline.health.given import Answers, Given
-from trunkline.impact.counted import Counted
+from trunkline.impact.load.counted import Counted
 from trunkline.snapshot.state import EngineState
 
 

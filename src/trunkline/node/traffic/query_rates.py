@@ -16,7 +16,7 @@ import dns.rdatatype
 from trunkline.engine import Engine, NameCounts
 from trunkline.health.demand import Counts, Lines
 from trunkline.health.resolution import Resolutions
-from trunkline.impact.counted import NO_QUERIES, Counted
+from trunkline.impact.load.counted import NO_QUERIES, Counted
 from trunkline.node.traffic.answer_counts import START, AnswerCounts, Mark
 from trunkline.snapshot.state import EngineState
 

@@ -10,7 +10,7 @@ from threading import Lock
 
 from trunkline.health.demand import Counts, Lines
 from trunkline.health.given import Answers
-from trunkline.impact.counted import Counted, Sources
+from trunkline.impact.load.counted import Counted, Sources
 from trunkline.node.traffic.answer_sum import sum_of_answers
 from trunkline.node.traffic.query_rates import MIN_COUNTED_SECONDS, WINDOW, QueryMeter
 from trunkline.node.traffic.ttl_scale import TtlScale

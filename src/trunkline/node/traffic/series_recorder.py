@@ -19,8 +19,8 @@ from typing import NamedTuple
 from trunkline.documents.line_names import lines_in
 from trunkline.engine import Engine
 from trunkline.health.recent import CheckCounts, Recent
-from trunkline.impact.counted import Counted
-from trunkline.impact.counted_loads import divide_as_counted
+from trunkline.impact.load.counted import Counted
+from trunkline.impact.load.counted_loads import divide_as_counted
 from trunkline.node.disk.journal import write_whole
 from trunkline.node.traffic.query_rates import SAMPLE_INTERVAL, name_text, type_text
 from trunkline.node.traffic.query_sum import QuerySum

@@ -16,7 +16,7 @@ from typing import NamedTuple
 from trunkline.documents.capacity import spills_over
 from trunkline.health.demand import Lines
 from trunkline.health.given import Given
-from trunkline.impact.counted import Counted
+from trunkline.impact.load.counted import Counted
 from trunkline.lines.catalogue import DEFAULT
 from trunkline.node.traffic.query_rates import SAMPLE_INTERVAL, WINDOW
 from trunkline.snapshot.compile import Compiled, steered_key

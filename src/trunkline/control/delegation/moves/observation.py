@@ -20,8 +20,8 @@ from dns.rdatatype import RdataType
 from trunkline.control.delegation.check import addresses_of_server, nameservers_in
 from trunkline.control.delegation.parent_zone import parent_not_found, query_ds
 from trunkline.control.dns_client import Lookup
-from trunkline.documents.dns_name import parse_name
-from trunkline.documents.endpoint import endpoint_type
+from trunkline.documents.values.dns_name import parse_name
+from trunkline.documents.values.endpoint import endpoint_type
 from trunkline.documents.zones.move import MAX_KEYS, Move
 from trunkline.documents.zones.move_rules import listed_nameservers
 from trunkline.documents.zones.public_key import PublicKey

@@ -7,7 +7,7 @@ from dataclasses import dataclass
 from functools import cached_property
 
 from trunkline.control.delegation.moves.observation import Observation, ParentServer, ZoneServer, node_names
-from trunkline.documents.dns_name import text_to_wire
+from trunkline.documents.values.dns_name import text_to_wire
 from trunkline.documents.zones.keys import ZoneKeys
 from trunkline.documents.zones.move import Move
 from trunkline.documents.zones.move_rules import other_keys

@@ -1,0 +1,1 @@
+"""Data structures that keep large configurations small, and their changes quick."""

@@ -1,0 +1,1 @@
+"""How drains and other orders for servers begin, overlap and end."""

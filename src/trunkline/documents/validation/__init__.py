@@ -1,0 +1,1 @@
+"""Rules and warnings that concern several documents."""

@@ -1,0 +1,1 @@
+"""Parses the values of fields: names, addresses, URLs and other typed text."""

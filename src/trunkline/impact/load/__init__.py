@@ -1,0 +1,1 @@
+"""How queries divide among addresses and pools."""
