@@ -4,7 +4,7 @@
     ├── telecom ─── cn_telecom_huanan ── cn_telecom_guangdong    three carriers have areas and provinces
     ├── edu ─────── cn_edu_guangdong                             three more have provinces only
     ├── internal ── cn_region_huanan ─── cn_region_guangdong     mainland China, with any carrier
-    ├── oversea ─── os_asia ──────────── os_asia_jp
+    ├── oversea ─── os_asia ──────────── os_asia_jp                              only the US has a part: os_namerica_us_west
     ├── search ──── google
     └── aliyun ──── aliyun_r_cn-beijing
 
@@ -52,6 +52,9 @@ class Line:
 
 DEFAULT = "default"
 
+US_WEST = "os_namerica_us_west"
+"""The line of the 13 western states of the US."""
+
 AREAS = MappingProxyType(
     {
         "dongbei": ("Northeast China", "东北"),
@@ -90,6 +93,7 @@ def catalogue() -> Mapping[str, Line]:
     for row in read_rows("continents.csv"):
         code = country_line(row["iso"])
         lines[code] = Line(code, row["name"], row["zh"], row["continent"], Category.REGION)
+    lines[US_WEST] = Line(US_WEST, "Western United States", "美国西部", country_line("US"), Category.REGION)
     return MappingProxyType(lines)
 
 
