@@ -37,7 +37,8 @@ from trunkline.errors import DocumentError, NotReady, Problem
 from trunkline.results.documents import ApplyResult, Preset
 from trunkline.scenarios.extras import EXTRAS, fields_too_new, notes_on_left_out
 from trunkline.scenarios.presets import SCENARIOS, read_scenario
-from trunkline.scenarios.scenario import Scenario, schema_of
+from trunkline.scenarios.scenario import Scenario
+from trunkline.scenarios.schema import schema_of
 
 router = V1Router("scenarios")
 

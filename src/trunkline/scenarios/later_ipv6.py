@@ -11,7 +11,8 @@ from trunkline.documents.editing.unused import left_unused
 from trunkline.documents.failover_time import monitor_detection_time
 from trunkline.documents.monitors.monitor import Monitor
 from trunkline.documents.pool import Address
-from trunkline.scenarios.scenario import Scenario, ServerScenario
+from trunkline.scenarios.scenario import Scenario
+from trunkline.scenarios.server_scenario import ServerScenario
 
 _INHERITED = ("public_names", "alert_mode", "alert_groups", "alert_events")
 

@@ -8,7 +8,8 @@ from trunkline.documents.values.dns_name import with_parents
 from trunkline.reasons.reason import Reason
 from trunkline.reasons.shell import shell_arguments
 from trunkline.scenarios.presets import CARRIERS, ActiveActiveMultiIsp, ActiveStandbyMultiIsp, MultiIsp
-from trunkline.scenarios.scenario import Custom, Scenario, ServerScenario
+from trunkline.scenarios.scenario import Custom, Scenario
+from trunkline.scenarios.server_scenario import ServerScenario
 from trunkline.scenarios.way_in import alias_of, cname_record, delegation_records, is_whole_domain, parent_of
 
 

@@ -10,7 +10,8 @@ from trunkline.documents.document import Document
 from trunkline.errors import DocumentError, Problem
 from trunkline.reasons.reason import Reason
 from trunkline.scenarios.notes import promised_seconds
-from trunkline.scenarios.scenario import Scenario, ServerScenario, build_document
+from trunkline.scenarios.scenario import Scenario, build_document
+from trunkline.scenarios.server_scenario import ServerScenario
 from trunkline.scenarios.servers_of import model_domains
 
 

@@ -13,16 +13,9 @@ from trunkline.documents.document import Weight
 from trunkline.documents.reading.read import read_document
 from trunkline.documents.reference import SEQUENCE_MODE, SequenceMode
 from trunkline.reasons.reason import Reason
-from trunkline.scenarios.scenario import (
-    Custom,
-    Endpoints,
-    PoolPlan,
-    Scenario,
-    Server,
-    ServerScenario,
-    numbered_servers,
-    weights_for,
-)
+from trunkline.scenarios.pool_plan import PoolPlan, Server, numbered_servers, weights_for
+from trunkline.scenarios.scenario import Custom, Scenario
+from trunkline.scenarios.server_scenario import Endpoints, ServerScenario
 
 CARRIERS: Mapping[str, str] = {"mobile": "Mobile", "telecom": "Telecom", "unicom": "Unicom"}
 """For the line of each carrier, the title that is used in the name of its pool."""

@@ -13,7 +13,8 @@ from trunkline.documents.pool import Override
 from trunkline.errors import DocumentError
 from trunkline.health.availability import is_non_preemptive
 from trunkline.reasons.reason import Reason
-from trunkline.scenarios.scenario import PoolPlan, Server, ServerScenario
+from trunkline.scenarios.pool_plan import PoolPlan, Server
+from trunkline.scenarios.server_scenario import ServerScenario
 from trunkline.scenarios.way_in import label_of, name_in_zone, small_zone
 
 

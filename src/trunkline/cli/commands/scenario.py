@@ -22,7 +22,8 @@ from trunkline.client import Json
 from trunkline.documents.values.words import items_of
 from trunkline.results.documents import ScenarioSetUp
 from trunkline.scenarios.presets import SCENARIOS
-from trunkline.scenarios.scenario import Scenario, schema_of
+from trunkline.scenarios.scenario import Scenario
+from trunkline.scenarios.schema import schema_of
 
 ABOUT = """Create all objects of a common set-up with one command.
 

@@ -20,7 +20,8 @@ from trunkline.reasons.reason import Reason
 from trunkline.results.documents import ScenarioSetUp
 from trunkline.scenarios.extras import notes_on_left_out
 from trunkline.scenarios.notes import second_addresses
-from trunkline.scenarios.scenario import Scenario, schema_of
+from trunkline.scenarios.scenario import Scenario
+from trunkline.scenarios.schema import schema_of
 
 TEXTS = {
     "multi_isp": (

@@ -29,8 +29,9 @@ from trunkline.results.nodes import Member
 from trunkline.scenarios.later_ipv6 import beside_ipv4
 from trunkline.scenarios.next_steps import next_steps, provider_records
 from trunkline.scenarios.notes import notes_on
-from trunkline.scenarios.scenario import Scenario, ServerScenario
+from trunkline.scenarios.scenario import Scenario
 from trunkline.scenarios.server_names import with_server_names
+from trunkline.scenarios.server_scenario import ServerScenario
 from trunkline.scenarios.way_in import address_type, is_whole_domain, name_in_zone, small_zone
 from trunkline.scenarios.within import is_about_new_retry
 

@@ -12,7 +12,8 @@ from trunkline.impact.typed_names import name_behind
 from trunkline.reasons.reason import Reason
 from trunkline.scenarios.later_ipv6 import beside_ipv4
 from trunkline.scenarios.pools_of import sharing_domains
-from trunkline.scenarios.scenario import Scenario, ServerScenario
+from trunkline.scenarios.scenario import Scenario
+from trunkline.scenarios.server_scenario import ServerScenario
 from trunkline.scenarios.servers_of import model_domains, with_servers
 from trunkline.scenarios.way_in import alias_of, is_whole_domain, name_in_zone, small_zone
 
