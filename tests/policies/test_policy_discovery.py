@@ -19,6 +19,7 @@ ROOT = Path(__file__).parents[2]
 
 TRAITS = {
     "fastest": (False, False, False),
+    "proximity": (False, False, False),
     "round_robin": (False, True, False),
     "sequence": (False, False, True),
     "source_nearest": (True, False, False),
@@ -58,7 +59,8 @@ def test_the_policies_exist_with_their_properties() -> None:
 
 def test_unknown_policy_is_reported_with_the_existing_ones() -> None:
     with pytest.raises(
-        ValueError, match=r"'wieght' is not a policy: the policies are fastest, round_robin, .* did you mean weight\?"
+        ValueError,
+        match=r"'wieght' is not a policy: the policies are fastest, proximity, round_robin, .* did you mean weight\?",
     ):
         find_policy("wieght")
 

@@ -13,6 +13,7 @@ from zoneinfo import ZoneInfo, ZoneInfoNotFoundError
 
 from trunkline.console import locale_zh
 from trunkline.documents.line_names import lines_in
+from trunkline.documents.sites import site_in_chinese
 from trunkline.errors import Conflict, DocumentError, Problem
 from trunkline.reasons.catalogue import CHINESE_TEMPLATES, TEMPLATES
 from trunkline.reasons.chinese import chinese_language, place_in_chinese
@@ -121,6 +122,7 @@ class Translator:
         formatters = {**ENGLISH.shown, **dict.fromkeys(("line", "lines", "carrier"), self.line)}
         formatters["at"] = self.time
         if self.language == "zh":
+            formatters["site"] = site_in_chinese
             return chinese_language(formatters | dict.fromkeys(("location", "places"), self.location), ("“", "”"))
         return Language(ENGLISH_REASONS, formatters)
 

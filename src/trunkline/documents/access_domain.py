@@ -62,7 +62,8 @@ class SteeringSettings(Part):
     )
     parent_lines: bool = Field(
         False,
-        description="with source_nearest, true: if a line's pools are down, wider lines are tried before default",
+        description="with source_nearest or proximity, true: if a line's pools are down, wider lines are tried before "
+        "default",
     )
     all_down: Literal["all_addresses", "last_good", "records", "servfail", "empty", "as_if_up", "responding"] = Field(
         "all_addresses",

@@ -13,16 +13,17 @@ from trunkline.documents.host import shown_endpoint
 from trunkline.documents.reading.text_length import REASON, SHORT_TEXT
 from trunkline.documents.reference import (
     DEFAULT_POLICY,
-    POLICIES,
+    POOL_POLICIES,
     SEQUENCE_MODE,
     STICKY,
     AddressReferences,
     Judgement,
     MonitorReference,
-    PolicyName,
+    PoolPolicyName,
     SequenceMode,
     Sticky,
 )
+from trunkline.documents.sites import MAX_SITE_LENGTH, find_site
 from trunkline.documents.team import TeamObject
 from trunkline.documents.values.endpoint import Endpoint, EndpointType, endpoint_type
 from trunkline.reasons.reason import Reason
@@ -96,11 +97,25 @@ class Pool(TeamObject):
 
     type: EndpointType = Field("IPv4", description="type of all its addresses")
     enabled: bool = Field(True, description="false: never used in answers, whatever its health")
-    policy: PolicyName = Field(DEFAULT_POLICY, description=f"how answers are chosen from its addresses: {POLICIES}")
+    policy: PoolPolicyName = Field(
+        DEFAULT_POLICY, description=f"how answers are chosen from its addresses: {POOL_POLICIES}"
+    )
     sequence_mode: SequenceMode = Field("preemptive", description=SEQUENCE_MODE)
     sticky: Sticky = Field(False, description=STICKY)
     judgement: Judgement = Field(Judgement.ANY_OK, description="how many of its addresses must be available")
     addresses: AddressReferences = Field((), description="names, or references with serial, weight and lines")
+    site: Annotated[str, StringConstraints(max_length=MAX_SITE_LENGTH)] | None = Field(
+        None,
+        description="where its servers are, for the policy proximity: a city, a Chinese province, a country, a cloud's "
+        "region, or coordinates with a country",
+    )
+
+    @field_validator("site")
+    @classmethod
+    def _site_is_known(cls, site: str | None) -> str | None:
+        if site is not None:
+            find_site(site)
+        return site
 
 
 Seconds = Annotated[float, Field(strict=True, ge=0, le=253_402_300_799, allow_inf_nan=False)]

@@ -43,7 +43,9 @@ class Share(Reference):
     )
     weight: Weight = Field(1, description="its share with the policy weight")
     lines: tuple[LineReference, ...] = Field(
-        (), description="the lines (client networks) that it serves with the policy source_nearest"
+        (),
+        description="the lines (client networks) that it serves with the policy source_nearest; with proximity, "
+        "they get it whatever the distance",
     )
 
 
@@ -120,6 +122,26 @@ PolicyName = Annotated[str, AfterValidator(_validate_policy), Field(json_schema_
 """The name of a policy; the schema lists all of them."""
 
 POLICIES = ", ".join(all_policies())
+
+
+def _pool_policies() -> list[str]:
+    return [name for name, policy in all_policies().items() if not policy.by_distance]
+
+
+def _validate_pool_policy(name: str) -> str:
+    if find_policy(name).by_distance:
+        raise ValueError(Reason("policy_not_for_pools", policy=name))
+    return name
+
+
+def _add_pool_policy_names(schema: dict[str, Any]) -> None:
+    schema["enum"] = _pool_policies()
+
+
+PoolPolicyName = Annotated[str, AfterValidator(_validate_pool_policy), Field(json_schema_extra=_add_pool_policy_names)]
+"""The name of a policy that can choose among addresses."""
+
+POOL_POLICIES = ", ".join(_pool_policies())
 SEQUENCE_MODE = (
     "with the policy sequence: preemptive returns to an earlier member when it recovers, "
     "non_preemptive stays with the active one"

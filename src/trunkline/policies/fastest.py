@@ -19,10 +19,10 @@ def _pick(members: Members, context: PolicyInput) -> Picked:
     if chosen is not fastest:
         reason = Reason("stays_active", name=chosen.name, other=fastest.name)
     else:
-        reason = Reason("fastest" if chosen.name in ranks else "not_measured", name=chosen.name, line=context.line)
+        reason = Reason("fastest" if chosen.name in ranks else "not_measured", name=chosen.name, line=context.origin)
     skipped = by_speed[: by_speed.index(fastest)]
     steps = (*unavailable(skipped), reason)
-    return Picked(Draw.ALL, (chosen,), rule="fastest", steps=steps, line=context.line)
+    return Picked(Draw.ALL, (chosen,), rule="fastest", steps=steps, line=context.origin)
 
 
 POLICY = Policy(

@@ -71,9 +71,11 @@ class PolicyInput(NamedTuple):
     wider: Sequence[str] = ()
     """The lines that contain `line` and may be used instead of it, the most specific first."""
     order: Sequence[str] = ()
-    """The names of the members that have a measured time from `line`, the fastest first."""
+    """The names of the members that have a measured time or a distance from `origin`, the best first."""
     sticky: bool = False
     """Whether a client network must always get the same member."""
+    origin: str | None = None
+    """The most specific of the client's lines that has an order."""
 
 
 class Picked(NamedTuple):
@@ -105,12 +107,19 @@ class Policy:
     """Whether the choice depends on the weights of the members."""
     by_time: bool = False
     """Whether the choice depends on the times that locations measure."""
+    by_distance: bool = False
+    """Whether the choice depends on the sites of the members, which only pools have."""
     several: bool = False
     """Whether an answer can have several members. If so, a list cannot mix IP addresses and domain names."""
     keeps_active: bool = False
     """Whether it supports `sequence_mode: non_preemptive`: the active member stays as long as it is available."""
     can_stick: bool = False
     """Whether it supports `sticky`: a client network always gets the same member."""
+
+    @property
+    def uses_lines(self) -> bool:
+        """Whether the `lines` of the members have an effect. Only `by_line` needs them."""
+        return self.by_line or self.by_distance
 
 
 def available(members: Members) -> tuple[Member, ...]:

@@ -308,7 +308,20 @@ ENGLISH = Language(
 Parameter = str | int | float | Reason | tuple[str | Reason, ...]
 """What a reason can have as a parameter."""
 
-_WORDS = ("carrier", "judgement", "kind", "kinds", "line", "lines", "location", "noun", "places", "state", "why")
+_WORDS = (
+    "carrier",
+    "judgement",
+    "kind",
+    "kinds",
+    "line",
+    "lines",
+    "location",
+    "noun",
+    "places",
+    "site",
+    "state",
+    "why",
+)
 
 _TYPES: Mapping[str, type | UnionType] = {
     "at": int | float,

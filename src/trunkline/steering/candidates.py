@@ -6,7 +6,7 @@ The policy `sequence` answers with the first available member, which is called t
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Container, Iterable, Mapping, Sequence
 from functools import lru_cache
 from operator import attrgetter
 from typing import Literal
@@ -22,6 +22,7 @@ from trunkline.lines.catalogue import DEFAULT, ancestors, canonical
 from trunkline.policies import find_policy
 from trunkline.policies.policy import Member, Members, Picked, PolicyInput
 from trunkline.reasons.reason import Reason
+from trunkline.steering.site_orders import orders_by_line, pools_at_sites, sites_of
 
 Owner = AccessDomain | Pool
 """The object that contains a list: an access domain lists pools, a pool lists addresses."""
@@ -29,6 +30,9 @@ Owner = AccessDomain | Pool
 
 AnswerKey = tuple[SharedSettings, str | None, tuple[str, ...] | None, tuple[LineOrder, ...]]
 """Settings of access domains with the stored state that their answers depend on; see `answer_key`."""
+
+BestLines = tuple[str | None, str | None]
+"""Of a client's lines, the most specific one that a member is on, and the most specific one that has an order."""
 
 _LIST_ORDER = attrgetter("serial", "name")
 
@@ -46,8 +50,8 @@ def address_members(pool: Pool, config: Config, statuses: Mapping[str, Status]) 
 class CandidateList:
     """The pools of an access domain, or the addresses of a pool, to choose from.
 
-    `lines` are the lines that make a difference to the choice. It has the lines of the list's ranking, if there is one.
-    If the policy uses lines, it also has the lines of the members.
+    Two kinds of lines make a difference to the choice: those of the members, and those that have an order, by measured
+    time or by distance.
     """
 
     def __init__(self, owner: Owner, members: Members, config: Config) -> None:
@@ -55,47 +59,60 @@ class CandidateList:
         self._policy = find_policy(owner.policy)
         self._active = active_member(owner, config)
         self._sticky = owner.sticky
-        self._orders = {order.line: order for order in ranking_of(owner, config)}
-        self._picks: dict[tuple[str | None, bool], Picked] = {}
-        self.lines = self._orders.keys() - {DEFAULT}
-        if self._policy.by_line:
+        self._by_time = {order.line: order for order in ranking_of(owner, config)}
+        self._sited_pools = pools_at_sites(owner, config) if type(owner) is AccessDomain else []
+        self._by_distance = orders_by_line(sites_of(self._sited_pools)) if self._sited_pools else {}
+        self._origins = self._by_distance or self._by_time.keys() - {DEFAULT}
+        self._picks: dict[tuple[BestLines, bool], Picked] = {}
+        self._member_lines: set[str] = set()
+        if self._policy.uses_lines:
             for member in members:
-                self.lines |= member.lines
+                self._member_lines |= member.lines
+        self.has_lines = bool(self._member_lines or self._origins)
 
-    def best(self, lines: Sequence[str]) -> str | None:
-        """The most specific of the client's lines that a member is on. Only this line counts."""
-        for line in lines:
-            if line in self.lines:
-                return line
-        return None
+    def best(self, lines: Sequence[str]) -> BestLines:
+        """Those of the client's lines that count."""
+        origin = best_line(self._origins, lines) if self._origins else None
+        return best_line(self._member_lines, lines), origin
 
-    def pick(self, line: str | None, *, parent_lines: bool) -> Picked:
-        """Chooses members for clients whose best line is `line`. With `parent_lines`, members on wider lines are used
-        if that line has no available member."""
-        picked = self._picks.get((line, parent_lines))
+    def pick(self, lines: BestLines, *, parent_lines: bool) -> Picked:
+        """Chooses members for clients with these best lines. With `parent_lines`, members on wider lines are used if
+        the client's line has no available member."""
+        picked = self._picks.get((lines, parent_lines))
         if picked is None:
-            picked = self._policy.pick(self._members, self._input(line, parent_lines))
-            self._picks[line, parent_lines] = picked
+            picked = self._policy.pick(self._members, self._input(lines, parent_lines))
+            self._picks[lines, parent_lines] = picked
         return picked
 
-    def successive_picks(self, line: str | None, *, parent_lines: bool) -> Sequence[Picked]:
+    def successive_picks(self, lines: BestLines, *, parent_lines: bool) -> Sequence[Picked]:
         """What `pick` chooses, then what it would choose without those members, and so on. Call it only if all members
         are available."""
-        return _successive_picks(self._policy.name, tuple(self._members), self._input(line, parent_lines))
+        return _successive_picks(self._policy.name, tuple(self._members), self._input(lines, parent_lines))
 
-    def _input(self, line: str | None, parent_lines: bool) -> PolicyInput:
-        if order := self._orders.get(line or DEFAULT):
-            return _policy_input(line, parent_lines, order.active, order.members, sticky=False)
-        return _policy_input(line, parent_lines, self._active, (), self._sticky)
+    def _input(self, lines: BestLines, parent_lines: bool) -> PolicyInput:
+        _, origin = lines
+        if order := self._by_time.get(origin or DEFAULT):
+            return _policy_input(lines, parent_lines, order.active, order.members, sticky=False)
+        nearest_first = [self._sited_pools[position].name for position in self._by_distance[origin]] if origin else ()
+        return _policy_input(lines, parent_lines, self._active, tuple(nearest_first), self._sticky)
+
+
+def best_line(deciding: Container[str], client_lines: Sequence[str]) -> str | None:
+    """The most specific of the client's lines that is among `deciding`."""
+    for line in client_lines:
+        if line in deciding:
+            return line
+    return None
 
 
 @lru_cache(4096)
 def _policy_input(
-    line: str | None, parent_lines: bool, active: str | None, order: tuple[str, ...], sticky: bool
+    lines: BestLines, parent_lines: bool, active: str | None, order: tuple[str, ...], sticky: bool
 ) -> PolicyInput:
     """The input of a policy for a line. It is cached, because most lists have the same input."""
+    line, origin = lines
     wider = ancestors(line) if line and parent_lines else ()
-    return PolicyInput(line, active, wider, order, sticky)
+    return PolicyInput(line, active, wider, order, sticky, origin)
 
 
 @lru_cache(4096)
@@ -155,6 +172,8 @@ def why_not(
         if not share.lines:
             return Reason("no_lines", line=served)
         return Reason("other_lines", lines=tuple(share.lines), line=served)
+    if find_policy(policy).by_distance:
+        return Reason("not_nearer", names=chosen)
     if first:
         return Reason("others_active", names=chosen)
     return Reason("comes_after", names=chosen, serial=share.serial)

@@ -25,6 +25,7 @@ from trunkline.policies import find_policy
 from trunkline.policies.policy import Member, Members, Picked
 from trunkline.reasons.reason import Reason
 from trunkline.steering.candidates import (
+    BestLines,
     CandidateList,
     Owner,
     address_members,
@@ -61,6 +62,7 @@ from trunkline.steering.held_out import (
     tolerated_rank,
     why_tolerated,
 )
+from trunkline.steering.site_orders import orders_by_line, pools_at_sites, sites_of
 
 Lines = Sequence[str]
 """The lines of a client, the most specific first."""
@@ -74,15 +76,15 @@ NOTHING_ON_OWN_LINES = Reason("nothing_on_own_lines")
 
 def configured_lines(domain: AccessDomain, config: Config) -> frozenset[str]:
     """The lines that this access domain is configured with: the lines of its pools and of their addresses, and the
-    lines that have a ranking."""
+    lines that have an order by time or distance."""
     pools = [config.pools[ref.pool] for ref in domain.pools]
     shares: list[Share] = []
-    if find_policy(domain.policy).by_line:
+    if find_policy(domain.policy).uses_lines:
         shares += domain.pools
     for pool in pools:
         if find_policy(pool.policy).by_line:
             shares += pool.addresses
-    lines: set[str] = set()
+    lines = set(orders_by_line(sites_of(pools_at_sites(domain, config))))
     for share in shares:
         lines |= canonical_lines(share.lines)
     if config.rankings:
@@ -318,14 +320,15 @@ def _choose_available(
             addresses = address_members(pool, config, availability.addresses)
             address_lists[pool.name] = CandidateList(pool, addresses, config)
     # For each best line among the pools: the address lists of the chosen pools, but only the lists that use lines.
-    lists_with_lines: dict[str | None, list[CandidateList]] = {}
+    lists_with_lines: dict[BestLines, list[CandidateList]] = {}
     choices = Choices()
-    by_best_lines: dict[tuple[str | None, ...], Choice] = {}
+    by_best_lines: dict[tuple[BestLines, ...], Choice] = {}
     for lines in views:
         pool_line = pool_list.best(lines)
         if pool_line not in lists_with_lines:
             pools = pool_list.pick(pool_line, parent_lines=domain.parent_lines).members
-            lists_with_lines[pool_line] = [address_lists[pool.name] for pool in pools if address_lists[pool.name].lines]
+            chosen_lists = [address_lists[pool.name] for pool in pools]
+            lists_with_lines[pool_line] = [addresses for addresses in chosen_lists if addresses.has_lines]
         best_lines = pool_line, *[addresses.best(lines) for addresses in lists_with_lines[pool_line]]
         if best_lines not in by_best_lines:
             by_best_lines[best_lines] = _choose(domain, pool_list, address_lists, lines, config, down, first_steps)
@@ -427,9 +430,9 @@ def _choose(
     pools = []
     for pool in picked.members:
         addresses = address_lists[pool.name]
-        line = addresses.best(lines)
-        deciding_line = deciding_line or line
-        pools.append(_chosen_pool(pool, addresses.pick(line, parent_lines=parent_lines), config))
+        picked_addresses = addresses.pick(addresses.best(lines), parent_lines=parent_lines)
+        deciding_line = deciding_line or picked_addresses.line
+        pools.append(_chosen_pool(pool, picked_addresses, config))
     rule = _deciding_rule(picked.rule, pools)
     return Choice(picked.draw, tuple(pools), deciding_line, rule, first_steps + picked.steps, picked.served, down)
 

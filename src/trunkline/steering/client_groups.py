@@ -10,7 +10,7 @@ The groups follow from the configuration alone, so they stay the same in a failu
 
 from __future__ import annotations
 
-from collections.abc import Container, Hashable, Sequence
+from collections.abc import Hashable, Sequence
 from dataclasses import dataclass
 from functools import cached_property
 from itertools import groupby
@@ -22,6 +22,8 @@ from trunkline.documents.line_names import combine
 from trunkline.health.by_line import ByLine, category_of, locations_by_line, without_repeats
 from trunkline.lines.catalogue import DEFAULT, ancestors, canonical
 from trunkline.policies import find_policy
+from trunkline.steering.candidates import best_line
+from trunkline.steering.site_orders import Sites, orders_by_line, pools_at_sites, sites_of
 
 T = TypeVar("T")
 
@@ -43,30 +45,32 @@ class LineUse:
     parent_lines  whether wider lines replace a line that has no available member
     locations     the locations that decide for the clients on their lines; empty if every location decides for all
                   clients
+    sites         those of the pools, if the policy orders them by distance
     """
 
     lists: tuple[MemberLines, ...] = ()
     parent_lines: bool = False
     locations: LocationLines = ()
+    sites: Sites = ()
 
     @classmethod
     def of(cls, domain: AccessDomain, config: Config, locations: LocationLines) -> LineUse:
         """How an access domain uses lines. `locations` comes from `location_lines`; the caller computes it once for all
         access domains."""
         lists: list[MemberLines] = []
-        if find_policy(domain.policy).by_line:
+        if find_policy(domain.policy).uses_lines:
             lists.append(tuple([ref.lines for ref in domain.pools]))
         for ref in domain.pools:
             pool = config.pools[ref.pool]
             if find_policy(pool.policy).by_line:
                 lists.append(tuple([member.lines for member in pool.addresses]))
         deciding_locations = locations if locations and depends_on_locations(domain, config) else ()
-        return cls(tuple(lists), domain.parent_lines, deciding_locations)
+        return cls(tuple(lists), domain.parent_lines, deciding_locations, sites_of(pools_at_sites(domain, config)))
 
     @cached_property
     def lines(self) -> frozenset[str]:
         """The lines that make a difference."""
-        return frozenset(self._locations_on).union(*self._members_on)
+        return frozenset(self._locations_on).union(*self._members_on, orders_by_line(self.sites))
 
     def group_of(self, client_lines: Sequence[str]) -> Hashable:
         """A key that is equal for clients that always get the same answer. `client_lines` are the lines of a client,
@@ -76,7 +80,9 @@ class LineUse:
             for members, members_on in zip(self.lists, self._members_on, strict=True)
             if len(members) > 1
         )
-        return candidates, self._deciding_locations(client_lines)
+        orders = orders_by_line(self.sites)
+        order = orders.get(best_line(orders, client_lines) or DEFAULT)
+        return candidates, order, self._deciding_locations(client_lines)
 
     def counted_under(self, client_lines: Sequence[str]) -> str:
         """The code under which the client's queries are counted.
@@ -85,7 +91,7 @@ class LineUse:
         locations. All lines with locations are included, because the locations of the next line take over when the
         locations of a more specific line have no report.
         """
-        in_lists = {_best_line(members_on, client_lines) for members_on in self._members_on}
+        in_lists = {best_line(lines, client_lines) for lines in (*self._members_on, orders_by_line(self.sites))}
         deciding = [line for line in client_lines if line in in_lists]
         deciding += [line for line in client_lines if line in self._locations_on]
         counted: list[str] = []
@@ -106,7 +112,7 @@ class LineUse:
 
     def _candidates(self, members_on: dict[str, frozenset[int]], client_lines: Sequence[str]) -> Hashable:
         """The members that the client gets first, followed by the members that replace them if they are down."""
-        best = _best_line(members_on, client_lines)
+        best = best_line(members_on, client_lines)
         if best is None:
             return ()
         wider = ancestors(best) if self.parent_lines else (DEFAULT,)
@@ -137,10 +143,6 @@ def depends_on_locations(domain: AccessDomain, config: Config) -> bool:
         return False
     addresses = {ref.address for pool in pools for ref in pool.addresses}
     return len(addresses) > 1 and any(config.addresses[name].monitors for name in addresses)
-
-
-def _best_line(by_line: Container[str], client_lines: Sequence[str]) -> str | None:
-    return next((line for line in client_lines if line in by_line), None)
 
 
 def _positions_by_line(members: MemberLines) -> dict[str, frozenset[int]]:

@@ -343,7 +343,7 @@ def drain_or_disable(state: DecisionState, decision: Decision, lines: Sequence[s
     ]
     with_drained = CandidateList(domain, [*other_members, *drained_members], config)
     without_disabled = CandidateList(domain, other_members, config)
-    if_drained = with_drained.pick(line, parent_lines=domain.parent_lines)
+    if_drained = with_drained.pick((line, None), parent_lines=domain.parent_lines)
     if_disabled = without_disabled.pick(without_disabled.best(lines), parent_lines=domain.parent_lines)
     pools_if_drained = tuple(member.name for member in if_drained.members)
     pools_if_disabled = tuple(member.name for member in if_disabled.members)

@@ -264,6 +264,7 @@ def _steering_problems(domain: SteeringSettings, config: Config, known_lines: Co
     yield from duplicate_members("pools", "pool", [(ref.pool, None) for ref in domain.pools])
     yield from _line_problems("pools", domain.pools, config, known_lines)
     wanted = ANSWERS_WITH[domain.type]
+    needs_sites = find_policy(domain.policy).by_distance
     for index, ref in enumerate(domain.pools):
         pool = config.pools.get(ref.pool)
         if pool is None:
@@ -271,6 +272,8 @@ def _steering_problems(domain: SteeringSettings, config: Config, known_lines: Co
         elif pool.type not in wanted:
             reason = Reason("pool_of_other_type", name=ref.pool, held=pool.type, type=domain.type, wanted=wanted)
             yield FieldProblem(f"pools.{index}.pool", reason)
+        elif needs_sites and pool.site is None:
+            yield FieldProblem(f"pools.{index}.pool", Reason("pool_without_site", name=ref.pool, policy=domain.policy))
     yield from _mixed_type_problems(domain, config)
     yield from _missing_references("alert_groups", "contact_group", domain.alert_groups, config.contact_groups)
     yield from _above_limit("pools", len(domain.pools), "pools_per_access_domain", config)
@@ -286,7 +289,9 @@ def _mixed_type_problems(domain: SteeringSettings, config: Config) -> FieldProbl
     if cname_pools and ip_pools:
         ip_index, ip_pool = ip_pools[0]
         cname_index, cname_pool = cname_pools[0]
-        alternatives = tuple(name for name, policy in all_policies().items() if not policy.several)
+        alternatives = tuple(
+            name for name, policy in all_policies().items() if not (policy.several or policy.by_distance)
+        )
         reason = Reason(
             "pools_of_two_types", policy=domain.policy, name=ip_pool, other=cname_pool, policies=alternatives
         )

@@ -152,7 +152,7 @@ def _warnings_of_steering(domain: SteeringSettings, config: Config) -> FieldProb
     yield from _warnings_of_members("pools", domain, domain.pools)
     pools = [config.pools[ref.pool] for ref in domain.pools]
     policies = [domain.policy] + [pool.policy for pool in pools]
-    if domain.parent_lines and not any(find_policy(name).by_line for name in policies):
+    if domain.parent_lines and not any(find_policy(name).uses_lines for name in policies):
         yield FieldProblem("parent_lines", Reason("parent_lines_ignored", policies=policies_with("by_line")))
     if domain.all_down_records and domain.all_down != "records":
         yield FieldProblem("all_down_records", Reason("all_down_records_ignored", all_down=domain.all_down))
@@ -259,6 +259,7 @@ def _warnings_of_members(field: str, owner: SteeringSettings | Pool, members: Se
         yield FieldProblem(field, Reason("weights_ignored", policy=policy.name, policies=policies_with("by_weight")))
     if policy.by_line:
         yield from _warnings_of_missing_lines(field, members)
+    if policy.uses_lines:
         return
     for index, member in enumerate(members):
         if member.lines:

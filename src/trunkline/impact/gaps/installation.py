@@ -134,7 +134,7 @@ class Installation:
     def lines(self) -> frozenset[str]:
         """The lines that get answers of their own."""
         lists = [(settings.policy, settings.pools) for settings in self.domains]
-        members = [member for policy, pools in lists if find_policy(policy).by_line for member in pools]
+        members = [member for policy, pools in lists if find_policy(policy).uses_lines for member in pools]
         lines = {line for member in members for line in member.lines}
         for pool in self.pools:
             if find_policy(pool.policy).by_line:

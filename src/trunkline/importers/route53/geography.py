@@ -4,21 +4,15 @@ from __future__ import annotations
 
 from collections.abc import Collection, Iterator
 from functools import cache
-from math import acos, cos, inf, radians, sin
+from math import inf
 from typing import NamedTuple
 
 from trunkline.importers.places import CONTINENTS, continent_lines, line_of_country
 from trunkline.lines.catalogue import read_rows
+from trunkline.lines.distance import Point, angle_between
 
 OTHER_CONTINENTS = {"CY": "EU", "TR": "EU", "TL": "OC"}
 """The countries that are in Asia for trunkline, each with the continent that Route 53 puts it in."""
-
-
-class Point(NamedTuple):
-    """Degrees north and east."""
-
-    latitude: float
-    longitude: float
 
 
 class Area(NamedTuple):
@@ -60,7 +54,7 @@ class Site(NamedTuple):
             return 0
         if centre is None or self.point is None:
             return inf
-        angle = _angle(centre, self.point)
+        angle = angle_between(centre, self.point)
         if self.bias >= 0:
             return angle * (1 - self.bias / 100)
         return angle / (1 + self.bias / 100)
@@ -139,12 +133,3 @@ def area_of(lines: Collection[str]) -> Area:
 def _countries_by_line() -> dict[str | None, str]:
     countries = ["CN", *(row["iso"] for row in read_rows("continents.csv"))]
     return {line_of_country(country): country for country in countries}
-
-
-def _angle(start: Point, end: Point) -> float:
-    """The distance on a sphere with the radius 1."""
-    start_latitude = radians(start.latitude)
-    end_latitude = radians(end.latitude)
-    across = cos(start_latitude) * cos(end_latitude) * cos(radians(end.longitude - start.longitude))
-    cosine = sin(start_latitude) * sin(end_latitude) + across
-    return acos(max(-1, min(1, cosine)))  # rounding can put it just outside of this range

@@ -15,10 +15,11 @@ from trunkline.importers.export import refused
 from trunkline.importers.places import CONTINENTS
 from trunkline.importers.route53.cidr import Collections, Location
 from trunkline.importers.route53.conditions import OPEN, UP, Condition, both, unknown
-from trunkline.importers.route53.geography import Area, Point, Site, site_of
+from trunkline.importers.route53.geography import Area, Site, site_of
 from trunkline.importers.route53.health_checks import HealthChecks
 from trunkline.importers.route53.pages import Page
 from trunkline.importers.settings import Settings, Unusable
+from trunkline.lines.distance import Point
 
 STEERED_TYPES = ("A", "AAAA", "CNAME")
 

@@ -1,0 +1,42 @@
+"""The sites of pools, and the policy proximity."""
+
+from trunkline.reasons.texts import Text
+
+TEXTS = {
+    "site": Text("{site}", "{site}"),
+    # Errors
+    "unknown_site": Text(
+        "{given} is not a known site[; did you mean {site: or }?] | name a large city nearby, a country, a Chinese "
+        "province or a cloud's region, or give coordinates and a country: 50.1, 8.7, DE",
+        "无法识别站点 {given}[；是否想写{site:或}？] | "
+        "请填写附近的大城市、国家或地区、省份、云厂商的地域，或经纬度加国家代码：50.1, 8.7, DE",
+    ),
+    "ambiguous_site": Text(
+        "{given} is {site: or }, depending on the cloud | name the city",
+        "{given} 在不同云厂商分别指{site:和} | 请填写城市名",
+    ),
+    "coordinates_out_of_range": Text(
+        "the latitude must be from -90 to 90, and the longitude from -180 to 180 | write the latitude first: "
+        "31.2, 121.5, CN",
+        "纬度必须在 -90 到 90 之间，经度必须在 -180 到 180 之间 | 请先写纬度：31.2, 121.5, CN",
+    ),
+    "coordinates_without_country": Text(
+        "coordinates need a known country, because its users get the site first | add its code: 50.1, 8.7, DE",
+        "经纬度后需要有效的国家或地区，因为当地用户会优先使用该站点 | 请加上其代码：50.1, 8.7, DE",
+    ),
+    "pool_without_site": Text(
+        "the pool {name} has no site, which the policy {policy} needs | set site in that pool, as in site: Frankfurt",
+        "策略 {policy} 需要站点，但地址池 {name} 未设置 | 请为该地址池设置 site，例如 site: 上海",
+    ),
+    "policy_not_for_pools": Text(
+        "{policy} chooses among pools, not among addresses | make a pool for each site, and set the policy in the "
+        "access domain",
+        "{policy} 用于选择地址池，不能用于选择地址 | 请为每个站点创建一个地址池，并在接入域名上设置该策略",
+    ),
+    # The steps that lead to an answer
+    "nearest_site": Text("nearest site: {name}", "最近的站点：{name}"),
+    "next_site": Text("nearest available site: {name}", "最近的可用站点：{name}"),
+    "site_of_line": Text("{line} line, which outranks distance: {name}", "{line}线路优先于距离：{name}"),
+    "unknown_origin": Text("origin unknown, first available: {name}", "来源未知，取首个可用：{name}"),
+    "not_nearer": Text("available, but not nearer than {names:, }", "可用，但不比 {names:、} 更近"),
+}
