@@ -74,9 +74,9 @@ def test_no_answers_before_every_monitored_address_was_checked(tmp_path: Path) -
     patient = {"interval: 1 ": "interval: 60 ", "timeout: 1": "timeout: 60"}
     previous_run(state, port, **patient)
     two = {"mobile": MOBILE, "telecom": TELECOM}
-    with running_servers(port, two), running_node(without_snapshot(state)) as node:
-        holding = Server(UNICOM, port, holding=True)
-        try:
+    holding = Server(UNICOM, port, holding=True)  # before the node, whose first check would otherwise be refused
+    try:
+        with running_servers(port, two), running_node(without_snapshot(state)) as node:
             waiting = "waiting for the first round of 1 health tasks, such as web on server-unicom"
             eventually(node.readiness, lambda readiness: readiness[0] == 503 and waiting in readiness[1])
             with socket.socket(type=socket.SOCK_DGRAM) as client:
@@ -88,8 +88,8 @@ def test_no_answers_before_every_monitored_address_was_checked(tmp_path: Path) -
                 assert dns.message.from_wire(client.recv(65_535)).answer
             eventually(node.is_ready)
             assert node.answers() == OWN
-        finally:
-            holding.kill()
+    finally:
+        holding.kill()
 
 
 def test_saved_snapshot_answers_immediately_and_is_reported_as_stale(tmp_path: Path) -> None:
