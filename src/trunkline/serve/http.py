@@ -35,6 +35,10 @@ MAX_CONNECTIONS = min(256, _DESCRIPTOR_LIMIT // 4) if _DESCRIPTOR_LIMIT > 0 else
 """The most simultaneous connections: a quarter of the process's file descriptors (usually 1,024), and at most 256. This
 leaves enough descriptors for health checks."""
 
+KEEP_ALIVE_TIMEOUT = 10
+"""Seconds for which a connection stays open after a response. Clients use theirs again for 5 seconds; with the same
+time here, a request could meet the closing of its connection."""
+
 IDLE_TIMEOUT = 10.0
 """Seconds for a client to send the headers of a request, or to read more of a response. uvicorn alone has no limit."""
 
@@ -75,6 +79,7 @@ def _config(app: FastAPI, proxies: ProxyNetworks = ()) -> uvicorn.Config:
         access_log=False,
         lifespan="off",
         forwarded_allow_ips=trusted_peers(proxies),
+        timeout_keep_alive=KEEP_ALIVE_TIMEOUT,
         timeout_graceful_shutdown=DRAIN_TIMEOUT,
     )
 
