@@ -10,12 +10,8 @@ import pytest
 from chromium import MISSING, find_chromium
 from playwright.sync_api import Browser, BrowserContext, Page, expect, sync_playwright
 
-from tests.console.console_server import TutorialConsole, running_console
+from tests.console.console_server import TutorialConsole, running_tutorial_console
 from tests.console.recorded_day import record_day
-from tests.support.ports import free_port
-from tests.support.processes import example, running_node, running_servers
-from tests.support.tutorial import Tutorial
-from tests.support.waiting import eventually
 
 CHROMIUM = find_chromium(windowless=True)
 
@@ -63,17 +59,9 @@ def browser(launched_browser: tuple[Browser, asyncio.AbstractEventLoop]) -> Iter
 def shared_console(tmp_path_factory: pytest.TempPathFactory) -> Iterator[TutorialConsole]:
     """The tutorial with its console: one for all files of this folder."""
     folder = tmp_path_factory.mktemp("console")
-    port = free_port()
-    file = folder / "gtm.yaml"
-    file.write_text(example(port))
     record_day(folder / "state")
-    denied = "--deny-destination", "2001:db8::/32"
-    with running_servers(port) as servers, running_node(folder / "state", *denied) as node:
-        eventually(node.is_ready)
-        tutorial = Tutorial(node, servers, port, file)
-        tutorial.restore()
-        with running_console(f"http://127.0.0.1:{node.http}", folder / "state") as url:
-            yield TutorialConsole(url, tutorial)
+    with running_tutorial_console(folder) as console:
+        yield console
 
 
 @pytest.fixture

@@ -18,8 +18,10 @@ from urllib.parse import quote
 from playwright.sync_api import Page
 
 from tests.support.forked import ForkedProcess
+from tests.support.ports import free_port
+from tests.support.processes import example, running_node, running_servers
 from tests.support.tutorial import Tutorial
-from tests.support.waiting import TIMEOUT
+from tests.support.waiting import TIMEOUT, eventually
 from trunkline.console.pacing import Pacing
 from trunkline.console.process import Settings, run_console
 
@@ -28,6 +30,9 @@ STEADY_PACING = Pacing(max_pause=Pacing().min_pause)
 
 READY = "window.did_handshake === true"
 """Of NiceGUI's script: the page is connected, so clicks have an effect."""
+
+NO_KEEP_ALIVE = {"Connection": "close"}
+"""Unlike a browser, Playwright's own HTTP client fails if the server closes an idle connection as it is used again."""
 
 
 @dataclass
@@ -46,7 +51,8 @@ class Console:
 
     def open_page_as(self, page: Page, path: str, token: str) -> None:
         """Opens a page after a login without the form: only its request is sent."""
-        sent = page.context.request.post(f"{self.url}/session", form={"token": token, "then": path}, max_redirects=0)
+        form = {"token": token, "then": path}
+        sent = page.context.request.post(f"{self.url}/session", form=form, headers=NO_KEEP_ALIVE, max_redirects=0)
         assert sent.headers["location"] == path
         self.go(page, path)
 
@@ -104,3 +110,18 @@ def running_console(
             process.send_signal(signal.SIGTERM)
             process.wait(TIMEOUT)
             drain.join()
+
+
+@contextmanager
+def running_tutorial_console(folder: Path) -> Iterator[TutorialConsole]:
+    """The tutorial's servers, a node with its state in `folder / "state"`, and the node's console."""
+    port = free_port()
+    file = folder / "gtm.yaml"
+    file.write_text(example(port))
+    denied = "--deny-destination", "2001:db8::/32"
+    with running_servers(port) as servers, running_node(folder / "state", *denied) as node:
+        eventually(node.is_ready)
+        tutorial = Tutorial(node, servers, port, file)
+        tutorial.restore()
+        with running_console(f"http://127.0.0.1:{node.http}", folder / "state") as url:
+            yield TutorialConsole(url, tutorial)

@@ -85,6 +85,7 @@ def test_an_alert_is_set_up_with_three_clicks_and_delivered(open_page: Open, con
         assert "s3cret-path" not in page.content()
         with console.tutorial.node.client() as admin:  # other tests have made this server flap
             admin.patch("settings", "global", {"alerts": {"flapping_seconds": 0}})
+        console.tutorial.wait_until_failures_are_new()
         console.tutorial.servers["unicom"].kill()
         console.go(page, "/alerts")
         alert = page.get_by_role("listitem").filter(has_text="server-unicom is down").first

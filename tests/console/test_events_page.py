@@ -41,6 +41,7 @@ def test_home_and_events_count_the_same_access_domains(pages: tuple[Page, Page],
         gtm = client.get("access_domain", "gtm.example.com/A").body
         names = [domain(**{**gtm, "name": f"n{number}.example.com"}) for number in range(119)]
         client.apply([*names, EVERY_CHANGE], why="many names")
+    console.tutorial.wait_until_failures_are_new()
     console.tutorial.servers["mobile"].kill()  # changes two lines of each
     for page, alert, affected, changed in (
         (pages[0], "server-mobile is down", "120 names affected", "120 access domains · China Mobile"),

@@ -18,7 +18,6 @@ from tests.support import given
 from tests.support.processes import SERVERS
 from tests.support.real_site import FOR_DOCUMENTATION, real_site
 from tests.support.waiting import eventually
-from trunkline.client import Client
 from trunkline.console.i18n import Translator
 from trunkline.console.problem_grid import grid_title
 from trunkline.documents.monitors.monitor import Location
@@ -51,6 +50,7 @@ def test_a_dead_server_is_a_column_and_can_be_drained(open_page: Open, console: 
     expect(names.locator(".month .track").first).to_be_in_viewport()
     assert page.evaluate(IS_AS_WIDE_AS_THE_WINDOW)
 
+    console.tutorial.wait_until_failures_are_new()
     console.tutorial.servers["unicom"].kill()
     card = page.locator(".problem-list > li")
     expect(card.get_by_role("heading")).to_contain_text(UNICOM[t.language])
@@ -83,11 +83,6 @@ def test_a_dead_server_is_a_column_and_can_be_drained(open_page: Open, console: 
     expect(row.get_by_role("rowheader")).to_contain_text(t("Answer:") + " server-telecom")
 
 
-def fewest_checks(client: Client) -> int:
-    tasks = [task for address in client.statuses("address") for task in address.tasks]
-    return min(sum(report.checks for report in task.places) for task in tasks)
-
-
 @in_both_languages
 def test_a_dead_machine_with_twenty_names_and_both_versions_is_one_column(
     open_page: Open, console: TutorialConsole, t: Translator
@@ -106,9 +101,8 @@ def test_a_dead_machine_with_twenty_names_and_both_versions_is_one_column(
             first, *others = (name for name in FURTHER_NAMES if name != "shop.example.com")
             sharing = {"name": first, "more_names": others, "pools_of": "www.example.com", "enable": True}
             client.set_up("custom", sharing)
-            # A failure within the detection time of a change would be put down to that change.
-            eventually(lambda: fewest_checks(client), lambda count: count >= 5)
         page = open_page("/", locale=t.language, viewport=PHONE)
+        console.tutorial.wait_until_failures_are_new()
         console.tutorial.servers["unicom"].kill()
     card = page.locator(".problem-list > li")
     expect(card.locator(".cause")).to_contain_text(t("Cause: {text}", text="unicom-1 "))

@@ -4,13 +4,15 @@ from __future__ import annotations
 
 import csv
 import re
+from collections.abc import Iterator
 
 import pytest
 from playwright.sync_api import Browser, expect
 
-from tests.console.console_server import TutorialConsole
+from tests.console.console_server import TutorialConsole, running_tutorial_console
 from tests.console.steps import CANVAS, EVERY_CHANGE, IS_AS_WIDE_AS_THE_WINDOW, SIZES, serious
 from tests.console.translated_steps import in_english
+from tests.support.tutorial import Tutorial
 from tests.support.waiting import eventually
 
 TEXTS = {
@@ -25,10 +27,14 @@ TEXTS = {
 
 
 @pytest.fixture(scope="module")
-def console(shared_console: TutorialConsole) -> TutorialConsole:
-    """The console after all three servers were down."""
-    tutorial = shared_console.tutorial
-    tutorial.restore()
+def console(tmp_path_factory: pytest.TempPathFactory) -> Iterator[TutorialConsole]:
+    """The console after all three servers were down. On the shared node, that could continue an earlier incident."""
+    with running_tutorial_console(tmp_path_factory.mktemp("incidents")) as console:
+        fail_and_repair_all(console.tutorial)
+        yield console
+
+
+def fail_and_repair_all(tutorial: Tutorial) -> None:
     with tutorial.node.client() as client:
         client.put(EVERY_CHANGE)
     *others, last = tutorial.servers.values()
@@ -44,7 +50,6 @@ def console(shared_console: TutorialConsole) -> TutorialConsole:
         )
         tutorial.restore()
         eventually(lambda: client.logged_incidents(limit=1)[0].ended)
-    return shared_console
 
 
 @pytest.mark.parametrize("size", [in_english("laptop"), "phone"])

@@ -20,6 +20,9 @@ from trunkline.results.status import AddressStatus
 OWN = {"mobile": {MOBILE}, "telecom": {TELECOM}, "unicom": {UNICOM}, "default": {MOBILE}}
 """The expected answers when all servers are up."""
 
+CHECKS_AFTER_AN_EDIT = 9
+"""At one a second, they outlast the suspicion of `trunkline.health.dead_endpoints`."""
+
 
 def expected_answers(*addresses: str) -> dict[str, set[str]]:
     return {line: set(addresses) for line in CLIENTS}
@@ -55,6 +58,16 @@ class Tutorial:
         if any(report.unsteady for row in rows for report in row.tasks[0].places):
             self._forget_strikes()
         self._forget_failures()
+
+    def wait_until_failures_are_new(self) -> None:
+        """Call it before a failure that must have an incident and an alert of its own. For some seconds after an edit,
+        a failure continues that of the same machine in an earlier test, or is put down to the edit."""
+
+        def fewest_checks() -> int:
+            tasks = [task for row in self.statuses() for task in row.tasks]
+            return min(sum(report.checks for report in task.places) for task in tasks)
+
+        eventually(fewest_checks, lambda count: count >= CHECKS_AFTER_AN_EDIT)
 
     def _wait_for_passed_checks(self) -> Sequence[AddressStatus]:
         return eventually(self.statuses, lambda rows: all(row.tasks and row.tasks[0].state == "ok" for row in rows))
