@@ -84,7 +84,7 @@ def test_without_the_field_failures_are_measured_but_change_nothing():
     report = report_of(HALF_DEAD)
     assert (report.steadiness.failed, report.steadiness.checks) == (7, 15)
     verdict = given.voting("here").verdict([report], 1200)
-    assert (verdict.rank, verdict.comparable_to) == (Rank.UP, Rank.UP)
+    assert (verdict.rank, verdict.rank_as_replacement) == (Rank.UP, Rank.UP)
 
 
 def test_the_share_is_that_of_the_last_forty_checks():
@@ -143,7 +143,7 @@ def test_a_rate_limit_does_not_change_the_rank(checks, rank):
 )
 def test_a_server_that_is_up_again_is_no_better_than_a_held_one_at_first(checks, rank):
     report = replace(report_of(checks), checked=after(checks).checked)
-    assert given.voting("here", avoids_unsteady=True).verdict([report], 1200).comparable_to is rank
+    assert given.voting("here", avoids_unsteady=True).verdict([report], 1200).rank_as_replacement is rank
 
 
 def by_line(*reports):

@@ -23,7 +23,7 @@ from trunkline.reasons.reason import Reason, text
 from trunkline.results.checks import TaskState
 from trunkline.store.document_codec import edit_of
 
-FEATURES = ("brake", "spill_over", "flattening", "by_line", "held_rollout")
+FEATURES = ("brake", "spill_over", "flattening", "by_line", "stalled_rollout")
 
 CARRIERS = ("mobile", "telecom", "unicom")
 """Each carrier has a location, a server and a pool with its name."""
@@ -141,6 +141,6 @@ async def previewed(folder: Path, *features: str, per_cent: int = 1) -> AsyncIte
             demand = Demand(Sites(node.answering, node.published.compiler).rates(rates))
             node.agreement.decide(demand)
             await wait_until(lambda: node.published.compiled.demand is demand)
-        if "held_rollout" in features:
+        if "stalled_rollout" in features:
             await harness.hold_rollout()
         yield harness

@@ -15,7 +15,7 @@ from trunkline.health.steadiness import Steadiness
 from trunkline.health.tally import Tally
 from trunkline.health.verdict import Voting
 from trunkline.node.reference_nodes import ReferenceNodes
-from trunkline.steering import held_out
+from trunkline.steering import sidelined
 
 EXCEPTIONS = {
     "reference addresses show that a location is cut off": (
@@ -154,8 +154,8 @@ EXCEPTIONS = {
         (Voting._keeps_tie, "report.has_references", "False"),
         "the same, but that node has reference addresses",
     ),
-    "a held server keeps its users while their replacement has failed lately too": (
-        (held_out.tolerated_rank, "return rank", "return Rank.UP"),
+    "a sidelined server keeps its users while their replacement has failed lately too": (
+        (sidelined.tolerated_rank, "return rank", "return Rank.UP"),
         "a failover overloads the next server",
     ),
     "a row of failures of an unsteady server may be chance": (

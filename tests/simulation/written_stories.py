@@ -354,7 +354,7 @@ STORIES = {
         users_get=[],
         seconds=170,
     ),
-    "a server dies while it is held out as unsteady": story(
+    "a server dies while it is sidelined as unsteady": story(
         ONE_NODE,
         refuses_some(MOBILE, 0.3).at(10, 90),
         loses_power(MOBILE).at(100, 85),

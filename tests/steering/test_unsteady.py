@@ -1,4 +1,4 @@
-"""A client gets the best that it has: up, then held out, then down."""
+"""A client gets the best that it has: up, then sidelined, then down."""
 
 from dataclasses import replace
 
@@ -28,11 +28,11 @@ UP = Verdict(TaskState.OK, text("connected"))
 HALF_DEAD = Verdict(TaskState.ALERT, Reason("unsteady", cause=text("HTTP 502")), unsteady=True)
 GRADES = {
     "+": UP,
-    "e": replace(UP, comparable_to=Rank.PASSING),  # it has failed earlier
-    "j": replace(UP, comparable_to=Rank.FAILING_OFTEN),  # it has just failed
-    "p": replace(HALF_DEAD, held_as=Rank.PASSING),
-    "~": replace(HALF_DEAD, held_as=Rank.FAILING_OFTEN),
-    "r": replace(HALF_DEAD, held_as=Rank.FAILING_IN_A_ROW),
+    "e": replace(UP, rank_as_replacement=Rank.PASSING),  # it has failed earlier
+    "j": replace(UP, rank_as_replacement=Rank.FAILING_OFTEN),  # it has just failed
+    "p": replace(HALF_DEAD, rank_while_out=Rank.PASSING),
+    "~": replace(HALF_DEAD, rank_while_out=Rank.FAILING_OFTEN),
+    "r": replace(HALF_DEAD, rank_while_out=Rank.FAILING_IN_A_ROW),
     "-": Verdict(TaskState.ALERT, text("refused")),
 }
 

@@ -16,7 +16,7 @@ from trunkline.health.events import (
     in_maintenance,
     is_degraded,
 )
-from trunkline.health.steadiness import HOLD
+from trunkline.health.steadiness import CALM_TIME
 
 _PARTIAL_TITLES = frozenset({"fails_for", "address_degraded", "address_fails_often"})
 
@@ -40,9 +40,9 @@ def was_delayed(problem: StatusChange, logged_alerts: Sequence[Alert], since: fl
 
 
 def calm_since(change: StatusChange) -> float:
-    """When the subject last failed or recovered. One whose hold ends has already been calm for that long."""
-    ends_hold = change.event not in BAD and change.before is not None and "unsteady" in change.before.reason.codes
-    return change.status.at - HOLD if ends_hold else change.status.at
+    """When the subject last failed or recovered. One that was unsteady has already been calm for that long."""
+    was_sidelined = change.event not in BAD and change.before is not None and "unsteady" in change.before.reason.codes
+    return change.status.at - CALM_TIME if was_sidelined else change.status.at
 
 
 def is_failure(change: StatusChange) -> bool:

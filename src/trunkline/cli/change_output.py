@@ -40,7 +40,7 @@ WHEN_UP = "If the next checks of the changed servers succeed:"
 AFTER_ROLLOUT = "When the staged rollout continues:"
 
 AFTER_ROLLOUT_TITLES = ("without this change", "with it")
-"""Both answers include the held revision, so neither is the present one."""
+"""Both answers include the stalled revision, so neither is the present one."""
 
 NODES_TIMEOUT = 30.0
 """Seconds to wait for all nodes."""

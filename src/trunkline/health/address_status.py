@@ -14,7 +14,7 @@ from trunkline.documents.silence import Silence
 from trunkline.health.host_status import flattened_health
 from trunkline.health.observation import Task
 from trunkline.health.resolution import NOTHING_RESOLVED, Resolutions
-from trunkline.health.status import DISABLED, HELD_RANKS, Health, Status, split_status
+from trunkline.health.status import DISABLED, SIDELINED_RANKS, Health, Status, split_status
 from trunkline.health.tally import CANNOT_CHECK
 from trunkline.health.verdict import UNKNOWN, Verdict
 from trunkline.reasons.reason import Reason, several
@@ -106,9 +106,9 @@ def address_status(
     if any(verdict.responding for verdict in by_task.values()):
         lenient = {task: verdict.responding or verdict for task, verdict in by_task.items()}
         status = replace(status, responding=_health_of(address, config, lenient, resolutions))
-    if not any(verdict.is_held_somewhere for verdict in by_task.values()):
+    if not any(verdict.is_sidelined_somewhere for verdict in by_task.values()):
         return status
-    tolerant = ({task: verdict.tolerating(rank) for task, verdict in by_task.items()} for rank in HELD_RANKS)
+    tolerant = ({task: verdict.tolerating(rank) for task, verdict in by_task.items()} for rank in SIDELINED_RANKS)
     return replace(status, tolerated=tuple(_health_of(address, config, assumed, resolutions) for assumed in tolerant))
 
 
@@ -121,8 +121,8 @@ def _health_of(address: Address, config: Config, verdicts: Verdicts, resolutions
         status = flattened_health(config.hosts_of(address), resolutions, status_by_ip, unchecked_status)
         if status.available and status_by_ip and all(of_ip.awaits_result for of_ip in status_by_ip.values()):
             status = replace(status, awaits_result=True)
-        ranks = [of_ip.comparable_to for of_ip in status_by_ip.values() if of_ip.available]
-        return replace(status, comparable_to=median_high(ranks)) if any(ranks) else status
+        ranks = [of_ip.rank_as_replacement for of_ip in status_by_ip.values() if of_ip.available]
+        return replace(status, rank_as_replacement=median_high(ranks)) if any(ranks) else status
     if address.name in config.cname_addresses and (dead_end := config.why_no_address(address.endpoint)):
         return Status(Health.EXCEPTIONAL, False, dead_end)
     return _checked_status(address, tasks_of(address, config), verdicts) if address.monitors else UNMONITORED_ADDRESS
@@ -189,8 +189,8 @@ def _status_of(address: Address, verdicts: Sequence[tuple[Task, Verdict]]) -> St
         cause = _notable_result(verdicts) or first_verdict.reason
     awaits_result = any(verdict is UNKNOWN for _, verdict in verdicts)
     if not failing:
-        comparable_to = max(verdict.comparable_to for _, verdict in verdicts)
-        return Status(Health.OK, True, cause, comparable_to=comparable_to, awaits_result=awaits_result)
+        rank_as_replacement = max(verdict.rank_as_replacement for _, verdict in verdicts)
+        return Status(Health.OK, True, cause, rank_as_replacement=rank_as_replacement, awaits_result=awaits_result)
     passing_count = len(verdicts) - len(failing)
     if address.judgement.met(passing_count, len(verdicts)):
         reason = Reason("judgement_met", cause=cause, judgement=str(address.judgement))

@@ -19,7 +19,7 @@ from trunkline.documents.host import TYPE_OF_POOL
 from trunkline.documents.pool import Address, Pool
 from trunkline.health.address_status import Verdicts, address_status
 from trunkline.health.resolution import NOTHING_RESOLVED, Resolutions
-from trunkline.health.status import DISABLED, HELD_RANKS, Health, Rank, Status, split_status
+from trunkline.health.status import DISABLED, SIDELINED_RANKS, Health, Rank, Status, split_status
 from trunkline.lines.catalogue import DEFAULT, ancestors, canonical
 from trunkline.policies import find_policy
 from trunkline.policies.policy import down_reason
@@ -138,7 +138,7 @@ def pool_status(pool: Pool, config: Config, addresses: Mapping[str, Status]) -> 
     status = _pool_status_by_line(pool, config, addresses)
     if not any(addresses[ref.address].tolerated for ref in pool.addresses):
         return status
-    tolerant = (Availability(addresses).tolerating(rank).addresses for rank in HELD_RANKS)
+    tolerant = (Availability(addresses).tolerating(rank).addresses for rank in SIDELINED_RANKS)
     return replace(status, tolerated=tuple(_pool_status_by_line(pool, config, assumed) for assumed in tolerant))
 
 
@@ -229,7 +229,7 @@ def domain_status(domain: SteeringSettings, config: Config, pools: Mapping[str, 
         return Status(health, False, Reason("no_pool"))
     if not any(can_serve(config.pools[ref.pool], config) for ref in domain.pools):
         return Status(health, False, steps(NO_ENABLED_ADDRESS, Reason("zone_records")))
-    if not passing and any(pools[ref.pool].tolerating(HELD_RANKS[-1]).anywhere.available for ref in domain.pools):
+    if not passing and any(pools[ref.pool].tolerating(SIDELINED_RANKS[-1]).anywhere.available for ref in domain.pools):
         return Status(health, False, Reason("only_unsteady"), unsteady=True)
     if not passing:
         return Status(health, False, Reason("fallback_active"))

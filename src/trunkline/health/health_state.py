@@ -364,7 +364,7 @@ def _outline(verdict: Verdict) -> tuple[object, ...]:
         kind = verdict.reason.code == "failing_at"  # a minority of the locations sees a failure
     of_lines = ((line, _outline(on_line)) for line, on_line in verdict.lines)
     responding = _outline(verdict.responding) if verdict.responding else None
-    return verdict.state, verdict.rank, verdict.comparable_to, kind, responding, *of_lines
+    return verdict.state, verdict.rank, verdict.rank_as_replacement, kind, responding, *of_lines
 
 
 def _kind_of(reason: Reason) -> tuple[object, ...]:

@@ -24,7 +24,7 @@ class Health(StrEnum):
 
 
 class Rank(IntEnum):
-    """How well a server is doing, the best first. Those between UP and DOWN are held out: see `steering.held_out`."""
+    """How well a server is doing, the best first. Those between UP and DOWN are sidelined: see `steering.sidelined`."""
 
     UP = 0
     PASSING = 1
@@ -35,7 +35,7 @@ class Rank(IntEnum):
     DOWN = 4
 
 
-HELD_RANKS = (Rank.PASSING, Rank.FAILING_OFTEN, Rank.FAILING_IN_A_ROW)
+SIDELINED_RANKS = (Rank.PASSING, Rank.FAILING_OFTEN, Rank.FAILING_IN_A_ROW)
 
 
 @dataclass(frozen=True, slots=True)
@@ -57,10 +57,10 @@ class Status:
     same clients."""
     unsteady: bool = False
     """Whether the object is unavailable only because it is half dead. Clients get it if they have nothing better."""
-    comparable_to: Rank = Rank.UP
-    """For an address that is up but has failed lately: the rank of the held servers that are doing no worse."""
+    rank_as_replacement: Rank = Rank.UP
+    """For an address that is up but has failed lately: the rank of the sidelined servers that are doing no worse."""
     tolerated: tuple[Status, ...] = ()
-    """If a server is held out: for each of HELD_RANKS, the status if servers up to that rank count as up."""
+    """If a server is sidelined: for each of SIDELINED_RANKS, the status if servers up to that rank count as up."""
     responding: Status | None = None
     """For an address whose checks fail with an HTTP response: its status if those checks passed."""
     awaits_result: bool = field(default=False, compare=False)
@@ -85,7 +85,7 @@ class Status:
 
     @property
     def has_service(self) -> bool:
-        """Whether the object is available for some line, or would be with the held servers that pass their checks."""
+        """Whether the object is available for some line, or would be with sidelined servers that pass their checks."""
         return self.tolerating(Rank.PASSING).anywhere.available
 
     @property
@@ -111,7 +111,7 @@ class Status:
 
     def steers_as(self, other: Status) -> bool:
         """Whether this status and `other` make the object available to exactly the same clients."""
-        ranks = HELD_RANKS if self.tolerated or other.tolerated else ()
+        ranks = SIDELINED_RANKS if self.tolerated or other.tolerated else ()
         pairs = [(self, other), *((self.tolerating(rank), other.tolerating(rank)) for rank in ranks)]
         return all(left._is_available_like(right) for left, right in pairs)
 

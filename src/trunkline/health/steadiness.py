@@ -19,11 +19,11 @@ SHAKY_STRIKES = 2.5
 UNSTEADY_STRIKES = 3.85
 MAX_STRIKES = 6
 
-HOLD = 120.0
+CALM_TIME = 120.0
 """Seconds of calm after which a server is no longer unsteady."""
 
-MEMORY = 2 * HOLD
-"""Seconds for which failures are remembered at least. Otherwise the first server to leave its hold would get the users
+MEMORY = 2 * CALM_TIME
+"""Seconds for which failures are remembered at least. Otherwise the first server that is up again would get the users
 of all that have failed with it, and be overloaded."""
 
 RECENT_CHECKS = 8
@@ -128,7 +128,7 @@ class Steadiness:
     @property
     def returns_at(self) -> float | None:
         """When an unsteady server returns at the earliest; None while its checks fail, and for other servers."""
-        return self.calm_since + HOLD if self.fails_often and not self.last_failed else None
+        return self.calm_since + CALM_TIME if self.fails_often and not self.last_failed else None
 
     def after_pass(self, at: float) -> Steadiness:
         if self.results == _ALL_PASSED and not (self.first_failed or self.calm_since):
@@ -137,7 +137,7 @@ class Steadiness:
         calm_since = min(self.calm_since, at)  # the clock may have been set back
         after = replace(self, results=self._with_result(failed=False), strikes=strikes, calm_since=calm_since)
         if self.fails_often:
-            has_recovered = after.passes_now and at >= calm_since + HOLD
+            has_recovered = after.passes_now and at >= calm_since + CALM_TIME
             return replace(after, grade=Grade.SHAKY) if has_recovered else after
         return after if strikes else Steadiness(after.results, calm_since=calm_since if at < calm_since + MEMORY else 0)
 

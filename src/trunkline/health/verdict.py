@@ -14,7 +14,7 @@ from trunkline.documents.monitors.http import TURNED_AWAY
 from trunkline.health.by_line import ByLine, for_client
 from trunkline.health.counting import Deadlines, counting_reports
 from trunkline.health.observation import Report
-from trunkline.health.status import HELD_RANKS, Rank
+from trunkline.health.status import SIDELINED_RANKS, Rank
 from trunkline.health.steadiness import CALM_CHECKS, Grade
 from trunkline.health.tally import NOT_CHECKED, RECOVERING
 from trunkline.lines.catalogue import ancestors
@@ -36,7 +36,7 @@ class Verdict:
     """Whether a task is up or down, and why. The verdict is `stale` if no location that made it still checks.
 
     `lines` has the verdict of the locations on each line. It is empty if all lines have the same `rank`. An `unsteady`
-    task counts as down. If its checks have lately passed, it is `held_as` a better rank. See also Status.
+    task counts as down. If its checks have lately passed, it is `rank_while_out` a better rank. See also Status.
     """
 
     state: TaskState
@@ -44,18 +44,18 @@ class Verdict:
     stale: bool = False
     lines: ByLine[Verdict] = ()
     unsteady: bool = False
-    held_as: Rank = Rank.DOWN
-    comparable_to: Rank = Rank.UP
+    rank_while_out: Rank = Rank.DOWN
+    rank_as_replacement: Rank = Rank.UP
     responding: Verdict | None = None
     """The verdict if any HTTP response passed; see `health.responding`. None if no check has failed with one."""
 
     @property
     def rank(self) -> Rank:
-        return self.held_as if self.state is TaskState.ALERT else Rank.UP
+        return self.rank_while_out if self.state is TaskState.ALERT else Rank.UP
 
     @property
-    def is_held_somewhere(self) -> bool:
-        return self.rank in HELD_RANKS or any(of_line.rank in HELD_RANKS for _, of_line in self.lines)
+    def is_sidelined_somewhere(self) -> bool:
+        return self.rank in SIDELINED_RANKS or any(of_line.rank in SIDELINED_RANKS for _, of_line in self.lines)
 
     def tolerating(self, rank: Rank) -> Verdict:
         """The verdict if a task of this rank or a better one counts as up."""
@@ -154,7 +154,9 @@ class Voting:
         last_check = max(map(self.deadlines.checked_at, voters))
         if now - last_check >= self.stale_seconds:
             return None
-        return replace(verdict, reason=Reason("stale_verdict", cause=verdict.reason, at=last_check), held_as=Rank.DOWN)
+        return replace(
+            verdict, reason=Reason("stale_verdict", cause=verdict.reason, at=last_check), rank_while_out=Rank.DOWN
+        )
 
     def _vote(self, voters: Sequence[Report], reports: Collection[Report], now: float) -> Verdict:
         """Down if at least one of the voters, and at least `failure_rate` per cent of them, find the task down."""
@@ -170,14 +172,14 @@ class Voting:
             rank = rank if is_down else min(rank, Rank.FAILING_OFTEN)
         if unsteady_cause and rank is not Rank.DOWN:
             reason = Reason("unsteady", cause=unsteady_cause)
-            return Verdict(TaskState.ALERT, reason, stale=not is_fresh, unsteady=True, held_as=rank)
+            return Verdict(TaskState.ALERT, reason, stale=not is_fresh, unsteady=True, rank_while_out=rank)
         reason = _first_reason(failed or voters)
         if failed and len(voters) > 1:
             reason = Reason("failing_at", cause=reason, failing=len(failed), count=len(voters))
         if is_down:
-            return Verdict(TaskState.ALERT, reason, stale=not is_fresh, held_as=rank)
-        comparable_to = self._rank(voters, self._comparable_rank) if self.avoids_unsteady else Rank.UP
-        return Verdict(TaskState.OK, reason, stale=not is_fresh, comparable_to=comparable_to)
+            return Verdict(TaskState.ALERT, reason, stale=not is_fresh, rank_while_out=rank)
+        rank_as_replacement = self._rank(voters, self._comparable_rank) if self.avoids_unsteady else Rank.UP
+        return Verdict(TaskState.OK, reason, stale=not is_fresh, rank_as_replacement=rank_as_replacement)
 
     def _rank(self, voters: Sequence[Report], rank_at: Callable[[Report], Rank]) -> Rank:
         """The worst rank that enough voters give the task. A tie decides for the worse one."""
@@ -189,7 +191,7 @@ class Voting:
 
     def _comparable_rank(self, voter: Report) -> Rank:
         """What the last checks of one location show of a task that is up. Quick checks do not shorten the wait, because
-        the held server that it is compared with has none."""
+        the sidelined server that it is compared with has none."""
         steadiness = voter.steadiness
         if not steadiness.calm_since:
             return Rank.UP

@@ -29,7 +29,7 @@ from trunkline.snapshot.format import whole
 from trunkline.snapshot.server_options import NO_IDENTITY, ServerIdentity
 from trunkline.snapshot.snapshot import difference
 from trunkline.snapshot.state import EngineState
-from trunkline.steering.brake import Frozen
+from trunkline.steering.brake import BrakeHold
 
 MAX_COMPARED_AT_ONCE = 1000
 """If documents affect more access domains than this, the update is logged later, so that the writer need not wait."""
@@ -104,10 +104,10 @@ class Publisher:
         return self.published.current
 
     @property
-    def held(self) -> Frozen | None:
+    def held(self) -> BrakeHold | None:
         return self.published.held
 
-    def hold(self, held: Frozen | None) -> None:
+    def hold(self, held: BrakeHold | None) -> None:
         """Continues to hold what the brake held in an earlier process."""
         self.published = replace(self.published, held=held)
         if held and not held.answers:  # an earlier release has saved it

@@ -109,9 +109,9 @@ class StagedDocuments:
     @property
     def reason_with_remedy(self) -> Reason | None:
         """Why newer documents or a line table wait, with a remedy for operators."""
-        revision_held = Reason("revision_held", cause=self._reason) if self._reason else None
-        table_held = Reason("table_held", cause=self._table.reason) if self._table else None
-        return _joined(revision_held, table_held)
+        of_revision = Reason("revision_held", cause=self._reason) if self._reason else None
+        of_table = Reason("table_held", cause=self._table.reason) if self._table else None
+        return _joined(of_revision, of_table)
 
     @property
     def is_newest_late(self) -> bool:

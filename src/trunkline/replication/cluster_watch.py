@@ -281,7 +281,7 @@ class ClusterWatch:
         return now - since >= seconds
 
     def _report_rollout(self, others: Iterable[Member]) -> None:
-        """Reports that the rollout of new documents is held, at this node or at one of the `others`.
+        """Reports that the rollout of new documents is stalled, at this node or at one of the `others`.
 
         Once the problem is reported, it lasts until the documents are applied. So it also lasts if even newer documents
         arrive, which turns the state of a node from HELD back to WAITING.

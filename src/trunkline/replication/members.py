@@ -369,17 +369,17 @@ class Members:
     async def wait_for_revision(self, revision: int, within: float) -> bool:
         """Waits until all reachable nodes answer from a revision.
 
-        Returns False after `within` seconds, or at once if the rollout of the revision is held.
+        Returns False after `within` seconds, or at once if the rollout of the revision is stalled.
         """
         deadline = time.monotonic() + within
         while lagging := self.lagging(revision):
-            if self._is_held(revision, lagging) or time.monotonic() >= deadline:
+            if self._is_stalled(revision, lagging) or time.monotonic() >= deadline:
                 return False
             await asyncio.sleep(POLL_INTERVAL)
         return True
 
-    def _is_held(self, revision: int, lagging: Iterable[Member]) -> bool:
-        """Whether the rollout is held at a lagging node.
+    def _is_stalled(self, revision: int, lagging: Iterable[Member]) -> bool:
+        """Whether the rollout is stalled at a lagging node.
 
         False if this node has not received the revision yet, because then it cannot know.
         """

@@ -166,7 +166,7 @@ STATE_NOT_SAVED = ProblemType("state_file", kinds.NODE)
 # Several nodes
 
 ROLLOUT = ProblemType("rollout", kinds.NODE, shared=True)
-"""A staged rollout is held."""
+"""A staged rollout is stalled."""
 
 CLOCKS = ProblemType("clocks_differ", kinds.NOTICE, shared=True)
 """The clocks of nodes differ."""

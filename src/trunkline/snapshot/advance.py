@@ -24,9 +24,9 @@ from trunkline.reasons.reason import Reason
 from trunkline.snapshot.changes import FirstChanges, first_answer_changes
 from trunkline.snapshot.moves import Change, MoveFinder, Moves
 from trunkline.snapshot.state import EngineState
-from trunkline.steering.brake import Frozen, HeldAnswers, frozen_statuses, refusal
-from trunkline.steering.held_out import has_held_server
+from trunkline.steering.brake import BrakeHold, HeldAnswers, holdable_statuses, refusal
 from trunkline.steering.memory import documents_to_store
+from trunkline.steering.sidelined import has_sidelined_server
 
 MAX_CHANGES = 10_000
 """The maximum number of changed answers that a step lists. The others are only counted."""
@@ -108,7 +108,7 @@ def advance(
     still_undecided = {*state.undecided, *(undecided or ())}.difference(changed)
     if state.held and not held:
         still_undecided -= state.held.statuses.keys()
-    frozen = frozen_statuses(config, current, _published_statuses(state, still_undecided))
+    frozen = holdable_statuses(config, current, _published_statuses(state, still_undecided))
     availability = current.with_statuses(config, frozen)
     released = state.undecided.difference(frozen)
     reevaluated += _status_keys(released, config)
@@ -180,7 +180,7 @@ def advance_health(
     reason = held.reason if held and not held.answers else _refusal(step, change)
     if reason is None:
         return _with_moves(step, change)
-    held = held or Frozen(now, reason, _newest_revision(state.config), {})
+    held = held or BrakeHold(now, reason, _newest_revision(state.config), {})
     held = replace(held, reason=reason, answers=change.holdable, per_cent=per_cent)
     held_step = advance(replace(state, held=held), verdicts=verdicts, changed=changed, resolutions=resolutions)
     held_step = replace(held_step, before=state)
@@ -242,7 +242,7 @@ def _changes_health(step: Step) -> bool:
     return any(not before[name].steers_as(after[name]) for kind, name in step.reevaluated if kind == Address.kind)
 
 
-def _held_with(config: Config, held: Frozen | None) -> Frozen | None:
+def _held_with(config: Config, held: BrakeHold | None) -> BrakeHold | None:
     """What the brake holds with this configuration: nothing if an operator has released it, or if there is no brake."""
     if held is None or config.settings.brake.per_cent is None or config.brake_release_revision > held.revision:
         return None
@@ -255,7 +255,7 @@ def _newest_revision(config: Config) -> int:
     return max(config.revision, config.brake_release_revision)
 
 
-def _limited_to(answers: HeldAnswers, held: Frozen) -> Frozen | None:
+def _limited_to(answers: HeldAnswers, held: BrakeHold) -> BrakeHold | None:
     """The hold with only these answers; None if there are none."""
     distinct = {id(choices): choices for choices in answers.values()}
     holds = (choice.hold for choices in distinct.values() for choice in choices.values() if choice.hold)
@@ -263,7 +263,7 @@ def _limited_to(answers: HeldAnswers, held: Frozen) -> Frozen | None:
     return replace(held, statuses=statuses, answers=answers) if answers else None
 
 
-def _held_addresses(held: Frozen | None) -> set[str]:
+def _held_addresses(held: BrakeHold | None) -> set[str]:
     return set(held.statuses) if held else set()
 
 
@@ -278,10 +278,12 @@ def _domains_with_other_status(
     """The keys of the access domains whose answers or reasons may change with the status of these addresses."""
     statuses = [(name, before.addresses.get(name), after.addresses.get(name)) for name in names]
     decisive = {name for name, old, new in statuses if _is_decisive(old, new)}
-    compared = {name for name, old, new in statuses if old and new and old.comparable_to is not new.comparable_to}
+    compared = {
+        name for name, old, new in statuses if old and new and old.rank_as_replacement is not new.rank_as_replacement
+    }
     keys = {**_domains_using(decisive, config)}
     for key in _domains_using(compared - decisive, config):
-        if has_held_server(config.access_domains[key], after):
+        if has_sidelined_server(config.access_domains[key], after):
             keys[key] = None
     return keys
 

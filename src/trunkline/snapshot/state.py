@@ -12,7 +12,7 @@ from trunkline.snapshot.compile import Compiled, Compiler
 from trunkline.snapshot.moves import Moves
 from trunkline.snapshot.server_options import NO_IDENTITY, ServerIdentity
 from trunkline.snapshot.snapshot import Snapshot
-from trunkline.steering.brake import Frozen
+from trunkline.steering.brake import BrakeHold
 
 
 @dataclass(frozen=True, eq=False)
@@ -27,7 +27,7 @@ class EngineState:
     """What the answers use."""
     current: Availability = field(default_factory=Availability)
     """What the checks say. It differs from `availability` only for the `undecided` addresses."""
-    held: Frozen | None = None
+    held: BrakeHold | None = None
     """The answers that the brake keeps."""
     undecided: frozenset[str] = frozenset()
     """The addresses that keep their status because the brake has not judged their new verdicts yet."""

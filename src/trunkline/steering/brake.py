@@ -37,7 +37,7 @@ History = Mapping[tuple[str, ...], tuple[Move, ...]]
 
 
 @dataclass(frozen=True, slots=True)
-class Frozen:
+class BrakeHold:
     """What the brake holds.
 
     `since` is in seconds since the epoch. `revision` is the revision of the configuration at that time; only a release
@@ -73,12 +73,12 @@ def refusal(brake: Brake, changed: int, changing: int, total: int) -> Reason | N
 def with_hold(choice: Choice, domain: AccessDomain, config: Config, availability: Availability) -> Choice:
     """The choice, with the availability that it was made from, so that `still_held` can examine it later.
 
-    A held server that has kept its users beside one that is up counts as up, because their failover is still to come.
+    A sidelined server that has kept its users beside one that is up counts as up: their failover is still to come.
     """
     if choice.hold:
         return choice
     statuses = {name: availability.addresses[name] for name in _members(domain.settings.pool_names, config)}
-    if choice.keeps_held_server and any(status.available for status in statuses.values()):
+    if choice.keeps_sidelined_server and any(status.available for status in statuses.values()):
         answered = {address.name for pool in choice.pools for address in pool.addresses}
         statuses = {name: status for name, status in statuses.items() if name not in answered}
     return replace(choice, hold=Hold(_failing(statuses, config)))
@@ -127,7 +127,7 @@ def still_held(
     )
 
 
-def frozen_statuses(config: Config, current: Availability, former: Mapping[str, Status]) -> dict[str, Status]:
+def holdable_statuses(config: Config, current: Availability, former: Mapping[str, Status]) -> dict[str, Status]:
     """The `former` statuses that the brake may hold, because only health checks make them differ from `current`.
 
     Changes by an operator (switch, mode, override) are never held.

@@ -38,8 +38,8 @@ ONLY_UNSTEADY = Reason("only_unsteady")
 UNSTEADY_KEPT = Reason("unsteady_kept")
 """The first step if the client gets such a server because those that are up have just failed too."""
 
-HELD_BUT_PASSING = Reason("held_but_passing")
-"""The first step if the client gets a server that is held out, but passes its checks now."""
+SIDELINED_BUT_PASSING = Reason("held_but_passing")
+"""The first step if the client gets a server that is sidelined, but passes its checks now."""
 
 Down = tuple[tuple[str, Reason], ...]
 """The addresses of an access domain that are not available for some clients, each with the reason."""
@@ -208,8 +208,8 @@ class Choice:
         return self.rule in FALLBACK_RULES or NOTHING_FOR_LINE in self.steps or ONLY_UNSTEADY in self.steps
 
     @property
-    def keeps_held_server(self) -> bool:
-        return UNSTEADY_KEPT in self.steps or HELD_BUT_PASSING in self.steps
+    def keeps_sidelined_server(self) -> bool:
+        return UNSTEADY_KEPT in self.steps or SIDELINED_BUT_PASSING in self.steps
 
     @property
     def fallback_line(self) -> str | None:

@@ -19,7 +19,7 @@ from trunkline.documents.config import Config
 from trunkline.documents.line_names import lines_in
 from trunkline.documents.reference import Share
 from trunkline.health.availability import Availability, pool_status, stays_on_lines
-from trunkline.health.status import HELD_RANKS, Rank, Status
+from trunkline.health.status import SIDELINED_RANKS, Rank, Status
 from trunkline.lines.catalogue import DEFAULT
 from trunkline.policies import find_policy
 from trunkline.policies.policy import Member, Members, Picked
@@ -54,10 +54,10 @@ from trunkline.steering.fallback import (
     responding_availability,
     responding_statuses,
 )
-from trunkline.steering.held_out import (
+from trunkline.steering.sidelined import (
     LAST_RESORTS,
-    has_held_server,
     has_non_preemptive_list,
+    has_sidelined_server,
     keeps_active_members,
     tolerated_rank,
     why_tolerated,
@@ -103,8 +103,8 @@ def split_lines(domain: AccessDomain, config: Config, availability: Availability
     """The lines on which an address of this access domain has a separate status. An address has such statuses while it
     is up for some lines and down for others, or if `all_down: responding` applies and it responds only for some."""
     statuses = list(responding_statuses(domain, config, availability).values())
-    held_ranks = HELD_RANKS if has_held_server(domain, availability) else ()
-    for rank in (Rank.UP, *held_ranks):
+    sidelined_ranks = SIDELINED_RANKS if has_sidelined_server(domain, availability) else ()
+    for rank in (Rank.UP, *sidelined_ranks):
         statuses += _statuses_by_line(domain, config, _for_type(domain, config, availability.tolerating(rank)))
     lines: set[str] = set()
     for status in statuses:
@@ -137,10 +137,10 @@ def choose_for_each(
     choices = _choose_among_up(domain, views, config, availability, earlier)
     if responding := responding_statuses(domain, config, availability):
         choices |= _choose_responding(domain, choices.keys(), config, responding)
-    if not has_held_server(domain, availability):
+    if not has_sidelined_server(domain, availability):
         return choices
     if not has_non_preemptive_list(domain, config):
-        choices |= _keep_held_servers(domain, choices, config, availability)
+        choices |= _keep_sidelined_servers(domain, choices, config, availability)
     for rank in LAST_RESORTS:
         unserved = [view for view, choice in choices.items() if _shortfall(choice)]
         for view, choice in _choose_tolerating(rank, domain, unserved, config, availability, ONLY_UNSTEADY).items():
@@ -149,8 +149,8 @@ def choose_for_each(
     return choices
 
 
-def _keep_held_servers(domain: AccessDomain, replacements: Choices, config: Config, real: Availability) -> Choices:
-    """New choices for the clients whose replacement is no better than a held server."""
+def _keep_sidelined_servers(domain: AccessDomain, replacements: Choices, config: Config, real: Availability) -> Choices:
+    """New choices for the clients whose replacement is no better than a sidelined server."""
     views_by_rank: dict[Rank, list[Lines]] = {}
     for view, replacement in replacements.items():
         if not _shortfall(replacement):
@@ -206,10 +206,10 @@ def _choose_among_up(
 def seen_by(lines: Lines, domain: AccessDomain, config: Config, availability: Availability) -> Availability:
     """The availability of the addresses and pools of an access domain for a client on these lines.
 
-    If no pool is available or held out on the client's lines, the pools that are available on other lines count as
+    If no pool is available or sidelined on the client's lines, the pools that are available on other lines count as
     available. The fault may lie with the locations that check from the client's lines, not with the servers.
     """
-    tolerant = _for_type(domain, config, availability.tolerating(HELD_RANKS[-1]))
+    tolerant = _for_type(domain, config, availability.tolerating(SIDELINED_RANKS[-1]))
     availability = _for_type(domain, config, availability)
     if on_own_lines := _seen_on_own_lines(lines, domain, config, availability):
         return on_own_lines

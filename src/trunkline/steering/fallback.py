@@ -17,7 +17,7 @@ from trunkline.reasons.reason import Reason
 from trunkline.steering.candidates import active_member
 from trunkline.steering.choice import Choice, ChosenAddress, ChosenPool, Draw
 from trunkline.steering.flatten import flattened_addresses
-from trunkline.steering.held_out import has_non_preemptive_list
+from trunkline.steering.sidelined import has_non_preemptive_list
 
 WAS_UP = Status(Health.OK, True, Reason("available_last"))
 WAS_DOWN = Status(Health.EXCEPTIONAL, False, Reason("down_last"))

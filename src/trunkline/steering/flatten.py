@@ -15,7 +15,7 @@ from trunkline.documents.host import TYPE_OF_POOL, Alias, Host
 from trunkline.documents.line_names import lines_in
 from trunkline.health.availability import Availability
 from trunkline.health.resolution import HostResult, Resolution
-from trunkline.health.status import HELD_RANKS, Rank, Status
+from trunkline.health.status import SIDELINED_RANKS, Rank, Status
 from trunkline.lines.catalogue import DEFAULT
 from trunkline.reasons.reason import Reason
 from trunkline.steering.choice import ALIAS_RECORD, Choice, ChosenAddress, ChosenPool, Draw
@@ -120,7 +120,7 @@ def _status(address: ChosenAddress, choice: Choice, availability: Availability) 
 def answered_ips(
     resolution: Resolution, result: HostResult, status: Status | None, client_lines: Sequence[str]
 ) -> tuple[str, ...]:
-    """The IP addresses of the client's `result` that are up, or else the best that are held out. `status` is that of
+    """The IP addresses of the client's `result` that are up, or else the best that are sidelined. `status` is that of
     the flattened address; None for an ALIAS record.
 
     An address can be chosen although it is down for the client, if nothing else is available. The client then gets the
@@ -129,7 +129,7 @@ def answered_ips(
     """
     if status is None:
         return result.ips if result.exists else ()
-    ranked = (status.tolerating(rank).down_ips for rank in (Rank.UP, *HELD_RANKS))
+    ranked = (status.tolerating(rank).down_ips for rank in (Rank.UP, *SIDELINED_RANKS))
     down_by_rank = [{ip for ip, of_ip in down_ips if not of_ip.on(client_lines).available} for down_ips in ranked]
     is_up = status.on(client_lines).available
     if is_up:  # if the brake or an operator keeps the address up without records, its last IP addresses stay too

@@ -37,7 +37,7 @@ async def test_changes_above_the_limit_are_frozen(tmp_path: Path) -> None:
         )
 
 
-async def test_frozen_changes_are_published_when_an_operator_releases_them(tmp_path: Path) -> None:
+async def test_held_changes_are_published_when_an_operator_releases_them(tmp_path: Path) -> None:
     async with healthy(NodeHarness(tmp_path)) as harness:
         await harness.put(brake(20))
         harness.prober.set_result("192.0.2.1", DOWN)
@@ -70,7 +70,7 @@ async def test_recovered_addresses_are_no_longer_frozen(tmp_path: Path) -> None:
         assert harness.query("one.example.com") == {"192.0.2.1"}
 
 
-async def test_writing_documents_does_not_release_frozen_changes(tmp_path: Path) -> None:
+async def test_writing_documents_does_not_release_held_changes(tmp_path: Path) -> None:
     async with healthy(NodeHarness(tmp_path)) as harness:
         await harness.put(brake(20))
         harness.prober.set_result("192.0.2.1", DOWN)
@@ -80,7 +80,7 @@ async def test_writing_documents_does_not_release_frozen_changes(tmp_path: Path)
         assert harness.query("one.example.com") == {"192.0.2.1"}
 
 
-async def test_disabling_the_brake_publishes_frozen_changes(tmp_path: Path) -> None:
+async def test_disabling_the_brake_publishes_held_changes(tmp_path: Path) -> None:
     async with healthy(NodeHarness(tmp_path)) as harness:
         await harness.put(brake(20))
         harness.prober.set_result("192.0.2.1", DOWN)

@@ -26,7 +26,7 @@ QUERY = "one.example.com", "192.0.2.53", "A"
 
 
 async def wait_for_log_entry(harness: NodeHarness, *, held: bool) -> None:
-    """Waits until the log has an entry that says whether `left`, which is down, is frozen."""
+    """Waits until the log has an entry that says whether `left`, which is down, is held."""
 
     def is_logged(entries: Iterable[LogEntry]) -> bool:
         statuses = [entry.body for entry in entries if (entry.kind, entry.key) == ("address", "left")]

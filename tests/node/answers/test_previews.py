@@ -140,7 +140,7 @@ async def test_previews_agree_with_what_then_happens(tmp_path: Path, features: t
             else:
                 await harness.report(chance.sample(SERVERS, 3), TaskState.OK)
             state = harness.node.published
-            seen.update(spill_over=bool(state.compiled.spill.spilling), held_rollout=harness.node.staged.waits)
+            seen.update(spill_over=bool(state.compiled.spill.spilling), stalled_rollout=harness.node.staged.waits)
             seen.update(by_line=any(status.is_split for status in state.current.addresses.values()))
     assert {*features, "planned_answers", "planned_harm", "simulated_answers", "simulated_harm"} <= (+seen).keys()
 
@@ -161,7 +161,7 @@ async def test_a_plan_shows_what_a_change_of_the_brake_releases(tmp_path: Path, 
 
 
 async def test_a_drain_does_not_count_on_a_server_that_a_rollout_holds_back(tmp_path: Path) -> None:
-    async with previewed(tmp_path, "held_rollout") as harness:
+    async with previewed(tmp_path, "stalled_rollout") as harness:
         drain = given.override("unicom", "drain")
         planned = await plan(harness.node, [drain])
         assert NEW_SERVER not in {address for row in planned.answers for address in row.after}
@@ -175,7 +175,7 @@ async def test_a_drain_does_not_count_on_a_server_that_a_rollout_holds_back(tmp_
 
 
 async def test_a_plan_has_none_of_the_answers_of_a_held_revision(tmp_path: Path) -> None:
-    async with previewed(tmp_path, "held_rollout") as harness:
+    async with previewed(tmp_path, "stalled_rollout") as harness:
         planned = await plan(harness.node, [given.address("unused", "192.0.2.77")])
         assert planned.answers == ()
         assert planned.answers_after_rollout == ()
@@ -183,7 +183,7 @@ async def test_a_plan_has_none_of_the_answers_of_a_held_revision(tmp_path: Path)
 
 async def test_a_change_that_waits_is_listed_apart_with_its_harm(tmp_path: Path) -> None:
     """The first nodes use the change at once, so its harm is real."""
-    async with previewed(tmp_path, "held_rollout") as harness:
+    async with previewed(tmp_path, "stalled_rollout") as harness:
         planned = await plan(harness.node, [given.domain("single.example.com", ["unicom"], enabled=False)])
         assert planned.answers == ()
         assert {(row.access_domain, row.after) for row in planned.answers_after_rollout} == {
@@ -194,7 +194,7 @@ async def test_a_change_that_waits_is_listed_apart_with_its_harm(tmp_path: Path)
 
 
 async def test_a_change_that_ends_the_rollout_has_the_answers_of_the_held_revision(tmp_path: Path) -> None:
-    async with previewed(tmp_path, "held_rollout") as harness:
+    async with previewed(tmp_path, "stalled_rollout") as harness:
         change = applying.apply([harness.settings_with(rollout={})])
         seen = Counter()
         await compare_plan(harness, change, seen)

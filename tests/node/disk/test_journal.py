@@ -13,7 +13,7 @@ from trunkline.node.disk.journal import Journal, Row
 from trunkline.node.disk.saved_state import SavedState, TokenUse, read_released, rows_of, state_of
 from trunkline.reasons.reason import Reason, text
 from trunkline.results.checks import TaskState
-from trunkline.steering.brake import Frozen
+from trunkline.steering.brake import BrakeHold
 
 FIRST: Row = ("zone", "a", 1, {"name": "é"})
 SECOND: Row = ("zone", "a", 2, {"name": "b"})
@@ -62,7 +62,7 @@ STATE = SavedState(
     7,
     {(Task("a", "web", None), "192.0.2.1"): Tally(TaskState.ALERT, 3, 1.0, Reason("refused"), checked=2.0)},
     (Report(Task("a", "web", 80), "there", TaskState.OK, text("fine"), 1.0, 2.0, latency=0.1),),
-    Frozen(1.0, Reason("refused"), 6, {}),
+    BrakeHold(1.0, Reason("refused"), 6, {}),
     None,
     {"ann": TokenUse(3.0, "192.0.2.9")},
 )

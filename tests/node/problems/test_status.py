@@ -1,4 +1,4 @@
-"""Status of a running node: frozen changes, active members and references."""
+"""Status of a running node: held changes, active members and references."""
 
 from pathlib import Path
 
@@ -26,7 +26,7 @@ async def wait_until_frozen(harness: NodeHarness) -> None:
     await wait_until(lambda: harness.node.publisher.held)
 
 
-async def test_frozen_changes_are_reported_for_the_node_and_the_address(tmp_path: Path) -> None:
+async def test_held_changes_are_reported_for_the_node_and_the_address(tmp_path: Path) -> None:
     async with healthy(NodeHarness(tmp_path)) as harness:
         assert (status.node_status(harness.node).held, status.brake_status(harness.node).held) == ("", False)
         await wait_until_frozen(harness)

@@ -98,7 +98,7 @@ def _plan(
     warnings = (
         *findings.warnings(),
         *prepared.draft.warnings,
-        *_warn_of_held_rollout(expected, prepared),
+        *_warn_of_stalled_rollout(expected, prepared),
         *_warn_of_fallbacks(first.before.state.compiled, first.after.state.compiled),
         *find_warnings(with_serials(prepared).after, present.state.table, changes),
         *warn_of_unresolved_hosts(prepared.after, present.resolutions, changes),
@@ -212,7 +212,7 @@ def _without(known: Iterable[AnswerChange], changes: Iterable[AnswerChange]) -> 
     return tuple(change for change in changes if result_of(change) not in known_results)
 
 
-def _warn_of_held_rollout(expected: Forecast, prepared: PreparedChange) -> list[Problem]:
+def _warn_of_stalled_rollout(expected: Forecast, prepared: PreparedChange) -> list[Problem]:
     if not (expected.after_rollout and staged_changes(prepared.before, prepared.after)):
         return []
     return [Problem("", "", Reason("plan_meets_held_rollout", revision=expected.at_once.before.state.config.revision))]

@@ -55,11 +55,11 @@ class Transition(NamedTuple):
 
 
 class Forecast(NamedTuple):
-    """What a change does at once, and what it does when a rollout that is held now continues."""
+    """What a change does at once, and what it does when a rollout that is stalled now continues."""
 
     at_once: Transition
     after_rollout: Transition | None = None
-    """None if nothing is held back. The held revision is on both of its sides, so it has only this change."""
+    """None without such a rollout. The stalled revision is on both of its sides, so it has only this change."""
 
     @property
     def transitions(self) -> tuple[Transition, ...]:
@@ -76,7 +76,7 @@ class Forecast(NamedTuple):
 def forecast(present: Present, config: Config) -> Forecast:
     """What happens if `config` is stored.
 
-    A rollout that is not held takes less than a second, so the change then counts as made at once.
+    A rollout that is not stalled takes less than a second, so the change then counts as made at once.
     """
     answering = present.state.config
     if present.waiting is None or not must_wait(answering, config, present.location):

@@ -122,7 +122,7 @@ class Services:
         for address in (address for pool in choice.pools for address in pool.addresses):
             is_cname = not address.is_flattened and endpoint_type(address.endpoint) == "domain"
             behind = self._of_target(address.endpoint, type_, depth) if is_cname else WORKING
-            status = None if choice.keeps_held_server else self._status_of(address)
+            status = None if choice.keeps_sidelined_server else self._status_of(address)
             servers.add(self._of_server(address.endpoint, status and status.of_type(type_), behind))
         return servers
 

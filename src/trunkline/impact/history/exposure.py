@@ -133,7 +133,7 @@ def answered_among(addresses: Collection[str], state: EngineState) -> set[str]:
 
 
 def has_relapsed(before: Status | None, now: Status) -> bool:
-    """Whether an address that was held out while it passed its checks, and so may have had users, fails again."""
+    """Whether an address that was sidelined while it passed its checks, and so may have had users, fails again."""
     if before is None or not before.tolerated:
         return False
     passing = now.tolerating(Rank.PASSING)

@@ -25,7 +25,7 @@ from trunkline.results.incidents import Bounds, ReportGap
 CACHE_ROUNDING = 1.0
 """Seconds by which a resolver may keep an answer beyond its TTL, because it counts in whole seconds."""
 
-LONGEST_HOLD = 300.0
+MAX_SIDELINED_TIME = 300.0
 """Seconds for which an unsteady server may stay out after its repair."""
 
 
@@ -212,7 +212,7 @@ def _failure_time(reports: Iterable[Report], gaps: Iterable[ReportGap], config: 
 
 
 def relapse_onset(address: str, config: Config, now: float) -> Onset:
-    """When a held address that passed its checks until `now` has failed again. Its first failed checks show that."""
+    """When a sidelined address that passed its checks until `now` has failed again, by its first failed checks."""
     monitors = [config.monitors[reference.monitor] for reference in config.addresses[address].monitors]
     return Onset(Bounds(now - max(map(monitor_detection_time, monitors), default=0), now))
 
@@ -222,8 +222,8 @@ def recovery_time(cause: Key, config: Config, known: Statuses) -> float:
     kind, name = cause
     address = config.addresses.get(name) if kind == "address" else None
     monitors = [config.monitors[reference.monitor] for reference in address.monitors] if address else []
-    was_held = address and name in known and known[name].is_unsteady_somewhere
-    return max(map(_recovery_time, monitors), default=0.0) + (LONGEST_HOLD if was_held else 0.0)
+    was_sidelined = address and name in known and known[name].is_unsteady_somewhere
+    return max(map(_recovery_time, monitors), default=0.0) + (MAX_SIDELINED_TIME if was_sidelined else 0.0)
 
 
 def _moved(bounds: Bounds, move: Callable[[float], float]) -> Bounds:

@@ -45,7 +45,7 @@ def steering_of(status: Status) -> Hashable:
     """A key that is equal for statuses that make an address available to the same clients."""
     by_line = tuple((line, steering_of(on_line)) for line, on_line in status.lines) if status.is_split else ()
     by_type = tuple((type_, steering_of(of_type)) for type_, of_type in status.types)
-    return status.available, status.comparable_to, by_line, by_type, *map(steering_of, status.tolerated)
+    return status.available, status.rank_as_replacement, by_line, by_type, *map(steering_of, status.tolerated)
 
 
 @dataclass(eq=False)

@@ -15,7 +15,7 @@ from trunkline.node.problems import Problems
 from trunkline.node.publisher import Publisher
 from trunkline.node.traffic.agreed_demand import Agreement
 from trunkline.snapshot.snapshot import Snapshot
-from trunkline.steering.brake import Frozen
+from trunkline.steering.brake import BrakeHold
 
 
 class RestartState:
@@ -80,7 +80,7 @@ class RestartState:
         self._set_newest(self._publisher.compiled.snapshot, self._publisher.held)
         self.file.due.set()
 
-    def _set_newest(self, snapshot: Snapshot, held: Frozen | None) -> None:
+    def _set_newest(self, snapshot: Snapshot, held: BrakeHold | None) -> None:
         config = self._publisher.compiled.config
         self._newest = snapshot, SavedState(config.revision, {}, held=held, asks_first=config.shares_active_members)
 

@@ -26,7 +26,7 @@ from trunkline.node.disk.saved_choices import answers_json, moves_json, read_ans
 from trunkline.node.traffic.agreed_demand import NOTHING_AGREED, AgreedDemand, Version
 from trunkline.reasons.reason import Reason, read_reason
 from trunkline.results.checks import TaskState
-from trunkline.steering.brake import Frozen
+from trunkline.steering.brake import BrakeHold
 
 MAX_TOKENS = 1000
 """The maximum number of tokens whose last use is saved. The most recently used tokens are kept."""
@@ -50,7 +50,7 @@ class SavedState:
     """The state of this node's health checks."""
     reports: tuple[Report, ...] = ()
     """The last reports of other locations."""
-    held: Frozen | None = None
+    held: BrakeHold | None = None
     """The answers that the brake holds."""
     table: int | None = EMBEDDED
     """The number of the snapshot's line table."""
@@ -116,7 +116,7 @@ def _read_lookup(row: Mapping[str, Any]) -> Lookup:
     return Lookup(**fields)
 
 
-def health_rows(tallies: Tallies, reports: Iterable[Report], held: Frozen | None) -> Iterator[Row]:
+def health_rows(tallies: Tallies, reports: Iterable[Report], held: BrakeHold | None) -> Iterator[Row]:
     """The rows that a change of health replaces."""
     yield "held", "", 0, _held(held) if held else None
     for (task, endpoint), tally in tallies.items():
@@ -192,7 +192,7 @@ def _fields_in(model: type[Tally] | type[Report], row: Mapping[str, Any]) -> dic
     return {**fields, "state": TaskState(row["state"]), "reason": _reason(row)}
 
 
-def _held(held: Frozen) -> dict[str, Any]:
+def _held(held: BrakeHold) -> dict[str, Any]:
     statuses = {name: status_json(status) for name, status in held.statuses.items()}
     return {
         "since": held.since,
@@ -205,11 +205,11 @@ def _held(held: Frozen) -> dict[str, Any]:
     }
 
 
-def _read_held(body: Mapping[str, Any]) -> Frozen:
+def _read_held(body: Mapping[str, Any]) -> BrakeHold:
     statuses = {name: read_status(row) for name, row in body["statuses"].items()}
     answers = read_answers(body.get("answers", ()), read_status)
     moves = read_moves(body.get("moves", ()))
-    return Frozen(body["since"], _reason(body), body["revision"], statuses, answers, body.get("per_cent"), moves)
+    return BrakeHold(body["since"], _reason(body), body["revision"], statuses, answers, body.get("per_cent"), moves)
 
 
 def status_json(status: Status) -> dict[str, Any]:

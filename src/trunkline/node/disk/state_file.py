@@ -25,7 +25,7 @@ from trunkline.runtime.logs import log
 from trunkline.runtime.threads import in_background, is_set_within
 from trunkline.snapshot.format import append_frame, encode, whole
 from trunkline.snapshot.snapshot import Snapshot, difference
-from trunkline.steering.brake import Frozen
+from trunkline.steering.brake import BrakeHold
 
 MIN_DELAY = 2.0
 """Minimum seconds between two saves. After a changed verdict the pause may be shorter, if saving takes little time."""
@@ -72,7 +72,7 @@ class HealthChange:
     names: Collection[str]
     before: Snapshot
     after: Snapshot
-    held: Frozen | None = None
+    held: BrakeHold | None = None
 
 
 class StateFile:

@@ -244,7 +244,7 @@ class BlindSpotWatch(Loop):
             condition = LOCATIONS_DISAGREE, task.address, location
             is_up = verdict.state is TaskState.OK
             has_lasted = (is_up or verdict.unsteady) and self._durations.has_lasted(condition, delay)
-            if is_up and has_lasted:  # a hold hides the disagreement, but does not end it
+            if is_up and has_lasted:  # sidelining hides the disagreement, but does not end it
                 locations.add(location)
                 addresses.add(task.address)
         addresses.difference_update(config.silences)

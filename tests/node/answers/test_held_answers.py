@@ -48,7 +48,7 @@ async def test_operator_can_override_a_frozen_address(tmp_path: Path, state: str
         assert harness.node.publisher.held is None
 
 
-async def test_raising_the_limit_publishes_frozen_changes(tmp_path: Path) -> None:
+async def test_raising_the_limit_publishes_held_changes(tmp_path: Path) -> None:
     async with healthy(NodeHarness(tmp_path)) as harness:
         await freeze_left(harness)
         await harness.put(brake(50))
@@ -70,7 +70,7 @@ async def test_writing_documents_does_not_publish_failures_above_the_limit() -> 
     assert publisher.compiled.choices["one.example.com/A"][()].endpoints == ("192.0.2.1",)
 
 
-async def test_frozen_changes_stay_frozen_after_a_restart(tmp_path: Path) -> None:
+async def test_held_changes_stay_held_after_a_restart(tmp_path: Path) -> None:
     async with healthy(NodeHarness(tmp_path)) as harness:
         await freeze_left(harness)
         because = harness.node.publisher.held.reason

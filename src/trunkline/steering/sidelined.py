@@ -1,6 +1,6 @@
-"""Step 4 of the rule: which servers that are held out of answers the clients of an access domain get all the same.
+"""Step 4 of the rule: which sidelined servers the clients of an access domain get all the same.
 
-A server is held out while it is unsteady, or waits for its `recovery_count` or `fail_back_delay`. That is a guess from
+A server is sidelined while it is unsteady, or waits for its `recovery_count` or `fail_back_delay`. That is a guess from
 earlier checks, and it helps users only while their replacement is better.
 """
 
@@ -15,29 +15,29 @@ from trunkline.health.availability import Availability, is_non_preemptive
 from trunkline.health.status import Rank, Status
 from trunkline.reasons.reason import Reason
 from trunkline.steering.candidates import Owner, active_member
-from trunkline.steering.choice import HELD_BUT_PASSING, Choice
+from trunkline.steering.choice import SIDELINED_BUT_PASSING, Choice
 from trunkline.steering.shares import shares
 
 LAST_RESORTS = (Rank.FAILING_OFTEN, Rank.FAILING_IN_A_ROW)
 """The ranks that are tolerated in turn for clients without a replacement. PASSING is not tried first: users who moved
-from one held server to another would overload each in turn for ever."""
+from one sidelined server to another would overload each in turn for ever."""
 
 
-def has_held_server(domain: AccessDomain, availability: Availability) -> bool:
+def has_sidelined_server(domain: AccessDomain, availability: Availability) -> bool:
     return any(availability.pools[ref.pool].tolerated for ref in domain.pools)
 
 
 def tolerated_rank(replacement: Choice, lines: Sequence[str], availability: Availability) -> Rank:
-    """The worst rank with which a held server keeps the clients on these lines, who would otherwise get `replacement`.
+    """The worst rank with which a sidelined server keeps the clients on these lines, who would get `replacement`.
 
-    The replacement    | The held server                           | Result
+    The replacement    | The sidelined server                      | Result
                        | passes now | fails often | fails in a row |
     -------------------+------------+-------------+----------------+--------------
     has not failed     | move       | move        | move           | UP
     has failed earlier | stay       | move        | move           | PASSING
     has just failed    | stay       | stay        | move           | FAILING_OFTEN
 
-    A replacement that has failed may have overloaded the held server with its users, or be overloaded by these clients.
+    A failed replacement may have overloaded the sidelined server with its users, or be overloaded by these clients.
     If it has several servers, a row applies once half of the clients would get one of that row or a later one.
     """
     parts = [(_rank_of(availability.addresses[share.address], lines), share.part) for share in shares(replacement)]
@@ -52,7 +52,7 @@ def _rank_of(replacement: Status, lines: Sequence[str]) -> Rank:
     """The row of a server that is up for these lines. If it is unsteady for the others, these have only been lucky."""
     if replacement.unsteady:
         return Rank.FAILING_OFTEN
-    return max(replacement.comparable_to, replacement.on(lines).comparable_to)
+    return max(replacement.rank_as_replacement, replacement.on(lines).rank_as_replacement)
 
 
 def has_non_preemptive_list(domain: AccessDomain, config: Config) -> bool:
@@ -69,9 +69,9 @@ def keeps_active_members(choice: Choice, domain: AccessDomain, config: Config) -
 
 
 def why_tolerated(choice: Choice, lines: Sequence[str], real: Availability, if_failing: Reason) -> tuple[Reason, ...]:
-    """The first step of the explanation, if the choice has a server that is held out for a client on these lines."""
+    """The first step of the explanation, if the choice has a server that is sidelined for a client on these lines."""
     statuses = [real.addresses[address.name] for pool in choice.pools for address in pool.addresses]
     if all(status.on(lines).available for status in statuses):
         return ()
     are_passing = all(status.tolerating(Rank.PASSING).on(lines).available for status in statuses)
-    return (HELD_BUT_PASSING,) if are_passing else (if_failing,)
+    return (SIDELINED_BUT_PASSING,) if are_passing else (if_failing,)
