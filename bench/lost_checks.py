@@ -21,7 +21,7 @@ from trunkline.documents.monitors.monitor import Monitor
 from trunkline.health.counting import Deadlines
 from trunkline.health.observation import Observation, Report, Task
 from trunkline.health.tally import Tally
-from trunkline.health.verdict import Voting
+from trunkline.health.voting import Voting
 from trunkline.reasons.reason import text
 from trunkline.results.checks import TaskState
 from trunkline.scenarios.extras import AVOID_UNSTEADY

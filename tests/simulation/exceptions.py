@@ -9,11 +9,11 @@ from trunkline.checks.agent_protocol import CheckReport, previous_tallies
 from trunkline.checks.check_state import CheckState
 from trunkline.checks.reach import Reach, ReferenceTests
 from trunkline.checks.scheduler import CheckScheduler
-from trunkline.health import arrivals, counting, verdict
+from trunkline.health import arrivals, counting, voting
 from trunkline.health.arrivals import Arrivals
 from trunkline.health.steadiness import Steadiness
 from trunkline.health.tally import Tally
-from trunkline.health.verdict import Voting
+from trunkline.health.voting import Voting
 from trunkline.node.reference_nodes import ReferenceNodes
 from trunkline.steering import sidelined
 
@@ -159,7 +159,7 @@ EXCEPTIONS = {
         "a failover overloads the next server",
     ),
     "a row of failures of an unsteady server may be chance": (
-        (verdict._held_rank, "is_unsteady and not voter.steadiness.is_dead_now", "False"),
+        (voting._held_rank, "is_unsteady and not voter.steadiness.is_dead_now", "False"),
         "the only server that is not dead refuses half of its connections",
     ),
 }

@@ -27,7 +27,8 @@ from trunkline.health.counting import Deadlines
 from trunkline.health.demand import Demand
 from trunkline.health.health_state import HealthState
 from trunkline.health.observation import Task
-from trunkline.health.verdict import Verdict, Voting
+from trunkline.health.verdict import Verdict
+from trunkline.health.voting import Voting
 from trunkline.impact.present import Present
 from trunkline.lines.catalogue import ALIASES, catalogue
 from trunkline.lines.embedded import embedded_layers

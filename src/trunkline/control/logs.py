@@ -37,7 +37,7 @@ from trunkline.results.logs import (
     LoggedSwitch,
     LoggedTable,
 )
-from trunkline.snapshot.advance import MAX_CHANGES
+from trunkline.snapshot.step import MAX_CHANGES
 from trunkline.store.contract import (
     ALERT,
     DELIVERY,

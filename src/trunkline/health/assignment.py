@@ -14,7 +14,7 @@ from trunkline.health.counting import Deadlines
 from trunkline.health.health_state import ExpectedTask
 from trunkline.health.observation import Task
 from trunkline.health.resolution import NOTHING_RESOLVED, Resolutions
-from trunkline.health.verdict import Tie, Voting
+from trunkline.health.voting import Tie, Voting
 
 
 @dataclass(frozen=True, slots=True)

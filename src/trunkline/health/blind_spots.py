@@ -12,7 +12,7 @@ from trunkline.documents.config import Config
 from trunkline.health.by_line import category_of
 from trunkline.health.health_state import ExpectedTask
 from trunkline.health.observation import Report, Task
-from trunkline.health.verdict import Voting
+from trunkline.health.voting import Voting
 from trunkline.lines.catalogue import DEFAULT, Category, ancestors
 from trunkline.results.checks import TaskState
 

@@ -17,7 +17,8 @@ from trunkline.health.recent import Recent
 from trunkline.health.report_delay import allowed_delay
 from trunkline.health.responding import verdict_with_responses
 from trunkline.health.succession import Known, Succession, Trouble
-from trunkline.health.verdict import UNKNOWN, Verdict, Voting
+from trunkline.health.verdict import UNKNOWN, Verdict
+from trunkline.health.voting import Voting
 from trunkline.reasons.reason import Reason
 from trunkline.results.checks import TaskState
 

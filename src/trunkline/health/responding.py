@@ -11,7 +11,8 @@ from dataclasses import replace
 
 from trunkline.documents.monitors.http import RESPONSES
 from trunkline.health.observation import Report
-from trunkline.health.verdict import Verdict, Voting
+from trunkline.health.verdict import Verdict
+from trunkline.health.voting import Voting
 from trunkline.reasons.reason import Reason
 from trunkline.results.checks import TaskState
 

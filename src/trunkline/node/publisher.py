@@ -22,13 +22,14 @@ from trunkline.lines.table import LineTable
 from trunkline.node.disk.state_file import HealthChange
 from trunkline.node.engine_update import EngineUpdate
 from trunkline.runtime.threads import wait_for_operations
-from trunkline.snapshot.advance import Step, advance, advance_health
+from trunkline.snapshot.advance import advance, advance_health
 from trunkline.snapshot.changes import FirstChanges
 from trunkline.snapshot.compile import Compiled, Compiler
 from trunkline.snapshot.format import whole
 from trunkline.snapshot.server_options import NO_IDENTITY, ServerIdentity
 from trunkline.snapshot.snapshot import difference
 from trunkline.snapshot.state import EngineState
+from trunkline.snapshot.step import Step
 from trunkline.steering.brake import BrakeHold
 
 MAX_COMPARED_AT_ONCE = 1000

@@ -50,9 +50,9 @@ from trunkline.results.documents import ApplyResult, Plan
 from trunkline.results.harm import Harm
 from trunkline.results.traffic import Loads
 from trunkline.runtime.audit import audited
-from trunkline.snapshot.advance import Step
 from trunkline.snapshot.compile import Compiled
 from trunkline.snapshot.state import EngineState
+from trunkline.snapshot.step import Step
 
 MAX_NAMED_ADDRESSES = 5
 """The maximum number of addresses that a warning lists by name."""

@@ -16,9 +16,10 @@ from trunkline.impact.changes.affected_queries import IndirectChange, indirect_c
 from trunkline.impact.changes.ttl_effect import TtlEffect
 from trunkline.impact.present import Present
 from trunkline.results.answers import AnswerChange
-from trunkline.snapshot.advance import Step, advance, advance_health, settle
+from trunkline.snapshot.advance import advance, advance_health, settle
 from trunkline.snapshot.changes import answer_changes
 from trunkline.snapshot.compile import Compiled
+from trunkline.snapshot.step import Step
 
 
 class Transition(NamedTuple):

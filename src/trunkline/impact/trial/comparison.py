@@ -31,8 +31,9 @@ from trunkline.impact.trial.moves import Move, find_moves
 from trunkline.impact.trial.responses import UNCHECKED, Request, Response, Result
 from trunkline.reasons.reason import Reason
 from trunkline.results.checks import TaskState
-from trunkline.snapshot.advance import Step, advance, settle
+from trunkline.snapshot.advance import advance, settle
 from trunkline.snapshot.state import EngineState
+from trunkline.snapshot.step import Step
 
 MAX_ORIGINS = 3
 """With how many of the present servers a page is compared."""

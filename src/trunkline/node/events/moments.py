@@ -13,7 +13,7 @@ from typing import Any
 from trunkline.documents.access_domain import AccessDomain
 from trunkline.reasons.causes import causes_in
 from trunkline.results.answers import AnswerChange
-from trunkline.snapshot.advance import MAX_CHANGES
+from trunkline.snapshot.step import MAX_CHANGES
 from trunkline.store.contract import MOMENT, LogEntry
 
 MAX_GROUPS = 100
