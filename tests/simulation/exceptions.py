@@ -23,7 +23,7 @@ EXCEPTIONS = {
         "a node with reference addresses loses its uplink",
     ),
     "a reference address that cannot be tested shows nothing": (
-        (ReferenceTests._responds, "return None", "return True"),
+        (ReferenceTests._test_one, "Outcome.UNTESTABLE", "Outcome.RESPONSE"),
         "a node that may not ping its reference addresses loses its uplink",
     ),
     "other nodes stand in for reference addresses": (
@@ -143,7 +143,7 @@ EXCEPTIONS = {
         "a server refuses 15 % of its connections, and five locations vote",
     ),
     "a tie keeps the state": (
-        (Voting._decides, "self._keeps_tie(against)", "False"),
+        (Voting._count, "self._keeps_tie(against)", "False"),
         "one of two nodes loses a server",
     ),
     "also when it comes from the loss of a location": (
@@ -159,7 +159,7 @@ EXCEPTIONS = {
         "a failover overloads the next server",
     ),
     "a row of failures of an unsteady server may be chance": (
-        (voting._held_rank, "is_unsteady and not voter.steadiness.is_dead_now", "False"),
+        (voting._rank_if_unsteady, "voter.steadiness.is_dead_now", "True"),
         "the only server that is not dead refuses half of its connections",
     ),
 }

@@ -11,6 +11,7 @@ import errno
 import socket
 from collections import OrderedDict
 from collections.abc import Callable, Iterable, Sequence
+from enum import Enum, auto
 from ipaddress import ip_address
 from math import inf
 from time import monotonic
@@ -81,6 +82,15 @@ class Reference(NamedTuple):
 
     def __str__(self) -> str:
         return self.address if self.port is None else join_host_port(self.address, self.port)
+
+
+class Outcome(Enum):
+    """The result of a test of references."""
+
+    RESPONSE = auto()
+    SILENCE = auto()
+    UNTESTABLE = auto()
+    """This process can test none of them, as without the right to ping."""
 
 
 class Checked(NamedTuple):
@@ -177,15 +187,15 @@ class Reach:
     async def _is_connected(self, silent_server: str, since: float, max_wait: float) -> bool:
         """Whether something responds after `since`. A location that has nothing to test counts as connected."""
         if self._references:
-            responds = await self._reference_tests.any_responds(self._references, since, max_wait)
-            self.has_references = responds is not None
-            if responds is not None:
-                return responds
+            outcome = await self._reference_tests.test(self._references, since, max_wait)
+            self.has_references = outcome is not Outcome.UNTESTABLE
+            if self.has_references:
+                return outcome is Outcome.RESPONSE
         if self._last_response > since or not (nodes := _as_references(self.node_urls())):
             return True
         stand_ins = [*nodes, *self._servers_as_references(silent_server)]
-        responds = await self._stand_in_tests.any_responds(stand_ins, since, max_wait)
-        return responds is not False or self._last_response > since
+        outcome = await self._stand_in_tests.test(stand_ins, since, max_wait)
+        return outcome is not Outcome.SILENCE or self._last_response > since
 
     def _servers_as_references(self, silent_server: str) -> list[Reference]:
         """The nodes may be lost with the silent server, and the next check of another server may be a minute away."""
@@ -230,16 +240,16 @@ class ReferenceTests:
     """Tests references, at most once a second, or once in the shortest timeout, however many servers are silent."""
 
     def __init__(self) -> None:
-        self._newest_test: asyncio.Task[bool | None] | None = None
+        self._newest_test: asyncio.Task[Outcome] | None = None
         self._last_test = -inf
         self._last_success = -inf
         self._unusable: set[Reference] = set()
 
-    async def any_responds(self, references: Sequence[Reference], since: float, max_wait: float) -> bool | None:
+    async def test(self, references: Sequence[Reference], since: float, max_wait: float) -> Outcome:
         """Whether a reference responds to a test that begins after `since`, a monotonic time, and at most `max_wait`
-        seconds later. An earlier test says nothing about the time of the failure. None if none can be tested."""
+        seconds later. An earlier test says nothing about the time of the failure."""
         if self._last_success > since:
-            return True
+            return Outcome.RESPONSE
         if self._last_test <= since:
             due = min(self._last_test + REFERENCE_TEST_GAP, since + max_wait)
             await asyncio.sleep(due - monotonic())
@@ -248,28 +258,27 @@ class ReferenceTests:
             self._newest_test = asyncio.create_task(self._test_all(references, self._last_test))
         return await shielded(self._newest_test)  # other checks wait for the same test
 
-    async def _test_all(self, references: Sequence[Reference], began: float) -> bool | None:
-        tests = [asyncio.create_task(self._responds(reference)) for reference in references]
+    async def _test_all(self, references: Sequence[Reference], began: float) -> Outcome:
+        tests = [asyncio.create_task(self._test_one(reference)) for reference in references]
         try:
             for test in asyncio.as_completed(tests):
-                if await test:
+                if await test is Outcome.RESPONSE:
                     self._last_success = max(began, self._last_success)
-                    return True
-            return None if all(test.result() is None for test in tests) else False
+                    return Outcome.RESPONSE
+            return Outcome.SILENCE if any(test.result() is Outcome.SILENCE for test in tests) else Outcome.UNTESTABLE
         finally:
             for task in tests:
                 task.cancel()
 
-    async def _responds(self, reference: Reference) -> bool | None:
-        """Whether a reference responds; None if this process cannot run the test."""
+    async def _test_one(self, reference: Reference) -> Outcome:
         await asyncio.sleep(reference.delay)
         try:
-            return await _test(reference)
+            return Outcome.RESPONSE if await _test(reference) else Outcome.SILENCE
         except CannotProbe as error:
             if reference not in self._unusable:
                 log.warning(f"the reference address {reference} is of no use: {error}")
             self._unusable.add(reference)
-            return None
+            return Outcome.UNTESTABLE
 
 
 def _all_silent(references: Sequence[Reference]) -> Reason:

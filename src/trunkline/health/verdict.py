@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
-from dataclasses import dataclass, replace
+from dataclasses import KW_ONLY, dataclass, replace
 
 from trunkline.health.by_line import ByLine, for_client
 from trunkline.health.status import SIDELINED_RANKS, Rank
@@ -14,19 +14,34 @@ from trunkline.results.checks import TaskState
 
 @dataclass(frozen=True, slots=True)
 class Verdict:
-    """Whether a task is up or down, and why. The verdict is `stale` if no location that made it still checks.
+    """Whether a task is up, sidelined or down, and why.
 
-    `lines` has the verdict of the locations on each line. It is empty if all lines have the same `rank`. An `unsteady`
-    task counts as down. If its checks have lately passed, it is `rank_while_out` a better rank. See also Status.
+    The task is | `state` | `rank`                 | because
+    ------------+---------+------------------------+------------------------------------------
+    unknown     | NO_DATA | UP                     | no location has had a result
+    up          | OK      | UP                     | too few locations find it down
+    sidelined   | ALERT   | one of SIDELINED_RANKS | it is unsteady, or waits for its recovery
+    down        | ALERT   | DOWN                   | its checks fail
     """
 
     state: TaskState
     reason: Reason = NOT_CHECKED
-    stale: bool = False
-    lines: ByLine[Verdict] = ()
-    unsteady: bool = False
-    rank_while_out: Rank = Rank.DOWN
+    _: KW_ONLY
+
+    # Only for a task that is up
     rank_as_replacement: Rank = Rank.UP
+    """If it has failed lately: sidelined servers up to this rank are doing no worse, and so keep their users."""
+
+    # Only for a task that is sidelined or down
+    rank_while_out: Rank = Rank.DOWN
+    unsteady: bool = False
+    """Whether it is sidelined because many of its checks fail."""
+
+    # For any task
+    stale: bool = False
+    """Whether none of the locations that made the verdict still checks."""
+    lines: ByLine[Verdict] = ()
+    """The verdict of the locations on each line; empty if all lines have the same `rank`."""
     responding: Verdict | None = None
     """The verdict if any HTTP response passed; see `health.responding`. None if no check has failed with one."""
 
