@@ -39,6 +39,7 @@ from trunkline.runtime.memory import ignore_present_objects
 from trunkline.snapshot.advance import advance
 from trunkline.snapshot.compile import steered_key
 from trunkline.snapshot.state import EngineState
+from trunkline.snapshot.step import Inputs
 
 MAX_SECONDS = 10.0
 MAX_SECONDS_WITH_SPILL_OVER = 30.0
@@ -113,7 +114,7 @@ def healthy(config: Config, table: LineTable, demand: Demand = NO_DEMAND) -> Pre
     reason = Reason("connected", milliseconds=1)
     tasks = [Task(site, "web", 80) for site in SITES]
     health.add_reports((Report(task, location, TaskState.OK, reason, 0, 1) for task in tasks for location in SITES), 0)
-    state = advance(EngineState.empty(table), config=config, verdicts=health.verdicts, demand=demand).state
+    state = advance(EngineState.empty(table), Inputs(config=config, verdicts=health.verdicts, demand=demand)).state
     return Present(state, health, SITES[0])
 
 

@@ -24,6 +24,7 @@ from trunkline.node.events.status_tracker import StatusTracker
 from trunkline.reasons.reason import text
 from trunkline.snapshot.advance import advance, advance_health
 from trunkline.snapshot.state import EngineState
+from trunkline.snapshot.step import Inputs
 
 LOCATIONS = ("mobile", "telecom", "unicom")
 INTERVAL = 5
@@ -67,7 +68,7 @@ class EditedSite:
         self.config = self.config.changed(written, sorted(deleted), self.config.revision + 1)
         removed, _ = self._health.expect(expected_of(self.config, "node"), self.now)
         self._tallies = {key: tally for key, tally in self._tallies.items() if key[0] not in removed}
-        self._publish(advance(self._state, config=self.config, verdicts=dict(self._health.verdicts)))
+        self._publish(advance(self._state, Inputs(config=self.config, verdicts=dict(self._health.verdicts))))
 
     def run(self, seconds):
         for _ in range(seconds):

@@ -12,6 +12,7 @@ from trunkline.lines.table_diff import diff_tables
 from trunkline.results.line_table import TableImpact
 from trunkline.snapshot.advance import advance
 from trunkline.snapshot.state import EngineState
+from trunkline.snapshot.step import Inputs
 
 NOW = {"10.0.0.0/8": ["telecom"], "11.0.0.0/8": ["unicom"], "2600::/16": ["telecom"]}
 
@@ -36,7 +37,7 @@ def moved(after: Mapping[str, Sequence[str]], *documents: Document) -> TableImpa
     config = given.config(*POOLS, *documents)
     before = table(NOW)
     now = table({**NOW, **after})
-    answered = advance(EngineState.empty(now), config=config).state
+    answered = advance(EngineState.empty(now), Inputs(config=config)).state
     return impact_on_answers(diff_tables(before, now), answered)
 
 

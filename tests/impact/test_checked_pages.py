@@ -15,6 +15,7 @@ from trunkline.node.problem_list import ProblemLister, ProblemSources
 from trunkline.reasons.reason import Reason
 from trunkline.results.checks import TaskState
 from trunkline.snapshot.advance import advance
+from trunkline.snapshot.step import Inputs
 
 BAD_GATEWAY = Reason("http_status", status=502, threshold=500)
 NOTE = "the checks ask only for www.example.com/health, so the other names are not known to be down"
@@ -41,7 +42,7 @@ def test_the_problem_and_the_alert_name_a_shared_page_that_fails_everywhere(
     )
     verdicts = given.verdicts(config)
     failing = {task: Verdict(TaskState.ALERT, cause) for task in verdicts if task.address in down}
-    state = advance(given.state(given.config()), config=config, verdicts={**verdicts, **failing}).state
+    state = advance(given.state(given.config()), Inputs(config=config, verdicts={**verdicts, **failing})).state
     (problem,) = ProblemLister().list(ProblemSources(state, config, None, (), (), {})).problems
     assert (NOTE in problem.summary) == is_noted
 

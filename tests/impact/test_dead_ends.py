@@ -16,6 +16,7 @@ from trunkline.impact.changes.dead_ends import DeadEnds, causes, find_dead_ends
 from trunkline.impact.problems.incidents import find_incidents
 from trunkline.snapshot.advance import advance
 from trunkline.snapshot.compile import Compiler
+from trunkline.snapshot.step import Inputs
 
 KEY = "gtm.example.com/A"
 TARGET = "edge.example.com"
@@ -87,7 +88,7 @@ def test_users_leave_a_dead_target_until_its_name_has_a_record() -> None:
     repaired = pointing(names, home(records("edge", "A", "192.0.2.1")))
     answers = state(repaired)
     for documents, target in [(dead, "cdn.example.net"), (repaired, TARGET)]:
-        answers = advance(answers, config=documents).state
+        answers = advance(answers, Inputs(config=documents)).state
         assert [choice.endpoints for choice in answers.compiled.choices[KEY].values()] == [(target,)]
         assert answers.current.addresses["edge"].available is (target == TARGET)
         assert find_dead_ends(answers.compiled, answers.availability) == DeadEnds()

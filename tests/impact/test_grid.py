@@ -22,6 +22,7 @@ from trunkline.results.problem_kinds import NOTICE, rank
 from trunkline.results.problems import Grid, ListedProblem
 from trunkline.snapshot.advance import advance
 from trunkline.snapshot.state import EngineState
+from trunkline.snapshot.step import Inputs
 
 CARRIERS = ("mobile", "telecom", "unicom")
 UP = Verdict(TaskState.OK, text("passed"))
@@ -58,7 +59,7 @@ def verdict(cut: Collection[str]) -> Verdict:
 
 def state_with(config: Config, cut: Paths) -> EngineState:
     verdicts: dict[Task, Verdict] = {task: verdict(cut.get(task.address, ())) for task in given.verdicts(config)}
-    return advance(EngineState.empty(given.carriers()), config=config, verdicts=verdicts).state
+    return advance(EngineState.empty(given.carriers()), Inputs(config=config, verdicts=verdicts)).state
 
 
 def problems(state: EngineState, incidents: Mapping[str, str]) -> list[ListedProblem]:

@@ -15,6 +15,7 @@ from trunkline.impact.problems.incidents import EffectFinder
 from trunkline.impact.weak_points.layouts import Groups
 from trunkline.snapshot.advance import advance
 from trunkline.snapshot.compile import Choices
+from trunkline.snapshot.step import Inputs
 from trunkline.snapshot.views import view_of
 
 SEEDS = range(40)
@@ -44,7 +45,7 @@ def test_a_trial_of_a_layout_has_the_choices_of_the_real_failure() -> None:
             groups.add(config.access_domains[key])
             group = groups.by_key[key]
             for name in sorted(monitored(config, group.addresses)):
-                failed = advance(state, verdicts=given.verdicts(config, {*down, name}), changed=[name]).state
+                failed = advance(state, Inputs(verdicts=given.verdicts(config, {*down, name}), changed=[name])).state
                 trial = group.layout.trial({group.positions[name]: failed.availability.addresses[name]})
                 assert by_client(trial.choices) == by_client(failed.compiled.choices[key]), (seed, key, name)
                 changed_count += by_client(trial.choices) != by_client(state.compiled.choices[key])
@@ -58,7 +59,7 @@ def test_the_usual_choices_of_an_incident_are_those_after_the_recovery() -> None
         config = situation.config
         config = config.changed((), [(ActiveMember.kind, name) for name in config.active_members], config.revision)
         state = given.state(config, monitored(config, situation.down))
-        recovered = advance(state, verdicts=given.verdicts(config), changed=config.addresses).state
+        recovered = advance(state, Inputs(verdicts=given.verdicts(config), changed=config.addresses)).state
         old = state.availability.addresses
         down = [name for name, status in recovered.availability.addresses.items() if not status.steers_as(old[name])]
         usual = EffectFinder(state.compiled, state.availability, down).usual_choices(config.access_domains.keys())
@@ -73,7 +74,7 @@ def test_the_usual_choices_have_the_shares_of_spill_over_after_the_recovery(mobi
     setup = Sites.of(sites({"mobile": 200, "telecom": 160, "unicom": 400}), carrier_domain())
     demand = Demand(setup.rates({KEY: {"mobile": mobile_rate, "telecom": 100, "unicom": 100}}))
     state = given.state(setup.config, ["mobile"], demand)
-    recovered = advance(state, verdicts=given.verdicts(setup.config), changed=["mobile"]).state
+    recovered = advance(state, Inputs(verdicts=given.verdicts(setup.config), changed=["mobile"])).state
     usual = EffectFinder(state.compiled, state.availability, ["mobile"]).usual_choices({KEY})
     assert by_client(usual[KEY]) == by_client(recovered.compiled.choices[KEY]) != by_client(state.compiled.choices[KEY])
     assert bool(recovered.compiled.spill.spilling) == (mobile_rate == 300)

@@ -15,6 +15,7 @@ from trunkline.documents.settings import Brake, Settings
 from trunkline.snapshot.advance import advance, advance_health
 from trunkline.snapshot.changes import answer_changes
 from trunkline.snapshot.state import EngineState
+from trunkline.snapshot.step import Inputs
 
 ONE = "one.example.com/A"
 LEFT, RIGHT = ("192.0.2.1",), ("192.0.2.2",)
@@ -48,21 +49,21 @@ def test_any_series_of_steps_gives_the_answers_of_a_new_compilation() -> None:
             down ^= changed
             verdicts = given.verdicts(config, down)
             new_table = chance.choice([None, *TABLES])
-            step = advance(state, config=config, verdicts=verdicts, changed=changed, table=new_table)
+            step = advance(state, Inputs(config=config, verdicts=verdicts, changed=changed, table=new_table))
             state = step.state
-            expected = advance(EngineState.empty(state.table), config=config, verdicts=verdicts).state
+            expected = advance(EngineState.empty(state.table), Inputs(config=config, verdicts=verdicts)).state
             assert state.compiled.snapshot.steered == expected.compiled.snapshot.steered, seed
             for key in step.before.compiled.choices.keys() - step.keys:
                 assert state.compiled.choices[key] is step.before.compiled.choices[key], seed
 
 
 def test_an_undecided_verdict_changes_no_answer_until_the_brake_has_judged_it() -> None:
-    state = advance(given.state(WITH_BRAKE), verdicts=LEFT_DOWN, undecided=["left"]).state
-    state = advance(state, table=TABLES[1]).state
+    state = advance(given.state(WITH_BRAKE), Inputs(verdicts=LEFT_DOWN, undecided=["left"])).state
+    state = advance(state, Inputs(table=TABLES[1])).state
     assert (answer(state), state.held) == (LEFT, None)
     state = left_fails(state)
     assert (answer(state), [*state.held.statuses], state.undecided) == (LEFT, ["left"], frozenset())
-    assert answer(advance(state, release=True).state) == RIGHT
+    assert answer(advance(state, Inputs(), release=True).state) == RIGHT
 
 
 def test_a_release_that_has_passed_a_held_rollout_releases_no_later_change() -> None:
@@ -71,15 +72,15 @@ def test_a_release_that_has_passed_a_held_rollout_releases_no_later_change() -> 
     key = release.kind, release.key
     released = WITH_BRAKE.changed([release], (), WITH_BRAKE.revision, written={key: 5})
     state = left_fails(given.state(released))
-    state = advance(state, config=released.changed([given.address("other")], (), released.revision)).state
+    state = advance(state, Inputs(config=released.changed([given.address("other")], (), released.revision))).state
     assert answer(state) == LEFT
     released_again = state.config.changed([BrakeRelease(at=2.0)], (), released.revision, written={key: 6})
-    assert answer(advance(state, config=released_again).state) == RIGHT
+    assert answer(advance(state, Inputs(config=released_again)).state) == RIGHT
 
 
 def test_a_step_has_the_changed_answers() -> None:
     state = given.state(WITH_BRAKE)
-    step = advance(state, verdicts=LEFT_DOWN, changed=["left"])
+    step = advance(state, Inputs(verdicts=LEFT_DOWN, changed=["left"]))
     assert [(change.access_domain, change.before, change.after) for change in step.changes.changes] == [
         (ONE, LEFT, RIGHT)
     ]
@@ -95,11 +96,11 @@ def test_a_region_that_only_follows_the_location_of_a_carrier_is_not_logged() ->
     )
     regions = table({"10.1.0.0/16": ["mobile", "cn_region_beijing"], "10.2.0.0/16": ["cn_region_beijing"]})
     verdicts = dict(given.verdicts(config))
-    state = advance(EngineState.empty(regions), config=config, verdicts=verdicts).state
+    state = advance(EngineState.empty(regions), Inputs(config=config, verdicts=verdicts)).state
     (task,) = [task for task in verdicts if task.address == "left"]
     down = LEFT_DOWN[task]
     verdicts[task] = replace(verdicts[task], lines=(("mobile", down), ("cn_region_huabei", down)))
-    step = advance(state, verdicts=verdicts, changed=["left"])
+    step = advance(state, Inputs(verdicts=verdicts, changed=["left"]))
     all_changes = answer_changes(state.compilation, step.state.compilation, [ONE])
     assert {change.line for change in all_changes} == {"mobile", "cn_region_huabei"}
     assert {change.line for change in step.changes.changes} == {"mobile"}

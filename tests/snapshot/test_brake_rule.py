@@ -22,7 +22,9 @@ from trunkline.impact.problems.server_problems import server_problems
 from trunkline.lines.catalogue import DEFAULT, canonical
 from trunkline.node.disk.saved_state import SavedState, rows_of, state_of
 from trunkline.snapshot.advance import advance, advance_health
+from trunkline.snapshot.braking import with_moves_noted
 from trunkline.snapshot.state import EngineState
+from trunkline.snapshot.step import Inputs
 from trunkline.snapshot.views import view_of
 
 CARRIERS = ("mobile", "telecom", "unicom")
@@ -61,7 +63,8 @@ class World:
 
     def change(self, put=(), deleted=()) -> None:
         config = self.state.config.changed(put, deleted, self.state.config.revision + 1)
-        self.state = advance(self.state, config=config, verdicts=self.verdicts(), monotonic=self.now).state
+        step = advance(self.state, Inputs(config=config, verdicts=self.verdicts()))
+        self.state = with_moves_noted(step, self.now).state
         self.judge()
 
     def restarted(self) -> EngineState:
@@ -69,7 +72,8 @@ class World:
         empty = replace(EngineState.empty(self.state.table), held=state_of(rows).held)
         demand = self.state.compiled.demand
         config = self.state.config
-        return advance(empty, config=config, verdicts=self.verdicts(), demand=demand, anew=True, monotonic=0.0).state
+        step = advance(empty, Inputs(config=config, verdicts=self.verdicts(), demand=demand), anew=True)
+        return with_moves_noted(step, 0.0).state
 
     def gets(self, name: str) -> set[str]:
         (choice,) = self.state.compiled.choices[f"{name}.example.com/A"].values()
@@ -181,7 +185,7 @@ def test_a_hold_that_an_earlier_release_saved_continues() -> None:
     world.fail("b")
     held = replace(world.state.held, answers={}, per_cent=None)
     empty = replace(EngineState.empty(world.state.table), held=held, availability=up, undecided=frozenset("b"))
-    world.state = advance(empty, config=world.state.config, verdicts=world.verdicts(), anew=True).state
+    world.state = advance(empty, Inputs(config=world.state.config, verdicts=world.verdicts()), anew=True).state
     world.judge()
     assert (world.gets("shop"), world.gets("blog"), [*world.state.held.statuses]) == ({"c"}, {"b"}, ["b"])
 
@@ -221,7 +225,9 @@ def take_step(world: World, kind: str, chance: Random) -> None:
         world.change([BrakeRelease(at=world.now)])
     elif kind == "demand" and config.settings.spill_over:
         rates = {"www.example.com/A": {line: chance.choice([10, 100, 250]) for line in CARRIERS}}
-        world.state = advance(world.state, demand=Demand(Sites(config, world.state.compiler).rates(rates))).state
+        world.state = advance(
+            world.state, Inputs(demand=Demand(Sites(config, world.state.compiler).rates(rates)))
+        ).state
         world.judge()
     elif kind == "waiting":
         world.now += 2 * WINDOW
@@ -247,7 +253,7 @@ def test_the_rule_holds_in_any_series_of_steps(by_line: bool, spill_over: bool) 
             after = world.state
             old = by_client(before)
             new = by_client(after)
-            free = by_client(advance(after, release=True).state)
+            free = by_client(advance(after, Inputs(), release=True).state)
             if kind == "waiting" and not after.held:
                 window_start = new
             critical = {name for row in world.problems() if row.severity == "critical" for name in row.addresses}

@@ -19,6 +19,7 @@ from trunkline.reasons.reason import Reason, text
 from trunkline.results.checks import TaskState
 from trunkline.snapshot.advance import advance, advance_health
 from trunkline.snapshot.state import EngineState
+from trunkline.snapshot.step import Inputs
 from trunkline.snapshot.views import view_of
 from trunkline.steering.flatten import flatten, resolved_hosts
 
@@ -52,7 +53,9 @@ class Site:
         self.now = 1000.0
         self.health = HealthState()
         self.health.expect(expected_of(self.config, "here", resolutions=resolutions), self.now)
-        self.state = advance(EngineState.empty(given.carriers()), config=self.config, resolutions=resolutions).state
+        self.state = advance(
+            EngineState.empty(given.carriers()), Inputs(config=self.config, resolutions=resolutions)
+        ).state
 
     def check(self, usual, **by_location):
         """Each argument has the results of the three servers. Returns the servers that each carrier then gets."""

@@ -37,6 +37,7 @@ from trunkline.reasons.reason import text
 from trunkline.results.checks import TaskState
 from trunkline.snapshot.advance import advance
 from trunkline.snapshot.state import EngineState
+from trunkline.snapshot.step import Inputs
 from trunkline.steering.choice import Choice
 from trunkline.steering.choose import choose
 
@@ -152,7 +153,9 @@ def availability(config: Config, down: Iterable[str] = ()) -> Availability:
 
 def state(config: Config, down: Iterable[str] = (), demand: Demand | None = None) -> EngineState:
     """The answers with the line table `carriers`, when these monitored addresses fail their checks."""
-    return advance(EngineState.empty(carriers()), config=config, verdicts=verdicts(config, down), demand=demand).state
+    return advance(
+        EngineState.empty(carriers()), Inputs(config=config, verdicts=verdicts(config, down), demand=demand)
+    ).state
 
 
 def present(config: Config, down: Iterable[str] = ()) -> Present:

@@ -30,6 +30,7 @@ from trunkline.results.weak_points import FAILURE_KINDS, Failure
 from trunkline.snapshot.advance import advance
 from trunkline.snapshot.compile import steered_key
 from trunkline.snapshot.state import EngineState
+from trunkline.snapshot.step import Inputs
 
 TABLE = given.carriers()
 
@@ -68,11 +69,11 @@ def random_search(chance: Random, *, spill_over: bool) -> tuple[Search, Present]
     health.add_reports(
         [Report(task, place, chance.choice(states), text("seen"), 0, 9) for task in expected for place in CARRIERS], 0
     )
-    state = advance(EngineState.empty(TABLE), config=config, verdicts=health.verdicts).state
+    state = advance(EngineState.empty(TABLE), Inputs(config=config, verdicts=health.verdicts)).state
     compiled = state.compiled
     lines = {key: compiled.snapshot.steered[steered_key(key)].plan.lines for key in compiled.choices}
     rates = {(key, lines[key]): [chance.randint(0, 9) for _ in lines[key]] for key in lines}
-    state = advance(state, demand=Demand(rates)).state
+    state = advance(state, Inputs(demand=Demand(rates))).state
     local = Counted(1.0, {key: [chance.randint(0, rate) for rate in by_line] for key, by_line in rates.items()}, 0)
     sources = chance.choice([None, Sources(local, ("here", "there"), ())])
     present = Present(state, health, CARRIERS[0], counted=Counted(1.0, rates, 0, sources))

@@ -26,6 +26,7 @@ from trunkline.impact.weak_points.search import Search
 from trunkline.node.loops.loop import Now
 from trunkline.node.node import Node
 from trunkline.snapshot.advance import advance
+from trunkline.snapshot.step import Inputs
 
 pytestmark = pytest.mark.anyio
 
@@ -88,7 +89,7 @@ def test_a_flattened_host_takes_the_excess_only_if_it_has_records(ips: tuple[str
     servers = server("main"), server("standby", capacity=50), given.address("cdn", "cdn.example.net", flatten=True)
     config = given.config(COMMON, servers, name_with("www", ["main"], ["standby", "cdn"], spill_over=True))
     resolutions = Resolutions({Host("cdn.example.net", "A"): Resolution((("default", HostResult(ips, 60)),))})
-    state = advance(given.state(config), resolutions=resolutions).state
+    state = advance(given.state(config), Inputs(resolutions=resolutions)).state
     search = Search(Present(state, HealthState(), "here", counted=Counted(60, {(KEY, ("default",)): (6000,)}, 0)))
     list(search.steps([KEY], ["server"]))
     assert [load.name for finding in search.findings for load in finding.loads] == overloaded

@@ -23,6 +23,7 @@ from trunkline.node.loops.stated_loads import StatedLoads
 from trunkline.node.node import Node
 from trunkline.results.traffic import Load, Rates
 from trunkline.snapshot.advance import advance
+from trunkline.snapshot.step import Inputs
 
 pytestmark = pytest.mark.anyio
 
@@ -95,7 +96,7 @@ def test_a_capacity_is_learned_only_from_telling_figures(
     queries: int, used: float, agreed: dict[str, float], missing: tuple[str, ...], capacity: float | None
 ) -> None:
     config = given.config(given.zone(), WEB, server("a"), name_with("www", "a"))
-    state = advance(given.state(config), demand=Demand(capacities=agreed)).state
+    state = advance(given.state(config), Inputs(demand=Demand(capacities=agreed))).state
     local = Counted(60, {("www.example.com/A", ("default",)): (queries,)}, 0)
     counted = local._replace(sources=Sources(local, ("here",), missing))
     assert learned_capacities(state, counted, {"a": used}).get("a") == capacity

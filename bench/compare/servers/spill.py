@@ -20,6 +20,7 @@ from trunkline.snapshot.advance import advance
 from trunkline.snapshot.compile import steered_key
 from trunkline.snapshot.format import encode, whole
 from trunkline.snapshot.state import EngineState
+from trunkline.snapshot.step import Inputs
 
 CAPACITY = 1_000_000
 """Queries per second of each line's address. The load generator sends fewer."""
@@ -66,13 +67,13 @@ class SpillEngine(Server):
     def prepare(self) -> None:
         """Compiles the snapshot."""
         config = Config.of(written.document for sections in self._node.documents() for written in read_data(sections))
-        state = advance(EngineState.empty(self._table), config=config).state
+        state = advance(EngineState.empty(self._table), Inputs(config=config)).state
         rate_of_line = {line: CAPACITY * (1.5 if line in self._full_lines else 0.1) for line in LINES}
         rates = {}
         for key in config.access_domains:
             lines = state.compiled.snapshot.steered[steered_key(key)].plan.lines
             rates[key, lines] = [rate_of_line[line] for line in lines]
-        compiled = advance(state, demand=Demand(rates)).state.compiled
+        compiled = advance(state, Inputs(demand=Demand(rates))).state.compiled
         self.snapshot.write_bytes(encode(whole(compiled.snapshot)))
 
     def command(self) -> list[str]:

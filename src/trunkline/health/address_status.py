@@ -22,8 +22,6 @@ from trunkline.results.checks import TaskState
 
 Verdicts = Mapping[Task, Verdict]
 
-NO_VERDICTS: Verdicts = {}
-
 NOT_MONITORED = Reason("not_monitored")
 
 UNMONITORED_ADDRESS = Status(Health.OK_NO_MONITOR, True, NOT_MONITORED)

@@ -12,9 +12,11 @@ from trunkline.impact.assumed_checks import Cut
 from trunkline.impact.load.loads import changed_loads
 from trunkline.impact.present import Present
 from trunkline.results.diagnostics import Fallback, LostLine, Simulation
-from trunkline.snapshot.advance import advance, brake_refusal, settle
+from trunkline.snapshot.advance import advance, settle
+from trunkline.snapshot.braking import brake_refusal
 from trunkline.snapshot.changes import answer_changes
 from trunkline.snapshot.compile import Compiled
+from trunkline.snapshot.step import Inputs
 from trunkline.snapshot.views import view_of
 from trunkline.steering.choice import FALLBACK_RULES, FALLBACK_TO_OTHER_LINES
 from trunkline.steering.ranking import Ranker, ranked_lists
@@ -43,13 +45,14 @@ def simulate_failures(
         verdicts.update(present.checks.failed(name))
     for cut in cuts.values():
         verdicts.update(cut.verdicts)
-    step = advance(before, verdicts=verdicts, changed=[*monitored_names, *cuts], release=True)
+    step = advance(before, Inputs(verdicts=verdicts, changed=[*monitored_names, *cuts]), release=True)
     refusal = brake_refusal(step, present.monotonic)
     keys = set(step.keys)
     availability = step.state.availability
     rankings = _new_rankings(replace(ranker, availability=availability), cuts) if ranker else {}
     if any(rankings.values()):
-        step = advance(step.state, config=config.changed(chain.from_iterable(rankings.values()), (), config.revision))
+        reranked = config.changed(chain.from_iterable(rankings.values()), (), config.revision)
+        step = advance(step.state, Inputs(config=reranked))
         keys.update(step.keys)
     step = settle(replace(step, keys=keys))
     keys.update(step.keys)

@@ -23,13 +23,14 @@ from trunkline.node.disk.state_file import HealthChange
 from trunkline.node.engine_update import EngineUpdate
 from trunkline.runtime.threads import wait_for_operations
 from trunkline.snapshot.advance import advance, advance_health
+from trunkline.snapshot.braking import with_moves_noted
 from trunkline.snapshot.changes import FirstChanges
 from trunkline.snapshot.compile import Compiled, Compiler
 from trunkline.snapshot.format import whole
 from trunkline.snapshot.server_options import NO_IDENTITY, ServerIdentity
 from trunkline.snapshot.snapshot import difference
 from trunkline.snapshot.state import EngineState
-from trunkline.snapshot.step import Step
+from trunkline.snapshot.step import Inputs, Step
 from trunkline.steering.brake import BrakeHold
 
 MAX_COMPARED_AT_ONCE = 1000
@@ -128,16 +129,11 @@ class Publisher:
         """
 
         def publish() -> Step:
-            step = advance(
-                self.published,
-                config=config,
-                verdicts=verdicts,
-                undecided=changed,
-                resolutions=self.resolutions,
-                demand=self.demand,
-                anew=replace_all,
-                monotonic=time.monotonic(),
+            inputs = Inputs(
+                config=config, verdicts=verdicts, undecided=changed, resolutions=self.resolutions, demand=self.demand
             )
+            step = advance(self.published, inputs, anew=replace_all)
+            step = with_moves_noted(step, time.monotonic())
             return self._send(step)
 
         step = await asyncio.to_thread(publish)
@@ -159,7 +155,7 @@ class Publisher:
 
     async def publish_table(self, table: LineTable) -> None:
         """Publishes the same documents and availability with another line table."""
-        step = await asyncio.to_thread(lambda: self._send(advance(self.published, table=table)))
+        step = await asyncio.to_thread(lambda: self._send(advance(self.published, Inputs(table=table))))
         await self._adopt(step)
 
     async def publish_health(self, verdicts: Verdicts, names: Collection[str]) -> None:
@@ -172,7 +168,7 @@ class Publisher:
         """
         await self._publish_verdicts(verdicts, names)
         if self.demand is not self.compiled.demand:
-            step = await asyncio.to_thread(lambda: self._send(advance(self.published, demand=self.demand)))
+            step = await asyncio.to_thread(lambda: self._send(advance(self.published, Inputs(demand=self.demand))))
             await self._adopt(step)
 
     async def _publish_verdicts(self, verdicts: Verdicts, names: Collection[str]) -> None:

@@ -9,115 +9,82 @@ from __future__ import annotations
 from collections.abc import Collection, Iterable, Mapping
 from dataclasses import replace
 from itertools import chain
+from typing import NamedTuple
 
 from trunkline.documents.access_domain import AccessDomain
 from trunkline.documents.config import Config, Key, affected_names
 from trunkline.documents.pool import Address, Pool
-from trunkline.health.address_status import NO_VERDICTS, Verdicts
+from trunkline.health.address_status import Verdicts
 from trunkline.health.availability import Availability
-from trunkline.health.demand import Demand
 from trunkline.health.resolution import Resolutions
 from trunkline.health.status import Status
 from trunkline.lines.custom_lines import apply_custom_lines
-from trunkline.lines.table import LineTable
-from trunkline.reasons.reason import Reason
-from trunkline.snapshot.moves import Change, MoveFinder, Moves
+from trunkline.snapshot.braking import (
+    Kept,
+    held_addresses,
+    kept_by_brake,
+    moves_of,
+    refusal_of,
+    with_held_answers,
+    with_moves,
+)
+from trunkline.snapshot.compile import Compiled, Compiler
+from trunkline.snapshot.moves import Moves
 from trunkline.snapshot.state import EngineState
-from trunkline.snapshot.step import Step
-from trunkline.steering.brake import BrakeHold, HeldAnswers, holdable_statuses, refusal
+from trunkline.snapshot.step import Inputs, Step
 from trunkline.steering.memory import documents_to_store
 from trunkline.steering.sidelined import has_sidelined_server
 
 
-def advance(
-    state: EngineState,
-    *,
-    config: Config | None = None,
-    verdicts: Verdicts = NO_VERDICTS,
-    changed: Collection[str] = (),
-    undecided: Collection[str] | None = None,
-    resolutions: Resolutions | None = None,
-    demand: Demand | None = None,
-    table: LineTable | None = None,
-    release: bool = False,
-    anew: bool = False,
-    monotonic: float | None = None,
-) -> Step:
-    """The answers that follow from `state` with these inputs. An input that is left out stays as it is.
+class _Scope(NamedTuple):
+    """The configuration and resolutions after a step, and what must be determined again with them."""
 
-    Only the access domains that depend on a changed input are compiled. Answers that the brake holds stay,
-    unless `config` releases them or has no brake.
+    config: Config
+    resolutions: Resolutions
+    is_whole: bool
+    documents: Mapping[str, Mapping[str, None]]
+    """By kind, the names of the documents that have changed, or that refer to a changed one."""
+    addresses: set[str]
+    """The addresses with new verdicts or new IP addresses."""
 
-    verdicts   needed for the addresses that `changed`, `undecided`, `config` or `resolutions` affect
-    changed    the addresses with new verdicts
-    undecided  addresses with new verdicts that the brake has not judged yet; they keep their status until `changed`
-               has them
-    release    ignore what the brake holds
-    anew       compile everything, and keep no earlier answer
-    monotonic  the time; with it, the brake remembers which clients this step moves
+
+class _Answers(NamedTuple):
+    compiler: Compiler
+    compiled: Compiled
+    keys: Collection[str]
+    """The access domains that were compiled again or removed."""
+
+
+def advance(state: EngineState, inputs: Inputs, *, release: bool = False, anew: bool = False) -> Step:
+    """The answers that follow from `state` with these inputs.
+
+    Only the access domains that depend on an input are compiled, or all with `anew`. What the brake holds stays,
+    unless `release` or the configuration ends the hold. Only `advance_health` begins one.
     """
-    config = state.config if config is None else config
-    resolutions = state.current.resolutions if resolutions is None else resolutions
-    demand = state.compiled.demand if demand is None else demand
-    is_whole = anew or (config is not state.config and config.lines != state.config.lines)
-    affected = {} if is_whole or config is state.config else affected_names(state.config, config)
-    newly_resolved = config.addresses_with(resolutions.changed_since(state.current.resolutions))
-    rechecked = {*changed, *(undecided or ()), *newly_resolved}
+    scope = _scope_of(state, inputs, anew=anew)
 
-    # The statuses according to the checks
-    if is_whole:
-        current = Availability.of(config, verdicts, resolutions)
-        reevaluated = _address_and_pool_keys({Address.kind: current.addresses, Pool.kind: current.pools})
-    else:
-        reevaluated = [*_address_and_pool_keys(affected), *_status_keys(rechecked, config)]
-        current = state.current.with_resolutions(resolutions)
-        if reevaluated:
-            current = current.with_new_documents(config, verdicts, reevaluated)
+    # The statuses, according to the checks
+    current, reevaluated = _statuses(state, inputs.verdicts, scope)
 
-    # The statuses that answers use
-    held = _held_with(config, None if release else state.held)
-    still_undecided = {*state.undecided, *(undecided or ())}.difference(changed)
-    if state.held and not held:
-        still_undecided -= state.held.statuses.keys()
-    frozen = holdable_statuses(config, current, _published_statuses(state, still_undecided))
-    availability = current.with_statuses(config, frozen)
-    released = state.undecided.difference(frozen)
-    reevaluated += _status_keys(released, config)
+    # The brake, which keeps some former statuses and answers
+    kept = kept_by_brake(state, inputs, scope.config, current, release=release)
+    availability = current.with_statuses(scope.config, kept.undecided)
 
     # The answers
-    new_table = state.table if table is None else table
-    compiler = state.compiler
-    held_answers = held.answers if held else {}
-    if is_whole:
-        compiler = compiler.with_other_lines(apply_custom_lines(new_table, config.lines.values()))
-        keys = dict.fromkeys(chain(config.access_domains, state.config.access_domains))
-        compiled = compiler.compile(config, availability, demand, held_answers)
-    else:
-        keys = {**affected.get(AccessDomain.kind, {})}
-        keys |= _domains_with_other_status(rechecked | released, config, state.availability, availability)
-        if table is not None:
-            compiler = compiler.with_table(apply_custom_lines(table, config.lines.values()))
-            keys |= dict.fromkeys(config.access_domains)
-        compiled = compiler.recompile(state.compiled, config, availability, keys, demand, held_answers)
-        keys |= dict.fromkeys(chain(compiled.spill_keys, held_answers, state.compiled.held))
-    if held and (held.answers or not frozen):
-        held = _limited_to(compiled.held, held)
-    reevaluated += _status_keys(_held_addresses(state.held) ^ _held_addresses(held), config)
+    compile_answers = _all_answers if scope.is_whole else _affected_answers
+    answers = compile_answers(state, inputs, scope, availability, kept)
 
     after = EngineState(
-        table=new_table,
-        compiler=compiler,
-        compiled=compiled,
+        table=state.table if inputs.table is None else inputs.table,
+        compiler=answers.compiler,
+        compiled=answers.compiled,
         availability=availability,
         current=current,
-        held=held,
-        undecided=frozenset(frozen),
-        moves=state.moves if config.settings.brake.per_cent else Moves(),
+        held=kept.remaining_hold(answers.compiled.held),
+        undecided=frozenset(kept.undecided),
+        moves=state.moves if scope.config.settings.brake.per_cent else Moves(),
     )
-    step = Step(state, after, keys.keys(), reevaluated, is_whole)
-    if monotonic is None or state.config.settings.brake.per_cent is None or config.settings.brake.per_cent is None:
-        return step
-    return _with_moves(step, _change(step, monotonic, by_health=False))
+    return Step(state, after, answers.keys, reevaluated + _changed_by_brake(state, after), scope.is_whole)
 
 
 def advance_health(
@@ -140,22 +107,24 @@ def advance_health(
     per_cent = state.config.settings.brake.per_cent
     held = state.held
     changed = {*changed, *state.undecided} if state.undecided else changed
+    inputs = Inputs(verdicts=verdicts, changed=changed, resolutions=resolutions)
+    if per_cent is None:
+        return advance(state, inputs, release=True)
+
     if held and held.per_cent == per_cent:
-        step = advance(state, verdicts=verdicts, changed=changed, resolutions=resolutions)
+        step = advance(state, inputs)
         if not _changes_health(step):
             return step
-    step = advance(state, verdicts=verdicts, changed=changed, resolutions=resolutions, release=True)
-    if per_cent is None:
-        return step
-    change = _change(step, monotonic, by_health=True)
-    reason = held.reason if held and not held.answers else _refusal(step, change)
+
+    free_step = advance(state, inputs, release=True)
+    moves = moves_of(free_step, monotonic, by_health=True)
+    reason = held.reason if held and not held.answers else refusal_of(free_step, moves)
     if reason is None:
-        return _with_moves(step, change)
-    held = held or BrakeHold(now, reason, _newest_revision(state.config), {})
-    held = replace(held, reason=reason, answers=change.holdable, per_cent=per_cent)
-    held_step = advance(replace(state, held=held), verdicts=verdicts, changed=changed, resolutions=resolutions)
-    held_step = replace(held_step, before=state)
-    return _with_moves(held_step, _change(held_step, monotonic, by_health=True))
+        return with_moves(free_step, moves)
+
+    holding = with_held_answers(state, moves.holdable, reason, now)
+    held_step = replace(advance(holding, inputs), before=state)
+    return with_moves(held_step, moves_of(held_step, monotonic, by_health=True))
 
 
 def settle(step: Step) -> Step:
@@ -167,43 +136,64 @@ def settle(step: Step) -> Step:
         documents, _ = documents_to_store(state.config, state.availability, keys, tidy=False, held=state.compiled.held)
         if not documents:
             break
-        following = advance(state, config=state.config.changed(documents, (), state.config.revision))
+        following = advance(state, Inputs(config=state.config.changed(documents, (), state.config.revision)))
         keys = set(following.keys).difference(step.keys)
         step = Step(step.before, following.state, {*step.keys, *keys}, [*step.reevaluated, *following.reevaluated])
     return step
 
 
-def brake_refusal(step: Step, monotonic: float) -> Reason | None:
-    """Why the brake would not let health checks cause this step; None if it would."""
-    if step.before.config.settings.brake.per_cent is None:
-        return None
-    return _refusal(step, _change(step, monotonic, by_health=True))
+def _scope_of(state: EngineState, inputs: Inputs, *, anew: bool) -> _Scope:
+    config = state.config if inputs.config is None else inputs.config
+    resolutions = state.current.resolutions if inputs.resolutions is None else inputs.resolutions
+    is_whole = anew or (config is not state.config and config.lines != state.config.lines)
+    documents = {} if is_whole or config is state.config else affected_names(state.config, config)
+    newly_resolved = config.addresses_with(resolutions.changed_since(state.current.resolutions))
+    return _Scope(config, resolutions, is_whole, documents, {*inputs.changed, *inputs.undecided, *newly_resolved})
 
 
-def _refusal(step: Step, change: Change) -> Reason | None:
-    """Each line of each access domain is one answer. With health by line, the lines are those after the step."""
-    if not change.holdable_count:
-        return None
-    compiled = step.state.compiled
-    changed = max(0, change.moves.failover_count(compiled) - change.holdable_count)
-    return refusal(step.state.config.settings.brake, changed, change.holdable_count, compiled.count)
+def _statuses(state: EngineState, verdicts: Verdicts, scope: _Scope) -> tuple[Availability, list[Key]]:
+    """The status of all addresses and pools, and the keys of those that were determined again."""
+    if scope.is_whole:
+        current = Availability.of(scope.config, verdicts, scope.resolutions)
+        return current, _address_and_pool_keys({Address.kind: current.addresses, Pool.kind: current.pools})
+    keys = [*_address_and_pool_keys(scope.documents), *_status_keys(scope.addresses, scope.config)]
+    current = state.current.with_resolutions(scope.resolutions)
+    if keys:
+        current = current.with_new_documents(scope.config, verdicts, keys)
+    return current, keys
 
 
-def _change(step: Step, monotonic: float, *, by_health: bool) -> Change:
-    """The moves of a step. While the brake holds, nothing leaves its window, so that waiting ends no hold."""
-    before = step.before
-    after = step.state
-    start = monotonic - after.config.settings.brake.window
-    moves = Moves(before.held.moves).merged_until(start) if before.held else before.moves.since(start)
-    finder = MoveFinder(
-        after.compiler, before.compiled, before.availability, after.compiled, after.availability, monotonic, by_health
-    )
-    return finder.change(moves, step.keys)
+def _all_answers(state: EngineState, inputs: Inputs, scope: _Scope, availability: Availability, kept: Kept) -> _Answers:
+    config = scope.config
+    table = state.table if inputs.table is None else inputs.table
+    demand = state.compiled.demand if inputs.demand is None else inputs.demand
+    compiler = state.compiler.with_other_lines(apply_custom_lines(table, config.lines.values()))
+    compiled = compiler.compile(config, availability, demand, kept.answers)
+    keys = dict.fromkeys(chain(config.access_domains, state.config.access_domains))
+    return _Answers(compiler, compiled, keys.keys())
 
 
-def _with_moves(step: Step, change: Change) -> Step:
-    held = replace(step.state.held, moves=change.moves.by_key) if step.state.held else None
-    return replace(step, state=replace(step.state, moves=change.moves, held=held))
+def _affected_answers(
+    state: EngineState, inputs: Inputs, scope: _Scope, availability: Availability, kept: Kept
+) -> _Answers:
+    config = scope.config
+    decided = state.undecided.difference(kept.undecided)
+    keys = {**scope.documents.get(AccessDomain.kind, {})}
+    keys |= _domains_with_other_status(scope.addresses | decided, config, state.availability, availability)
+    compiler = state.compiler
+    if inputs.table is not None:
+        compiler = compiler.with_table(apply_custom_lines(inputs.table, config.lines.values()))
+        keys |= dict.fromkeys(config.access_domains)
+    compiled = compiler.recompile(state.compiled, config, availability, keys, inputs.demand, kept.answers)
+    keys |= dict.fromkeys(chain(compiled.spill_keys, kept.answers, state.compiled.held))
+    return _Answers(compiler, compiled, keys.keys())
+
+
+def _changed_by_brake(before: EngineState, after: EngineState) -> list[Key]:
+    """The addresses that the brake has judged, or has begun or ceased to hold, and their pools."""
+    decided = before.undecided - after.undecided
+    held_or_released = held_addresses(before.held) ^ held_addresses(after.held)
+    return [*_status_keys(decided, after.config), *_status_keys(held_or_released, after.config)]
 
 
 def _changes_health(step: Step) -> bool:
@@ -211,36 +201,6 @@ def _changes_health(step: Step) -> bool:
     before = step.before.availability.addresses
     after = step.state.availability.addresses
     return any(not before[name].steers_as(after[name]) for kind, name in step.reevaluated if kind == Address.kind)
-
-
-def _held_with(config: Config, held: BrakeHold | None) -> BrakeHold | None:
-    """What the brake holds with this configuration: nothing if an operator has released it, or if there is no brake."""
-    if held is None or config.settings.brake.per_cent is None or config.brake_release_revision > held.revision:
-        return None
-    return replace(held, revision=min(held.revision, _newest_revision(config)))  # a restored backup has a lower one
-
-
-def _newest_revision(config: Config) -> int:
-    """The revision after which a release counts. A release passes a staged rollout, so it may be newer than the
-    configuration that has it."""
-    return max(config.revision, config.brake_release_revision)
-
-
-def _limited_to(answers: HeldAnswers, held: BrakeHold) -> BrakeHold | None:
-    """The hold with only these answers; None if there are none."""
-    distinct = {id(choices): choices for choices in answers.values()}
-    holds = (choice.hold for choices in distinct.values() for choice in choices.values() if choice.hold)
-    statuses = {name: hold.status_of(name) for hold in holds for name in hold.servers}
-    return replace(held, statuses=statuses, answers=answers) if answers else None
-
-
-def _held_addresses(held: BrakeHold | None) -> set[str]:
-    return set(held.statuses) if held else set()
-
-
-def _published_statuses(state: EngineState, names: Iterable[str]) -> dict[str, Status]:
-    statuses = state.availability.addresses
-    return {name: statuses[name] for name in names if name in statuses}
 
 
 def _domains_with_other_status(

@@ -5,12 +5,32 @@ from __future__ import annotations
 from collections.abc import Collection
 from dataclasses import dataclass, field
 
-from trunkline.documents.config import Key
+from trunkline.documents.config import Config, Key
+from trunkline.health.address_status import Verdicts
+from trunkline.health.demand import Demand
+from trunkline.health.resolution import Resolutions
+from trunkline.lines.table import LineTable
 from trunkline.snapshot.changes import FirstChanges, first_answer_changes
 from trunkline.snapshot.state import EngineState
 
 MAX_CHANGES = 10_000
 """The maximum number of changed answers that a step lists. The others are only counted."""
+
+
+@dataclass(frozen=True, kw_only=True)
+class Inputs:
+    """What is new since the last state. An input that is left out stays as it is."""
+
+    config: Config | None = None
+    resolutions: Resolutions | None = None
+    demand: Demand | None = None
+    table: LineTable | None = None
+    verdicts: Verdicts = field(default_factory=dict)
+    """Needed for the addresses that `changed`, `undecided`, `config` or `resolutions` affect."""
+    changed: Collection[str] = ()
+    """The addresses with new verdicts."""
+    undecided: Collection[str] = ()
+    """Addresses with new verdicts that the brake has not judged yet. Each keeps its status until it is `changed`."""
 
 
 @dataclass

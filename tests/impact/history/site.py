@@ -25,6 +25,7 @@ from trunkline.reasons.reason import text
 from trunkline.results.checks import TaskState
 from trunkline.snapshot.advance import advance, advance_health
 from trunkline.snapshot.state import EngineState
+from trunkline.snapshot.step import Inputs
 
 CARRIERS = ("mobile", "telecom", "unicom")
 ORDERS = list(permutations(CARRIERS))
@@ -61,7 +62,7 @@ class Site:
         self.broken = set()
         self.queries = {}
         self.log = {}
-        self.state = advance(EngineState.empty(line_table()), config=self.config).state
+        self.state = advance(EngineState.empty(line_table()), Inputs(config=self.config)).state
         self._order = order
         self._reports = {}
         self._verdicts = {}
@@ -93,7 +94,7 @@ class Site:
 
     def apply(self, *documents):
         self.config = self.config.changed(documents, (), self.config.revision + 1)
-        self.state = advance(self.state, config=self.config, verdicts=self._verdicts).state
+        self.state = advance(self.state, Inputs(config=self.config, verdicts=self._verdicts)).state
         self._publish()
 
     def run(self, seconds):

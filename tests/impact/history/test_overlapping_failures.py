@@ -29,6 +29,7 @@ from trunkline.reasons.reason import text
 from trunkline.results.incidents import Bounds
 from trunkline.snapshot.advance import advance
 from trunkline.snapshot.state import EngineState
+from trunkline.snapshot.step import Inputs
 
 API = "api.example.com"
 UNUSED_PATH = ("mobile", "telecom")
@@ -176,7 +177,7 @@ def test_an_outage_of_many_names_continues_from_the_start_of_the_next_process() 
 def test_a_part_of_a_carrier_is_reported_as_some_of_its_users() -> None:
     config = given.config(given.address("a"), given.pool("P", ["a"]), given.domain(NAME, ["P"]))
     areas = table({"10.1.0.0/16": ["cn_mobile_beijing"], "10.2.0.0/16": ["cn_mobile_guangdong"]})
-    state = advance(EngineState.empty(areas), config=config).state
+    state = advance(EngineState.empty(areas), Inputs(config=config)).state
     up = Status(Health.OK, True, text("connected"))
     down = Status(Health.EXCEPTIONAL, False, text("refused"))
     split = replace(up, lines=(("cn_mobile_huabei", down), ("default", up)))

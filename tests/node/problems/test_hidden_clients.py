@@ -16,13 +16,14 @@ from trunkline.node.loops.hidden_clients import ROUND_TIMEOUT, HiddenClientWatch
 from trunkline.node.loops.loop import Now
 from trunkline.snapshot.advance import advance
 from trunkline.snapshot.state import EngineState
+from trunkline.snapshot.step import Inputs
 
 GATEWAY = "172.17.0.1"
 RESOLVER = "198.51.100.1"
 PLAIN = "plain.example.com"
 OFFICE = CustomLine(name="office", networks=("192.168.0.0/16",))
 CONFIG = given.config(given.zone(), given.monitor(), ADDRESSES, BY_CARRIER, OFFICE, given.domain(PLAIN, ["Global"]))
-STATE = advance(EngineState.empty(separate_private(given.carriers())), config=CONFIG).state
+STATE = advance(EngineState.empty(separate_private(given.carriers())), Inputs(config=CONFIG)).state
 
 
 def queries(count: int, *senders: str, subnet: str | None = None, name: str = GTM) -> list[Sample]:

@@ -26,6 +26,7 @@ from trunkline.snapshot.advance import advance
 from trunkline.snapshot.format import whole
 from trunkline.snapshot.snapshot import difference
 from trunkline.snapshot.state import EngineState
+from trunkline.snapshot.step import Inputs
 
 GTM = "gtm.example.com"
 KEY = f"{GTM}/A"
@@ -55,7 +56,7 @@ class Metered:
 
     def publish(self, *, is_noted: bool = True, **changes: Any) -> None:
         before = self.state
-        self.state = advance(before, **changes).state
+        self.state = advance(before, Inputs(**changes)).state
         self.engine.publish(difference(before.compiled.snapshot, self.state.compiled.snapshot))
         if is_noted:
             self.meter.note_published(self.state)
@@ -129,7 +130,7 @@ def test_a_forecast_has_the_total_of_a_server_and_only_its_fullest_address(node:
     node.put(given.address("b", second.endpoint, server="big", capacity=10))
     node.put(weighted(sticky=False, a=1, b=1, c=1), given.domain(GTM, ["P"]))
     answers = node.period(10, {MOBILE: 30})
-    after = advance(node.state, config=node.state.config.changed([given.override("c", "drain")], (), 99)).state
+    after = advance(node.state, Inputs(config=node.state.config.changed([given.override("c", "drain")], (), 99))).state
     loads = changed_loads(node.meter.read(), node.state, after, {})
     (total,) = loads.servers
     assert (total.name, total.now) == ("big", pytest.approx(answers["a"] + answers["b"]))
@@ -143,7 +144,7 @@ def test_a_forecast_starts_from_the_counted_loads(node: Metered) -> None:
     (idle,) = {"a", "b"} - {busy}
 
     def forecast(document: Document) -> dict[str, tuple[float, float | None]]:
-        after = advance(node.state, config=node.state.config.changed([document], (), 99)).state
+        after = advance(node.state, Inputs(config=node.state.config.changed([document], (), 99))).state
         loads = changed_loads(node.meter.read(), node.state, after, {})
         return {load.name: (load.now, load.then) for load in loads.addresses}
 

@@ -21,6 +21,7 @@ from trunkline.node.loops.spill_over import DemandSteps, MissingDemandWatch
 from trunkline.node.traffic.agreed_demand import Agreement
 from trunkline.snapshot.advance import advance
 from trunkline.snapshot.state import EngineState
+from trunkline.snapshot.step import Inputs
 
 pytestmark = pytest.mark.anyio
 
@@ -43,7 +44,7 @@ class Decider(FirstNode):
         self.config = given.config(addresses, given.pool("P", "ab", policy="sequence"), domain)
 
     def published(self) -> EngineState:
-        return advance(self._state, config=self.config, demand=self.agreement.newest.demand).state
+        return advance(self._state, Inputs(config=self.config, demand=self.agreement.newest.demand)).state
 
     async def run(self, seconds: int, rate: float = 10, senders: tuple[str, ...] = ("ns2", "ns3")) -> float:
         """Lets time pass while each node gets `rate` queries per second. Returns the agreed demand."""

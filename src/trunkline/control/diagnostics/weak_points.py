@@ -17,6 +17,7 @@ from trunkline.reasons.reason import Reason
 from trunkline.results.weak_points import DEFAULT_ROWS, FAILURE_KINDS, FailureKind, WeakPoints
 from trunkline.runtime.threads import is_set_within
 from trunkline.snapshot.advance import advance
+from trunkline.snapshot.step import Inputs
 
 SEARCH_TIMEOUT = 60.0
 """Seconds after which a search ends with what it has found. A search also waits this long for an earlier one."""
@@ -72,6 +73,6 @@ async def find_weak_points(
 async def _new_search(node: Node) -> Search:
     present = await read_present(node)
     if present.state.held:  # `simulate` includes what the brake holds, too
-        released = await asyncio.to_thread(advance, present.state, release=True)
+        released = await asyncio.to_thread(advance, present.state, Inputs(), release=True)
         present = replace(present, state=released.state)
     return Search(present)

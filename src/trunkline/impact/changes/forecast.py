@@ -17,9 +17,10 @@ from trunkline.impact.changes.ttl_effect import TtlEffect
 from trunkline.impact.present import Present
 from trunkline.results.answers import AnswerChange
 from trunkline.snapshot.advance import advance, advance_health, settle
+from trunkline.snapshot.braking import with_moves_noted
 from trunkline.snapshot.changes import answer_changes
 from trunkline.snapshot.compile import Compiled
-from trunkline.snapshot.step import Step
+from trunkline.snapshot.step import Inputs, Step
 
 
 class Transition(NamedTuple):
@@ -51,7 +52,8 @@ class Transition(NamedTuple):
         if not unconfirmed:
             return (), self.after.state.compiled
         confirmed = {task: verdict for task, verdict in health.verdicts.items() if task not in unconfirmed}
-        step = settle(advance(self.after.state, verdicts=confirmed, changed={task.address for task in unconfirmed}))
+        inputs = Inputs(verdicts=confirmed, changed={task.address for task in unconfirmed})
+        step = settle(advance(self.after.state, inputs))
         return answer_changes(step.before.compilation, step.state.compilation, step.keys), step.state.compiled
 
 
@@ -95,15 +97,9 @@ def _publish(present: Present, config: Config) -> Transition:
     _, rejudged = health.expect(expected, present.now)
     rejudged |= before.undecided
     demand = TtlEffect.of(before, config).on_demand(_demand_for(present, config))
-    step = advance(
-        before,
-        config=config,
-        verdicts=health.verdicts,
-        undecided=rejudged,
-        resolutions=resolutions,
-        demand=demand,
-        monotonic=present.monotonic,
-    )
+    inputs = Inputs(config=config, verdicts=health.verdicts, undecided=rejudged, resolutions=resolutions, demand=demand)
+    step = advance(before, inputs)
+    step = with_moves_noted(step, present.monotonic)
     keys = step.keys
     if rejudged or step.state.held:
         step = advance_health(step.state, health.verdicts, rejudged, now=present.now, monotonic=present.monotonic)

@@ -14,6 +14,7 @@ from trunkline.impact.problems.incidents import widest_lines
 from trunkline.reasons.reason import Reason
 from trunkline.snapshot.advance import advance, settle
 from trunkline.snapshot.state import EngineState
+from trunkline.snapshot.step import Inputs
 
 
 def outage_while_drained(state: EngineState, addresses: Iterable[str]) -> Reason | None:
@@ -22,7 +23,7 @@ def outage_while_drained(state: EngineState, addresses: Iterable[str]) -> Reason
     config = state.config
     drains = [Override(name=name, state="drain", reason="planned") for name in addresses if name in config.addresses]
     # Neither the checks of a drained address nor the shares of spill-over decide whether clients have a server.
-    step = settle(advance(state, config=config.changed(drains, (), config.revision), demand=NO_DEMAND))
+    step = settle(advance(state, Inputs(config=config.changed(drains, (), config.revision), demand=NO_DEMAND)))
     all_losses = find_losses(state, step.state, step.keys).by_key
     losses = {key: loss for key, loss in all_losses.items() if loss.service >= Service.NO_SERVER}
     if not losses:

@@ -33,7 +33,7 @@ from trunkline.reasons.reason import Reason
 from trunkline.results.checks import TaskState
 from trunkline.snapshot.advance import advance, settle
 from trunkline.snapshot.state import EngineState
-from trunkline.snapshot.step import Step
+from trunkline.snapshot.step import Inputs, Step
 
 MAX_ORIGINS = 3
 """With how many of the present servers a page is compared."""
@@ -125,7 +125,7 @@ class Comparison:
         changed = [name for name in self._tried_addresses if name in failing or not _is_in_service(name, after.state)]
         if not changed:
             return Step(after.state, after.state, keys=(), reevaluated=())
-        return settle(advance(after.state, verdicts=after.health.verdicts | verdicts, changed=changed))
+        return settle(advance(after.state, Inputs(verdicts=after.health.verdicts | verdicts, changed=changed)))
 
     def _moves_to(self, state: EngineState, queries: Iterable[str]) -> Collection[Move]:
         return dict.fromkeys(find_moves(self._transition.before.state, state, queries))
