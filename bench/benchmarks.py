@@ -36,15 +36,15 @@ BENCHMARKS = {
     ),
     "cdn-lines": Benchmark(
         "which server of a CDN users get through an ALIAS record and real resolvers; fails if under 90 % get their own",
-        "python -m cdn_lines",
+        "python -m geography.cdn_lines",
     ),
     "commands": Benchmark(
         "the CPU time of commands and of a Tab; with --old …/bin/trunkline as ratios, and fails above 1.25",
-        "python -m command_time",
+        "python -m startup.command_time",
     ),
     "company": Benchmark(
         "traffic and CPU time of two nodes and agents that check over HTTPS (needs root); fails on a late failover",
-        "python -m company",
+        "python -m failover.company",
     ),
     "compare": Benchmark(
         "correct answers, speed, memory and changes, beside gdnsd and Knot DNS; fails on a wrong answer of trunkline",
@@ -53,84 +53,84 @@ BENCHMARKS = {
     ),
     "differential": Benchmark(
         "answers to random queries, compared with Knot DNS; fails on an unknown difference",
-        "python -m differential",
+        "python -m differential.run",
     ),
     "dnstap": Benchmark(
         "CPU time and instructions of a query with dnstap, as ratios; fails above 1.15, or if a message is lost",
-        "python -m dnstap_cost",
+        "python -m query_cost.dnstap_cost",
         (BUILD_LOAD_GENERATOR,),
     ),
     "flatten": Benchmark(
         "1,000 ALIAS records: the CPU time of their lookups, and the delay of a change; fails if a target is missed",
-        "python -m flatten",
+        "python -m scale.flatten",
     ),
     "history": Benchmark(
         "1,000 updates of one record in zones of 10 to 4,000; fails above 2 MB, or if old changes are slow to read",
-        "python -m history_growth",
+        "python -m changes.history_growth",
     ),
     "home": Benchmark(
         "1, 2,000 and 20,000 failing servers: CPU time, the first alert and Home; fails above a limit",
-        "python -m home",
+        "python -m scale.home",
     ),
     "incidents": Benchmark(
         "Home, incidents and failover with 10,000 names and a month of events; fails above 1 s, or if failover slows",
-        "python -m incidents",
+        "python -m scale.incidents",
         (INSTALL_BROWSER,),
     ),
     "lost-checks": Benchmark(
         "needless failovers in a simulated day with 1 % of the checks lost; fails above 10 at --within 30s",
-        "python -m lost_checks",
+        "python -m failover.lost_checks",
     ),
     "logs": Benchmark(
         "how much the logs grow in a day while a server fails and recovers repeatedly",
-        "python -m log_growth",
+        "python -m scale.log_growth",
     ),
     "moving": Benchmark(
         "from the export of 1,000 names to a comparison with PowerDNS; fails unless it finds just what was planted",
-        "python -m moving",
+        "python -m changes.moving",
     ),
     "patches": Benchmark(
         "the CPU time and memory that each patch of a library saves; --instructions needs valgrind",
-        "python -m patches",
+        "python -m startup.patches",
     ),
     "plans": Benchmark(
         "the CPU time of plans for 10,000 names; with --old …/bin/trunkline as ratios, and fails above 1.2",
-        "python -m plans",
+        "python -m changes.plans",
     ),
     "probing": Benchmark(
         "the delay of health checks: 2,000 addresses, each checked every 2 s, on one core",
-        "python -m probing",
+        "python -m failover.probing",
     ),
     "provinces": Benchmark(
         "the share of the three large carriers' IPv4 addresses whose province the built-in line table knows",
-        "python -m provinces",
+        "python -m geography.provinces",
     ),
     "references": Benchmark(
         "long lists, and much-used addresses and monitors: apply, failover and memory; fails on a wrong answer",
-        "python -m references",
+        "python -m scale.references",
     ),
     "signatures": Benchmark(
         "answers from a signed zone and from an unsigned zone, beside Knot DNS signing online",
-        f"python -m signatures --load {LOAD_GENERATOR}",
+        f"python -m query_cost.signatures --load {LOAD_GENERATOR}",
         (BUILD_LOAD_GENERATOR,),
     ),
     "site-outage": Benchmark(
         "1,000 servers fall silent at once (needs root and nft); fails if an answer changes later than promised",
-        "python -m site_outage",
+        "python -m failover.site_outage",
     ),
     "sizing": Benchmark(
         "memory, CPU time, apply, failover and restart of a node with up to 100,000 names; fails on a wrong answer",
-        "python -m sizing",
+        "python -m scale.sizing",
         (INSTALL_BROWSER,),
     ),
     "soak": Benchmark(
         "an hour of writes, flapping servers, visitors and an open Home; fails if node or console keep growing",
-        "python -m soak",
+        "python -m scale.soak",
         (INSTALL_BROWSER,),
     ),
     "spill-live": Benchmark(
         "ten failures with three nodes and Unbound; fails if a forecast of spill-over is off by more than 10 %",
-        "python -m spill_live",
+        "python -m failover.spill_live",
     ),
     "spill": Benchmark(
         "the cost of a query and the time of a failover with spill-over, as ratios to those without",
@@ -151,19 +151,19 @@ BENCHMARKS = {
     ),
     "sticky": Benchmark(
         "instructions for a sticky answer, as a ratio to plain weights (needs valgrind); fails above 1.05",
-        "python -m sticky",
+        "python -m query_cost.sticky",
     ),
     "trial": Benchmark(
         "what the trial adds to a plan with 10,000 silent addresses, and to a drain beside it",
-        "python -m trial",
+        "python -m changes.trial",
     ),
     "weak-points": Benchmark(
         "the CPU time of simulate --each for 10,000 names on 20 sites; fails above 10 s, or 30 s with spill-over",
-        "python -m weak_points",
+        "python -m scale.weak_points",
     ),
     "writers": Benchmark(
         "writes at three nodes while one gets 50 a second and another is far away; fails above the limit",
-        "python -m writers",
+        "python -m changes.writers",
     ),
     "xdp": Benchmark(
         "AF_XDP beside an echo and Knot DNS over veth, and during floods (needs root); fails if a target is missed",
@@ -172,7 +172,7 @@ BENCHMARKS = {
     ),
     "zone": Benchmark(
         "changes in a zone of 200,000 records, as ratios to a zone of 200",
-        "python -m large_zone",
+        "python -m changes.large_zone",
     ),
 }
 

@@ -30,8 +30,8 @@ from playwright.sync_api import Browser, FloatRect, Page, ViewportSize, expect, 
 ROOT = Path(__file__).parent.parent
 sys.path[:0] = [str(ROOT / "bench")]
 
-from chromium import MISSING, find_chromium  # noqa: E402
 from picture_site import FAULTS, NAMES, Site, enter_namespace, site_with_agents  # noqa: E402
+from support.chromium import MISSING, find_chromium  # noqa: E402
 
 from trunkline.client import Client  # noqa: E402
 from trunkline.console.doctor_card import WAY_IN  # noqa: E402

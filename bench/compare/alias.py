@@ -14,9 +14,9 @@ from functools import partial
 from ipaddress import IPv4Address
 from pathlib import Path
 
-from cdn import CDN_ZONE, LARGE_CACHES, PASS_SUBNETS_ON, Cdn
 from dns.rdatatype import RdataType
-from node import worked
+from support.cdn import CDN_ZONE, LARGE_CACHES, PASS_SUBNETS_ON, Cdn
+from support.node import worked
 
 from compare.alias_results import AliasFigures, AliasResults
 from compare.correctness import check_answers

@@ -5,7 +5,7 @@ from __future__ import annotations
 import statistics
 from dataclasses import dataclass, field
 
-from figures import record
+from support.figures import record
 
 from compare.columns import spread
 from compare.load import Blast

@@ -6,7 +6,7 @@ import statistics
 from collections.abc import Iterator, Sequence
 from dataclasses import asdict, dataclass
 
-from figures import record
+from support.figures import record
 
 from compare.columns import columns, spread
 from compare.load import Blast

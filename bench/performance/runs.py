@@ -13,8 +13,8 @@ from pathlib import Path
 
 from benchmarks import ROOT, run_benchmark
 from compare.servers.debian import version_of
-from figures import FILE_VARIABLE, Figures, recorded
 from pydantic import TypeAdapter
+from support.figures import FILE_VARIABLE, Figures, recorded
 
 from trunkline import __version__
 

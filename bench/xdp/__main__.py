@@ -19,7 +19,6 @@ from dataclasses import replace
 from pathlib import Path
 from statistics import median
 
-import veth
 from compare.correctness import check_answers
 from compare.load import LOAD, Blast, Load, blast
 from compare.process import cores
@@ -27,11 +26,12 @@ from compare.servers.debian import install
 from compare.servers.server import NotServing, Server
 from compare.servers.trunkline import Trunkline
 from compare.workload import ZONE, Workload, domain_of, plain_question, write_questions
-from figures import record
-from veth import CLIENT, CLIENTS_PREFIX, SERVER, Pair, veth_pair
-from well_behaved_clients import TIMEOUT, Clients
+from support import veth
+from support.figures import record
+from support.veth import CLIENT, CLIENTS_PREFIX, SERVER, Pair, veth_pair
 
 from xdp.servers import SocketEcho, SocketKnot, SocketTrunkline, XdpEcho, XdpKnot, XdpTrunkline
+from xdp.well_behaved_clients import TIMEOUT, Clients
 
 KINDS = (XdpEcho, XdpTrunkline, XdpKnot, SocketEcho, SocketTrunkline, SocketKnot)
 ADDRESSES = ("--hardware", CLIENT.hardware, "--server-hardware", SERVER.hardware)

@@ -6,7 +6,7 @@ from compare.servers.echo import Echo
 from compare.servers.knot import Knot
 from compare.servers.server import NotServing
 from compare.servers.trunkline import Trunkline
-from veth import SERVER
+from support.veth import SERVER
 
 
 class SocketEcho(Echo):

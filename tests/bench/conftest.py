@@ -9,7 +9,7 @@ from pathlib import Path
 import compare.load
 import compare.servers.echo
 import pytest
-from figures import FILE_VARIABLE
+from support.figures import FILE_VARIABLE
 
 from trunkline.engine import Engine
 

@@ -8,7 +8,7 @@ from pathlib import Path
 import pytest
 from compare.alias import compare_aliases
 from compare.run import Scale
-from figures import recorded
+from support.figures import recorded
 
 
 @pytest.mark.repeated

@@ -31,10 +31,10 @@ def test_options_reach_the_benchmark_and_its_failure_is_the_exit_code(capfd: pyt
 def test_the_modules_of_a_benchmark_exist(name: str) -> None:
     benchmark = BENCHMARKS[name]
     commands = " ".join([*benchmark.preparation, benchmark.command])
-    modules = re.findall(r"python -m (\w+)", commands)
+    modules = re.findall(r"python -m ([\w.]+)", commands)
     assert modules
     for module in modules:
-        path = ROOT / "bench" / module
+        path = ROOT / "bench" / module.replace(".", "/")
         assert path.with_suffix(".py").exists() or (path / "__main__.py").exists()
 
 

@@ -11,7 +11,7 @@ from compare.run import Comparison, Scale
 from compare.servers.echo import Echo
 from compare.servers.trunkline import Trunkline
 from compare.workload import QUERY_TYPES
-from figures import recorded
+from support.figures import recorded
 
 SCALE = Scale(names=20, rounds=1, seconds=0.2, networks=200, questions=500, sample=300, flips=2)
 

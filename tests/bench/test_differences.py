@@ -5,10 +5,10 @@ from __future__ import annotations
 from dataclasses import replace
 
 import pytest
-from differences import Pair, explain
-from packets import Opt, Records, Response
-from random_queries import Query
-from shared_zones import text_to_wire
+from differential.differences import Pair, explain
+from differential.packets import Opt, Records, Response
+from differential.random_queries import Query
+from differential.shared_zones import text_to_wire
 
 NAME = text_to_wire("a.one.test.")
 AA = 0x8500

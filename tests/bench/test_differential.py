@@ -3,8 +3,8 @@
 from __future__ import annotations
 
 import pytest
-from differential import compare
-from knot import HOW_TO_INSTALL, is_installed
+from differential.run import compare
+from support.knot import HOW_TO_INSTALL, is_installed
 
 
 @pytest.mark.skipif(not is_installed(), reason=HOW_TO_INSTALL)

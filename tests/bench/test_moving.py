@@ -1,7 +1,7 @@
 """A short run of the benchmark in which PowerDNS is the former provider."""
 
 import pytest
-from moving import EXPECTED, MIN_NAMES, POWERDNS, SCHEMA, move, reported
+from changes.moving import EXPECTED, MIN_NAMES, POWERDNS, SCHEMA, move, reported
 
 
 @pytest.mark.skipif(not (POWERDNS and SCHEMA.exists()), reason="needs PowerDNS: `make tools` installs it")

@@ -7,8 +7,8 @@ import dns.flags
 import dns.message
 import dns.rdatatype
 import pytest
+from differential.packets import MalformedMessage, Response, read
 from dns.rrset import from_text
-from packets import MalformedMessage, Response, read
 
 
 def response(*answer: str, options: tuple[dns.edns.Option, ...] = ()) -> bytes:

@@ -5,7 +5,7 @@ from __future__ import annotations
 import ast
 
 import pytest
-from patches import PATCHES, source_without
+from startup.patches import PATCHES, source_without
 
 
 @pytest.mark.parametrize("name", PATCHES)

@@ -7,7 +7,7 @@ from pathlib import Path
 import pytest
 from compare.run import Scale
 from compare.spill import measure_spill_over
-from figures import recorded
+from support.figures import recorded
 
 from tests.support import given
 

@@ -6,7 +6,7 @@ from collections.abc import Iterator
 from contextlib import ExitStack, contextmanager
 
 import pytest
-from veth import CLIENTS_PREFIX, SERVER
+from support.veth import CLIENTS_PREFIX, SERVER
 
 from tests.conformance.example_zones import CLIENTS, CONDUCT, STEERED, ZONES
 from tests.support import through_xdp

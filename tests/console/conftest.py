@@ -7,8 +7,8 @@ from collections.abc import Callable, Iterator
 from typing import Any
 
 import pytest
-from chromium import MISSING, find_chromium
 from playwright.sync_api import Browser, BrowserContext, Page, expect, sync_playwright
+from support.chromium import MISSING, find_chromium
 
 from tests.console.console_server import TutorialConsole, running_tutorial_console
 from tests.console.recorded_day import record_day

@@ -17,7 +17,7 @@ from pathlib import Path
 
 import dns.message
 import pytest
-from veth import CLIENT, SERVER
+from support.veth import CLIENT, SERVER
 
 from tests.support import dnstap, through_xdp
 from tests.support.dnstap import capture_command, entries, needs_readers, receiving

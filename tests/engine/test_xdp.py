@@ -14,7 +14,7 @@ from ipaddress import ip_address
 import dns.message
 import dns.tsigkeyring
 import pytest
-from veth import CLIENT, SERVER, Pair
+from support.veth import CLIENT, SERVER, Pair
 
 from tests.support import through_xdp
 from tests.support.hosting import TIMEOUT, Host, answer, change, client_table, data, group, is_truncated, steered, zone

@@ -13,7 +13,6 @@ from pathlib import Path
 from urllib.parse import unquote, urljoin, urlsplit
 
 import pytest
-from chromium import MISSING, find_chromium
 from manual.build import build_site
 from manual.navigation import Menu, menu
 from manual.pages import (
@@ -28,6 +27,7 @@ from manual.pages import (
     site_path,
 )
 from playwright.sync_api import Page, Route, expect, sync_playwright
+from support.chromium import MISSING, find_chromium
 
 GENERATOR = ROOT / ".cache" / "site-tools" / "bin" / "zensical"
 TIMEOUT = 60_000

@@ -10,7 +10,7 @@ from unittest.mock import Mock
 
 import pytest
 import typer
-from veth import SERVER, Pair
+from support.veth import SERVER, Pair
 
 from tests.support import through_xdp
 from trunkline.engine import Engine

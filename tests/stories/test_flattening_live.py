@@ -14,9 +14,9 @@ import dns.edns
 import dns.flags
 import dns.rcode
 import pytest
-from cdn import CDN_ZONE, PASS_SUBNETS_ON, Cdn
 from dns.rdatatype import RdataType
-from node import set_down, web_server
+from support.cdn import CDN_ZONE, PASS_SUBNETS_ON, Cdn
+from support.node import set_down, web_server
 
 from tests.stories.agent_process import running_agent
 from tests.support import given

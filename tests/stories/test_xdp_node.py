@@ -16,7 +16,7 @@ from pathlib import Path
 
 import dns.message
 import pytest
-from veth import CLIENT, SERVER, Pair
+from support.veth import CLIENT, SERVER, Pair
 
 from tests.stories.as_nobody import NOBODY, command, rights, threads_run_as_nobody
 from tests.stories.one_name import DOCUMENTS, NAME, query

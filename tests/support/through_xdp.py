@@ -8,8 +8,8 @@ from contextlib import contextmanager
 from functools import cache
 
 import pytest
-import veth
-from veth import SERVER, Pair, veth_pair
+from support import veth
+from support.veth import SERVER, Pair, veth_pair
 
 from tests.support.waiting import eventually
 from trunkline.engine import Engine

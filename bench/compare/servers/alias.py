@@ -10,7 +10,7 @@ from contextlib import closing
 from functools import partial
 from pathlib import Path
 
-from cdn import CDN_ZONE
+from support.cdn import CDN_ZONE
 
 from compare.networks import CARRIERS, LINES
 from compare.queries import ask_all

@@ -1,7 +1,7 @@
 """Finds half-dead servers: those that fail many checks at a location, but seldom enough in a row to be down.
 
 Each failed check is a strike, and passed checks remove them slowly. So rare lost checks do not add up. The figures are
-chosen with `tests/simulation` and `bench/lost_checks.py`.
+chosen with `tests/simulation` and `bench/failover/lost_checks.py`.
 """
 
 from __future__ import annotations

@@ -1,0 +1,1 @@
+"""What it costs to plan, write and import changes of the configuration."""

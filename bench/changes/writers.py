@@ -1,0 +1,224 @@
+"""Writes at other nodes while a script writes 50 times a second at one: with a primary and replicas, and over etcd.
+
+One node is far from the primary, or from etcd's leader. The benchmark fails if a write is refused, or if the 99th
+percentile of the writes at a node exceeds the limit.
+"""
+
+from __future__ import annotations
+
+import argparse
+import asyncio
+import math
+import shutil
+import statistics
+import subprocess
+import sys
+import tempfile
+import threading
+import time
+from collections.abc import Iterator, Sequence
+from contextlib import ExitStack, contextmanager
+from pathlib import Path
+
+import httpx
+from support.figures import record
+
+sys.path.insert(0, str(Path(__file__).parents[2]))
+
+from tests.faults.testbed.machine import raise_priority
+from tests.support.etcd_process import running_etcd
+from tests.support.ports import free_port
+from tests.support.slow_connection import SlowConnection
+from trunkline.client import Client
+from trunkline.documents.pool import Address
+from trunkline.errors import TrunklineError
+
+RATE = 50.0
+"""Writes per second of the script."""
+
+WRITERS = 4
+"""The number of connections that the script writes over."""
+
+ONE_WAY_DELAY = 0.05
+"""Seconds that a packet needs to the far node: a round trip takes twice as long."""
+
+PAUSE = 0.2
+"""Seconds between two writes at the other nodes."""
+
+MAX_WRITE_SECONDS = 1.0
+"""Seconds within which 99 % of the writes must be made."""
+
+START_TIMEOUT = 60.0
+
+
+class Nodes:
+    """Nodes as processes, in a folder."""
+
+    def __init__(self, folder: Path) -> None:
+        self._folder = folder
+        self._stack = ExitStack()
+        self.urls: dict[str, str] = {}
+
+    def start(self, name: str, *options: str) -> str:
+        """Returns the URL when the node is ready."""
+        dns = free_port()
+        url = f"http://127.0.0.1:{free_port()}"
+        state = self._folder / name
+        listen = ["--dns", f"127.0.0.1:{dns}", "--http", url.removeprefix("http://")]
+        command = [sys.executable, "-m", "trunkline", "serve", "--state", str(state), "--place", name, *listen]
+        with (self._folder / f"{name}.log").open("wb") as log:
+            process = subprocess.Popen([*command, *options], stderr=log)
+        self._stack.callback(process.wait)
+        self._stack.callback(process.terminate)
+        deadline = time.monotonic() + START_TIMEOUT
+        while not _is_ready(url):
+            if time.monotonic() > deadline or process.poll() is not None:
+                raise SystemExit((self._folder / f"{name}.log").read_text()[-2000:])
+            time.sleep(0.05)
+        self.urls[name] = url
+        return url
+
+    def client(self, name: str) -> Client:
+        """A client of the node, with its token."""
+        return Client(self.urls[name], self.token(name).read_text().strip())
+
+    def token(self, name: str) -> Path:
+        """The file with the node's token."""
+        return self._folder / name / "token"
+
+    def stop(self) -> None:
+        """Stops all nodes."""
+        self._stack.close()
+
+
+def main() -> None:
+    """Prints a line for each node; exits with 1 if one exceeds the limit."""
+    parser = argparse.ArgumentParser(description=__doc__)
+    parser.add_argument("--seconds", type=float, default=20.0, help="duration of a measurement")
+    parser.add_argument("--mode", choices=MODES, action="append", help="measure only this mode")
+    parser.add_argument("--no-limit", action="store_true", help="fail only if a write is refused")
+    options = parser.parse_args()
+    raise_priority()
+    percentiles: list[float] = []
+    for mode in options.mode or MODES:
+        folder = Path(tempfile.mkdtemp(prefix="trunkline-writers-"))
+        nodes = Nodes(folder)
+        try:
+            with MODES[mode](nodes, folder):
+                percentiles += _measure(mode, nodes, options.seconds)
+        finally:
+            nodes.stop()
+            shutil.rmtree(folder, ignore_errors=True)
+    slowest = max(percentiles)
+    if math.isinf(slowest) or (slowest > MAX_WRITE_SECONDS and not options.no_limit):
+        sys.exit(1)
+
+
+@contextmanager
+def _primary(nodes: Nodes, _: Path) -> Iterator[None]:
+    primary = nodes.start("ns1")
+    with _far_from(primary) as far:
+        for name, url in (("ns2", primary), ("far", far)):
+            nodes.start(name, "--follow", url, "--follow-token-file", str(nodes.token("ns1")))
+        yield
+
+
+@contextmanager
+def _etcd(nodes: Nodes, folder: Path) -> Iterator[None]:
+    with running_etcd(folder / "etcd") as etcd, _far_from(etcd) as far:
+        for name, url in (("ns1", etcd), ("ns2", etcd), ("far", far)):
+            nodes.start(name, "--store", f"etcd://{url.removeprefix('http://')}/trunkline")
+        yield
+
+
+MODES = {"primary": _primary, "etcd": _etcd}
+
+
+@contextmanager
+def _far_from(target: str) -> Iterator[str]:
+    """A URL that leads to the target with a delay."""
+    loop = asyncio.new_event_loop()
+    started = threading.Event()
+    ended = asyncio.Event()
+    connection = SlowConnection(target, ONE_WAY_DELAY)
+
+    async def run() -> None:
+        async with connection.running():
+            started.set()
+            await ended.wait()
+
+    thread = threading.Thread(target=lambda: loop.run_until_complete(run()))
+    thread.start()
+    started.wait()
+    try:
+        yield connection.url
+    finally:
+        loop.call_soon_threadsafe(ended.set)
+        thread.join()
+
+
+def _measure(mode: str, nodes: Nodes, seconds: float) -> list[float]:
+    """The 99th percentile of the writes at each node, in seconds."""
+    until = time.monotonic() + seconds
+    script_writers = [f"script {number}" for number in range(WRITERS)]
+    names = script_writers + [name for name in nodes.urls if name != "ns1"]
+    durations: dict[str, list[float]] = {name: [] for name in names}
+
+    def write(name: str) -> None:
+        is_script = name.startswith("script")
+        client = nodes.client("ns1" if is_script else name)
+        pause = WRITERS / RATE if is_script else PAUSE
+        number = 0
+        due = time.monotonic()
+        while time.monotonic() < until:
+            number = number + 1
+            due = due + pause
+            durations[name].append(_seconds(client, _address(name, number)))
+            time.sleep(max(due - time.monotonic(), 0.0))
+
+    threads = [threading.Thread(target=write, args=(name,)) for name in names]
+    for thread in threads:
+        thread.start()
+    for thread in threads:
+        thread.join()
+    script = [duration for name in script_writers for duration in durations.pop(name)]
+    print(f"{mode}: {len(script) / seconds:.0f} writes a second at ns1", flush=True)
+    record(f"{mode}, ns1", writes_per_second=len(script) / seconds)
+    return [_report(mode, name, measured) for name, measured in {"ns1": script, **durations}.items()]
+
+
+def _address(name: str, number: int) -> Address:
+    return Address(name=f"{name.replace(' ', '-')}-{number % 10}", endpoint=f"192.0.2.{number % 200 + 1}")
+
+
+def _seconds(client: Client, address: Address) -> float:
+    """How long the write takes; infinite if it is refused."""
+    began = time.monotonic()
+    try:
+        client.put(address, why="a benchmark")
+    except TrunklineError as error:
+        print(f"  {address.name}: refused after {time.monotonic() - began:.1f} s: {error}", flush=True)
+        return float("inf")
+    return time.monotonic() - began
+
+
+def _report(mode: str, name: str, seconds: Sequence[float]) -> float:
+    ordered = sorted(seconds)
+    percentile_99 = ordered[min(len(ordered) - 1, int(len(ordered) * 0.99))]
+    verdict = "" if percentile_99 <= MAX_WRITE_SECONDS else f"; MORE than {MAX_WRITE_SECONDS * 1000:.0f} ms"
+    median = statistics.median(ordered) * 1000
+    figures = f"median {median:.0f} ms, 99 % {percentile_99 * 1000:.0f} ms"
+    record(f"{mode}, {name}", percentile_99=percentile_99, limit=MAX_WRITE_SECONDS)
+    print(f"  {name}: {len(ordered)} writes, {figures}{verdict}", flush=True)
+    return percentile_99
+
+
+def _is_ready(url: str) -> bool:
+    try:
+        return httpx.get(f"{url}/readyz").is_success
+    except httpx.HTTPError:
+        return False
+
+
+if __name__ == "__main__":
+    main()

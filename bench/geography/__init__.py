@@ -1,0 +1,1 @@
+"""How well clients are placed, and whether they get a server near them."""

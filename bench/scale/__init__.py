@@ -1,0 +1,1 @@
+"""A node with a large configuration, or over a long time."""

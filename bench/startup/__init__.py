@@ -1,0 +1,1 @@
+"""What it costs to start a command or a node."""

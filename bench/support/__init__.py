@@ -1,0 +1,1 @@
+"""What benchmarks of several topics need: nodes, servers, clients and networks."""
