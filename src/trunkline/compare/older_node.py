@@ -5,10 +5,11 @@ from __future__ import annotations
 from trunkline.control.diagnostics.possible_records import possible_records
 from trunkline.documents.config import Config
 from trunkline.documents.values.endpoint import RECORD_TYPE_OF, endpoint_type
+from trunkline.policies.rule import Rule
 from trunkline.results.diagnostics import Considered, Explanation, PossibleRecord
 from trunkline.steering.choice import Choice, ChosenAddress, ChosenPool, Draw
 
-RULES_WITHOUT_WEIGHTS = ("F2", "F3")
+RULES_WITHOUT_WEIGHTS = (Rule.ALL_OF_DEFAULT_LINE, Rule.ALL_OF_FIRST_POOL)
 """The fallback rules that return all addresses of a pool, whatever its policy."""
 
 FOR_OTHER_NETWORKS = frozenset({"for_other_networks", "spill_for_others", "spill_full_with_others"})

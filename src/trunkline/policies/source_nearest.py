@@ -16,6 +16,7 @@ from trunkline.policies.policy import (
     selected,
     unavailable,
 )
+from trunkline.policies.rule import Rule
 from trunkline.reasons.reason import Reason
 
 DEFAULT = "default"
@@ -26,7 +27,7 @@ def _pick(members: Members, context: PolicyInput) -> Picked:
     if context.line is None:
         first = available(members)[0]
         no_line_steps = (Reason("no_line_matches"), Reason("first_available", name=first.name))
-        return Picked(Draw.ALL, (first,), rule="Q3", steps=no_line_steps)
+        return Picked(Draw.ALL, (first,), rule=Rule.NO_MATCHING_LINE, steps=no_line_steps)
     line_members = _members_on(context.line, members)
     for index, member in enumerate(line_members):
         if member.available:
@@ -41,20 +42,20 @@ def _fallback(down_steps: tuple[Reason, ...], client_line: str, members: Members
     """Chooses a member when none is available on the client's line.
 
     It tries the permitted wider lines first, and then the line `default`. As a last resort it takes the available
-    member with the smallest serial. In the API, these three rules have the codes "parent_line", "F1" and "Q2".
+    member with the smallest serial.
     """
     for line in wider:
         up = available(_members_on(line, members))
         if up and line != DEFAULT:
             steps = *down_steps, _line_step(line), selected(up[0])
-            return Picked(Draw.ALL, (up[0],), "parent_line", steps, line=client_line, served=line)
+            return Picked(Draw.ALL, (up[0],), Rule.PARENT_LINE, steps, line=client_line, served=line)
     if up := available(_members_on(DEFAULT, members)):
         steps = *down_steps, _line_step(DEFAULT), selected(up[0])
-        return Picked(Draw.ALL, (up[0],), "F1", steps, line=client_line, served=DEFAULT)
+        return Picked(Draw.ALL, (up[0],), Rule.DEFAULT_LINE, steps, line=client_line, served=DEFAULT)
     first = available(members)[0]
     default_steps = () if client_line == DEFAULT else (Reason("default_line_unavailable"),)
     last_resort_steps = (*down_steps, *default_steps, Reason("first_available", name=first.name))
-    return Picked(Draw.ALL, (first,), "Q2", last_resort_steps, line=client_line)
+    return Picked(Draw.ALL, (first,), Rule.FIRST_AVAILABLE, last_resort_steps, line=client_line)
 
 
 def _members_on(line: str, members: Members) -> list[Member]:

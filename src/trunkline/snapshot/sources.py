@@ -26,12 +26,13 @@ from trunkline.documents.zones.hosted_names import existing_name
 from trunkline.documents.zones.records import Contents
 from trunkline.documents.zones.warnings import covering_dname
 from trunkline.documents.zones.zone import Zone
+from trunkline.policies.rule import Rule
 from trunkline.snapshot.compile import Choices, Compiled
-from trunkline.steering.choice import ZONE_RECORDS, Choice, Draw
+from trunkline.steering.choice import Choice, Draw
 
 IP_TYPES = ("A", "AAAA")
 
-_NODATA = Choice(Draw.EMPTY, pools=(), line=None, rule=ZONE_RECORDS, steps=())
+_NODATA = Choice(Draw.EMPTY, pools=(), line=None, rule=Rule.ZONE_RECORDS, steps=())
 
 
 class Source(NamedTuple):

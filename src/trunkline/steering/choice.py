@@ -11,22 +11,23 @@ from trunkline.documents.pool import Address
 from trunkline.documents.values.endpoint import endpoint_type
 from trunkline.health.status import Health, Status
 from trunkline.policies.policy import Draw as Draw
+from trunkline.policies.rule import RULE_NAMES, Rule
 from trunkline.reasons.reason import Reason, several, steps
 from trunkline.results.shares import ClientShare
 
-RULE_NAMES: Mapping[str, str] = {
-    "F1": "default_line",
-    "F2": "all_of_default_line",
-    "F3": "all_of_first_pool",
-    "Q2": "first_available",
-    "Q3": "no_matching_line",
-}
-"""The names of the rules that have short codes (docs/reference/steering-rules.md). Other codes are their own names."""
-
-FALLBACK_RULES = ("F2", "F3", "last_good", "given_records", "servfail", "empty", "as_if_up", "responding")
+FALLBACK_RULES = (
+    Rule.ALL_OF_DEFAULT_LINE,
+    Rule.ALL_OF_FIRST_POOL,
+    Rule.LAST_GOOD,
+    Rule.GIVEN_RECORDS,
+    Rule.SERVFAIL,
+    Rule.EMPTY,
+    Rule.AS_IF_UP,
+    Rule.RESPONDING,
+)
 """The rules for when nothing is available. `as_if_up` can also apply to the clients of single lines."""
 
-FALLBACK_TO_OTHER_LINES = frozenset(("parent_line", "F1", "Q2", "Q3"))
+FALLBACK_TO_OTHER_LINES = frozenset((Rule.PARENT_LINE, Rule.DEFAULT_LINE, Rule.FIRST_AVAILABLE, Rule.NO_MATCHING_LINE))
 """The rules that apply when nothing is available on the client's own line, but other lines have an available member."""
 
 NOTHING_FOR_LINE = Reason("nothing_for_line")
@@ -43,12 +44,6 @@ SIDELINED_BUT_PASSING = Reason("held_but_passing")
 
 Down = tuple[tuple[str, Reason], ...]
 """The addresses of an access domain that are not available for some clients, each with the reason."""
-
-ZONE_RECORDS = "zone_records"
-"""The rule used when no access domain answers for the name."""
-
-ALIAS_RECORD = "alias_record"
-"""The rule used when an ALIAS record answers for the name."""
 
 WITHOUT_RECORDS: Mapping[Draw, tuple[str]] = {Draw.FAIL: ("SERVFAIL",), Draw.EMPTY: ("NODATA",)}
 """The draws that give no records, each with the word that is shown to operators in place of the records."""
@@ -163,7 +158,7 @@ class Choice:
     `rule` is what decided, one of:
 
     - the policy
-    - a fallback rule (F1, F2, F3, Q2, Q3; see RULE_NAMES), among the pools or the addresses of the only pool
+    - a `Rule` that falls back to other lines, among the pools or the addresses of the only pool
     - the access domain's setting for the case that nothing is available (see FALLBACK_RULES)
 
     `down` has the unavailable addresses; None if they are not recorded. The choice depends only on these addresses, the
@@ -219,7 +214,7 @@ class Choice:
         """
         if self.rule not in FALLBACK_RULES:
             return None
-        return self.line if self.rule == "as_if_up" and self.line else "any"
+        return self.line if self.rule == Rule.AS_IF_UP and self.line else "any"
 
     @property
     def reason(self) -> Reason:

@@ -23,6 +23,7 @@ from trunkline.health.status import SIDELINED_RANKS, Rank, Status
 from trunkline.lines.catalogue import DEFAULT
 from trunkline.policies import find_policy
 from trunkline.policies.policy import Member, Members, Picked
+from trunkline.policies.rule import Rule
 from trunkline.reasons.reason import Reason
 from trunkline.steering.candidates import (
     BestLines,
@@ -342,13 +343,13 @@ def _choose_fallback(
     """The choices when no pool is available."""
     if domain.all_down == "as_if_up":
         choices = _choose_as_if_up(domain, views, config, availability)
-        return _as_fallback(choices, "as_if_up", (NOTHING_AVAILABLE, AS_IF_UP))
+        return _as_fallback(choices, Rule.AS_IF_UP, (NOTHING_AVAILABLE, AS_IF_UP))
     last_available = last_good_availability(domain, config) if domain.all_down == "last_good" else None
     if last_available is None:
         return dict.fromkeys(map(tuple, views), fallback_choice(domain, members, config))
     members = pool_members(domain, config, last_available.pools)
     choices = _choose_available(domain, members, views, config, last_available)
-    return _as_fallback(choices, "last_good", (NOTHING_AVAILABLE, Reason("last_available")))
+    return _as_fallback(choices, Rule.LAST_GOOD, (NOTHING_AVAILABLE, Reason("last_available")))
 
 
 def _choose_responding(
@@ -363,7 +364,7 @@ def _choose_responding(
         if assumed := responding_availability(domain, similar_views[0], config, statuses):
             members = pool_members(domain, config, assumed.pools)
             choices |= _choose_available(domain, members, similar_views, config, assumed)
-    return _as_fallback(choices, "responding", (NOTHING_AVAILABLE, AMONG_RESPONDING))
+    return _as_fallback(choices, Rule.RESPONDING, (NOTHING_AVAILABLE, AMONG_RESPONDING))
 
 
 def _replace_other_lines(domain: AccessDomain, choices: Choices, config: Config, availability: Availability) -> Choices:
@@ -380,7 +381,7 @@ def _replace_other_lines(domain: AccessDomain, choices: Choices, config: Config,
     replacements = _choose_available(domain, members, views, config, anywhere, first_steps=(NOTHING_FOR_LINE,))
     views = [view for view in views if _has_other_line(domain, replacements[view])]
     as_if_up = _choose_as_if_up(domain, views, config, availability)
-    return replacements | _as_fallback(as_if_up, "as_if_up", (NOTHING_ON_OWN_LINES, AS_IF_UP))
+    return replacements | _as_fallback(as_if_up, Rule.AS_IF_UP, (NOTHING_ON_OWN_LINES, AS_IF_UP))
 
 
 def _choose_as_if_up(domain: AccessDomain, views: Iterable[Lines], config: Config, real: Availability) -> Choices:
@@ -399,14 +400,14 @@ def _choose_as_if_up(domain: AccessDomain, views: Iterable[Lines], config: Confi
 
 
 def _has_other_line(domain: AccessDomain, choice: Choice) -> bool:
-    """Whether the clients got the pool of another line, through the rule Q2.
+    """Whether the clients got the pool of another line, through the rule FIRST_AVAILABLE.
 
-    `choice.rule` is also Q2 if that rule only chose among the addresses of a pool. In that case `choice.served` is set.
+    A choice also has that rule if it only chose among the addresses of a pool. In that case `choice.served` is set.
     """
-    return choice.rule == "Q2" and choice.served is None and find_policy(domain.policy).by_line
+    return choice.rule == Rule.FIRST_AVAILABLE and choice.served is None and find_policy(domain.policy).by_line
 
 
-def _as_fallback(choices: Choices, rule: str, first_steps: tuple[Reason, ...]) -> Choices:
+def _as_fallback(choices: Choices, rule: Rule, first_steps: tuple[Reason, ...]) -> Choices:
     """Marks choices that were made with an assumed availability as a fallback: each choice gets this `rule`, and its
     explanation begins with `first_steps`. Clients that shared a choice object still share one."""
     distinct = {id(choice): choice for choice in choices.values()}

@@ -13,6 +13,7 @@ from trunkline.health.status import Health, Status
 from trunkline.lines.catalogue import DEFAULT
 from trunkline.policies import find_policy
 from trunkline.policies.policy import Member, Members, selected
+from trunkline.policies.rule import Rule
 from trunkline.reasons.reason import Reason
 from trunkline.steering.candidates import active_member
 from trunkline.steering.choice import Choice, ChosenAddress, ChosenPool, Draw
@@ -35,10 +36,10 @@ def fallback_choice(domain: AccessDomain, pools: Members, config: Config) -> Cho
     match domain.all_down:
         case "servfail":  # resolvers then try another name server, or answer with stale data (RFC 8767)
             steps = NOTHING_AVAILABLE, Reason("servfail")
-            return Choice(Draw.FAIL, pools=(), line=None, rule="servfail", steps=steps)
+            return Choice(Draw.FAIL, pools=(), line=None, rule=Rule.SERVFAIL, steps=steps)
         case "empty":  # clients then use the other IP version
             steps = NOTHING_AVAILABLE, Reason("empty_answer")
-            return Choice(Draw.EMPTY, pools=(), line=None, rule="empty", steps=steps)
+            return Choice(Draw.EMPTY, pools=(), line=None, rule=Rule.EMPTY, steps=steps)
         case "records":
             return _all_down_records(domain)
         case _:
@@ -132,28 +133,38 @@ def _all_down_records(domain: AccessDomain) -> Choice:
     addresses = tuple(ChosenAddress(name="", endpoint=record, weight=1) for record in domain.all_down_records)
     pool = ChosenPool(name="", weight=1, draw=Draw.ROTATE, addresses=addresses, steps=())
     steps = NOTHING_AVAILABLE, Reason("given_records")
-    return Choice(Draw.ALL, pools=(pool,), line=None, rule="given_records", steps=steps)
+    return Choice(Draw.ALL, pools=(pool,), line=None, rule=Rule.GIVEN_RECORDS, steps=steps)
 
 
 def _whole_pool(domain: AccessDomain, pools: Members, config: Config) -> Choice:
     """All addresses of one pool in rotation, regardless of their health, because some may still work.
 
-    If the policy uses lines, the first pool on the default line answers (F2). Otherwise, or if no pool is on the
-    default line, the first pool answers (F3). A non-preemptive list keeps its active member in place of the first,
+    If the policy uses lines, the first pool on the default line answers. Otherwise, or if no pool is on the
+    default line, the first pool answers. A non-preemptive list keeps its active member in place of the first,
     because clients that return to a former primary database would write to outdated data.
     """
     active_name = active_member(domain, config)
     if active := next((pool for pool in pools if pool.name == active_name), None):
         active_steps = NOTHING_AVAILABLE, Reason("active_member_kept", name=active.name)
-        return Choice(Draw.ALL, pools=(_all_addresses(active, config),), line=None, rule="F3", steps=active_steps)
+        return Choice(
+            Draw.ALL,
+            pools=(_all_addresses(active, config),),
+            line=None,
+            rule=Rule.ALL_OF_FIRST_POOL,
+            steps=active_steps,
+        )
     default_pools = [pool for pool in pools if DEFAULT in pool.lines]
     if default_pools and find_policy(domain.policy).by_line:
         pool = default_pools[0]
         steps = NOTHING_AVAILABLE, Reason("default_line"), selected(pool)
-        return Choice(Draw.ALL, pools=(_all_addresses(pool, config),), line=None, rule="F2", steps=steps)
+        return Choice(
+            Draw.ALL, pools=(_all_addresses(pool, config),), line=None, rule=Rule.ALL_OF_DEFAULT_LINE, steps=steps
+        )
     pool = pools[0]
     first_pool_steps = NOTHING_AVAILABLE, Reason("first_pool", name=pool.name)
-    return Choice(Draw.ALL, pools=(_all_addresses(pool, config),), line=None, rule="F3", steps=first_pool_steps)
+    return Choice(
+        Draw.ALL, pools=(_all_addresses(pool, config),), line=None, rule=Rule.ALL_OF_FIRST_POOL, steps=first_pool_steps
+    )
 
 
 def _all_addresses(pool: Member, config: Config) -> ChosenPool:

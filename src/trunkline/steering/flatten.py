@@ -17,8 +17,9 @@ from trunkline.health.availability import Availability
 from trunkline.health.resolution import HostResult, Resolution
 from trunkline.health.status import SIDELINED_RANKS, Rank, Status
 from trunkline.lines.catalogue import DEFAULT
+from trunkline.policies.rule import Rule
 from trunkline.reasons.reason import Reason
-from trunkline.steering.choice import ALIAS_RECORD, Choice, ChosenAddress, ChosenPool, Draw
+from trunkline.steering.choice import Choice, ChosenAddress, ChosenPool, Draw
 
 MAX_EMPTY_TTL = 60
 """Seconds for which resolvers may cache an empty answer, so that users come back soon after the host's addresses."""
@@ -60,7 +61,7 @@ def alias_choice(alias: Alias) -> Choice:
     address = ChosenAddress(name="", endpoint=alias.host.name, weight=1, is_flattened=True)
     pool = ChosenPool(name="", weight=1, draw=Draw.ROTATE, addresses=(address,), steps=())
     step = Reason("alias_record", zone=alias.zone, host=alias.host.name)
-    return Choice(Draw.ALL, (pool,), line=None, rule=ALIAS_RECORD, steps=(step,))
+    return Choice(Draw.ALL, (pool,), line=None, rule=Rule.ALIAS_RECORD, steps=(step,))
 
 
 def lines_of_ips(hosts: Hosts, availability: Availability) -> frozenset[str]:
@@ -112,7 +113,7 @@ def _status(address: ChosenAddress, choice: Choice, availability: Availability) 
     if choice.hold and address.name in choice.hold.servers:
         return choice.hold.status_of(address.name)
     status = availability.addresses.get(address.name)
-    if status and choice.rule == "responding":
+    if status and choice.rule == Rule.RESPONDING:
         return status.responding or status
     return status
 

@@ -15,6 +15,7 @@ from trunkline.documents.access_domain import AccessDomain
 from trunkline.documents.config import Config
 from trunkline.health.availability import Availability, stays_on_lines
 from trunkline.policies.policy import Member, Picked
+from trunkline.policies.rule import Rule
 from trunkline.steering.candidates import CandidateList, address_members, pool_members
 from trunkline.steering.fallback import ASSUMED_UP
 
@@ -61,7 +62,7 @@ class SpillOrder:
     def _pool_picks(self, lines: Sequence[str]) -> Iterable[Picked]:
         picks = self._picks(self._pools, lines)
         if stays_on_lines(self._domain):
-            return takewhile(lambda picked: picked.rule != "Q2", picks)
+            return takewhile(lambda picked: picked.rule != Rule.FIRST_AVAILABLE, picks)
         return picks
 
     def _in_pool(self, pool: str, pool_weight: float, lines: Sequence[str], seen: Availability) -> Tiers:

@@ -23,9 +23,10 @@ from trunkline.documents.config import Config
 from trunkline.documents.host import Alias
 from trunkline.documents.values.dns_name import normalize_name
 from trunkline.lines.table import Match
+from trunkline.policies.rule import Rule
 from trunkline.reasons.reason import Reason, several
 from trunkline.results.diagnostics import PossibleRecord
-from trunkline.steering.choice import ZONE_RECORDS, Choice, Draw
+from trunkline.steering.choice import Choice, Draw
 from trunkline.steering.flatten import Hosts, alias_choice, flatten, flattened_addresses
 
 MAX_CHAIN_LENGTH = 16
@@ -109,7 +110,7 @@ def _records(
 def _rule_name(choice: Choice | None, config: Config, name: str) -> str | None:
     if choice:
         return choice.rule_name
-    return ZONE_RECORDS if config.zone_of(name) else None
+    return Rule.ZONE_RECORDS if config.zone_of(name) else None
 
 
 def _past_response(decision: Decision | None, names: tuple[str, ...]) -> DnsAnswer:
