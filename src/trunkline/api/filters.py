@@ -9,13 +9,12 @@ from typing import Annotated, Any, Literal
 from fastapi import Query
 
 from trunkline.api.router import Contains
-from trunkline.control.lookup import find_keys
+from trunkline.control.lookup import find_keys, find_line_code
 from trunkline.control.status import zone_finder
 from trunkline.documents.access_domain import AccessDomain, RecordType, SharedSettings
 from trunkline.documents.config import Config
 from trunkline.documents.containers.index import REFERRER
 from trunkline.documents.document import Document
-from trunkline.documents.line_names import code_of_line
 from trunkline.documents.monitors.monitor import Monitor
 from trunkline.documents.pool import Address, Override, Pool
 from trunkline.documents.values.dns_name import normalize_name, unicode_name
@@ -179,7 +178,8 @@ def matching_keys(config: Config, kind: str, document_filter: Filter) -> Iterato
             zone_of = zone_finder(config)
             keys = [key for key in keys if zone_of(config.access_domains[key].name) == zone]
         if document_filter.line is not None:
-            keys = _with_line(config, keys, canonical(code_of_line(document_filter.line)))
+            line = find_line_code(config, document_filter.line) or document_filter.line
+            keys = _with_line(config, keys, canonical(line))
         document_filter = Filter(document_filter.contains)  # only this field is left to apply
     if document_filter.is_empty:
         return iter(keys)

@@ -27,6 +27,7 @@ from trunkline.control.tokens import hash_of
 from trunkline.documents.config import Config
 from trunkline.documents.document import NAME, LineReference, Part
 from trunkline.documents.invitation import Hash, Invitation
+from trunkline.documents.line_references import line_codes
 from trunkline.documents.reading.read import read_document
 from trunkline.documents.role import MemberRole, Role
 from trunkline.documents.validation.check import invisible_characters
@@ -93,6 +94,7 @@ async def make_invitation(request: Writing) -> MadeInvitation:
     node = request.node
     members = members_of(request.http)
     wanted = read_document(NewInvitation, await read_json(request.http), lambda path: "invitation")
+    wanted = wanted.model_copy(update={"lines": line_codes(wanted.lines, node.stored.lines)})
     _require_reachable(members, wanted.role)
     secret = secrets.token_hex(SECRET_BYTES)
     invitation = _invitation(wanted, hash_of(secret), request.caller.name)

@@ -4,18 +4,18 @@ from __future__ import annotations
 
 from collections import deque
 from collections.abc import Callable, Collection, Iterable, Iterator
-from difflib import get_close_matches
 from typing import TypeVar
 
 from trunkline.documents.access_domain import ANSWERS_WITH, AccessDomain
 from trunkline.documents.config import Config, Key
+from trunkline.documents.line_names import line_named, similar_line
 from trunkline.documents.pool import Address, Pool
 from trunkline.documents.servers import Server
 from trunkline.documents.values.dns_name import normalize_name, with_parents
 from trunkline.documents.values.endpoint import normalize_endpoint
 from trunkline.errors import DocumentError, NotFound, Problem
 from trunkline.impact.typed_names import name_behind
-from trunkline.lines.catalogue import canonical, catalogue, published_codes
+from trunkline.lines.catalogue import canonical, published_codes
 from trunkline.reasons.reason import Reason, reason_of
 from trunkline.results.documents import References, Referrer
 
@@ -129,22 +129,14 @@ def find_line_code(config: Config, text: str) -> str | None:
         if code in config.lines or code in published_codes():
             return code
     titles = {line.title.casefold(): code for code, line in config.lines.items() if line.title}
-    return titles.get(text.strip().casefold())
+    return titles.get(text.strip().casefold()) or line_named(text)
 
 
 def line_code(config: Config, text: str) -> str:
     """The code of a line, from its code, name or title. Raises NotFound, which suggests the most similar line."""
     if code := find_line_code(config, text):
         return code
-    raise NotFound(Reason("line_not_found", name=text, close=nearest_line(config, text)))
-
-
-def nearest_line(config: Config, text: str) -> str | None:
-    """The code of the line with the most similar code or name."""
-    code_by_name = {code: code for code in (*config.lines, *published_codes())}
-    code_by_name |= {name: line.code for line in catalogue().values() for name in (line.name, line.zh)}
-    similar_names = get_close_matches(text, code_by_name, n=1)
-    return code_by_name[similar_names[0]] if similar_names else None
+    raise NotFound(Reason("line_not_found", name=text, close=similar_line(text, tuple(config.lines))))
 
 
 def references(config: Config, kind: str, name: str) -> References:

@@ -9,7 +9,7 @@ from typing import Annotated, Any, ClassVar, Self, get_args
 from pydantic import BaseModel, BeforeValidator, ConfigDict, Field, StringConstraints
 
 from trunkline.documents.containers.compact import compact_copy, make_compact
-from trunkline.documents.line_names import code_of_line
+from trunkline.documents.line_names import code_of_line, similar_line
 from trunkline.documents.new_fields import omit_new_defaults
 from trunkline.documents.reading.text_length import REMARK
 from trunkline.reasons.reason import Reason
@@ -37,7 +37,13 @@ LineCode = Annotated[str, StringConstraints(pattern=CODE, max_length=64)]
 
 
 def _line_code(value: Any) -> Any:
-    return code_of_line(value) if isinstance(value, str) else value
+    if not isinstance(value, str):
+        return value
+    code = code_of_line(value)
+    is_name = " " in code or not code.isascii()
+    if is_name and (similar := similar_line(code)):
+        raise ValueError(Reason("line_missing", name=code, close=similar))
+    return code
 
 
 LineReference = Annotated[LineCode, BeforeValidator(_line_code)]

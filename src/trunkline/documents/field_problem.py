@@ -10,6 +10,7 @@ from dataclasses import dataclass
 from difflib import get_close_matches
 from typing import Any
 
+from trunkline.documents.line_names import similar_line
 from trunkline.errors import DocumentError, Problem
 from trunkline.reasons.reason import Reason
 
@@ -41,6 +42,16 @@ class MissingReference(FieldProblem):
             return self
         suggestion = Reason("did_you_mean", name=similar_names[0], alternative=self.alternative)
         return FieldProblem(self.field, self.reason.with_remedy(suggestion))
+
+
+@dataclass(frozen=True, slots=True)
+class MissingLine(MissingReference):
+    """A reference to a line that does not exist. `existing_names` has only the custom lines."""
+
+    def with_suggestion(self) -> FieldProblem:
+        """Suggests the line with the most similar code or name, if there is one."""
+        similar = similar_line(self.name, tuple(self.existing_names))
+        return FieldProblem(self.field, Reason("line_missing", name=self.name, close=similar))
 
 
 FieldProblems = Iterator[FieldProblem]

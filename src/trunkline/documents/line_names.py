@@ -8,10 +8,18 @@ from __future__ import annotations
 import re
 from collections.abc import Iterable, Mapping
 from csv import DictReader
-from functools import cache
+from difflib import get_close_matches
+from functools import cache, lru_cache
 from importlib.resources import files
 
 _CODE = re.compile("[a-z][a-z0-9_-]*")
+
+_COUNTRY = re.compile("os_[a-z]+_[a-z]{2}")
+
+_MAX_CODE_LENGTH = 64
+
+_MIN_SIMILARITY = 0.7
+"""Among a thousand names, a lower bound would find a similar one for almost any word."""
 
 _CHINA = "中国"
 """This prefix can be omitted: 电信 is 中国电信."""
@@ -22,6 +30,36 @@ _MAX_CHINESE_LENGTH = 50
 _FORMER_NAMES = {"everyone else": "default"}
 """Former names of lines, which files may still have."""
 
+_COMMON_NAMES = {
+    "internal": ("mainland", "中国大陆", "大陆", "境内", "国内"),
+    "oversea": ("overseas", "海外", "国外"),
+    "os_asia_ae": ("uae",),
+    "os_asia_hk": ("hongkong",),
+    "os_asia_id": ("印尼",),
+    "os_asia_kp": ("north korea",),
+    "os_asia_kr": ("south korea",),
+    "os_asia_mo": ("macau",),
+    "os_asia_tr": ("türkiye", "turkiye"),
+    "os_euro_cz": ("czech republic",),
+    "os_euro_gb": ("uk", "britain", "great britain"),
+    "os_namerica": ("北美",),
+    "os_namerica_us": ("us", "usa", "united states of america"),
+    "os_namerica_us_west": ("us west", "western us", "美西"),
+    "os_samerica": ("南美",),
+}
+
+_VAGUE_NAMES = {
+    "internal": ("china", "cn", "中国"),
+    "os_asia": ("apac", "as", "亚太"),
+    "os_asia_kr": ("korea",),
+    "os_euro": ("eu", "emea", "欧盟"),
+    "os_euro_gb": ("england",),
+    "os_namerica": ("america", "americas", "na", "美洲"),
+    "os_oceanica_au": ("澳洲",),
+    "os_samerica": ("latam", "latin america", "拉美"),
+}
+"""These may mean other clients than those of the line, so the line is only suggested."""
+
 
 def code_of_line(text: str) -> str:
     """The code of the line with this name. The words of the name may be in any order.
@@ -29,7 +67,7 @@ def code_of_line(text: str) -> str:
     A text that is already a code is returned in lower case. Any other text is returned unchanged.
     """
     if text.isascii() and text.islower() and " " not in text:
-        return text
+        return text  # it may be a custom line; see `line_named`
     codes = _codes_by_name()
     name = text.strip().casefold()
     if code := codes.get(name) or codes.get(f"{_CHINA}{name}"):
@@ -37,6 +75,39 @@ def code_of_line(text: str) -> str:
     if _CODE.fullmatch(name):
         return name
     return _codes_by_words().get(_word_set(name), text)
+
+
+def line_named(text: str) -> str | None:
+    """The code of the built-in line with this code or name, also for names that look like codes, such as `europe`.
+
+    Look among the custom lines first, because one of them may have that code.
+    """
+    code = code_of_line(text)
+    if code in _rows():
+        return code
+    return _codes_by_words().get(_word_set(code.replace("_", " ")))
+
+
+@lru_cache(100)
+def similar_line(text: str, custom_lines: tuple[str, ...] = ()) -> str | None:
+    """The code of the line that an unknown text may mean.
+
+    A country's two letters are only suggested: `gd` is Grenada, but an operator may mean Guangdong.
+    """
+    name = text.strip().casefold()
+    if len(name) > _MAX_CODE_LENGTH:
+        return None
+    countries = {code[-2:]: code for code in _rows() if _COUNTRY.fullmatch(code)}
+    guesses = countries | _by_name(_VAGUE_NAMES)
+    if name in guesses:
+        return guesses[name]
+    codes = {**_codes_by_name(), **{code: code for code in (*_rows(), *custom_lines)}}
+    similar_names = get_close_matches(name, codes, n=1, cutoff=_MIN_SIMILARITY)
+    return codes[similar_names[0]] if similar_names else None
+
+
+def _by_name(names_by_code: Mapping[str, Iterable[str]]) -> dict[str, str]:
+    return {name: code for code, names in names_by_code.items() for name in names if code in _rows()}
 
 
 def names_of_line(code: str) -> tuple[str, ...]:
@@ -61,7 +132,7 @@ def _word_set(name: str) -> frozenset[str]:
 def _codes_by_words() -> Mapping[frozenset[str], str]:
     """Line codes by the `_word_set` of their names. Keys that several lines share are left out."""
     all_codes: dict[frozenset[str], set[str]] = {}
-    for name, code in _codes_by_name().items():
+    for name, code in {**_codes_by_name(), **_by_name(_COMMON_NAMES)}.items():
         all_codes.setdefault(_word_set(name), set()).add(code)
     return {words: codes.pop() for words, codes in all_codes.items() if words and len(codes) == 1}
 

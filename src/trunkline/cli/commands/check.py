@@ -12,6 +12,7 @@ from trunkline.cli.output import count
 from trunkline.cli.session import print_json
 from trunkline.documents.config import Config
 from trunkline.documents.contact_group import ContactGroup
+from trunkline.documents.line_references import with_line_codes
 from trunkline.documents.reading.long_texts import texts_too_long
 from trunkline.documents.reading.secret_values import HIDDEN
 from trunkline.documents.validation.check import check, refused_names
@@ -38,7 +39,7 @@ def check_paths(
     libraries for alerts are not installed.
     """
     parsed = read_paths(paths, origin)
-    config = Config.of(documents_of(parsed))
+    config = Config.of(with_line_codes(documents_of(parsed)))
     documents = config.documents.values()
     problems, missing_records_warnings = _split_off_zones_without_records(config, check(config, known_lines))
     # Only the first of these checks that finds problems is reported. `{}` stands for the stored documents: there are

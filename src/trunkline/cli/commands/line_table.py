@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import replace
-from difflib import get_close_matches
 from pathlib import Path
 from typing import TYPE_CHECKING, Annotated
 
@@ -193,7 +192,11 @@ def _render_layers(result: TableStatus) -> Output:
 
 def tree(
     session: Session,
-    code: Annotated[str | None, typer.Argument(help="Only this line, with those above and below it.")] = None,
+    code: Annotated[
+        str | None,
+        typer.Argument(help="Only this line, by its code or name, or all lines whose names contain the text."),
+    ] = None,
+    list_all: Annotated[bool, typer.Option("--all", help="List every line, also countries and provinces.")] = False,
 ) -> None:
     """Show the tree of lines that pools can serve.
 
@@ -204,10 +207,14 @@ def tree(
     rows = session.client.catalogue()
     if code is None:
         root = next(row for row in rows if row.parent is None)
-        session.print(rows, [_tree(rows, root)])
+        session.print(rows, [_tree(rows, root)] if list_all else _overview(rows, root))
+        return
+    line = _find_line(rows, code)
+    if line is None:
+        matches = _search(rows, code)
+        session.print(matches, [_label(row) for row in matches])
         return
     by_code = {row.code: row for row in rows}
-    line = by_code[_find_code(rows, code)]
     body = session.client.json_of(line)
     custom = None
     if line.category == CUSTOM:
@@ -218,21 +225,35 @@ def tree(
     session.print([body, *ancestors, *_descendants(rows, line)], [facts, "", _tree(rows, line)])
 
 
-def _find_code(rows: Sequence[CatalogueLine], text: str) -> str:
-    """The code of the line that has `text` as its code, alias or name.
+def _overview(rows: Sequence[CatalogueLine], root: CatalogueLine) -> Output:
+    """The widest lines and the continents, and how to find the others."""
+    widest = [row for row in rows if row.parent in (root.code, "oversea")]
+    yield _tree(widest, root)
+    hidden = count(len(rows) - len(widest) - 1, "line")
+    yield f"{hidden} below these; --all lists them. To find one: " + hint("trunkline lines tree germany")
 
-    Raises NotFound, with a suggestion of the most similar line.
-    """
-    from trunkline.documents.line_names import code_of_line  # slow to import
 
-    code_by_name = {name.casefold(): row.code for row in rows for name in (*row.aliases, *_names(row), row.code)}
+def _find_line(rows: Sequence[CatalogueLine], text: str) -> CatalogueLine | None:
+    """The line that has `text` as its code, alias or name."""
+    from trunkline.documents.line_names import line_named  # slow to import
+
+    by_name = {name.casefold(): row for row in rows for name in (*row.aliases, *_names(row))}
+    by_code = {row.code: row for row in rows}
     name = text.strip().casefold()
-    code = code_by_name.get(name) or code_of_line(text)
-    if code in code_by_name.values():
-        return code
-    similar_names = get_close_matches(name, code_by_name, n=1)
-    suggestion = code_by_name[similar_names[0]] if similar_names else None
-    raise NotFound(Reason("line_unknown_to_node", name=code, close=suggestion))
+    return by_code.get(text) or by_name.get(name) or by_code.get(name) or by_code.get(line_named(text) or "")
+
+
+def _search(rows: Sequence[CatalogueLine], text: str) -> list[CatalogueLine]:
+    """The lines whose names contain the text. If there are none, raises NotFound with the most similar line."""
+    from trunkline.documents.line_names import similar_line  # slow to import
+
+    wanted = text.strip().casefold()
+    matches = [row for row in rows if wanted in f"{row.name} {row.zh}".casefold()]
+    is_abbreviation = wanted.isascii() and len(wanted) <= len("de")
+    if matches and not is_abbreviation:
+        return matches
+    custom_lines = tuple(row.code for row in rows if row.category == CUSTOM)
+    raise NotFound(Reason("line_unknown_to_node", name=text, close=similar_line(text, custom_lines)))
 
 
 def _facts(

@@ -16,7 +16,7 @@ from trunkline.console.labels.layout import NEW_LABELS, uses_lines, uses_weights
 from trunkline.console.parts.chips import Chips
 from trunkline.console.parts.data_table import Pager, Rows
 from trunkline.console.parts.widgets import Text, focus, icon_button
-from trunkline.documents.line_names import code_of_line
+from trunkline.documents.line_names import code_of_line, line_named
 from trunkline.documents.values.words import has_words
 
 Reference = dict[str, Json]
@@ -269,8 +269,9 @@ class LineNames:
         self._t = t
         self._code_by_name = dict.fromkeys(("global", "global default", "全局", "默认"), "default")
         for code, line in t.lines.items():
-            for name in (line.name, line.zh, code):
+            for name in (line.name, line.zh):
                 self._code_by_name[name.casefold()] = code
+        self._code_by_name |= {code: code for code in t.lines}  # the custom line `europe` outranks the name Europe
 
     def options(self, typed: str) -> list[Option]:
         """The lines whose names or code contain the typed words.
@@ -300,4 +301,4 @@ class LineNames:
 
     def code(self, entered: str) -> str:
         """The code of the line with that name. Unknown text is returned unchanged."""
-        return self._code_by_name.get(entered.casefold()) or code_of_line(entered)
+        return self._code_by_name.get(entered.casefold()) or line_named(entered) or code_of_line(entered)

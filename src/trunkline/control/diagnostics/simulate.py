@@ -10,6 +10,7 @@ from difflib import get_close_matches
 from trunkline.control.lookup import find_keys, find_line_code
 from trunkline.control.present import read_present
 from trunkline.documents.config import Config
+from trunkline.documents.line_names import similar_line
 from trunkline.documents.reference import Share
 from trunkline.errors import DocumentError, Problem
 from trunkline.impact.assumed_checks import AssumedChecks, Cut
@@ -112,9 +113,10 @@ def _unknown(kind: str, names: Iterable[str], known_names: Iterable[str]) -> Ite
     known_names = tuple(known_names)
     for name in names:
         if name not in known_names:
-            similar_names = get_close_matches(name, known_names, n=1)
+            if kind == "line":
+                similar = similar_line(name, known_names)
+            else:
+                similar = next(iter(get_close_matches(name, known_names, n=1)), None)
             command = "lines tree" if kind == "line" else f"show {kind}"
-            remedy = (
-                Reason("did_you_mean", name=similar_names[0]) if similar_names else Reason("listed_by", command=command)
-            )
+            remedy = Reason("did_you_mean", name=similar) if similar else Reason("listed_by", command=command)
             yield Problem("query", kind, Reason("not_found", kind=kind, name=name, remedy=remedy))

@@ -24,6 +24,7 @@ from trunkline.documents.document import Document
 from trunkline.documents.drains.overlapping_drains import with_room_for
 from trunkline.documents.drains.server_orders import inherited_orders
 from trunkline.documents.kind_names import OPERATIONS
+from trunkline.documents.line_references import with_line_codes
 from trunkline.documents.pool import Address, Override
 from trunkline.documents.role import Role
 from trunkline.documents.secrets import ignoring_new_secrets, without_secrets
@@ -62,6 +63,7 @@ def prepare(
     change.expected.require_of_store(present)
     draft = _with_authors(change.derive(present), present, principal)
     is_for_all_names = change.covers_all and not (draft.as_sent or draft.warnings)  # or else it says what it leaves
+    draft = replace(draft, put=with_line_codes(draft.put, present.lines))
     draft = _without_unreadable_marks(draft, cluster)
     draft = _with_orders_of_servers(_with_apprise_urls(draft), present)
     if principal.role is Role.VIEWER:

@@ -17,6 +17,7 @@ from trunkline.documents.document import Document
 from trunkline.documents.field_problem import (
     FieldProblem,
     FieldProblems,
+    MissingLine,
     MissingReference,
     duplicate_members,
     missing,
@@ -309,7 +310,7 @@ def _line_problems(field: str, shares: Iterable[Share], config: Config, known_li
 def _unknown_lines(field: str, codes: Iterable[str], config: Config, known_lines: Container[str]) -> FieldProblems:
     for number, code in enumerate(codes):
         if code not in known_lines and code not in config.lines:
-            yield FieldProblem(f"{field}.{number}", Reason("line_missing", name=code))
+            yield MissingLine(f"{field}.{number}", Reason("line_missing", name=code), code, config.lines)
 
 
 def _missing_references(field: str, kind: str, names: Sequence[str], existing_names: Collection[str]) -> FieldProblems:

@@ -390,8 +390,9 @@ TEXTS = {
         "{name} 是内置线路的代码 | 请使用其他线路代码",
     ),
     "line_missing": Text(
-        "there is no line {name} | `trunkline lines tree` lists all lines; or declare your own under lines",
-        "没有线路 {name} | 可用 `trunkline lines tree` 列出全部线路；或新建自定义线路",
+        "there is no line {name} | [did you mean {close}? ]`trunkline lines tree` lists all lines; "
+        "or declare your own under lines",
+        "没有线路 {name} | [是否想写 {close}？]可用 `trunkline lines tree` 列出全部线路；或新建自定义线路",
     ),
     "add_zone": Text("add a zone, for example {name}", "请添加区域，例如 {name}"),
     "ttl_too_low": Text(
