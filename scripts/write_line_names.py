@@ -12,11 +12,11 @@ NAMES = Path(__file__).parent.parent / "src" / "trunkline" / "documents" / "data
 
 
 def text_of_names() -> str:
-    """One row per line: code, English name, Chinese name."""
+    """One row per line: code, English name, Chinese name, parent."""
     output = io.StringIO()
     rows = csv.writer(output, lineterminator="\n")
-    rows.writerow(("code", "name", "zh"))
-    rows.writerows((line.code, line.name, line.zh) for line in catalogue().values())
+    rows.writerow(("code", "name", "zh", "parent"))
+    rows.writerows((line.code, line.name, line.zh, line.parent) for line in catalogue().values())
     return output.getvalue()
 
 

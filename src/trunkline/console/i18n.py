@@ -13,6 +13,7 @@ from zoneinfo import ZoneInfo, ZoneInfoNotFoundError
 
 from trunkline.console import locale_zh
 from trunkline.documents.line_names import lines_in
+from trunkline.documents.line_summary import region_in_chinese
 from trunkline.documents.sites import site_in_chinese
 from trunkline.errors import Conflict, DocumentError, Problem
 from trunkline.reasons.catalogue import CHINESE_TEMPLATES, TEMPLATES
@@ -123,6 +124,7 @@ class Translator:
         formatters["at"] = self.time
         if self.language == "zh":
             formatters["site"] = site_in_chinese
+            formatters["region"] = region_in_chinese
             return chinese_language(formatters | dict.fromkeys(("location", "places"), self.location), ("“", "”"))
         return Language(ENGLISH_REASONS, formatters)
 

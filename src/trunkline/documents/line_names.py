@@ -153,6 +153,11 @@ def name_of_line(code: str, *, in_chinese: bool = False) -> str:
     return _rows()[code][column] if code in _rows() else code
 
 
+def parents_of_lines() -> Mapping[str, str]:
+    """The next wider line of each built-in line but `default`. Wider lines come first."""
+    return {code: row["parent"] for code, row in _rows().items() if row["parent"]}
+
+
 @cache
 def _codes_by_name() -> Mapping[str, str]:
     names = {row[column].casefold(): code for code, row in _rows().items() for column in ("name", "zh")}

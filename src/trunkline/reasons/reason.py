@@ -318,6 +318,7 @@ _WORDS = (
     "location",
     "noun",
     "places",
+    "region",
     "site",
     "state",
     "why",

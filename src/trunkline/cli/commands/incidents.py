@@ -82,10 +82,14 @@ def _availability(session: Session, name: str, period: Mapping[str, float | None
 def _language(code: LanguageChoice) -> Language:
     """Writes reasons with the names of lines, and with this machine's time zone."""
     from trunkline.documents.line_names import name_of_line  # slow to import
+    from trunkline.documents.line_summary import region_in_chinese
 
     line_name = partial(name_of_line, in_chinese=code is LanguageChoice.ZH)
     formatters: dict[str, Callable[[Any], str]] = {**ENGLISH.shown, "at": output.format_time, "lines": line_name}
-    return chinese_language(formatters) if code is LanguageChoice.ZH else Language(ENGLISH.templates, formatters)
+    formatters["line"] = line_name
+    if code is LanguageChoice.ZH:
+        return chinese_language(formatters | {"region": region_in_chinese})
+    return Language(ENGLISH.templates, formatters)
 
 
 def _render(
