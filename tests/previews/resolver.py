@@ -26,7 +26,13 @@ QUESTIONS = (
     Question(CHILD, "DS"),
 )
 
-SUBNETS = CLIENTS | {"unicom": "10.3.0.0"}
+COUNTRIES = {
+    "os_euro_fr": "10.11.0.0",
+    "os_namerica_mx": "10.12.0.0",
+    "os_asia_my": "10.13.0.0",
+    "os_oceanica_nz": "10.14.0.0",
+}
+SUBNETS = CLIENTS | COUNTRIES | {"unicom": "10.3.0.0"}
 
 DRAWS = 200
 """Weights give an address at least a tenth of the answers, so this many miss it less than once in a billion times."""

@@ -16,6 +16,7 @@ from trunkline.api.change_request import Writing, wants_trial
 from trunkline.api.documents import Documents
 from trunkline.api.nodes import members_of
 from trunkline.api.router import JSON, V1Router
+from trunkline.control.documents.differences import document_changes
 from trunkline.control.documents.plan import try_change
 from trunkline.control.documents.prepare import key_of, prepare
 from trunkline.control.documents.scenario import (
@@ -28,6 +29,7 @@ from trunkline.control.documents.scenario import (
 )
 from trunkline.control.documents.scenario_names import fitted
 from trunkline.control.documents.trial import Trial
+from trunkline.control.documents.warnings import find_warnings
 from trunkline.control.price import price_of_change
 from trunkline.control.roles import VIEWERS
 from trunkline.documents.config import Config
@@ -81,31 +83,33 @@ def _add_scenario(code: str, model: type[Scenario]) -> None:
         scenario, zone_notes = with_name_servers(scenario, given, node.stored, members_of(request.http).present())
         with advising_on_within(scenario):
             try:
-                created, after, result, tried = await _create(request, scenario, dry_run=dry_run)
+                created, after, result, warnings = await _create(request, scenario, dry_run=dry_run)
             except DocumentError as error:
                 refused = fields_too_new(error) & EXTRAS
                 if not refused:
                     raise
-                created, after, result, tried = await _create(request, scenario, refused, dry_run=dry_run)
+                created, after, result, warnings = await _create(request, scenario, refused, dry_run=dry_run)
                 zone_notes += tuple(map(str, notes_on_left_out(refused)))
         price = await price_of_change(node, after, map(key_of, created), request.caller)
-        return _respond(node.stored, scenario, created, (*map(str, tried), *map(str, price), *zone_notes), result)
+        return _respond(node.stored, scenario, created, (*map(str, warnings), *map(str, price), *zone_notes), result)
 
 
 async def _create(
     request: Writing, scenario: Scenario, without: Collection[str] = (), *, dry_run: bool
 ) -> tuple[Sequence[Document], Config, ApplyResult | None, Sequence[Problem]]:
     """The objects of the scenario, the configuration with them, the result of the write, and the warnings of a dry
-    run's trial."""
+    run."""
     node = request.node
     change = set_up(scenario, request.caller.teams, without)
     if dry_run:
         prepared = await asyncio.to_thread(prepare, node.cluster, change, request.caller, node.stored)
-        warnings = []
-        if wants_trial(request.http):
-            with suppress(NotReady):
+        changes = await asyncio.to_thread(document_changes, prepared.before, prepared.after)
+        warnings: list[Problem] = []
+        with suppress(NotReady):
+            warnings += await asyncio.to_thread(find_warnings, prepared.after, node.table, changes)
+            if wants_trial(request.http):
                 findings = await try_change(node, prepared, Trial(node, change, request.caller))
-                warnings = findings.warnings()
+                warnings += findings.warnings()
         return prepared.draft.put, prepared.after, None, warnings
     result = await request.submit(change)
     order = {key_of(new): position for position, new in enumerate(scenario.documents(node.stored.zones))}

@@ -24,15 +24,16 @@ class ServerClient(HttpConnection):
         self,
         name: str,
         endpoints: Sequence[str],
-        beside: Sequence[str],
+        beside: Sequence[str] = (),
         *,
         share: int | None = None,
         weight: int | None = None,
         lines: Sequence[str] = (),
+        site: str | None = None,
         why: str = "",
     ) -> results.documents.ApplyResult:
         """Adds a server to all pools of the servers `beside`, with `share` per cent of their answers. With `lines`,
-        their names get a new pool for these lines instead."""
+        their names get a new pool for these lines instead. With `site`, it joins or founds that site."""
         body = {
             "name": name,
             "endpoints": endpoints,
@@ -40,6 +41,7 @@ class ServerClient(HttpConnection):
             "share": share,
             "weight": weight,
             "lines": lines,
+            **({} if site is None else {"site": site}),  # earlier releases refuse the field
         }
         return self.write(results.documents.ApplyResult, "POST", "/v1/servers/add", {"why": why}, json=body)
 
@@ -47,11 +49,12 @@ class ServerClient(HttpConnection):
         self,
         name: str,
         endpoints: Sequence[str],
-        beside: Sequence[str],
+        beside: Sequence[str] = (),
         *,
         share: int | None = None,
         weight: int | None = None,
         lines: Sequence[str] = (),
+        site: str | None = None,
     ) -> results.documents.Plan:
         """What `add_server` would change, without a write."""
         body = {
@@ -61,6 +64,7 @@ class ServerClient(HttpConnection):
             "share": share,
             "weight": weight,
             "lines": lines,
+            **({} if site is None else {"site": site}),  # earlier releases refuse the field
         }
         return self.read(results.documents.Plan, "POST", "/v1/plan/servers/add", json=body)
 

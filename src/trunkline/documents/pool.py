@@ -6,7 +6,7 @@ import math
 from collections.abc import Sequence
 from typing import Annotated, ClassVar, Literal, Self
 
-from pydantic import Field, StringConstraints, ValidationInfo, field_validator, model_validator
+from pydantic import AfterValidator, Field, StringConstraints, ValidationInfo, field_validator, model_validator
 
 from trunkline.documents.document import Document, Name, Part
 from trunkline.documents.host import shown_endpoint
@@ -90,6 +90,15 @@ class Address(TeamObject):
         return flatten
 
 
+def _require_known_site(site: str) -> str:
+    find_site(site)
+    return site
+
+
+SiteName = Annotated[str, StringConstraints(max_length=MAX_SITE_LENGTH), AfterValidator(_require_known_site)]
+"""A site, as the operator has typed it."""
+
+
 class Pool(TeamObject):
     """Addresses of one type, the policy that chooses among them, and how many must be available."""
 
@@ -104,18 +113,11 @@ class Pool(TeamObject):
     sticky: Sticky = Field(False, description=STICKY)
     judgement: Judgement = Field(Judgement.ANY_OK, description="how many of its addresses must be available")
     addresses: AddressReferences = Field((), description="names, or references with serial, weight and lines")
-    site: Annotated[str, StringConstraints(max_length=MAX_SITE_LENGTH)] | None = Field(
+    site: SiteName | None = Field(
         None,
         description="where its servers are, for the policy proximity: a city, a Chinese province, a country, a cloud's "
         "region, or coordinates with a country",
     )
-
-    @field_validator("site")
-    @classmethod
-    def _site_is_known(cls, site: str | None) -> str | None:
-        if site is not None:
-            find_site(site)
-        return site
 
 
 Seconds = Annotated[float, Field(strict=True, ge=0, le=253_402_300_799, allow_inf_nan=False)]

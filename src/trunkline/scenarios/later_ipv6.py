@@ -10,7 +10,8 @@ from trunkline.documents.document import Document
 from trunkline.documents.editing.unused import left_unused
 from trunkline.documents.failover_time import monitor_detection_time
 from trunkline.documents.monitors.monitor import Monitor
-from trunkline.documents.pool import Address
+from trunkline.documents.pool import Address, Pool
+from trunkline.documents.sites import find_site
 from trunkline.scenarios.scenario import Scenario
 from trunkline.scenarios.server_scenario import ServerScenario
 
@@ -96,10 +97,8 @@ def _pairs_by_position(
 ) -> Iterator[tuple[str, Address]]:
     """Like `_given_pairs`, if only IPv6 addresses were given. As in a new name, the first of a pool
     belongs to the first, and so on. If the pools do not correspond, there are no pairs."""
-    if [reference.lines for reference in domain.pools] != [reference.lines for reference in ipv4.pools]:
-        return
     seen = set()
-    for new_pool, pool in zip(planned.pools_of([domain]), config.pools_of([ipv4]), strict=True):
+    for new_pool, pool in _corresponding_pools(domain, ipv4, planned, config):
         for new, existing in zip(new_pool.addresses, pool.addresses, strict=False):
             address = config.addresses[existing.address]
             is_first = new.address not in seen
@@ -109,6 +108,20 @@ def _pairs_by_position(
             if is_clear and are_both_versions:
                 label = config.servers.label_of(address) or planned.addresses[new.address].server
                 yield new.address, address.model_copy(update={"server": label})
+
+
+def _corresponding_pools(
+    domain: AccessDomain, ipv4: AccessDomain, planned: Config, config: Config
+) -> Iterator[tuple[Pool, Pool]]:
+    """Each new pool, with the first IPv4 pool at its site, or else with the one at its position."""
+    new_pools = planned.pools_of([domain])
+    pools = config.pools_of([ipv4])
+    if new_by_site := {find_site(pool.site): pool for pool in new_pools if pool.site}:
+        for pool in pools:
+            if pool.site and (new_pool := new_by_site.pop(find_site(pool.site), None)):
+                yield new_pool, pool
+    elif [reference.lines for reference in domain.pools] == [reference.lines for reference in ipv4.pools]:
+        yield from zip(new_pools, pools, strict=True)
 
 
 def _addresses(addresses: Sequence[Address], monitor: Monitor, pairs: dict[str, Address]) -> Iterator[Address]:

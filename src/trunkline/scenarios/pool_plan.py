@@ -33,6 +33,7 @@ class PoolPlan:
     servers: Sequence[Server]
     policy: str = DEFAULT_POLICY
     reference: Mapping[str, Any] = field(default_factory=dict)
+    site: str | None = None
 
 
 def numbered_servers(title: str, endpoints: Sequence[str], weight: int = 1) -> list[Server]:

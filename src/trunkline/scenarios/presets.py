@@ -13,6 +13,7 @@ from trunkline.documents.document import Weight
 from trunkline.documents.reading.read import read_document
 from trunkline.documents.reference import SEQUENCE_MODE, SequenceMode
 from trunkline.reasons.reason import Reason
+from trunkline.scenarios.nearest_site import NearestSite
 from trunkline.scenarios.pool_plan import PoolPlan, Server, numbered_servers, weights_for
 from trunkline.scenarios.scenario import Custom, Scenario
 from trunkline.scenarios.server_scenario import Endpoints, ServerScenario
@@ -183,6 +184,7 @@ _IN_ORDER: tuple[type[Scenario], ...] = (
     MultiIsp,
     ActiveStandbyMultiIsp,
     ActiveActiveMultiIsp,
+    NearestSite,
     Custom,
 )
 

@@ -275,6 +275,7 @@ class ServerScenario(Scenario):
             name=name,
             type=VERSION_OF[record_type] if first_endpoint in flattened else endpoint_type(first_endpoint),
             policy=plan.policy,
+            site=plan.site,
             judgement=self.judgement,
             addresses=[
                 {"address": addresses[server.endpoint].name, "weight": server.weight, "lines": server.lines}

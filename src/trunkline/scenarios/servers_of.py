@@ -75,4 +75,5 @@ def _plans(domain: AccessDomain, config: Config) -> Iterator[PoolPlan]:
             if address.enabled
         ]
         if pool.enabled and servers:
-            yield PoolPlan(title(pool.name), servers, pool.policy, reference.model_dump(include={"weight", "lines"}))
+            fields = reference.model_dump(include={"weight", "lines"})
+            yield PoolPlan(title(pool.name), servers, pool.policy, fields, pool.site)

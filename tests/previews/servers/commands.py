@@ -30,8 +30,13 @@ class Step(NamedTuple):
 class Operator:
     """A method returns None, and leaves the model alone, if its command makes no sense now."""
 
+    scenario = "multi-isp"
+    model_type = Model
+    with_standby = ("unicom", "telecom")
+    """The first server of the second can become the standby of the first."""
+
     def __init__(self, random: Random, stage: Stage) -> None:
-        self.model = Model({FIRST: FIRST})
+        self.model = self.model_type({FIRST: FIRST})
         self.versions = random.choice([(4,), (4, 6)])
         self._random = random
         self._stage = stage
@@ -52,7 +57,12 @@ class Operator:
         yield from (self.add_name().change for _ in range(2))
 
     def draw(self) -> tuple[str, Step | None]:
-        weights = {
+        weights = self.weights()
+        (method,) = self._random.choices([*weights], [*weights.values()])
+        return method.__name__, method()
+
+    def weights(self) -> dict:
+        return {
             self.add: 4,
             self.set_ips: 4,
             self.set_share: 2,
@@ -67,8 +77,6 @@ class Operator:
             self.disable: 2,
             self.enable: 5,
         }
-        (method,) = self._random.choices([*weights], [*weights.values()])
-        return method.__name__, method()
 
     def add(self) -> Step | None:
         if len(self._servers()) >= MAX_SERVERS:
@@ -110,18 +118,19 @@ class Operator:
             return None
         server = self._server()
         self.model.remove(server)
-        is_last = not all(self.model.pools[FIRST, version, "default"] for version in self.versions)
+        is_last = not all(self.model.pools_for(FIRST, version, "default") for version in self.versions)
         return Step(self._either(f"server remove {server}", "/servers/remove", name=server), may_be_refused=is_last)
 
     def choose_standby(self) -> Step | None:
         version = self._random.choice(self.versions)
-        pools = self.model.pools[FIRST, version, "unicom"]
-        parts = [Part(FIRST, version, server) for server in ("unicom-1", "telecom-1")]
-        if [[*pool.weights] for pool in pools] != [["unicom-1"]] or parts[1] not in self.model.parts:
+        own = self.with_standby[0]
+        pools = self.model.pools[FIRST, version, own]
+        parts = [Part(FIRST, version, f"{title}-1") for title in self.with_standby]
+        if [[*pool.weights] for pool in pools] != [[parts[0].server]] or parts[1] not in self.model.parts:
             return None
-        pools[0] = Pool("sequence", {part.server: 1 for part in parts})
+        pools[0] = Pool("sequence", {part.server: 1 for part in parts}, pools[0].position)
         fields = {"policy": "sequence", "addresses": [*map(self._stage.address_of, parts)]}
-        return Step(Request("PATCH", "/pools/www Unicom" if version == 4 else "/pools/www AAAA Unicom", fields))
+        return Step(Request("PATCH", f"/pools/{'www' if version == 4 else 'www AAAA'} {own.title()}", fields))
 
     def add_name(self) -> Step | None:
         name = next((name for name in NAMES if name not in self.model.owners), None)
@@ -131,7 +140,7 @@ class Operator:
         is_copy = is_all_in_service and name != TEAM and self._random.random() < 0.3
         (self.model.unshare if is_copy else self.model.share)(name)
         option = "--protocol tcp --servers-of" if is_copy else "--pools-of"
-        return Step(Command(f"scenario multi-isp {name}.example.com {option} www.example.com --enable"))
+        return Step(Command(f"scenario {self.scenario} {name}.example.com {option} www.example.com --enable"))
 
     def share(self) -> Step | None:
         """It is refused if the copies differ. The story checks that it changes no answer."""

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 from copy import deepcopy
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from typing import NamedTuple
 
 CARRIERS = ("mobile", "telecom", "unicom")
@@ -32,10 +32,14 @@ class State:
 class Pool:
     policy: str
     weights: dict[str, float]
+    position: int = 0
+    """Among sites, for clients of unknown origin."""
 
 
 @dataclass
 class Model:
+    lines = LINES
+
     owners: dict[str, str] = field(default_factory=dict)
     """For each name, the one whose pools it uses."""
     parts: dict[Part, State] = field(default_factory=dict)
@@ -45,12 +49,15 @@ class Model:
     def shares(self, name: str, version: int, line: str) -> dict[str, float]:
         """The share of each IP address in the answers; empty if no server is in service."""
         owner = self.owners[name]
-        for pool in self.pools[owner, version, line] + self.pools[owner, version, "default"]:
+        for pool in self.pools_for(owner, version, line):
             states = ((self.parts[Part(owner, version, server)], weight) for server, weight in pool.weights.items())
             usable = [(state.ip, weight) for state, weight in states if not (state.is_disabled or state.drains)]
             if chosen := dict(usable[:1] if pool.policy == "sequence" else usable):
                 return {ip: weight / sum(chosen.values()) for ip, weight in chosen.items()}
         return {}
+
+    def pools_for(self, owner: str, version: int, line: str) -> list[Pool]:
+        return self.pools[owner, version, line] + self.pools[owner, version, "default"]
 
     def parts_of(self, server: str) -> list[Part]:
         return sorted(part for part in self.parts if part.server == server)
@@ -102,10 +109,12 @@ class Model:
 
     def _separate_standbys(self, owner: str, version: int, server: str) -> None:
         """Another carrier's server stays the standby of all servers of this carrier."""
-        for pools in filter(None, (self.pools[owner, version, line] for line in CARRIERS)):
+        lists = (pools for key, pools in self.pools.items() if key[:2] == (owner, version) and key[2] != "default")
+        for pools in filter(None, lists):
             first, *standbys = pools[0].weights
             if pools[0].policy == "sequence" and first == server and standbys:
-                pools[:1] = Pool("round_robin", {first: 1}), Pool("sequence", dict.fromkeys(standbys, 1))
+                own = replace(pools[0], policy="round_robin", weights={first: 1})
+                pools[:1] = own, replace(pools[0], weights=dict.fromkeys(standbys, 1))
 
     def give_share(self, server: str, per_cent: int) -> None:
         for pool, others in self.divided_pools(server):
@@ -123,7 +132,7 @@ class Model:
                     yield pool, others
 
     def _pools_with(self, part: Part) -> list[Pool]:
-        pools = (pool for line in LINES for pool in self.pools[part.owner, part.version, line])
+        pools = (pool for key, pools in self.pools.items() if key[:2] == part[:2] for pool in pools)
         return [pool for pool in pools if part.server in pool.weights]
 
     def remove(self, server: str) -> None:

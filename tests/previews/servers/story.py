@@ -12,7 +12,8 @@ from typing import NamedTuple
 
 from tests.previews.pages.terminal import Command, Request, Terminal
 from tests.previews.servers.commands import TEAM, Operator, Step
-from tests.previews.servers.model import LINES, Model
+from tests.previews.servers.model import Model
+from tests.previews.servers.sites import SiteOperator
 from tests.previews.servers.stage import running_stage
 
 DRAWS = 2000
@@ -42,7 +43,8 @@ class Story:
 
     def play(self, folder: Path, changes: int) -> None:
         with running_stage(folder) as self._stage:
-            self._operator = Operator(self._random, self._stage)
+            operator_type = Operator if self._seed % 2 else SiteOperator
+            self._operator = operator_type(self._random, self._stage)
             self._admin = Terminal(self._stage, folder)
             for change in self._operator.first_changes():
                 self._admin.output_of(change)
@@ -97,7 +99,7 @@ class Story:
     def _wrong_answers(self, model: Model, excused: str = "") -> Iterator[str]:
         self._stage.settle()
         names = (name for name in model.owners if f"{name}.example.com" not in excused)
-        for name, version, line in product(names, self._operator.versions, LINES):
+        for name, version, line in product(names, self._operator.versions, model.lines):
             if expected := model.shares(name, version, line):
                 found = self._stage.shares(name, version, line, DRAWS if len(expected) > 1 else DRAWS // 40)
                 if found.keys() - expected or any(_is_off(found.get(ip, 0), expected[ip]) for ip in expected):

@@ -1,9 +1,12 @@
-"""One story of `make previews SERVERS=1`."""
+"""Two stories of `make previews SERVERS=1`."""
+
+import pytest
 
 from tests.previews.servers.story import Story
 
 
-def test_commands_for_servers_do_what_they_say(tmp_path):
-    story = Story(seed=5)
+@pytest.mark.parametrize("seed", [5, 6], ids=["carriers", "sites"])
+def test_commands_for_servers_do_what_they_say(tmp_path, seed):
+    story = Story(seed)
     story.play(tmp_path, changes=40)
     assert not story.failures, story.failures[0]

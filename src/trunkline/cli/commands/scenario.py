@@ -84,6 +84,10 @@ def _option(name: str, schema: Mapping[str, Any]) -> inspect.Parameter:
         return _parameter(name, Annotated[str | None, typer.Argument(metavar="NAME", **settings)])
     if name == "more_names":
         return _parameter(name, Annotated[list[str] | None, typer.Argument(metavar="[MORE]…", **settings)])
+    if name == "sites":
+        settings["help"] += " Repeat the option for each."
+        option = typer.Option("--site", metavar="SITE=IP,IP,…", **settings)
+        return _parameter(name, Annotated[list[str] | None, option])
     if name in ("servers_of", "pools_of"):
         settings["metavar"] = "NAME"
     if schema["type"] == "array":
@@ -129,6 +133,8 @@ def _default(schema: Mapping[str, Any]) -> str:
 
 
 def _as_typed(member: Any) -> str:
+    if isinstance(member, dict):
+        return "=".join(map(_as_typed, (member["site"], member["addresses"])))
     return ",".join(map(str, member)) if isinstance(member, list) else str(member)
 
 
@@ -140,10 +146,20 @@ def _read(value: Any, schema: Mapping[str, Any]) -> Json:
     """
     if schema["type"] != "array":
         return value
+    if schema["items"]["type"] == "object":
+        return [_site(text) for text in value]
     lists = [_members(text, schema) for text in value]  # `value` has one text for each use of the option
     if _is_list_of_lists(schema):
         return lists
     return [member for members in lists for member in members]
+
+
+def _site(text: str) -> Json:
+    site, _, addresses = text.replace("＝", "=").partition("=")
+    if not (site.strip() and items_of(addresses)) or "=" in addresses:
+        example = "--site frankfurt=203.0.113.1,203.0.113.2 --site 'hong kong=203.0.113.3'"
+        raise typer.BadParameter(f"{text!r} is not one site with its addresses; write {example}")
+    return {"site": site.strip(), "addresses": items_of(addresses)}
 
 
 def _members(text: str, schema: Mapping[str, Any]) -> list[str | int]:

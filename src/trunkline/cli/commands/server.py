@@ -6,7 +6,7 @@ import sys
 from collections.abc import Callable, Iterable
 from functools import partial
 from itertools import filterfalse
-from typing import TYPE_CHECKING, Annotated
+from typing import TYPE_CHECKING, Annotated, Any
 
 import typer
 from rich.text import Text
@@ -24,7 +24,7 @@ from trunkline.errors import DocumentError
 if TYPE_CHECKING:
     from trunkline.results.documents import ApplyResult, Plan
 
-USAGE_ERRORS = frozenset({"server_exists", "no_pool_suits", "server_name_is_ip"})
+USAGE_ERRORS = frozenset({"server_exists", "no_pool_suits", "server_name_is_ip", "beside_or_site"})
 """The codes of the refusals for which scripts expect the exit code of a usage error."""
 
 Server = Annotated[str, typer.Argument(metavar="SERVER", help="Its name, or one of its IP addresses.")]
@@ -45,7 +45,12 @@ def add(
     session: Session,
     name: Annotated[str, typer.Argument(help="A name for the new server, such as mobile-2.")],
     endpoints: Annotated[list[str], typer.Argument(metavar="IP…", help="Its IPv4 address, its IPv6 address, or both.")],
-    beside: Annotated[list[str], typer.Option(metavar="SERVER", help="It gets this server's pools; can be repeated.")],
+    beside: Annotated[
+        list[str] | None, typer.Option(metavar="SERVER", help="It gets this server's pools; can be repeated.")
+    ] = None,
+    site: Annotated[
+        str | None, typer.Option(help="Put it at this new or existing site instead, such as sydney.")
+    ] = None,
     share: Share = None,
     weight: Annotated[int | None, typer.Option(help="Its weight; in pools without weights, its per cent.")] = None,
     lines: Annotated[
@@ -59,14 +64,18 @@ def add(
 ) -> None:
     """Add a server to the end of all pools that another server is in, with the same monitors.
 
+    With --site, the names with the policy proximity get it at that site. If they have different servers, --beside says
+    whose names are meant.
+
     The node tries its checks first. Unless they pass, a terminal asks, and --refuse-harm changes nothing.
 
     For example: trunkline server add mobile-2 203.0.113.4 2001:db8::4 --beside mobile-1 --share 10
     """
     client = session.client
     ips = _read_ips(endpoints)
-    make_plan = partial(client.plan_add_server, name, ips, beside, share=share, weight=weight, lines=lines or ())
-    write = partial(client.add_server, name, ips, beside, share=share, weight=weight, lines=lines or (), why=reason)
+    options: dict[str, Any] = {"share": share, "weight": weight, "lines": lines or (), "site": site}
+    make_plan = partial(client.plan_add_server, name, ips, beside or (), **options)
+    write = partial(client.add_server, name, ips, beside or (), **options, why=reason)
     title = f"+ server {name}: {_values(ips, share)}"
     try:
         carry_out(session, title, make_plan, None if dry_run else write, wait=wait, yes=yes, refuse=refuse_harm)
@@ -123,6 +132,8 @@ def remove(
     refuse_harm: RefuseHarm = False,
 ) -> None:
     """Remove a server from all names, with its drains and the pools that had no other server.
+
+    A site is retired with its last server.
 
     For example: trunkline server remove mobile-2 --dry-run
     """

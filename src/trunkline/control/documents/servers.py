@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 
 from trunkline.control.documents.change import Change, Draft
-from trunkline.control.documents.standby_pools import first_pools, separate_standbys
+from trunkline.control.documents.standby_pools import first_pools, pools_of_retired_sites, separate_standbys
 from trunkline.control.lookup import find_server
 from trunkline.control.other_ways import MAX_NAMED_RECORDS, records_with
 from trunkline.documents.access_domain import AccessDomain
@@ -113,9 +113,10 @@ def check_share(server: str, addresses: Collection[str], lists: Sequence[Documen
     for domain in domains_using(pools, config):
         used = pools.keys() & domain.settings.pool_names
         if (domain.kind, domain.key) not in weighted:
-            left |= led & first_pools(domain) - dividing if used & dividing else used
+            left |= led & first_pools(domain, config) - dividing if used & dividing else used
     if not lists:
-        raise refusal(Reason("server_takes_no_share", name=server))
+        is_whole_site = pools and all(pool.site and len(pool.addresses) == 1 for pool in pools.values())
+        raise refusal(Reason("site_takes_no_share" if is_whole_site else "server_takes_no_share", name=server))
     if left:
         yield listing("pools_take_no_share", left, name=server)
 
@@ -137,7 +138,9 @@ def remove_server(request: RemoveServer, teams: Collection[str]) -> Change:
     def derive(present: Config) -> Draft:
         server = find_server(present, request.name, teams)
         names = {address.name for address in server.addresses}
-        changed, deleted = without_addresses(names, server.name, present)
+        domains = domains_using((pool.name for pool in pools_using(names, present)), present)
+        retired = pools_of_retired_sites(names, domains, present)
+        changed, deleted = without_addresses(names, server.name, present, retired)
         deleted += left_unused(present, changed, deleted)
         warnings = _warn_of_records({address.endpoint for address in server.addresses}, present)
         return Draft(carried_over=changed, deleted=deleted, warnings=tuple(warnings))
@@ -145,20 +148,22 @@ def remove_server(request: RemoveServer, teams: Collection[str]) -> Change:
     return Change(derive, reason=str(Reason("change_server_removed", name=request.name)), covers_all=True)
 
 
-def without_addresses(names: Collection[str], server: str, present: Config) -> tuple[list[Document], list[Key]]:
-    """What changes and what is deleted if these addresses of a server go. Raises DocumentError."""
+def without_addresses(
+    names: Collection[str], server: str, present: Config, retired: Collection[str] = ()
+) -> tuple[list[Document], list[Key]]:
+    """What changes and what is deleted if these addresses and the `retired` pools go. Raises DocumentError."""
     pools = [
         pool.model_copy(update={"addresses": tuple(ref for ref in pool.addresses if ref.address not in names)})
         for pool in pools_using(names, present)
     ]
-    emptied = {pool.name for pool in pools if not pool.addresses}
+    emptied = {pool.name for pool in pools if not pool.addresses} | set(retired)
     domains = [
         domain.model_copy(update={"pools": tuple(ref for ref in domain.pools if ref.pool not in emptied)})
         for domain in domains_using(emptied, present)
     ]
     if keys := [domain.key for domain in domains if not domain.pools]:
         raise refusal(Reason("last_server", name=server, domain=keys[0], more=len(keys) - 1 or None))
-    changed: list[Document] = [*(pool for pool in pools if pool.addresses), *domains]
+    changed: list[Document] = [*(pool for pool in pools if pool.name not in emptied), *domains]
     deleted = sorted(key for key in _with_states(names, emptied) if key in present.documents)
     return changed, deleted
 

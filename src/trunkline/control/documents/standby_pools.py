@@ -1,10 +1,11 @@
-"""A pool either divides users or has standbys. To do both for a line, its standbys move to a second pool."""
+"""A pool either divides users or has standbys. To do both for a line or site, its standbys move to a second pool."""
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable, Sequence
+from collections.abc import Callable, Collection, Iterable, Sequence
 from itertools import chain, count, takewhile
 
+from trunkline.control.documents.site_pools import pools_by_site
 from trunkline.documents.access_domain import AccessDomain
 from trunkline.documents.config import Config
 from trunkline.documents.document import Document
@@ -40,18 +41,46 @@ def separate_standbys(pools: Iterable[Pool], is_wanted: Callable[[set[str]], boo
     return [*changed.values(), *domains.values()]
 
 
-def first_pools(domain: AccessDomain) -> set[str]:
-    """The pools that the users of a line other than `default` get first."""
+def first_pools(domain: AccessDomain, config: Config) -> set[str]:
+    """The pools that the users of a site, or of a line other than `default`, get first."""
+    if by_site := pools_by_site(domain, config):
+        return {pools[0].name for pools in by_site.values()}
     references = sorted(domain.pools, key=lambda ref: -ref.serial) if find_policy(domain.policy).by_line else []
     by_line = {line: ref.pool for ref in references for line in ref.lines}
     return {pool for line, pool in by_line.items() if line != DEFAULT}
+
+
+def own_addresses(pool: Pool, domain: AccessDomain, config: Config) -> set[str]:
+    """The addresses of a pool, without its standbys from other lines or sites."""
+    own = _own_members(pool, [domain], config) if _is_sequence(pool) else ()
+    return {ref.address for ref in own or pool.addresses}
+
+
+def pools_of_retired_sites(removed: Collection[str], domains: Iterable[AccessDomain], config: Config) -> set[str]:
+    """The pools of the sites that have nothing but standbys from other sites without the `removed` addresses. A pool
+    stays if any access domain uses it in another way."""
+    retired: set[str] = set()
+    retired_for: dict[object, set[str]] = {}
+    for domain in {domain.settings: domain for domain in domains}.values():
+        by_site = pools_by_site(domain, config)
+        own = {site: own_addresses(pools[0], domain, config) for site, pools in by_site.items()}
+        at_any_site = set(removed).union(*own.values())
+        for site, pools in by_site.items():
+            members = {ref.address for pool in pools for ref in pool.addresses}
+            if own[site].issubset(removed) and members <= at_any_site:
+                retired_for.setdefault(domain.settings, set()).update(pool.name for pool in pools)
+    for name in set(chain.from_iterable(retired_for.values())):
+        users = (config.access_domains[key] for key in config.domains_of_pool[name])
+        if all(name in retired_for.get(user.settings, ()) for user in users):
+            retired.add(name)
+    return retired
 
 
 def _own_members(pool: Pool, users: Sequence[AccessDomain], config: Config) -> tuple[AddressReference, ...]:
     """The members before the first that is there for another line; none unless the pool is the first of a line."""
     others: set[str] = set()
     for domain in {user.settings: user for user in users}.values():
-        pools = first_pools(domain)
+        pools = first_pools(domain, config)
         if pool.name not in pools:
             return ()
         for other in (config.pools[name] for name in pools - {pool.name}):

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 
+from trunkline.control.documents.site_pools import warn_of_sites_with_one_version
 from trunkline.control.documents.weak_failover import warn_of_weak_failover
 from trunkline.control.other_ways import OtherWays
 from trunkline.documents.access_domain import AccessDomain
@@ -40,6 +41,7 @@ def find_warnings(config: Config, table: LineTable, changes: Collection[Document
         *warn_of_unmatched(config, table.unmatched, changed_keys),
         *_warn_of_unknown_asns(config, table, changed_keys),
         *_warn_of_lines_without_ipv6(config, changed_keys),
+        *warn_of_sites_with_one_version(config, changed_keys),
         *_warn_of_untied_lists(config, changed_keys),
     )
 

@@ -7,6 +7,7 @@ from typing import Annotated, Self
 from pydantic import Field, StrictBool, field_validator, model_validator
 
 from trunkline.documents.document import LineReference, Name, Part, Weight
+from trunkline.documents.pool import SiteName
 from trunkline.documents.values.endpoint import Endpoint
 from trunkline.documents.values.ip_text import is_address
 from trunkline.reasons.reason import Reason
@@ -20,12 +21,17 @@ SHARE = "its per cent of the answers of each pool with the policy weight or roun
 
 
 class AddServer(Part):
-    """Adds a server to the end of all pools of other servers, with their monitors."""
+    """Adds a server to the end of all pools of other servers, or to a site, with the same monitors."""
 
     name: Name = Field(description="a name for the new server, such as mobile-2")
     endpoints: tuple[Endpoint, ...] = Field(min_length=1, max_length=MAX_ITEMS, description="IPv4, IPv6 or both")
     beside: tuple[ServerText, ...] = Field(
-        min_length=1, max_length=MAX_ITEMS, description="the servers, or single addresses, whose pools it joins"
+        (), max_length=MAX_ITEMS, description="the servers, or single addresses, whose pools it joins"
+    )
+    site: SiteName | None = Field(
+        None,
+        description="the names of `beside` get it in their pool for this site, or in a new one. Without `beside`: all "
+        "names with the policy proximity, if they have the same servers",
     )
     share: PerCent | None = Field(None, description=SHARE)
     weight: Weight | None = Field(None, description="its weight in pools with weights; with round_robin, its share")
@@ -42,6 +48,8 @@ class AddServer(Part):
 
     @model_validator(mode="after")
     def _has_one_way_to_get_users(self) -> Self:
+        if not (self.beside or self.site):
+            raise ValueError(Reason("beside_or_site"))
         if sum(map(bool, (self.share, self.weight, self.lines))) > 1:
             raise ValueError(Reason("share_weight_or_lines"))
         return self

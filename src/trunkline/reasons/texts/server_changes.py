@@ -99,6 +99,37 @@ TEXTS = {
         "{name} does not get the server, because its policy {policy} ignores lines | use the policy source_nearest",
         "{name} 的策略 {policy} 不区分线路，因此不会使用该服务器 | 请改用 source_nearest 策略",
     ),
+    "name_has_no_sites": Text(
+        "{name} does not get the server, because its policy {policy} ignores sites | use the policy proximity, or "
+        "give no site",
+        "{name} 的策略 {policy} 不区分站点，因此不会使用该服务器 | 请改用 proximity 策略，或不指定站点",
+    ),
+    "name_needs_site": Text(
+        "{name} does not get the server, because each of its pools needs a site | give the server's site too (--site)",
+        "{name} 的每个地址池都需要站点，因此不会使用该服务器 | 请同时指定该服务器的站点（--site）",
+    ),
+    "beside_or_site": Text(
+        "the new server has no pools | give a server whose pools it joins (--beside), or its site (--site)",
+        "新服务器没有地址池 | 请指定参照服务器（--beside）或所在站点（--site）",
+    ),
+    "no_name_has_sites": Text(
+        "none of your names has the policy proximity | create one with `trunkline scenario nearest-site`, or give a "
+        "server (--beside) instead of a site",
+        "您没有使用 proximity 策略的域名 | 请用 `trunkline scenario nearest-site` 创建，或改用参照服务器（--beside）",
+    ),
+    "site_of_which_names": Text(
+        "{name} and {other} have different servers | give a server whose names get the new one too (--beside)",
+        "{name} 和 {other} 使用的服务器不同 | 请指定参照服务器（--beside），新服务器将用于它的所有域名",
+    ),
+    "site_takes_no_share": Text(
+        "{name} is the only server at its site, and gets all users nearby | give no share or weight; a capacity with "
+        "spill-over protects a small site",
+        "{name} 是所在站点的唯一服务器，会承接附近的全部用户 | 请不要指定比例或权重；小站点可设置容量，用溢出来保护",
+    ),
+    "site_given_twice": Text(
+        "the site {name} is given twice | give it once, with all its addresses",
+        "站点 {name} 重复 | 请只填写一次，并列出该站点的全部地址",
+    ),
     "line_has_pool": Text(
         "{name} does not get the server, because it has a pool for {line} | add the server beside one of that pool, "
         "without a line",

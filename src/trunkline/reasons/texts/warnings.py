@@ -169,6 +169,13 @@ TEXTS = {
         "{policy} ignores it | use the policy {policies: or }, or leave sequence_mode out",
         "策略 {policy} 不使用此项 | 请选择策略 {policies: 或 }，或删去 sequence_mode",
     ),
+    "sites_lack_version": Text(
+        "there is no {version} server at {names:; }, so nearby users who connect over {version} get a more distant "
+        "site | add one with `trunkline server add NAME IP --site SITE`[, or disable {type} for the names on these "
+        "pools]",
+        "{names:、} 没有 {version} 服务器，附近通过 {version} 访问的用户会解析到更远的站点 | "
+        "请用 `trunkline server add NAME IP --site SITE` 添加[，或停用这些地址池上各域名的 {type}]",
+    ),
     "lines_without_ipv6": Text(
         "only IPv4 has a pool for {lines:, }, so these users will prefer the IPv6 address of another line | "
         "add an IPv6 server on these lines, or disable this access domain",

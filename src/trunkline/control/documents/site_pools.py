@@ -1,0 +1,51 @@
+"""The pools of an access domain by their sites, and the warning about sites that lack an IP version."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator
+
+from trunkline.documents.access_domain import AccessDomain
+from trunkline.documents.config import Config, Key
+from trunkline.documents.pool import Pool
+from trunkline.documents.sites import Site, find_site
+from trunkline.errors import Problem
+from trunkline.policies import find_policy
+from trunkline.reasons.reason import Reason
+
+
+def pools_by_site(domain: AccessDomain, config: Config) -> dict[Site, list[Pool]]:
+    """The enabled pools with addresses at each site, in the order of the list. Empty if the policy ignores sites."""
+    references = domain.pools if find_policy(domain.policy).by_distance else ()
+    by_site: dict[Site, list[Pool]] = {}
+    for reference in sorted(references, key=lambda ref: ref.serial):
+        pool = config.pools[reference.pool]
+        if pool.site and pool.enabled and pool.addresses:
+            by_site.setdefault(find_site(pool.site), []).append(pool)
+    return by_site
+
+
+def warn_of_sites_with_one_version(config: Config, changed_keys: Iterable[Key]) -> Iterator[Problem]:
+    """Clients choose an IP version without regard to distance. Of the names that lack the same, one is named."""
+    places: dict[Reason, str] = {}
+    for ipv4, ipv6 in _names_with_both_versions(config, changed_keys):
+        for domain, other, version in ((ipv6, ipv4, "IPv6"), (ipv4, ipv6, "IPv4")):
+            own_sites = pools_by_site(domain, config)
+            missing = tuple(site.description for site in pools_by_site(other, config) if site not in own_sites)
+            if own_sites and missing:
+                dispensable = domain.type if domain is ipv6 else None
+                reason = Reason("sites_lack_version", names=missing, version=version, type=dispensable)
+                places.setdefault(reason, f"{domain.kind} {domain.key}")
+    yield from (Problem(place, "pools", reason) for reason, place in places.items())
+
+
+def _names_with_both_versions(config: Config, changed: Iterable[Key]) -> Iterable[tuple[AccessDomain, AccessDomain]]:
+    """A and AAAA of the affected names, once for all names with the same settings."""
+    lists = [key for key in changed if key[0] in (Pool.kind, AccessDomain.kind)]
+    pairs: dict[object, tuple[AccessDomain, AccessDomain]] = {}
+    for key in config.dependent_names(lists).get(AccessDomain.kind, ()):
+        name = key.rpartition("/")[0]
+        ipv4 = config.access_domains.get(f"{name}/A")
+        ipv6 = config.access_domains.get(f"{name}/AAAA")
+        if ipv4 and ipv6 and (ipv6.enabled or not ipv4.enabled):
+            pairs.setdefault((ipv4.settings, ipv6.settings), (ipv4, ipv6))
+    return pairs.values()
