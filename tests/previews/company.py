@@ -15,8 +15,16 @@ WILDCARDS = (f"*.{PARENT}", f"*.{CHILD}")
 ALIASES = (f"go.{PARENT}", f"go.{CHILD}")
 TEXT_NAMES = tuple(f"{labels}.{PARENT}" for labels in ("_dmarc", "key._domainkey.shop", "key._domainkey.store"))
 
-CLIENTS = {"default": "192.0.2.0", "mobile": "10.1.0.0", "telecom": "10.2.0.0"}
+CLIENTS = {
+    "default": "192.0.2.0",
+    "mobile": "10.1.0.0",
+    "telecom": "10.2.0.0",
+    "os_asia_jp": "10.4.0.0",
+    "os_asia_tr": "10.5.0.0",
+}
 """The subnet of a client on each line."""
+
+SITES = ("Frankfurt", "Virginia", "Singapore", "Tokyo")
 
 VERSIONS = {"A": 4, "AAAA": 6}
 NETWORKS = {4: "198.51.100.", 6: "2001:db8::"}
@@ -52,9 +60,15 @@ def random_record(random: Random) -> Json:
     return record(random.choice([*HOSTS, *WILDCARDS]), type_, ip)
 
 
-def random_list(random: Random, length: int) -> tuple[Json, list[Json]]:
+def random_list(random: Random, length: int, *other_policies: str) -> tuple[Json, list[Json]]:
     """The policy of a pool or an access domain, and the settings of each member."""
-    policy = random.choice(["round_robin", "sequence", "staying", "staying", "weight", "source_nearest"])
+    policy = random.choice(
+        ["round_robin", "sequence", "staying", "staying", "weight", "source_nearest", *other_policies]
+    )
+    if policy == "proximity":
+        return {"policy": policy}, [
+            {"lines": random.sample([*CLIENTS], random.choice([0, 0, 1]))} for _ in range(length)
+        ]
     if policy == "weight":
         return {"policy": policy}, [{"weight": random.choice([2, 3])} for _ in range(length)]
     if policy == "source_nearest":
@@ -66,6 +80,7 @@ def random_pools(random: Random, name: str) -> list[Json]:
     """The same servers in a pool for each IP version. Databases have a standby, and do not fail back."""
     servers = random.sample(SERVERS, random.choice([2, 3] if name == "db" else [1, 2, 2, 3]))
     policy, settings = (STAYING, [{}] * len(servers)) if name == "db" else random_list(random, len(servers))
+    policy = policy | {"site": random.choice(SITES)}
     pools = []
     for version in NETWORKS:
         members = [{"address": f"s{server}-v{version}", **own} for server, own in zip(servers, settings, strict=True)]
@@ -75,8 +90,8 @@ def random_pools(random: Random, name: str) -> list[Json]:
 
 def random_domains(random: Random, name: str) -> list[Json]:
     """The access domains of a name: usually for both IP versions, with the same settings."""
-    pools = random.sample(POOLS, random.choice([1, 2]))
-    policy, settings = random_list(random, len(pools))
+    pools = random.sample(POOLS, random.choice([1, 2, 2, 3]))
+    policy, settings = random_list(random, len(pools), "proximity", "proximity")
     all_down = random.choice([*["all_addresses"] * 5, "last_good", "as_if_up", "records", "servfail", "empty"])
     ends_with_alias = policy["policy"] == "sequence" and random.random() < 0.2
     domains = []
@@ -117,6 +132,11 @@ def first_documents(random: Random) -> Json:
         "pools": [*pools, {"name": "alias", "type": "domain", "addresses": ["alias"]}],
         "access_domains": [domain for name in steered_names for domain in random_domains(random, name)],
     }
+
+
+def lines_of(client: str) -> list[str]:
+    """The narrowest first."""
+    return [client, "os_asia", "default"] if client.startswith("os_asia") else [client, "default"]
 
 
 def is_within(name: str, ancestor: str) -> bool:

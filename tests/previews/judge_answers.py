@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Iterator
 
-from tests.previews.company import CHILD, CLIENTS, PARENT, VERSIONS, WILDCARDS, Json, is_within
+from tests.previews.company import CHILD, CLIENTS, PARENT, VERSIONS, WILDCARDS, Json, is_within, lines_of
 from tests.previews.scene import Answer, Question, Scene
 
 
@@ -33,16 +33,22 @@ def _false_answers(plan: Json, before: Scene, after: Scene) -> Iterator[str]:
         name, type_ = entry["access_domain"].split("/")
         asked_lines = CLIENTS if type_ in (*VERSIONS, "CNAME") else ["default"]
         for line in asked_lines if entry["line"] == "any" else [entry["line"]]:
-            question = Question(name, "A" if type_ == "CNAME" else type_, line)
-            if question not in before.answers:
-                yield f"unknown name: nobody asks for {question}"
-                continue
-            for side, scene in (("before", before), ("after", after)):
-                answer = scene.answers[question]
-                if type_ == "CNAME" and not answer.data:  # such an entry stands for a query for any address
-                    answer = scene.answers[question._replace(type="AAAA")]
-                if not _says(entry, side, answer):
-                    yield f"false answer: {question} gets {answer} {side}, not {entry[side]}"
+            # A continent stands for those of its countries that have no line of their own.
+            clients = [line] if line in CLIENTS else [client for client in CLIENTS if line in lines_of(client)]
+            questions = [Question(name, "A" if type_ == "CNAME" else type_, client) for client in clients or [line]]
+            yield from min(([*_false_answer(entry, question, before, after)] for question in questions), key=len)
+
+
+def _false_answer(entry: Json, question: Question, before: Scene, after: Scene) -> Iterator[str]:
+    if question not in before.answers:
+        yield f"unknown name: nobody asks for {question}"
+        return
+    for side, scene in (("before", before), ("after", after)):
+        answer = scene.answers[question]
+        if entry["access_domain"].endswith("/CNAME") and not answer.data:  # it stands for a query for any address
+            answer = scene.answers[question._replace(type="AAAA")]
+        if not _says(entry, side, answer):
+            yield f"false answer: {question} gets {answer} {side}, not {entry[side]}"
 
 
 def _false_records(plan: Json, before: Scene, after: Scene) -> Iterator[str]:
@@ -107,8 +113,8 @@ def _entries(plan: Json, question: Question, types: Iterable[str]) -> list[Json]
     found = []
     for type_ in types:
         entries = [entry for entry in plan["answers"] if entry["access_domain"] == f"{question.name}/{type_}"]
-        own = [entry for entry in entries if entry["line"] in (question.line, "any")]
-        found += own or [entry for entry in entries if entry["line"] == "default"]
+        by_line = ([entry for entry in entries if entry["line"] in (line, "any")] for line in lines_of(question.line))
+        found += next(filter(None, by_line), [])
     return found
 
 

@@ -5,6 +5,7 @@ from __future__ import annotations
 import socket
 from collections import Counter
 from collections.abc import Iterable
+from dataclasses import replace
 from functools import cache, lru_cache
 from itertools import product
 
@@ -15,7 +16,10 @@ import dns.rcode
 
 from tests.previews.company import ALIASES, CHILD, CLIENTS, HOSTS, PARENT, TEXT_NAMES, VERSIONS, WILDCARDS
 from tests.previews.scene import SERVFAIL, Answer, Question
+from tests.support.line_table import table
 from trunkline.engine import Engine
+from trunkline.lines.embedded import embedded_layers
+from trunkline.lines.table import LineTable
 
 NAMES = (PARENT, CHILD, *HOSTS, *WILDCARDS, *ALIASES)
 QUESTIONS = (
@@ -36,6 +40,11 @@ SUBNETS = CLIENTS | COUNTRIES | {"unicom": "10.3.0.0"}
 
 DRAWS = 200
 """Weights give an address at least a tenth of the answers, so this many miss it less than once in a billion times."""
+
+
+def line_table() -> LineTable:
+    lines = {f"{subnet}/16": [line] for line, subnet in SUBNETS.items() if line != "default"}
+    return replace(table(lines), read_layers=embedded_layers)
 
 
 class Resolver:

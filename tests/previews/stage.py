@@ -24,6 +24,7 @@ from trunkline.api.app import create_app
 from trunkline.control.tokens import _token
 from trunkline.documents.role import Role
 from trunkline.health.observation import Observation, Report
+from trunkline.lines.table import LineTable
 from trunkline.node.loops.loop import Loop, Now
 from trunkline.node.node import Node
 from trunkline.results.checks import TaskState
@@ -113,6 +114,7 @@ async def running_stage(
     make_stage: Callable[[NodeHarness, httpx.AsyncClient, Resolver], S] = Stage,
     make_node: Callable[..., Node] = Node,
     destinations: Destinations = NOWHERE,
+    table: Callable[[], LineTable] | None = None,
 ) -> AsyncIterator[S]:
     async def open_store() -> SqliteStore:
         store = await asyncio.to_thread(SqliteStore.open, folder / "store.sqlite")
@@ -120,7 +122,7 @@ async def running_stage(
         return store
 
     store = SimpleNamespace(open=open_store)
-    harness = NodeHarness(folder, store, listens=True, node_type=make_node, destinations=destinations)
+    harness = NodeHarness(folder, store, listens=True, node_type=make_node, table=table, destinations=destinations)
     transport = httpx.ASGITransport(create_app(create_parts(harness.node)))
     client = httpx.AsyncClient(transport=transport, base_url="http://127.0.0.1")
     client.headers["Authorization"] = "Bearer admin"

@@ -12,6 +12,7 @@ from tests.previews.changes import Change, Operator, undo
 from tests.previews.company import NETWORKS, SERVERS, Json, first_documents
 from tests.previews.judge_answers import judge_answers
 from tests.previews.judge_harm import judge_harm
+from tests.previews.resolver import line_table
 from tests.previews.scene import Scene
 from tests.previews.stage import Stage, running_stage
 
@@ -36,7 +37,7 @@ class Story:
 
     async def _play(self, folder: Path, changes: int) -> None:
         random = Random(self.seed)
-        async with running_stage(folder) as stage:
+        async with running_stage(folder, table=line_table) as stage:
             while (await stage.send("POST /apply", first_documents(random))).status_code in INVALID:
                 pass
             scene = await stage.settled_scene()

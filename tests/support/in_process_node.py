@@ -23,6 +23,7 @@ from trunkline.engine import Engine
 from trunkline.errors import CannotProbe, StoreNotWritable, StoreUnreadable
 from trunkline.health.observation import Observation
 from trunkline.line_tables.tables import LineTables
+from trunkline.lines.table import LineTable
 from trunkline.node.cluster import Alone
 from trunkline.node.network import Network
 from trunkline.node.node import Node
@@ -203,6 +204,7 @@ class NodeHarness:
         place: str = "here",
         listens: bool = False,
         node_type: type[Node] = Node,
+        table: Callable[[], LineTable] | None = None,
         **network: Any,
     ) -> None:
         self.store = store or FragileStore()
@@ -212,7 +214,7 @@ class NodeHarness:
         self.prober = ScriptedProber()
         self.resolver = ScriptedResolver()
         self.saved = folder / "snapshot.bin"
-        self.line_tables = LineTables(folder / "lines", given.carriers)
+        self.line_tables = LineTables(folder / "lines", table or given.carriers)
         self.node = node_type(
             self.store.open,
             self.engine,
