@@ -8,7 +8,6 @@ from collections import Counter
 from collections.abc import Iterator
 from contextlib import contextmanager
 from datetime import date
-from functools import partial
 from pathlib import Path
 from typing import Annotated, Any
 
@@ -263,14 +262,15 @@ def check(paths: Paths, origin: Origin = None, as_json: AsJson = False) -> None:
     from trunkline.lines.embedded import manifest
     from trunkline.lines.unmatched import warn_of_unmatched
     from trunkline.runtime.optional_parts import has_alerts
+    from trunkline.steering.site_warnings import warn_of_sites
 
-    warn_of_lines = partial(warn_of_unmatched, unmatched=manifest()["unmatched_lines"])
+    unmatched = manifest()["unmatched_lines"]
     with exit_codes():
         check_paths(
             paths,
             origin,
             known_lines=published_codes(),
-            warn_of_lines=warn_of_lines,
+            warn_of_lines=lambda config: warn_of_unmatched(config, unmatched) + warn_of_sites(config, unmatched),
             check_channels=lambda group: channel_problems(with_apprise_urls(group)) if has_alerts() else (),
             as_json=as_json,
         )

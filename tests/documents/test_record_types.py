@@ -19,9 +19,9 @@ HOME = zone("example.com")
 FOUR = address("four")
 SIX = address("six", "2001:db8::1")
 NAME = address("name", "www.example.net")
-P4 = pool("P4", ["four"])
-P6 = pool("P6", ["six"], type="IPv6")
-PN = pool("PN", ["name"], type="domain")
+P4 = pool("P4", ["four"], site="Paris")
+P6 = pool("P6", ["six"], type="IPv6", site="Paris")
+PN = pool("PN", ["name"], type="domain", site="Tokyo")
 ALL: list[Document] = [HOME, FOUR, SIX, NAME, P4, P6, PN]
 
 SPELLINGS = [

@@ -123,6 +123,8 @@ PLANNED = {"name": "a", "reason": "disks", "starts": "2030-01-01T00:00Z", "ends"
         ("0.2.0.dev0", "settings", {"stale_seconds": 3600, "by_line": True}, ""),
         ("0.2.0.dev0", "pool", {"name": "P", "policy": "fastest"}, ""),
         ("0.1.0", "pool", {"name": "P", "policy": "fastest"}, 'policy: the value "fastest" is not accepted'),
+        ("0.2.0.dev0", "pool", {"name": "P", "site": "Paris"}, "site: this field is unknown to node old"),
+        ("0.2.0.dev0", "access_domain", {"name": "a.example", "policy": "proximity"}, '"proximity" is not accepted'),
         ("0.1.0", "serial_skip", {"skipped": 1}, ""),
         ("0.1.0", "maintenance", PLANNED, "which would ignore this object"),
         ("0.2.0.dev0", "maintenance", PLANNED, ""),

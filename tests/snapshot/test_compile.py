@@ -130,8 +130,9 @@ def test_pools_selected_by_weight_keep_shared_addresses() -> None:
 
 def test_a_single_address_gives_the_same_answer_with_every_policy() -> None:
     answers = set()
-    for policy in all_policies():
-        configuration = config(addresses("a"), pool("P", ["a"], policy=policy), domain(pools=["P"], policy=policy))
+    for name, policy in all_policies().items():
+        fields = {"site": "Paris"} if policy.by_distance else {"policy": name}
+        configuration = config(addresses("a"), pool("P", ["a"], **fields), domain(pools=["P"], policy=name))
         answers.add(answer_to("8.8.8.8", compiled(configuration)))
     assert answers == {Answer(Draw.ALL, (Group(Draw.ALL, (b"\xc0\0\2\1",)),))}
 

@@ -44,7 +44,8 @@ ADDRESS: Options = {
 }
 SEQUENCE: Options = {"sequence_mode": ["preemptive", "non_preemptive"]}
 POOL: Options = {
-    "policy": [*all_policies()],
+    "policy": [name for name, policy in all_policies().items() if not policy.by_distance],
+    "site": ["Beijing", "Chengdu", "Frankfurt"],
     "judgement": list(Judgement),
     "enabled": [True, True, True, True, False],
     **SEQUENCE,

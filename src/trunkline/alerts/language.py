@@ -10,6 +10,7 @@ from typing import Any
 from trunkline.documents.contact_group import LanguageCode
 from trunkline.documents.line_names import lines_in, name_of_line
 from trunkline.documents.line_summary import region_in_chinese
+from trunkline.documents.sites import site_in_chinese
 from trunkline.reasons.chinese import chinese_language
 from trunkline.reasons.reason import ENGLISH, Language
 from trunkline.reasons.times import date_of
@@ -23,6 +24,7 @@ def alert_language(code: LanguageCode, time_zone: tzinfo | None) -> Language:
     if code == "en":
         return Language(ENGLISH.templates, formatters)
     return chinese_language(formatters | {"region": region_in_chinese})
+    return chinese_language(formatters | {"site": site_in_chinese})
 
 
 def _line_name(language: LanguageCode, code: str) -> str:

@@ -37,6 +37,7 @@ class DocumentChange:
 
     `timing` is a note on when the change takes effect: how fast a new or changed monitor detects failures, how long
     caches keep the old TTL, that a disabled access domain does not answer, or the next step for a newly signed zone.
+    For a pool, it says how its site was understood.
     """
 
     kind: str

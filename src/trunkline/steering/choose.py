@@ -76,8 +76,14 @@ NOTHING_ON_OWN_LINES = Reason("nothing_on_own_lines")
 
 
 def configured_lines(domain: AccessDomain, config: Config) -> frozenset[str]:
-    """The lines that this access domain is configured with: the lines of its pools and of their addresses, and the
-    lines that have an order by time or distance."""
+    """The lines that this access domain is configured with: its `named_lines`, and those with an order of its sites."""
+    lines = named_lines(domain, config)
+    pools = pools_at_sites(domain, config)
+    return lines.union(orders_by_line(sites_of(pools))) if pools else lines
+
+
+def named_lines(domain: AccessDomain, config: Config) -> frozenset[str]:
+    """The lines of this access domain's pools and of their addresses, and the lines that have a ranking."""
     pools = [config.pools[ref.pool] for ref in domain.pools]
     shares: list[Share] = []
     if find_policy(domain.policy).uses_lines:
@@ -85,7 +91,7 @@ def configured_lines(domain: AccessDomain, config: Config) -> frozenset[str]:
     for pool in pools:
         if find_policy(pool.policy).by_line:
             shares += pool.addresses
-    lines = set(orders_by_line(sites_of(pools_at_sites(domain, config))))
+    lines: set[str] = set()
     for share in shares:
         lines |= canonical_lines(share.lines)
     if config.rankings:

@@ -11,7 +11,7 @@ from trunkline.documents.config import Config
 from trunkline.documents.host import Host
 from trunkline.lines.catalogue import DEFAULT
 from trunkline.lines.lookup_subnets import RESOLVED_LINES
-from trunkline.steering.choose import configured_lines
+from trunkline.steering.choose import named_lines
 from trunkline.steering.client_groups import location_lines
 
 
@@ -43,7 +43,7 @@ def host_usage(config: Config) -> Mapping[Host, HostUsage]:
             for key in config.domains_of_pool.get(pool, ()):
                 domain = config.access_domains[key]
                 if domain.settings not in lines_by_settings:
-                    lines_by_settings[domain.settings] = configured_lines(domain, config) - {DEFAULT}
+                    lines_by_settings[domain.settings] = named_lines(domain, config) - {DEFAULT}
                 usage.lines |= lines_by_settings[domain.settings]
                 if domain.enabled and address.enabled:
                     _add_name(usage, domain.name, config)

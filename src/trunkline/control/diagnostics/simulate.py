@@ -9,16 +9,19 @@ from difflib import get_close_matches
 
 from trunkline.control.lookup import find_keys, find_line_code
 from trunkline.control.present import read_present
+from trunkline.documents.access_domain import AccessDomain
 from trunkline.documents.config import Config
 from trunkline.documents.line_names import similar_line
 from trunkline.documents.reference import Share
 from trunkline.errors import DocumentError, Problem
 from trunkline.impact.assumed_checks import AssumedChecks, Cut
 from trunkline.impact.simulation import simulate_failures
-from trunkline.lines.catalogue import ancestors, canonical, find_line
+from trunkline.lines.catalogue import ancestors, canonical, chain, find_line
 from trunkline.node.node import Node
 from trunkline.reasons.reason import Reason
 from trunkline.results.diagnostics import Simulation
+from trunkline.steering.candidates import best_line
+from trunkline.steering.site_orders import orders_by_line, pools_at_sites, sites_of
 
 
 @dataclass(frozen=True, slots=True)
@@ -66,7 +69,8 @@ def failing_addresses(failing: Failing, config: Config) -> tuple[str, ...]:
     pools = list(failing.pools)
     for line in failing.lines:
         for domain in config.access_domains.values():
-            pools += [ref.pool for ref in domain.pools if _serves(ref, line)]
+            own_pools = [ref.pool for ref in domain.pools if _serves(ref, line)]
+            pools += own_pools or _nearest_pools(domain, config, line)
     addresses = list(failing.addresses)
     for pool_name in pools:
         addresses += [ref.address for ref in config.pools[pool_name].addresses]
@@ -107,6 +111,14 @@ def _serves(share: Share, line: str) -> bool:
     """Whether a reference to a pool or an address is for this line, or for a line below it."""
     line_code = canonical(line)
     return any(line_code in (canonical(code), *ancestors(code)) for code in share.lines)
+
+
+def _nearest_pools(domain: AccessDomain, config: Config, line: str) -> list[str]:
+    """The pools whose sites are nearest to this line, or to a line below it."""
+    pools = [pool for pool in pools_at_sites(domain, config) if pool.enabled]
+    orders = orders_by_line(sites_of(pools))
+    own_line = best_line(orders, chain(line))
+    return [pools[order[0]].name for code, order in orders.items() if code == own_line or line in chain(code)]
 
 
 def _unknown(kind: str, names: Iterable[str], known_names: Iterable[str]) -> Iterator[Problem]:

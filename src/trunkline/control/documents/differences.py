@@ -19,8 +19,10 @@ from trunkline.documents.failover_time import monitor_failover, slow_failover_hi
 from trunkline.documents.field_change import FieldChange
 from trunkline.documents.kind_names import SECTION_OF
 from trunkline.documents.monitors.monitor import Monitor
+from trunkline.documents.pool import Pool
 from trunkline.documents.reading.secret_values import HIDDEN
 from trunkline.documents.role import Role
+from trunkline.documents.sites import find_site
 from trunkline.documents.values.dns_name import to_text
 from trunkline.documents.zones.zone import RECORD_FIELDS, Zone, changed_names
 from trunkline.reasons.reason import Reason
@@ -102,12 +104,15 @@ def _timing(document: Document | None) -> Reason | None:
     """A note on the timing of an object.
 
     For a monitor or an enabled access domain, the note says how the object affects the failover time. For a disabled
-    access domain, it says that the access domain is disabled. For a signed zone, it gives the next step.
+    access domain, it says that the access domain is disabled. For a signed zone, it gives the next step. For a
+    pool, it says how its site was understood.
     """
     if type(document) is AccessDomain:
         return _ttl_note("caches_follow_later", document.ttl) if document.enabled else _DISABLED
     if type(document) is Zone:
         return Reason("zone_signed", name=document.name) if document.dnssec else None
+    if type(document) is Pool and document.site:
+        return Reason("site_understood", given=repr(document.site), site=find_site(document.site).name)
     if isinstance(document, Monitor):
         return monitor_failover(document)
     return None

@@ -28,6 +28,7 @@ from trunkline.policies import find_policy
 from trunkline.reasons.reason import Reason
 from trunkline.results.documents import DocumentChange
 from trunkline.steering.memory import lists_with_other_servers, untied_pools
+from trunkline.steering.site_warnings import warn_of_sites
 
 
 def find_warnings(config: Config, table: LineTable, changes: Collection[DocumentChange]) -> tuple[Problem, ...]:
@@ -39,6 +40,7 @@ def find_warnings(config: Config, table: LineTable, changes: Collection[Document
         *warn(config, changed_keys),
         *warn_of_weak_failover(config, changes),
         *warn_of_unmatched(config, table.unmatched, changed_keys),
+        *warn_of_sites(config, table.unmatched, changed_keys),
         *_warn_of_unknown_asns(config, table, changed_keys),
         *_warn_of_lines_without_ipv6(config, changed_keys),
         *warn_of_sites_with_one_version(config, changed_keys),

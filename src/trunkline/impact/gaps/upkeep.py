@@ -21,6 +21,7 @@ from trunkline.impact.gaps.installation import (
     set_command,
 )
 from trunkline.impact.problems.server_problems import first_names
+from trunkline.policies import find_policy
 from trunkline.reasons.reason import Reason
 from trunkline.reasons.shell import shell_arguments, shell_word
 from trunkline.results.line_table import FETCHED_PROVINCES
@@ -142,7 +143,8 @@ def no_backup(installation: Installation) -> Findings:
 
 def old_line_table(installation: Installation) -> Findings:
     """Old layers of the line table, if answers depend on it."""
-    if not (installation.lines or installation.config.settings.by_line):
+    has_sites = any(find_policy(settings.policy).by_distance for settings in installation.domains)
+    if not (installation.lines or has_sites or installation.config.settings.by_line):
         return
     for layer in installation.layers:
         if layer.age > MAX_TABLE_DAYS:

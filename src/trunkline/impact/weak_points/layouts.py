@@ -28,7 +28,7 @@ from trunkline.snapshot.counted_clients import ClassesByView, CountedClients
 from trunkline.snapshot.views import View, Views, view_of
 from trunkline.steering.candidates import AnswerKey, answer_key
 from trunkline.steering.choice import Choice
-from trunkline.steering.choose import choose_for_each, configured_lines, seen_by, split_lines
+from trunkline.steering.choose import choose_for_each, configured_lines, named_lines, seen_by, split_lines
 from trunkline.steering.contents import Content, Contents
 from trunkline.steering.flatten import flatten, resolved_hosts, without_records
 from trunkline.steering.shares import shares
@@ -182,7 +182,7 @@ class Layout:
         self._views = groups.views
         self._clients = groups.clients
         self._pools = [groups.config.pools[ref.pool] for ref in example.pools]
-        self.path_lines = (configured_lines(example, groups.config) | groups.location_lines) - {DEFAULT}
+        self.path_lines = (named_lines(example, groups.config) | groups.location_lines) - {DEFAULT}
         """The lines for which the search tries a failure of the path to each address."""
         policies = {example.policy, *(pool.policy for pool in self._pools)}
         self.is_ranked = any(find_policy(policy).by_time for policy in policies)

@@ -4,6 +4,7 @@ from trunkline.reasons.texts import Text
 
 TEXTS = {
     "site": Text("{site}", "{site}"),
+    "site_understood": Text("the site {given} is {site}", "站点 {given} 识别为{site}"),
     # Errors
     "unknown_site": Text(
         "{given} is not a known site[; did you mean {site: or }?] | name a large city nearby, a country, a Chinese "
@@ -32,6 +33,32 @@ TEXTS = {
         "{policy} chooses among pools, not among addresses | make a pool for each site, and set the policy in the "
         "access domain",
         "{policy} 用于选择地址池，不能用于选择地址 | 请为每个站点创建一个地址池，并在接入域名上设置该策略",
+    ),
+    # Warnings
+    "site_gets_nobody": Text(
+        "no country or province has {site} as its nearest site, so it is a standby | to give it users, set lines for "
+        "its pool, or put its addresses into the pool of a site nearby",
+        "{site}不是任何国家、地区或省份的最近站点，因此只作为备用 | "
+        "如需分配用户，请为其地址池设置线路，或将其地址加入附近站点的地址池",
+    ),
+    "site_only_for_abroad": Text(
+        "{site} gets no users from its own country, because all users of a country get one site; only China and the US "
+        "are divided | to share the load, put the addresses of neighbouring sites into one pool",
+        "{site}不会分到本地用户：同一国家或地区的用户都使用同一个站点，只有中国内地和美国会再细分 | "
+        "如需分担负载，请将相邻站点的地址放入同一个地址池",
+    ),
+    "default_line_ignored": Text(
+        "the line default has no effect here: clients of unknown origin get the first pool, {name} | leave that line "
+        "out, and put its pool first",
+        "default 线路在此策略下不起作用：来源未知的客户端解析到首个地址池 {name} | 请删去该线路，并将其地址池排在最前",
+    ),
+    "table_without_western_us": Text(
+        "the line table does not know the western US, so its users get {site}",
+        "线路表中没有美国西部，因此当地用户会解析到{site}",
+    ),
+    "table_without_provinces": Text(
+        "the line table lacks most provinces of {lines:, }, and users without a known province get {site}",
+        "线路表缺少{lines:、}大部分省份的数据，省份未知的用户会解析到{site}",
     ),
     # The steps that lead to an answer
     "nearest_site": Text("nearest site: {name}", "最近的站点：{name}"),

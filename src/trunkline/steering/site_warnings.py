@@ -1,0 +1,83 @@
+"""Warns if the policy `proximity` cannot use the sites of an access domain as its operator expects."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator, Sequence
+from functools import cache, partial
+
+from trunkline.documents.access_domain import AccessDomain, SharedSettings
+from trunkline.documents.config import Config, Key
+from trunkline.documents.pool import Pool
+from trunkline.documents.sites import WESTERN_US, Site, find_site, population_centres
+from trunkline.errors import Problem
+from trunkline.lines.catalogue import DEFAULT, LARGE_CARRIERS, country_line
+from trunkline.lines.unmatched import Unmatched
+from trunkline.reasons.reason import Reason
+from trunkline.steering.site_orders import Sites, orders_of_centres, pools_at_sites, sites_of
+
+
+def warn_of_sites(config: Config, unmatched: Unmatched, changed: Iterable[Key] | None = None) -> list[Problem]:
+    """Each warning once, however many names have these sites. With `changed`, only for the names that it concerns."""
+    of_sites = cache(partial(_warnings_of_sites, unmatched))
+    warnings: dict[Reason, Problem] = {}
+    for domain in _distinct_domains(config, changed):
+        pools = [pool for pool in pools_at_sites(domain, config) if pool.enabled]
+        if not pools:
+            continue
+        with_lines = {ref.pool for ref in domain.pools if set(ref.lines) - {DEFAULT}}
+        reasons = [*of_sites(sites_of(pools), sites_of([pool for pool in pools if pool.name in with_lines]))]
+        if any(DEFAULT in ref.lines and ref.pool != pools[0].name for ref in domain.pools):
+            reasons.append(Reason("default_line_ignored", name=pools[0].name))
+        for reason in reasons:
+            warnings.setdefault(reason, Problem(f"{domain.kind} {domain.key}", "pools", reason))
+    return list(warnings.values())
+
+
+def _distinct_domains(config: Config, changed: Iterable[Key] | None) -> Iterable[AccessDomain]:
+    keys: Iterable[str] = config.access_domains
+    if changed is not None:
+        lists = [(kind, key) for kind, key in changed if kind in (AccessDomain.kind, Pool.kind)]
+        keys = config.dependent_names(lists).get(AccessDomain.kind, ())
+    domains: dict[SharedSettings, AccessDomain] = {}
+    for domain in filter(None, map(config.access_domains.get, keys)):
+        domains.setdefault(domain.settings, domain)
+    return domains.values()
+
+
+def _warnings_of_sites(unmatched: Unmatched, names: Sites, names_with_lines: Sites) -> Sequence[Reason]:
+    """A site whose pool has lines gets users even if it is nearest to nobody."""
+    sites = list(map(find_site, names))
+    nearest = {line: sites[order[0]] for line, order in orders_of_centres(names).items()}
+    with_lines = set(map(find_site, names_with_lines))
+    reasons = list(_gaps_of_table(unmatched, nearest))
+    for site in dict.fromkeys(sites):
+        if site in with_lines:
+            continue
+        if site not in nearest.values():
+            reasons.append(Reason("site_gets_nobody", site=site.name))
+        elif site not in (other for line, other in nearest.items() if _country_of(line) == site.country):
+            reasons.append(Reason("site_only_for_abroad", site=site.name))
+    return reasons
+
+
+def _gaps_of_table(unmatched: Unmatched, nearest: dict[str, Site]) -> Iterator[Reason]:
+    """The parts of countries that should get a site of their own, but that the line table does not know."""
+    of_us = nearest[country_line("US")]
+    if WESTERN_US in unmatched and nearest[WESTERN_US] != of_us:
+        yield Reason("table_without_western_us", site=of_us.name).with_remedy(Reason("rebuild_for_western_us"))
+    china = country_line("CN")
+    provinces = [line for line in nearest if _country_of(line) == "CN" and line != china]
+    if len({nearest[line] for line in provinces if nearest[line].country == "CN"}) < 2:
+        return
+    carriers = []
+    for carrier in LARGE_CARRIERS:
+        unknown = [line for line in provinces if line.replace("region", carrier) in unmatched]
+        if 2 * len(unknown) > len(provinces):
+            carriers.append(carrier)
+    if carriers:
+        reason = Reason("table_without_provinces", lines=tuple(carriers), site=nearest[china].name)
+        yield reason.with_remedy(Reason("fetch_provinces"))
+
+
+def _country_of(line: str) -> str:
+    return population_centres()[line].country

@@ -1,0 +1,181 @@
+"""The policy proximity: how sites are written, who gets which, and what operators are warned of."""
+
+from hashlib import sha256
+
+import pytest
+
+from tests.support import given
+from trunkline.documents.sites import find_site, known_sites, population_centres
+from trunkline.lines.catalogue import catalogue, chain, country_line
+from trunkline.steering.choose import configured_lines
+from trunkline.steering.client_groups import LineUse
+from trunkline.steering.site_orders import orders_by_line, orders_of_centres
+from trunkline.steering.site_warnings import warn_of_sites
+from trunkline.steering.spill_order import SpillOrder
+
+WORLD = ("Frankfurt", "Virginia", "Singapore")
+SEVEN = (*WORLD, "San Jose", "Tokyo", "Sao Paulo", "Sydney")
+CHINA = ("Beijing", "Shanghai", "Guangzhou")
+KEY = "gtm.example.com/A"
+
+
+def at_sites(sites, lines=None, **fields):
+    """Each site has a pool and an address of its name."""
+    pools = [{"pool": site, "lines": (lines or {}).get(site, [])} for site in sites]
+    return given.config(
+        given.zone("example.com"),
+        given.monitor("web"),
+        given.addresses(*sites, monitors=["web"]),
+        [given.pool(site, [site], site=site) for site in sites],
+        given.domain(pools=pools, policy="proximity", **fields),
+    )
+
+
+def failovers(config, client):
+    """The pools that a client gets while they fail one after another. It is a country, or its narrowest lines."""
+    lines = chain(country_line(client)) if client.isupper() else chain(*client.split())
+    configured = configured_lines(config.access_domains[KEY], config)
+    down = []
+    for _ in config.pools:
+        [pool] = given.choice(config, *[line for line in lines if line in configured], down=down).pools
+        down.append(pool.name)
+    return ", ".join(down)
+
+
+@pytest.mark.parametrize(
+    ("text", "name"),
+    [
+        (" FRANKFURT ", "Frankfurt, Germany"),
+        ("us-east-1", "Virginia, United States"),
+        ("us-west1", "Oregon, United States"),
+        ("us-west-1", "San Jose, United States"),
+        ("West Europe", "Amsterdam, Netherlands"),
+        ("sao-paulo", "São Paulo, Brazil"),
+        ("hongkong", "Hong Kong, China"),
+        ("新加坡", "Singapore"),
+        ("上海市", "Shanghai, China"),
+        ("广东省", "Guangdong"),
+        ("南非", "South Africa"),
+        ("uk", "United Kingdom"),
+        ("-33.9,151.2,au", "-33.9, 151.2, Australia"),
+        ("31.2，121.5，中国", "31.2, 121.5, China"),
+        ("18, 102.6, LA", "18, 102.6, Laos"),
+    ],
+)
+def test_ways_to_write_a_site(text, name):
+    assert find_site(text).name == name
+    assert find_site(name) == find_site(text)
+
+
+def test_the_names_that_output_shows_can_be_typed():
+    assert [site for site in known_sites() if {find_site(site.name), find_site(site.zh)} != {site}] == []
+
+
+@pytest.mark.parametrize(
+    ("fields", "message"),
+    [
+        ({"site": "Frankfort"}, r"did you mean Frankfurt, Germany\?"),
+        ({"site": "法兰克服"}, "did you mean Frankfurt, Germany"),
+        ({"site": ""}, "not a known site"),
+        ({"site": "eu-west-1"}, "London, United Kingdom or Dublin, Ireland, depending on the cloud"),
+        ({"site": "121.5, 31.2, CN"}, "write the latitude first"),
+        ({"site": "50.1, 8.7"}, "need a known country"),
+        ({"policy": "proximity"}, "make a pool for each site"),
+    ],
+)
+def test_mistakes_in_a_pool(fields, message):
+    with pytest.raises(ValueError, match=message):
+        given.pool("P", **fields)
+
+
+def test_each_pool_needs_a_site():
+    [problem] = given.problems(given.zone("example.com"), given.pool("P"), given.domain(pools="P", policy="proximity"))
+    assert "the pool P has no site" in problem
+
+
+@pytest.mark.parametrize(
+    ("sites", "client", "order"),
+    [
+        (WORLD, "FR", "Frankfurt, Virginia, Singapore"),
+        (WORLD, "NZ", "Singapore, Virginia, Frankfurt"),
+        (WORLD, "ZA", "Frankfurt, Virginia, Singapore"),
+        (WORLD, "BR", "Virginia, Frankfurt, Singapore"),
+        (WORLD, "KZ", "Frankfurt, Virginia, Singapore"),
+        (WORLD, "JP", "Singapore, Virginia, Frankfurt"),
+        (WORLD[::-1], "default", "Singapore, Virginia, Frankfurt"),
+        (("San Jose", "Virginia"), "US", "Virginia, San Jose"),
+        (("Virginia", "San Jose"), "os_namerica_us_west", "San Jose, Virginia"),
+        (("Toronto", "Seattle"), "US", "Seattle, Toronto"),
+        (("Hong Kong", "Beijing"), "cn_region_guangdong", "Beijing, Hong Kong"),
+        (CHINA, "cn_mobile_hainan cn_region_hainan", "Guangzhou, Shanghai, Beijing"),
+        (CHINA, "cn_region_jilin", "Beijing, Shanghai, Guangzhou"),
+        (CHINA, "mobile internal", "Shanghai, Beijing, Guangzhou"),
+        (("Tokyo", "eu-central-1", "Frankfurt"), "DE", "eu-central-1, Frankfurt, Tokyo"),
+    ],
+)
+def test_clients_get_the_nearest_site_and_then_the_next(sites, client, order):
+    assert failovers(at_sites(sites), client) == order
+
+
+@pytest.mark.parametrize(
+    ("lines", "parent_lines", "order"),
+    [
+        ({"Beijing": ["mobile"]}, False, "Beijing, Guangzhou, Shanghai"),
+        ({"Beijing": ["internal"]}, False, "Beijing, Guangzhou, Shanghai"),
+        ({"Beijing": ["mobile"], "Shanghai": ["mobile"]}, False, "Shanghai, Beijing, Guangzhou"),
+        ({"Beijing": ["telecom", "default"]}, True, "Guangzhou, Shanghai, Beijing"),
+        ({"Beijing": ["cn_mobile_hainan"], "Shanghai": ["mobile"]}, False, "Beijing, Guangzhou, Shanghai"),
+        ({"Beijing": ["cn_mobile_hainan"], "Shanghai": ["mobile"]}, True, "Beijing, Shanghai, Guangzhou"),
+    ],
+)
+def test_lines_outrank_distance(lines, parent_lines, order):
+    assert failovers(at_sites(CHINA, lines, parent_lines=parent_lines), "cn_mobile_hainan cn_region_hainan") == order
+
+
+def test_clients_spill_over_to_the_next_site():
+    config = at_sites(WORLD)
+    order = SpillOrder(config.access_domains[KEY], config)
+    tiers = order.after(chain("os_asia_jp"), "Singapore", "Singapore", given.availability(config))
+    assert [target.pool for [target] in tiers] == ["Virginia", "Frankfurt"]
+
+
+def test_lines_are_left_out_grouped_and_counted_together_only_if_they_have_one_order():
+    sites = (*SEVEN, *CHINA)
+    kept = orders_by_line(sites)
+    use = LineUse(sites=sites)
+    orders_of_groups = {}
+    for line, order in orders_of_centres(sites).items():
+        assert line in catalogue()
+        assert kept[use.counted_under(chain(line))] == order
+        assert orders_of_groups.setdefault(use.group_of(chain(line)), order) == order
+    assert len(kept) < len(population_centres())
+
+
+def test_all_builds_compute_the_same_orders():
+    """Nodes of several builds answer for one name. Only an added site or line may change this digest."""
+    orders = orders_by_line(tuple(site.name for site in known_sites()[::8]))
+    assert sha256(repr((known_sites(), sorted(orders.items()))).encode()).hexdigest()[:16] == "de34c75b05cac3c6"
+
+
+NO_PROVINCES_OF_MOBILE = dict.fromkeys(code for code in catalogue() if code.startswith("cn_mobile"))
+
+
+@pytest.mark.parametrize(
+    ("sites", "lines", "unmatched", "codes"),
+    [
+        (SEVEN, {}, NO_PROVINCES_OF_MOBILE, []),
+        (WORLD, {}, {"os_namerica_us_west": None}, []),
+        (SEVEN, {}, {"os_namerica_us_west": None}, ["table_without_western_us"]),
+        (CHINA, {}, {"cn_mobile_hainan": 2}, []),
+        (CHINA, {}, NO_PROVINCES_OF_MOBILE, ["table_without_provinces"]),
+        (("Frankfurt", "Berlin"), {}, {}, ["site_only_for_abroad"]),
+        (("Frankfurt", "Berlin"), {"Berlin": ["os_euro_de"]}, {}, []),
+        (("Frankfurt", "eu-central-1"), {}, {}, []),
+        ((*SEVEN, "Brisbane", "Perth", "Melbourne"), {}, {}, [*["site_only_for_abroad"] * 2, "site_gets_nobody"]),
+        (WORLD, {"Virginia": ["default"]}, {}, ["default_line_ignored"]),
+    ],
+)
+def test_warnings(sites, lines, unmatched, codes):
+    warnings = warn_of_sites(at_sites(sites, lines), unmatched, [("pool", sites[0])])
+    assert [warning.reason.code for warning in warnings] == codes
+    assert all(warning.remedy for warning in warnings)
