@@ -23,8 +23,7 @@ def alert_language(code: LanguageCode, time_zone: tzinfo | None) -> Language:
     formatters |= dict.fromkeys(("line", "lines", "carrier"), partial(_line_name, code))
     if code == "en":
         return Language(ENGLISH.templates, formatters)
-    return chinese_language(formatters | {"region": region_in_chinese})
-    return chinese_language(formatters | {"site": site_in_chinese})
+    return chinese_language(formatters | {"region": region_in_chinese, "site": site_in_chinese})
 
 
 def _line_name(language: LanguageCode, code: str) -> str:

@@ -71,6 +71,14 @@ TEXTS = {
         "当前线路表使用其他版本的内置数据，可能与这些数据层不一致 | "
         "`trunkline lines rebuild` 可改用本版本的数据，--dry-run 可预览哪些用户会变动",
     ),
+    "rebuild_for_western_us": Text(
+        "`trunkline lines rebuild --force` adds the western US to the line table, and --dry-run shows who would move",
+        "`trunkline lines rebuild --force` 可将美国西部加入线路表，--dry-run 可预览哪些用户会变动",
+    ),
+    "import_without_western_us": Text(
+        "the file has no networks in the western US | use a database of cities, such as DB-IP's IP to City Lite",
+        "文件中没有美国西部的网段 | 请使用城市级数据库，例如 DB-IP 的 IP to City Lite",
+    ),
     "job_exceeds_memory_limit": Text(
         "the job needs more than the {mib} MiB that the node's memory limit leaves | "
         "raise the limit of the container or service; in the Helm chart it is `resources.limits.memory`",
