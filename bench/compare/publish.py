@@ -19,7 +19,7 @@ from trunkline.lines.custom_lines import apply_custom_lines
 from trunkline.lines.embedded import with_provinces
 from trunkline.lines.table import separate_private
 from trunkline.snapshot.compile import Compiler
-from trunkline.snapshot.snapshot import Change, Snapshot
+from trunkline.snapshot.snapshot import Snapshot, SnapshotChange
 
 
 def publish_alone(workload: Workload, snapshot: Path, flips: int) -> dict[str, list[float]]:
@@ -39,9 +39,9 @@ def publish_alone(workload: Workload, snapshot: Path, flips: int) -> dict[str, l
         engine.stop()
 
 
-def change_of_first(workload: Workload, address: IPv4Address) -> Change:
+def change_of_first(workload: Workload, address: IPv4Address) -> SnapshotChange:
     """The change that makes name 0 answer with this address on line ct."""
-    return Change(steered=compile_first(workload, address).steered)
+    return SnapshotChange(steered=compile_first(workload, address).steered)
 
 
 def compile_first(workload: Workload, address: IPv4Address) -> Snapshot:

@@ -41,7 +41,7 @@ from trunkline.reasons.reason import Reason
 from trunkline.results.checks import TaskState
 from trunkline.runtime.memory import GC_THRESHOLDS
 from trunkline.snapshot.compile import steered_key
-from trunkline.snapshot.snapshot import Change
+from trunkline.snapshot.snapshot import SnapshotChange
 
 SITES = [f"site-{number:02}" for number in range(20)]
 LINES = [f"line-{number:02}" for number in range(30)]
@@ -124,7 +124,7 @@ class _TimedEngine(Engine):
 
     published_at = 0.0
 
-    def publish(self, change: Change, *, whole: bool = False) -> None:
+    def publish(self, change: SnapshotChange, *, whole: bool = False) -> None:
         super().publish(change, whole=whole)
         self.published_at = time.process_time()
 

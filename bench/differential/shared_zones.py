@@ -17,7 +17,7 @@ import dns.zone
 from differential.packets import Records
 from differential.random_zones import ORIGINS, zone_text
 from trunkline.lines.ranges import ClientClasses, Ranges
-from trunkline.snapshot.snapshot import Answer, Change, Draw, Group, Plan, RecordSet, Steered, ZoneRecords
+from trunkline.snapshot.snapshot import Answer, Draw, Group, Plan, RecordSet, SnapshotChange, Steered, ZoneRecords
 
 CLIENT_CLASSES = ClientClasses(
     2,
@@ -35,7 +35,7 @@ class SharedZones:
     """The zone files by origin, the change that gives them to the engine, and all record sets of the zones."""
 
     texts: dict[str, str]
-    change: Change
+    change: SnapshotChange
     known_records: frozenset[Records]
 
 
@@ -52,7 +52,7 @@ def make_zones(rng: random.Random, names: int) -> SharedZones:
     for zone in zones.values():
         engine_zones[zone.origin], entries = steer(zone, rng)
         steered.update({entry.key: entry for entry in entries})
-    return SharedZones(texts, Change(CLIENT_CLASSES, engine_zones, steered=steered), frozenset(known_records))
+    return SharedZones(texts, SnapshotChange(CLIENT_CLASSES, engine_zones, steered=steered), frozenset(known_records))
 
 
 def zone_of(origin: str, text: str) -> ZoneRecords:

@@ -34,7 +34,7 @@ from support.knot import Address
 from support.node import print_row
 
 from trunkline.engine import Engine
-from trunkline.snapshot.snapshot import Answer, Change, Draw, Group, Plan, Steered, ZoneKey
+from trunkline.snapshot.snapshot import Answer, Draw, Group, Plan, SnapshotChange, Steered, ZoneKey
 
 NAMES = 1000
 INVENTED_NAMES = 200_000
@@ -58,7 +58,9 @@ def main() -> None:
     zones = [zone_of(PLAIN, RECORDS), replace(zone_of(SIGNED, RECORDS), keys=(_key(),))]
     steered = [_steered(f"n{number}.{zone}") for zone in (PLAIN, SIGNED) for number in range(NAMES)]
     engine.publish(
-        Change(CLIENT_CLASSES, {zone.origin: zone for zone in zones}, steered={entry.key: entry for entry in steered}),
+        SnapshotChange(
+            CLIENT_CLASSES, {zone.origin: zone for zone in zones}, steered={entry.key: entry for entry in steered}
+        ),
         whole=True,
     )
     (address,) = engine.bind([("127.0.0.1", 0)])

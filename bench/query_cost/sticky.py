@@ -22,7 +22,7 @@ from support.figures import record
 
 from trunkline.snapshot.answers import answer_of
 from trunkline.snapshot.format import encode
-from trunkline.snapshot.snapshot import Change, Plan, Steered
+from trunkline.snapshot.snapshot import Plan, SnapshotChange, Steered
 from trunkline.steering.choice import Choice, ChosenAddress, ChosenPool, Draw
 
 MAX_RATIO = 1.05
@@ -69,7 +69,7 @@ def _name(draw: Draw, members: int) -> str:
 def _snapshot(sizes: Sequence[int]) -> bytes:
     """A snapshot with a name for each draw and size of pool."""
     entries = [_steered(draw, members) for draw in (Draw.WEIGHT, Draw.STICKY) for members in sizes]
-    return encode(Change(CLIENT_CLASSES, {ZONE.origin: ZONE}, steered={entry.key: entry for entry in entries}))
+    return encode(SnapshotChange(CLIENT_CLASSES, {ZONE.origin: ZONE}, steered={entry.key: entry for entry in entries}))
 
 
 def _steered(draw: Draw, members: int) -> Steered:

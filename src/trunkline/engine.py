@@ -19,7 +19,7 @@ from typing import NamedTuple
 from trunkline import _engine
 from trunkline.documents.line_names import lines_in
 from trunkline.snapshot.format import encode, split_frames
-from trunkline.snapshot.snapshot import Change, ServerOptions
+from trunkline.snapshot.snapshot import ServerOptions, SnapshotChange
 
 TRANSPORTS = ("udp", "tcp")
 
@@ -279,7 +279,7 @@ class Engine:
         self._publishing = Lock()
         self._dnstap_destination: DnstapDestination | None = None
 
-    def publish(self, change: Change, *, whole: bool = False) -> None:
+    def publish(self, change: SnapshotChange, *, whole: bool = False) -> None:
         """Apply a change to the current snapshot, or with `whole` to an empty snapshot, and publish the result.
 
         If this raises `SnapshotUnreadable`, nothing changes. Each query is answered from a single snapshot.
@@ -297,7 +297,7 @@ class Engine:
         with self._publishing:
             self.default_sampling = one_in
             if self._server_options:
-                change = Change(server_options=self._with_sampling(self._server_options))
+                change = SnapshotChange(server_options=self._with_sampling(self._server_options))
                 self._native.publish(encode(change), False)
 
     def _with_sampling(self, options: ServerOptions) -> ServerOptions:

@@ -12,7 +12,7 @@ from hypothesis import strategies as st
 from tests.support.hosting import Host, change, client_table, is_authoritative, zone
 from tests.support.marks import runs
 from trunkline.engine import Engine
-from trunkline.snapshot.snapshot import Change
+from trunkline.snapshot.snapshot import SnapshotChange
 
 
 @pytest.mark.parametrize(
@@ -105,9 +105,9 @@ def test_names_above_a_hosted_zone_exist_as_long_as_it_does() -> None:
     engine.publish(change(client_table({}), [parent, first, second], []), whole=True)
     engine.publish(change(None, [first], []))  # replaces it
     assert existing() == ["b.c.test", "c.test"]
-    engine.publish(Change(removed_zones=frozenset({first.origin})))
+    engine.publish(SnapshotChange(removed_zones=frozenset({first.origin})))
     assert existing() == ["c.test"]
-    engine.publish(Change(removed_zones=frozenset({second.origin})))
+    engine.publish(SnapshotChange(removed_zones=frozenset({second.origin})))
     assert existing() == []
 
 

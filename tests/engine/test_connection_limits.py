@@ -11,7 +11,7 @@ import dns.query
 from tests.support.hosting import TIMEOUT, Host, change, client_table, zone
 from tests.support.waiting import eventually
 from trunkline.engine import Engine
-from trunkline.snapshot.snapshot import Change, Limits
+from trunkline.snapshot.snapshot import Limits, SnapshotChange
 
 ZONE = zone("example.com", "@ 600 SOA ns1 hostmaster 1 3600 600 86400 300\nmail 60 A 192.0.2.25\n")
 QUERY = dns.message.make_query("mail.example.com", "A").to_wire()
@@ -20,7 +20,7 @@ FRAMED = len(QUERY).to_bytes(2, "big") + QUERY
 
 def serve(engine: Engine, limits: Limits) -> Host:
     engine.publish(change(client_table({}), [ZONE], []), whole=True)
-    engine.publish(Change(limits=limits))
+    engine.publish(SnapshotChange(limits=limits))
     (address,) = engine.bind([("127.0.0.1", 0)])
     engine.start()
     return Host(engine, address)
@@ -74,7 +74,7 @@ def test_a_lower_limit_closes_connections_at_once(engine: Engine) -> None:
     host = serve(engine, Limits())
     mine = [host.connect() for _ in range(5)]
     assert all(is_answered(client) for client in mine)
-    engine.publish(Change(limits=Limits(connections=2)))
+    engine.publish(SnapshotChange(limits=Limits(connections=2)))
     ended = [client for client in mine[:3] if client.recv(1) == b""]
     assert len(ended) == 3
     assert all(is_answered(client) for client in mine[3:])

@@ -26,7 +26,7 @@ from tests.support.ports import free_port
 from tests.support.proxy_headers import proxy_header
 from tests.support.waiting import eventually
 from trunkline.engine import DnstapDestination, DnstapStatus, Engine
-from trunkline.snapshot.snapshot import Change, Limits, Plan, ServerOptions, Steered
+from trunkline.snapshot.snapshot import Limits, Plan, ServerOptions, SnapshotChange, Steered
 
 LARGE = "".join(f"large 60 TXT {number:0250}\n" for number in range(240))
 """A response of 63,000 bytes, so that a few hundred fill a ring."""
@@ -167,7 +167,9 @@ def test_responses_through_af_xdp_are_logged(engine: Engine, tmp_path: Path) -> 
 @pytest.mark.parametrize("query_log", [0, 1], ids=["fast path", "slow path"])
 def test_rate_limited_responses_are_logged_as_they_are_sent(engine: Engine, tmp_path: Path, query_log: int) -> None:
     host = started(engine, "file", tmp_path / "log")
-    engine.publish(Change(limits=Limits(identical=2, slip=2), server_options=ServerOptions(query_log=query_log)))
+    engine.publish(
+        SnapshotChange(limits=Limits(identical=2, slip=2), server_options=ServerOptions(query_log=query_log))
+    )
     with socket.socket(type=socket.SOCK_DGRAM) as client:
         for message in [QUERY] * 30 + [b"short"]:
             client.sendto(message, host.address)

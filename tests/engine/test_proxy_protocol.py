@@ -24,7 +24,7 @@ from tests.support.waiting import eventually
 from trunkline.engine import Engine, ProxyDrops
 from trunkline.node.loops.loop import Now
 from trunkline.node.loops.proxy_drops import ProxyDropWatch
-from trunkline.snapshot.snapshot import Change, Limits, RequestKinds, ServerOptions
+from trunkline.snapshot.snapshot import Limits, RequestKinds, ServerOptions, SnapshotChange
 
 LARGE = "".join(f"large 60 TXT {letter * 200}\n" for letter in "abcd")
 ZONE = zone("example.com", f"@ 600 SOA ns1 hostmaster 1 3600 600 86400 300\n{LARGE}")
@@ -43,7 +43,7 @@ TRANSPORTS = ("udp", "tcp")
 def bound(engine: Engine, limits: Limits | None = None, options: ServerOptions | None = None, host: str = "") -> Host:
     """A proxy address of an engine that is not started yet."""
     engine.publish(change(TABLE, [ZONE], [WWW], options), whole=True)
-    engine.publish(Change(limits=limits))
+    engine.publish(SnapshotChange(limits=limits))
     engine.trust_proxies([ip_network("127.0.0.0/24"), ip_network("::1")])
     (address,) = engine.bind([(host or "127.0.0.1", 0)], proxied=True)
     return Host(engine, address)

@@ -13,7 +13,7 @@ from tests.support.marks import runs
 from trunkline.engine import Engine
 from trunkline.errors import SnapshotUnreadable
 from trunkline.snapshot.format import encode
-from trunkline.snapshot.snapshot import Change, Draw, Plan, RecordSet, Steered, ZoneRecords
+from trunkline.snapshot.snapshot import Draw, Plan, RecordSet, SnapshotChange, Steered, ZoneRecords
 
 SOA = "@ 600 SOA ns1 hostmaster 1 3600 600 86400 300\n"
 ZONE = zone("example.com", SOA + "www 60 A 192.0.2.1")
@@ -55,21 +55,21 @@ def test_another_line_table_needs_only_new_plans(engine: Engine) -> None:
     before = steered("www.example.com", *answers, plan=(0, 1))
     engine.publish(change(client_table({"10.0.0.0/8": 1}), [ZONE], [before]), whole=True)
     assert query(engine, "www.example.com") == ["198.51.100.1"]
-    engine.publish(Change(client_table({"127.0.0.0/9": 2}), plan_changes={before.key: Plan((0, 0, 1))}))
+    engine.publish(SnapshotChange(client_table({"127.0.0.0/9": 2}), plan_changes={before.key: Plan((0, 0, 1))}))
     assert query(engine, "www.example.com") == ["198.51.100.2"]
 
 
 def test_a_plan_with_a_missing_answer_is_refused(engine: Engine) -> None:
     engine.publish(change(client_table({}), [ZONE], [www(1)]), whole=True)
     with pytest.raises(SnapshotUnreadable, match="answer that does not exist"):
-        engine.publish(Change(client_table({"127.0.0.0/9": 1}), plan_changes={www(1).key: Plan((0, 1))}))
+        engine.publish(SnapshotChange(client_table({"127.0.0.0/9": 1}), plan_changes={www(1).key: Plan((0, 1))}))
     assert query(engine, "www.example.com") == ["198.51.100.1"]
 
 
 def test_after_the_removal_of_a_steered_name_the_zone_answers(engine: Engine) -> None:
     entry = www(1)
     engine.publish(change(client_table({}), [ZONE], [entry]), whole=True)
-    engine.publish(Change(removed_steered=frozenset({entry.key})))
+    engine.publish(SnapshotChange(removed_steered=frozenset({entry.key})))
     assert query(engine, "www.example.com") == ["192.0.2.1"]
 
 
@@ -77,13 +77,13 @@ def test_the_parent_names_of_a_removed_steered_name_are_removed(engine: Engine) 
     entry = steered("a.b.example.com", answer(group("192.0.2.7")), plan=(0,))
     engine.publish(change(client_table({}), [ZONE], [entry]), whole=True)
     assert query(engine, "b.example.com") == "NOERROR"
-    engine.publish(Change(removed_steered=frozenset({entry.key})))
+    engine.publish(SnapshotChange(removed_steered=frozenset({entry.key})))
     assert query(engine, "b.example.com") == "NXDOMAIN"
 
 
 def test_queries_for_a_removed_zone_are_refused(engine: Engine) -> None:
     engine.publish(change(client_table({}), [ZONE, OTHER], []), whole=True)
-    engine.publish(Change(removed_zones=frozenset({ZONE.origin})))
+    engine.publish(SnapshotChange(removed_zones=frozenset({ZONE.origin})))
     assert (query(engine, "www.example.com"), query(engine, "www.example.net")) == ("REFUSED", ["192.0.2.2"])
 
 
@@ -111,10 +111,10 @@ BIG_TTL = ZoneRecords(ZONE.origin, {**ZONE.names, wire("x.example.com"): (Record
         (change(None, [], [steered("x.example.com", FAILING_WITH_MEMBERS, plan=(0,))]), "without groups"),
         (change(None, [], [steered("x.example.com", FAILING_INSIDE, plan=(0,))]), "without groups"),
         (change(None, [], [steered("x.example.com", NUMBERS, plan=(0,), type="CNAME")]), "record type 5"),
-        (Change(plan_changes={(wire("x.example.com"), 1): Plan((0,))}), "is not steered"),
+        (SnapshotChange(plan_changes={(wire("x.example.com"), 1): Plan((0,))}), "is not steered"),
     ],
 )
-def test_an_invalid_change_is_refused_and_has_no_effect(engine: Engine, bad: Change, why: str) -> None:
+def test_an_invalid_change_is_refused_and_has_no_effect(engine: Engine, bad: SnapshotChange, why: str) -> None:
     engine.publish(change(client_table({}), [ZONE], []), whole=True)
     with pytest.raises(SnapshotUnreadable, match=why):
         engine.publish(bad)
@@ -154,7 +154,7 @@ def test_successive_changes_equal_a_whole_snapshot(steps: list[tuple[str, str, b
     present: dict[tuple[bytes, int], Steered] = {}
     for name, type, put in steps:
         entry = steered(name, answer(MEMBERS[type]), plan=(0,), type=type)
-        one_by_one.publish(change(None, [], [entry]) if put else Change(removed_steered=frozenset({entry.key})))
+        one_by_one.publish(change(None, [], [entry]) if put else SnapshotChange(removed_steered=frozenset({entry.key})))
         present = {**present, entry.key: entry} if put else {k: e for k, e in present.items() if k != entry.key}
     at_once.publish(change(client_table({}), [ZONE], present.values()), whole=True)
     for name in ("example.com", "a.example.com", "b.a.example.com", "c.b.a.example.com", "x.a.example.com"):

@@ -16,7 +16,7 @@ from tests.support.hosting import Host
 from trunkline.documents.document import Document
 from trunkline.documents.values.dns_name import text_to_wire
 from trunkline.engine import Engine
-from trunkline.snapshot.snapshot import Change, Limits
+from trunkline.snapshot.snapshot import Limits, SnapshotChange
 
 GTM = text_to_wire("gtm.example.com"), 1
 MOBILE = "10.1.2.0/24"
@@ -98,7 +98,7 @@ def test_only_the_answers_that_a_rate_limit_lets_through_are_counted(
     published: Published, host: Host, policy: str, slip: int
 ) -> None:
     published.change(pool("D", ["m", "d"], policy=policy))
-    published.engine.publish(Change(limits=Limits(identical=5, slip=slip)))
+    published.engine.publish(SnapshotChange(limits=Limits(identical=5, slip=slip)))
     query = dns.message.make_query("gtm.example.com", "A").to_wire()
     with socket.socket(type=socket.SOCK_DGRAM) as client:
         for _ in range(40):

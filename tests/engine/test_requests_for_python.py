@@ -12,7 +12,7 @@ from dns.opcode import Opcode
 
 from tests.support.hosting import TIMEOUT, change, client_table, zone
 from trunkline.engine import Engine, Request
-from trunkline.snapshot.snapshot import Change, Limits, RequestKinds, ServerOptions
+from trunkline.snapshot.snapshot import Limits, RequestKinds, ServerOptions, SnapshotChange
 
 ZONE = zone("example.com", "@ 600 SOA ns1 hostmaster 1 3600 600 86400 300\nwww 60 A 192.0.2.1\nmail 60 A 192.0.2.2\n")
 KEY = dns.tsigkeyring.from_text({"transfer": "bm90IGEgc2VjcmV0LCBqdXN0IGEgdGVzdA=="})
@@ -35,7 +35,7 @@ def taken(engine: Engine, limits: Limits, *messages: bytes) -> list[Request]:
     """What Python gets of these messages, which arrive at once."""
     options = ServerOptions(requests=RequestKinds.NOTIFY | RequestKinds.TRANSFER)
     engine.publish(change(client_table({}), [ZONE], [], options), whole=True)
-    engine.publish(Change(limits=limits))
+    engine.publish(SnapshotChange(limits=limits))
     (address,) = engine.bind([("127.0.0.1", 0)])
     with socket.socket(type=socket.SOCK_DGRAM) as client:
         client.settimeout(TIMEOUT)

@@ -15,7 +15,7 @@ import pytest
 
 from tests.support.hosting import TIMEOUT, Host, answer, change, client_table, data, group, steered, zone
 from trunkline.engine import Engine
-from trunkline.snapshot.snapshot import Change, Limits, ServerOptions
+from trunkline.snapshot.snapshot import Limits, ServerOptions, SnapshotChange
 
 ZONE = zone(
     "example.com",
@@ -34,7 +34,7 @@ LAST = "mail.example.com"
 def waiting(engine: Engine, limits: Limits) -> tuple[str, int]:
     """The address of an engine that is bound and has its snapshot, but is not started."""
     engine.publish(change(client_table({}), [ZONE], [WILD], OPTIONS), whole=True)
-    engine.publish(Change(limits=limits))
+    engine.publish(SnapshotChange(limits=limits))
     (address,) = engine.bind([("127.0.0.1", 0)])
     return address
 
@@ -104,7 +104,7 @@ def test_changed_limits_apply_from_the_next_query(engine: Engine) -> None:
     host = Host(engine, waiting(engine, Limits()))
     engine.start()
     for limits, truncated in [(Limits(), 0), (Limits(identical=1, slip=1), 8), (Limits(), 0)]:
-        engine.publish(Change(limits=limits))
+        engine.publish(SnapshotChange(limits=limits))
         found = [bool(host.ask("www.example.com").flags & dns.flags.TC) for _ in range(10)]
         assert sum(found) >= truncated
         assert truncated or not any(found)

@@ -23,7 +23,7 @@ from trunkline.engine import Engine, XdpDestination, XdpSockets
 from trunkline.serve.options import XdpMode
 from trunkline.serve.xdp import XdpInterfaces
 from trunkline.snapshot.answers import answer_of
-from trunkline.snapshot.snapshot import Change, Limits, RequestKinds, ServerOptions
+from trunkline.snapshot.snapshot import Limits, RequestKinds, ServerOptions, SnapshotChange
 from trunkline.steering.choice import Choice, ChosenAddress, ChosenPool, Draw
 from trunkline.steering.sticky import client_network, winner
 
@@ -306,7 +306,7 @@ def test_python_responds_to_signed_queries_from_the_queried_address(engine: Engi
 
 
 def test_rate_limits_and_the_query_log_apply(engine: Engine, pair: Pair) -> None:
-    published(engine, ServerOptions(query_log=1)).publish(Change(limits=Limits(identical=1, slip=1)))
+    published(engine, ServerOptions(query_log=1)).publish(SnapshotChange(limits=Limits(identical=1, slip=1)))
     through_xdp.start(engine, pair, EVERYWHERE)
     truncated = [is_truncated(Host(engine, (SERVER.ipv4, 53)).ask("www.example.com")) for _ in range(10)]
     assert not truncated[0]

@@ -21,7 +21,7 @@ from trunkline.replication.members import Members
 from trunkline.replication.rollout import Rollout
 from trunkline.results.nodes import NodeRole
 from trunkline.runtime.supervise import restart_on_error
-from trunkline.snapshot.snapshot import Change
+from trunkline.snapshot.snapshot import SnapshotChange
 from trunkline.store.contract import Edit
 from trunkline.store.document_codec import edit_of
 
@@ -46,7 +46,7 @@ class Member(NodeHarness):
         """From now on the engine does not take a snapshot with this name."""
         publish = self.engine.publish
 
-        def refusing(change: Change, *, whole: bool = False) -> None:
+        def refusing(change: SnapshotChange, *, whole: bool = False) -> None:
             if any(name in one for one in steered_names(change)):
                 raise MemoryError("the snapshot exceeds a limit")
             publish(change, whole=whole)

@@ -24,7 +24,7 @@ from trunkline.reasons.reason import Reason
 from trunkline.replication import members
 from trunkline.replication.rollout import choose_revision
 from trunkline.results.nodes import Member, NodeRole, RolloutState
-from trunkline.snapshot.snapshot import Change
+from trunkline.snapshot.snapshot import SnapshotChange
 
 pytestmark = pytest.mark.anyio
 
@@ -130,7 +130,7 @@ async def test_first_node_that_fails_with_the_change_holds_it_back(
     async with cluster.running(*two_names(), first("ns3")) as (ns1, ns2, ns3):
         publish = ns3.engine.publish
 
-        def crash(change: Change, *, whole: bool = False) -> None:
+        def crash(change: SnapshotChange, *, whole: bool = False) -> None:
             ns3.is_silent = True
             publish(change, whole=whole)
 

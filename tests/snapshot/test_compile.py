@@ -31,7 +31,7 @@ from trunkline.documents.document import Document
 from trunkline.documents.zones.zone import Zone
 from trunkline.policies import all_policies
 from trunkline.snapshot.compile import Compiled, Compiler, steered_key
-from trunkline.snapshot.snapshot import Answer, Change, Group, Snapshot, ZoneRecords, difference
+from trunkline.snapshot.snapshot import Answer, Group, Snapshot, SnapshotChange, ZoneRecords, difference
 from trunkline.snapshot.zone import compile_zone
 from trunkline.steering.choice import Draw
 
@@ -53,7 +53,7 @@ def texts(answer: Answer) -> list[list[str]]:
     return [[str(ip_address(rdata)) for rdata in group.rdatas] for group in answer.groups]
 
 
-def after(snapshot: Snapshot, change: Change) -> Snapshot:
+def after(snapshot: Snapshot, change: SnapshotChange) -> Snapshot:
     """What the engine makes of a change."""
     zones = {key: zone for key, zone in snapshot.zones.items() if key not in change.removed_zones}
     steered = {key: name for key, name in snapshot.steered.items() if key not in change.removed_steered}
@@ -175,7 +175,9 @@ def test_a_health_change_updates_only_the_dependent_access_domains() -> None:
         before, configuration, availability(configuration, ["a"]), ["x.example.com/A", "y.example.com/A"]
     )
     change = difference(before.snapshot, compiled.snapshot)
-    assert change == Change(steered={steered_key("x.example.com/A"): change.steered[steered_key("x.example.com/A")]})
+    assert change == SnapshotChange(
+        steered={steered_key("x.example.com/A"): change.steered[steered_key("x.example.com/A")]}
+    )
 
 
 def test_a_zone_put_again_unchanged_has_its_new_revision_as_serial() -> None:
@@ -194,7 +196,7 @@ def test_deleted_zones_and_access_domains_are_removed_from_the_snapshot() -> Non
     before = compiler.compile(configuration, availability(configuration))
     bare = configuration.changed([], [("zone", "example.com"), ("access_domain", "gtm.example.com/A")], 2)
     compiled = compiler.recompile(before, bare, availability(bare), ["gtm.example.com/A"])
-    assert difference(before.snapshot, compiled.snapshot) == Change(
+    assert difference(before.snapshot, compiled.snapshot) == SnapshotChange(
         removed_zones=frozenset({b"\7example\3com\0"}), removed_steered=frozenset({GTM})
     )
     assert (compiled.snapshot.zones, compiled.snapshot.steered, compiled.choices) == ({}, {}, {})
@@ -293,7 +295,7 @@ def test_another_line_table_changes_only_plans() -> None:
         before, configuration, availability(configuration), configuration.access_domains
     )
     change = difference(before.snapshot, compiled.snapshot)
-    assert change == Change(OTHER_TABLE.client_classes, plan_changes={GTM: compiled.snapshot.steered[GTM].plan})
+    assert change == SnapshotChange(OTHER_TABLE.client_classes, plan_changes={GTM: compiled.snapshot.steered[GTM].plan})
 
 
 def test_a_name_keeps_its_case_and_escapes_in_wire_format() -> None:

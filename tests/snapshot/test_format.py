@@ -15,7 +15,6 @@ from trunkline.snapshot.format import encode, whole
 from trunkline.snapshot.snapshot import (
     MAX_NAMES_PER_STEP,
     Answer,
-    Change,
     Draw,
     Group,
     Limits,
@@ -23,6 +22,7 @@ from trunkline.snapshot.snapshot import (
     RecordSet,
     ServerOptions,
     Snapshot,
+    SnapshotChange,
     Steered,
     ZoneKey,
     ZoneRecords,
@@ -41,12 +41,12 @@ def steered(letter: str, plan: Plan) -> Steered:
     )
 
 
-def put(*entries: Steered) -> Change:
-    return Change(steered={entry.key: entry for entry in entries})
+def put(*entries: Steered) -> SnapshotChange:
+    return SnapshotChange(steered={entry.key: entry for entry in entries})
 
 
 def test_a_message_begins_with_magic_number_version_and_length() -> None:
-    encoded = encode(Change(removed_zones=frozenset({b"\x01z\x00"})))
+    encoded = encode(SnapshotChange(removed_zones=frozenset({b"\x01z\x00"})))
     assert struct.unpack_from("<4sHHQ", encoded) == (b"TKLN", 2, 0, len(encoded) - 16)
     assert encoded[16:] == b"\x02\x03\x01z\x00"
 
@@ -55,15 +55,18 @@ def test_the_same_change_gives_the_same_bytes_in_any_order() -> None:
     a = steered("a", Plan((0, 1)))
     b = steered("b", Plan((1, 0)))
     backwards = ZoneRecords(ZONE.origin, dict(reversed(ZONE.names.items())))
-    change = Change(TABLE, {ZONE.origin: ZONE}, steered={a.key: a, b.key: b})
-    two = Change(TABLE, {ZONE.origin: backwards}, steered={b.key: b, a.key: a})
+    change = SnapshotChange(TABLE, {ZONE.origin: ZONE}, steered={a.key: a, b.key: b})
+    two = SnapshotChange(TABLE, {ZONE.origin: backwards}, steered={b.key: b, a.key: a})
     assert encode(change) == encode(two)
 
 
 def test_a_name_with_only_another_plan_has_no_answers_in_the_change() -> None:
     a = steered("a", Plan((0, 1)))
     plan = b"\x05\x02\x00\x00\x00\x00\x00\x01\x00\x00\x00\x00\x00\x01\x00\x07default"
-    assert encode(Change(plan_changes={a.key: a.plan}))[16:] == plan + b"\x09\x05\x01a\x01z\x00\x01\x00\x00\x00\x00\x00"
+    assert (
+        encode(SnapshotChange(plan_changes={a.key: a.plan}))[16:]
+        == plan + b"\x09\x05\x01a\x01z\x00\x01\x00\x00\x00\x00\x00"
+    )
 
 
 def test_an_equal_plan_is_written_once() -> None:
@@ -76,19 +79,21 @@ def test_arrays_of_any_width_give_the_same_bytes() -> None:
     wide = ClientClasses(
         2, Ranges(32, array("Q", [0, 7]), array("L", [0, 1])), Ranges(128, array("Q", [0, 0]), array("I", [0]))
     )
-    assert encode(Change(wide)) == encode(Change(TABLE))
+    assert encode(SnapshotChange(wide)) == encode(SnapshotChange(TABLE))
 
 
 def test_the_class_of_private_addresses_follows_the_table() -> None:
-    assert encode(Change(replace(TABLE, private=1)))[16:] == encode(Change(TABLE))[16:] + b"\x0a\x01\x00"
+    assert (
+        encode(SnapshotChange(replace(TABLE, private=1)))[16:] == encode(SnapshotChange(TABLE))[16:] + b"\x0a\x01\x00"
+    )
 
 
 def test_the_keys_of_a_zone_follow_its_records() -> None:
     keys = (ZoneKey(258, b"p" * 32, b"q" * 64), ZoneKey(3, b"r" * 32, b"s" * 64))
     signed = replace(ZONE, keys=keys)
     step = b"\x0b\x03\x01z\x00\x02" + b"\x02\x01" + b"p" * 32 + b"q" * 64 + b"\x03\x00" + b"r" * 32 + b"s" * 64
-    before = encode(Change(zones={ZONE.origin: ZONE}))
-    assert encode(Change(zones={ZONE.origin: signed}))[16:] == before[16:] + step
+    before = encode(SnapshotChange(zones={ZONE.origin: ZONE}))
+    assert encode(SnapshotChange(zones={ZONE.origin: signed}))[16:] == before[16:] + step
 
 
 def test_a_private_key_is_not_shown() -> None:
@@ -100,7 +105,9 @@ def test_a_full_snapshot_is_the_change_from_an_empty_one() -> None:
     server_options = ServerOptions(version=b"1")
     limits = Limits(identical=7)
     snapshot = Snapshot(TABLE, {ZONE.origin: ZONE}, {entry.key: entry}, server_options, limits)
-    same = Change(TABLE, {ZONE.origin: ZONE}, steered={entry.key: entry}, server_options=server_options, limits=limits)
+    same = SnapshotChange(
+        TABLE, {ZONE.origin: ZONE}, steered={entry.key: entry}, server_options=server_options, limits=limits
+    )
     assert whole(snapshot) == same
 
 
@@ -109,41 +116,41 @@ def test_server_options_are_written_when_they_change() -> None:
         b"n", b"vv", b"", (b"1" * 16, b"2" * 16), tcp_idle=100, extended_errors=True, query_log=300
     )
     step = b"\x07\x01\x64\x00\x2c\x01\x00\x00\x02" + b"1" * 16 + b"2" * 16 + b"\x01n\x02vv\x00"
-    assert encode(Change(server_options=server_options))[16:] == step
-    assert encode(Change())[16:] == b""
+    assert encode(SnapshotChange(server_options=server_options))[16:] == step
+    assert encode(SnapshotChange())[16:] == b""
 
 
 def test_limits_are_written_when_they_change() -> None:
     limits = Limits(1, 2, 3, 4, 5, 6, ((bytes([192, 0, 2, 0]), 24), (b"7" * 16, 32)))
     numbers = b"".join(number.to_bytes(4, "little") for number in range(1, 6))
     step = b"\x08" + numbers + b"\x06\x00\x02\x00" + b"\x18\x04\xc0\x00\x02\x00" + b"\x20\x10" + b"7" * 16
-    assert encode(Change(limits=limits))[16:] == step
+    assert encode(SnapshotChange(limits=limits))[16:] == step
 
 
 @pytest.mark.parametrize(
     "change",
     [
-        pytest.param(Change(removed_zones=frozenset({b"x" * 256})), id="a name too long"),
+        pytest.param(SnapshotChange(removed_zones=frozenset({b"x" * 256})), id="a name too long"),
         pytest.param(put(Steered(b"\x00", 1, -1, Plan(()), ())), id="a TTL below zero"),
         pytest.param(put(Steered(b"\x00", 65_536, 60, Plan(()), ())), id="a type too high"),
         pytest.param(put(Steered(b"\x00", 1, 60, Plan((65_536,)), ())), id="an answer too high"),
-        pytest.param(Change(server_options=ServerOptions(nsid=b"x" * 256)), id="a text too long"),
-        pytest.param(Change(limits=Limits(identical=2**32)), id="a limit too high"),
+        pytest.param(SnapshotChange(server_options=ServerOptions(nsid=b"x" * 256)), id="a text too long"),
+        pytest.param(SnapshotChange(limits=Limits(identical=2**32)), id="a limit too high"),
     ],
 )
-def test_values_that_exceed_their_field_are_refused(change: Change) -> None:
+def test_values_that_exceed_their_field_are_refused(change: SnapshotChange) -> None:
     with pytest.raises(SnapshotUnreadable, match="cannot be written"):
         encode(change)
 
 
 def test_a_secret_of_another_length_is_refused() -> None:
     with pytest.raises(SnapshotUnreadable, match="has 16 bytes"):
-        encode(Change(server_options=ServerOptions(secrets=(b"short",))))
+        encode(SnapshotChange(server_options=ServerOptions(secrets=(b"short",))))
 
 
 def test_a_key_of_another_length_is_refused() -> None:
     with pytest.raises(SnapshotUnreadable, match="32 private and 64 public bytes"):
-        encode(Change(zones={ZONE.origin: replace(ZONE, keys=(ZoneKey(3, b"short", b"q" * 64),))}))
+        encode(SnapshotChange(zones={ZONE.origin: replace(ZONE, keys=(ZoneKey(3, b"short", b"q" * 64),))}))
 
 
 def test_a_group_whose_members_do_not_add_up_to_its_records_is_refused() -> None:
@@ -154,10 +161,10 @@ def test_a_group_whose_members_do_not_add_up_to_its_records_is_refused() -> None
 
 
 def test_a_big_endian_machine_swaps_the_bytes_of_a_copy_of_the_line_table(monkeypatch: pytest.MonkeyPatch) -> None:
-    as_in_memory = encode(Change(TABLE))
+    as_in_memory = encode(SnapshotChange(TABLE))
     monkeypatch.setattr(sys, "byteorder", "big")
     assert b"\7\0\0\0" in as_in_memory
-    assert b"\0\0\0\7" in encode(Change(TABLE))
+    assert b"\0\0\0\7" in encode(SnapshotChange(TABLE))
     assert TABLE.v4.starts[1] == 7
 
 

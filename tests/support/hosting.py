@@ -26,12 +26,12 @@ from trunkline.engine import Engine
 from trunkline.lines.ranges import ClientClasses, Ranges
 from trunkline.snapshot.snapshot import (
     Answer,
-    Change,
     Draw,
     Group,
     Plan,
     RecordSet,
     ServerOptions,
+    SnapshotChange,
     Steered,
     ZoneRecords,
 )
@@ -112,10 +112,10 @@ def change(
     zones: Iterable[ZoneRecords],
     names: Iterable[Steered],
     server_options: ServerOptions | None = None,
-) -> Change:
+) -> SnapshotChange:
     """A change that adds this table, these zones and these steered names."""
     put = {entry.key: entry for entry in names}
-    return Change(
+    return SnapshotChange(
         client_classes=table, zones={zone.origin: zone for zone in zones}, steered=put, server_options=server_options
     )
 

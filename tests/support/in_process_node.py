@@ -29,7 +29,7 @@ from trunkline.node.network import Network
 from trunkline.node.node import Node
 from trunkline.reasons.reason import text
 from trunkline.runtime.destinations import DEFAULT
-from trunkline.snapshot.snapshot import Change
+from trunkline.snapshot.snapshot import SnapshotChange
 from trunkline.store.contract import Contents, Edit, Store, Write
 from trunkline.store.document_codec import edit_of
 
@@ -117,11 +117,11 @@ class SpiedEngine(Engine):
 
     def __init__(self) -> None:
         super().__init__()
-        self.published: list[tuple[Change, bool]] = []
+        self.published: list[tuple[SnapshotChange, bool]] = []
         self.publishers: list[threading.Thread] = []
         self.started = False
 
-    def publish(self, change: Change, *, whole: bool = False) -> None:
+    def publish(self, change: SnapshotChange, *, whole: bool = False) -> None:
         self.published.append((change, whole))
         self.publishers.append(threading.current_thread())
         super().publish(change, whole=whole)
@@ -288,7 +288,7 @@ def two_names(**fields: Any) -> list[Document]:
     ]
 
 
-def steered_names(change: Change) -> set[bytes]:
+def steered_names(change: SnapshotChange) -> set[bytes]:
     return {name for name, _ in change.steered}
 
 

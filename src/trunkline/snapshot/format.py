@@ -19,7 +19,6 @@ from trunkline.lines.catalogue import DEFAULT
 from trunkline.lines.ranges import ClientClasses, Ranges
 from trunkline.snapshot.snapshot import (
     Answer,
-    Change,
     ChangedNames,
     Draw,
     Group,
@@ -27,6 +26,7 @@ from trunkline.snapshot.snapshot import (
     Plan,
     ServerOptions,
     Snapshot,
+    SnapshotChange,
     ZoneKey,
     ZoneRecords,
 )
@@ -89,9 +89,9 @@ _BY_NETWORK = b"\x81"
 """The byte before the list of an answer that is valid for one client network only."""
 
 
-def whole(snapshot: Snapshot) -> Change:
+def whole(snapshot: Snapshot) -> SnapshotChange:
     """The change from an empty snapshot."""
-    return Change(
+    return SnapshotChange(
         client_classes=snapshot.client_classes,
         zones=snapshot.zones,
         steered=snapshot.steered,
@@ -100,7 +100,7 @@ def whole(snapshot: Snapshot) -> Change:
     )
 
 
-def encode(change: Change) -> bytes:
+def encode(change: SnapshotChange) -> bytes:
     """The change as bytes. Raises SnapshotUnreadable if a number or a name is too large for its field."""
     try:
         steps = [*_steps(change)]
@@ -156,7 +156,7 @@ def _read_array(file: io.BytesIO, typecode: str, length: int) -> array[int]:
     return numbers
 
 
-def _steps(change: Change) -> Iterable[bytes | memoryview]:
+def _steps(change: SnapshotChange) -> Iterable[bytes | memoryview]:
     if change.client_classes is not None:
         yield from _classes(change.client_classes)
     for origin in sorted(change.removed_zones):
@@ -217,7 +217,7 @@ def _zone_key(key: ZoneKey) -> bytes:
     return _U16.pack(key.tag) + key.private + key.public
 
 
-def _all_steered(change: Change) -> Iterable[bytes]:
+def _all_steered(change: SnapshotChange) -> Iterable[bytes]:
     """The steps for plan changes, then for changed entries. Each plan is written once, before the steps that use it."""
     plan_changes = sorted(change.plan_changes.items())
     entries = [change.steered[name] for name in sorted_in_steps(change.steered)]

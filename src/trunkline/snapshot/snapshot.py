@@ -230,7 +230,7 @@ class Snapshot:
 
 
 @dataclass(frozen=True, slots=True)
-class Change:
+class SnapshotChange:
     """The difference between two snapshots. `client_classes`, `server_options` and `limits` are None if unchanged.
     `zones` are published as a whole. `changed_zones` has only the names that differ; the other names of these
     zones stay as they are.
@@ -254,7 +254,7 @@ NAMES_PER_CHANGE = 4
 """A zone is published as a whole if more than one in this many of its names have changed."""
 
 
-def difference(before: Snapshot, after: Snapshot) -> Change:
+def difference(before: Snapshot, after: Snapshot) -> SnapshotChange:
     """The change from `before` to `after`. A part counts as unchanged if both have the same object for it."""
     has_new_table = after.client_classes is not before.client_classes
     if has_new_table:
@@ -273,7 +273,7 @@ def difference(before: Snapshot, after: Snapshot) -> Change:
         elif entry is not former_entry:
             steered[key] = entry
     zones, changed_zones = zone_changes(before.zones, after.zones)
-    return Change(
+    return SnapshotChange(
         client_classes=after.client_classes if has_new_table else None,
         zones=zones,
         changed_zones=changed_zones,

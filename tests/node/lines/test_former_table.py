@@ -17,7 +17,7 @@ from trunkline.lines.table import LineTable, separate_private
 from trunkline.lines.table_file import pack_table
 from trunkline.node.disk.former_table import COPY, keep_former_table
 from trunkline.snapshot.format import encode
-from trunkline.snapshot.snapshot import Change
+from trunkline.snapshot.snapshot import SnapshotChange
 
 NEW = table({"1.0.0.0/8": ["unicom"]})
 
@@ -35,7 +35,7 @@ def released_snapshot() -> bytes:
     v4 = ranges_of(32, [0, 1 << 24, 2 << 24], array("H", [0, telecom, 0]))
     released = LineTable(ClientClasses(len(classes), v4, ranges_of(128, [0], array("H", [0]))), classes, "")
     answering = separate_private(released).with_custom_lines({"office": ["1.2.0.0/16"]})
-    return encode(Change(client_classes=answering.client_classes))
+    return encode(SnapshotChange(client_classes=answering.client_classes))
 
 
 def test_the_copy_of_the_former_release_becomes_the_stored_table(tmp_path: Path) -> None:

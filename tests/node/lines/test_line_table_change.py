@@ -21,7 +21,7 @@ from trunkline.lines.compose import compose
 from trunkline.lines.embedded import embedded_base
 from trunkline.lines.layer import NO_CARRIER, Facts, build_layer
 from trunkline.lines.networks import parse_network
-from trunkline.snapshot.snapshot import Change
+from trunkline.snapshot.snapshot import SnapshotChange
 
 pytestmark = pytest.mark.anyio
 
@@ -109,7 +109,7 @@ async def test_table_rejected_by_the_engine_leaves_the_previous_one(
     async with healthy(NodeHarness(tmp_path)) as harness:
         await harness.put(given.domain("one.example.com", BY_LINE, policy="source_nearest"))
 
-        def refuse(change: Change, *, whole: bool = False) -> None:
+        def refuse(change: SnapshotChange, *, whole: bool = False) -> None:
             raise ValueError("no room")
 
         with monkeypatch.context() as patched:

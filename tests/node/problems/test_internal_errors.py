@@ -18,7 +18,7 @@ from trunkline.node.loops import active_members
 from trunkline.results.problem_types import NOT_COMPILED
 from trunkline.runtime import supervise
 from trunkline.snapshot import compile, compiled_zones
-from trunkline.snapshot.snapshot import Change
+from trunkline.snapshot.snapshot import SnapshotChange
 from trunkline.store.contract import ALERT
 
 pytestmark = [pytest.mark.anyio, pytest.mark.usefixtures("quick_restarts")]
@@ -64,7 +64,7 @@ async def test_internal_error_in_the_memory_changes_no_answer(tmp_path: Path, mo
 class PickyEngine(SpiedEngine):
     """Refuses zones that contain TXT records."""
 
-    def publish(self, change: Change, *, whole: bool = False) -> None:
+    def publish(self, change: SnapshotChange, *, whole: bool = False) -> None:
         if any(
             records.type == TXT for zone in change.zones.values() for sets in zone.names.values() for records in sets
         ):

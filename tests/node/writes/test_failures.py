@@ -24,7 +24,7 @@ from trunkline.node.disk.state_file import SnapshotFile
 from trunkline.runtime import threads
 from trunkline.snapshot.compile import Compiler
 from trunkline.snapshot.format import encode, whole
-from trunkline.snapshot.snapshot import Change, Snapshot
+from trunkline.snapshot.snapshot import Snapshot, SnapshotChange
 from trunkline.store.contract import Contents
 from trunkline.store.document_codec import edit_of
 
@@ -175,7 +175,7 @@ async def test_unpublished_write_is_saved_at_shutdown(tmp_path: Path, monkeypatc
     begun = threading.Event()
     go_on = threading.Event()
 
-    def slowly(change: Change, *, whole: bool = False) -> None:
+    def slowly(change: SnapshotChange, *, whole: bool = False) -> None:
         begun.set()
         go_on.wait(TIMEOUT)
         Engine.publish(harness.engine, change, whole=whole)
