@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 
 from trunkline.control.documents.apply import apply, delete
-from trunkline.control.documents.change import Change
+from trunkline.control.documents.change import ConfigChange
 from trunkline.control.documents.rename import rename
 from trunkline.control.invitations import admit, invite, keys_of_member
 from trunkline.control.tokens import create_token, hash_of, revoke_token
@@ -22,19 +22,19 @@ EXPIRES = 3600.0
 CLUSTER = Config.of([ClusterNode(name="ns1", joined=0), ClusterNode(name="ns2", joined=0)])
 
 
-def after(*changes: Change, config: Config = CLUSTER) -> Config:
+def after(*changes: ConfigChange, config: Config = CLUSTER) -> Config:
     for change in changes:
         draft = change.derive(config)
         config = config.changed(draft.written, draft.deleted, config.revision + 1)
     return config
 
 
-def invited(role: MemberRole, name: str, *lines: str, secret: str = "secret") -> Change:
+def invited(role: MemberRole, name: str, *lines: str, secret: str = "secret") -> ConfigChange:
     invitation = Invitation(name=name, role=role, hash=hash_of(secret), by="alice", expires=EXPIRES, lines=lines)
     return invite(invitation, "ns1")
 
 
-def used(role: MemberRole, *, secret: str = "secret", token: str = "token", now: float = 1.0) -> Change:
+def used(role: MemberRole, *, secret: str = "secret", token: str = "token", now: float = 1.0) -> ConfigChange:
     return admit(secret, role, hash_of(token), "ns1", now)
 
 
@@ -71,7 +71,7 @@ def test_the_machine_that_used_an_invitation_can_repeat_that_even_after_the_expi
         ([invited(NODE, "ns3"), used(AGENT)], "invitation_of_node"),
     ],
 )
-def test_an_invitation_is_refused_with_its_cause(changes: list[Change], code: str) -> None:
+def test_an_invitation_is_refused_with_its_cause(changes: list[ConfigChange], code: str) -> None:
     with pytest.raises(Unauthorized) as refusal:
         after(*changes)
     assert reason_of(refusal.value).code == code
@@ -87,7 +87,7 @@ def test_an_invitation_is_refused_with_its_cause(changes: list[Change], code: st
         ([invited(NODE, "ns3"), create_token("joined-ns3", "other"), used(NODE)], "token_taken"),
     ],
 )
-def test_a_name_that_is_taken_is_refused(changes: list[Change], code: str) -> None:
+def test_a_name_that_is_taken_is_refused(changes: list[ConfigChange], code: str) -> None:
     with pytest.raises(Conflict) as refusal:
         after(*changes)
     assert reason_of(refusal.value).code == code

@@ -17,7 +17,7 @@ from trunkline.api.mentions import Mentions
 from trunkline.api.router import JSON, V1Router
 from trunkline.api.status import selected_keys
 from trunkline.control.documents.bulk import edit_access_domains, require_access_domains
-from trunkline.control.documents.change import Change, Precondition
+from trunkline.control.documents.change import ConfigChange, Precondition
 from trunkline.control.documents.plan import plan
 from trunkline.control.roles import OPERATORS, VIEWERS
 from trunkline.documents.access_domain import AccessDomain
@@ -86,7 +86,7 @@ async def plan_many(
 
 async def _read_change(
     request: Request, node: Node, document_filter: AccessDomainFilter, status_filter: StatusFilter, mentions: Mentions
-) -> Change:
+) -> ConfigChange:
     """Reads the request, and returns the change that edits the selected access domains.
 
     Unknown keys are refused, also in `without`. A typing error there would otherwise change an access domain that was

@@ -16,7 +16,7 @@ from fastapi import Depends, Header, Query, Request
 from trunkline.api.access import Caller, ThisNode, Why
 from trunkline.api.audit import audited_request
 from trunkline.api.bodies import read_bytes
-from trunkline.control.documents.change import NO_PRECONDITION, Change, Precondition
+from trunkline.control.documents.change import NO_PRECONDITION, ConfigChange, Precondition
 from trunkline.control.documents.submit import submit
 from trunkline.control.tokens import LOCAL, local_name
 from trunkline.documents.config import Key
@@ -94,7 +94,7 @@ class ChangeRequest:
         ),
     ] = ""
 
-    async def submit(self, change: Change, expected: Precondition = NO_PRECONDITION) -> ApplyResult:
+    async def submit(self, change: ConfigChange, expected: Precondition = NO_PRECONDITION) -> ApplyResult:
         """Makes the change for the caller, with the reason and the idempotency key of the request."""
         reason = self.why or change.reason
         expected = await self._past_sign_ins(expected)

@@ -18,7 +18,7 @@ from trunkline.api.document_sections import read_sections
 from trunkline.api.resources import Resource, WithUnused, shown_to
 from trunkline.api.router import JSON, Revision, V1Router, schema_reference
 from trunkline.control.documents.apply import apply, delete, parse_large_zones
-from trunkline.control.documents.change import Change, Precondition
+from trunkline.control.documents.change import ConfigChange, Precondition
 from trunkline.control.documents.plan import plan, plan_rename
 from trunkline.control.documents.prepare import prepare
 from trunkline.control.documents.rename import rename
@@ -281,7 +281,9 @@ def _respond(result: ApplyResult | Plan) -> Response:
     return respond(result, etag=result.revision)
 
 
-async def _read_apply(request: Request, node: Node, caller: Principal, teams: Sequence[str], *, prune: bool) -> Change:
+async def _read_apply(
+    request: Request, node: Node, caller: Principal, teams: Sequence[str], *, prune: bool
+) -> ConfigChange:
     """The change that writes the objects in the body of the request."""
     require_member(caller, teams, node.stored)
     parsed = await asyncio.to_thread(read_sections, await take_bytes(request))

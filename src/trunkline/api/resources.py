@@ -17,7 +17,7 @@ from trunkline.api.filters import FILTERS, Filter, matching_keys
 from trunkline.api.pagination import Page, SelectedKeys, list_of, page
 from trunkline.api.router import JSON, V1Router, schema_reference
 from trunkline.control.documents.apply import apply, delete, draft_of, parse_large_zones, require_document
-from trunkline.control.documents.change import Change, Draft, Precondition
+from trunkline.control.documents.change import ConfigChange, Draft, Precondition
 from trunkline.control.lookup import find_key, keys_to_change
 from trunkline.control.roles import TEAM_KINDS, Principal, is_owned, readable_keys, readers, reads_secrets, writers
 from trunkline.control.teams.rights import require_owned
@@ -108,7 +108,7 @@ class Resource:
                 return _draft_of([patched_earlier], config)
             return _draft_of([patched(stored, config) for stored in _patch_targets(config, key)], config)
 
-        return await self._write(request, Change(derive))
+        return await self._write(request, ConfigChange(derive))
 
     def _patched(self, stored: Document, patch: Any) -> ParsedObject:
         """The object with a merge patch applied, and warnings. Raises DocumentError."""
@@ -128,7 +128,7 @@ class Resource:
         unknown = [Problem(source, field, Reason("nothing_to_reset")) for field in _unknown_resets(fields, patch)]
         return document, (*warnings, *losses, *unknown)
 
-    def planned_patch(self, name: str, patch: Any, caller: Principal) -> Change:
+    def planned_patch(self, name: str, patch: Any, caller: Principal) -> ConfigChange:
         """The change for the plan of a patch. It starts from the object as the caller may read it."""
 
         def derive(config: Config) -> Draft:
@@ -139,7 +139,7 @@ class Resource:
                 patched.append(self._patched(shown_to(caller, stored, config), patch))
             return _draft_of(patched, config)
 
-        return Change(derive)
+        return ConfigChange(derive)
 
     async def delete(self, request: Writing, with_unused: WithUnused = False) -> Response:
         """The status is 409 if other objects refer to this object."""
@@ -147,7 +147,7 @@ class Resource:
         change = delete(*key, with_unused=with_unused)
         return bodies.respond(await request.submit(change, _precondition(request, key)))
 
-    async def _write(self, request: ChangeRequest, change: Change) -> Response:
+    async def _write(self, request: ChangeRequest, change: ConfigChange) -> Response:
         """Submits the change. The ETag of the response is the object's new revision. There is no ETag if another
         request has written the object again since."""
         key = self.model.kind, self._name_in(request.http)

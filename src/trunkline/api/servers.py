@@ -13,7 +13,7 @@ from trunkline.api.bodies import read_json, respond_in_parts
 from trunkline.api.change_request import Writing, wants_trial
 from trunkline.api.router import JSON, V1Router
 from trunkline.control.documents.add_server import add_server
-from trunkline.control.documents.change import Change
+from trunkline.control.documents.change import ConfigChange
 from trunkline.control.documents.plan import plan
 from trunkline.control.documents.servers import change_server, remove_server
 from trunkline.control.lookup import find_server
@@ -48,13 +48,13 @@ async def read_servers(
     return await asyncio.to_thread(read)
 
 
-def _add_routes(verb: str, model: type[Body], make_change: Callable[[Body, Collection[str]], Change]) -> None:
+def _add_routes(verb: str, model: type[Body], make_change: Callable[[Body, Collection[str]], ConfigChange]) -> None:
     """Adds the route for a change, and the one for its plan."""
 
     def schema() -> dict[str, Any]:
         return {JSON: model.model_json_schema()}
 
-    async def read_change(request: Request, teams: Collection[str]) -> Change:
+    async def read_change(request: Request, teams: Collection[str]) -> ConfigChange:
         return make_change(read_document(model, await read_json(request), lambda path: ""), teams)
 
     summary = f"{verb.capitalize()} a server, for all its names"

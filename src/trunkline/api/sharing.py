@@ -12,7 +12,7 @@ from trunkline.api.access import Caller, ThisNode
 from trunkline.api.bodies import read_json, respond_in_parts
 from trunkline.api.change_request import Writing, wants_trial
 from trunkline.api.router import JSON, V1Router
-from trunkline.control.documents.change import Change
+from trunkline.control.documents.change import ConfigChange
 from trunkline.control.documents.plan import plan
 from trunkline.control.documents.prepare import prepare
 from trunkline.control.documents.sharing import failing_addresses, share, unshare
@@ -75,7 +75,7 @@ async def plan_unshare(request: Request, node: ThisNode, caller: Caller) -> Resp
     return await respond_in_parts(replace(result, price=price), etag=result.revision)
 
 
-async def _read_change(model: type[Share | Unshare], request: Request, node: Node) -> Change:
+async def _read_change(model: type[Share | Unshare], request: Request, node: Node) -> ConfigChange:
     body = read_document(model, await read_json(request), lambda path: "")
     failing = await asyncio.to_thread(failing_addresses, node.published.availability)
     return share(body, failing) if isinstance(body, Share) else unshare(body, failing)

@@ -10,7 +10,7 @@ from trunkline.api.access import Caller, ThisNode
 from trunkline.api.bodies import read_json, respond_in_parts
 from trunkline.api.change_request import Writing, wants_trial
 from trunkline.api.router import JSON, V1Router
-from trunkline.control.documents.change import Change
+from trunkline.control.documents.change import ConfigChange
 from trunkline.control.documents.plan import plan
 from trunkline.control.documents.undrain import undrain
 from trunkline.control.roles import OPERATORS, VIEWERS, Principal
@@ -47,5 +47,5 @@ async def plan_undrain(request: Request, node: ThisNode, caller: Caller) -> Resp
     return await respond_in_parts(result, etag=result.revision)
 
 
-async def _read_change(request: Request, caller: Principal) -> Change:
+async def _read_change(request: Request, caller: Principal) -> ConfigChange:
     return undrain(read_document(Undrain, await read_json(request), lambda path: ""), caller)

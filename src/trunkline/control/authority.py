@@ -5,7 +5,7 @@ from __future__ import annotations
 import time
 
 from trunkline.authority import key_hash
-from trunkline.control.documents.change import Change, Draft
+from trunkline.control.documents.change import ConfigChange, Draft
 from trunkline.control.documents.submit import submit
 from trunkline.control.roles import Principal
 from trunkline.documents.config import Config
@@ -32,17 +32,17 @@ async def ensure_authority(node: Node, principal: Principal) -> Authority:
         return Draft() if present.authority else Draft(put=[new_authority(time.time())])
 
     if node.stored.authority is None:
-        await submit(node, Change(derive, reason=str(Reason("change_authority")), revision_only=True), principal)
+        await submit(node, ConfigChange(derive, reason=str(Reason("change_authority")), revision_only=True), principal)
     return _required(node.stored)
 
 
-def replace_authority() -> Change:
+def replace_authority() -> ConfigChange:
     """Gives the installation a new authority. Each member stops trusting the former one when it learns of the new."""
 
     def derive(present: Config) -> Draft:
         return Draft(put=[new_authority(time.time(), _required(present))])
 
-    return Change(derive)
+    return ConfigChange(derive)
 
 
 def _required(config: Config) -> Authority:

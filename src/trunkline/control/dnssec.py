@@ -12,7 +12,7 @@ from trunkline.control.delegation import parent_zone
 from trunkline.control.delegation.check import delegated_elsewhere
 from trunkline.control.delegation.moves.check import check_move
 from trunkline.control.dns_client import Lookup
-from trunkline.control.documents.change import Change, Draft
+from trunkline.control.documents.change import ConfigChange, Draft
 from trunkline.documents.config import Config
 from trunkline.documents.values.dns_name import text_to_wire
 from trunkline.documents.zones.keys import ZoneKeys
@@ -31,7 +31,7 @@ from trunkline.runtime.threads import off_loop
 class Retirement(NamedTuple):
     """The scheduled deletion of a zone's old key."""
 
-    change: Change | None
+    change: ConfigChange | None
     """The change that stores the schedule; None if the key is already retired."""
     ends: float
     """When the key is deleted, in seconds since the epoch."""
@@ -78,7 +78,7 @@ async def check_parent(config: Config, zone: Zone, lookup: Lookup) -> ParentDs:
     return result
 
 
-def roll_key(name: str) -> Change:
+def roll_key(name: str) -> ConfigChange:
     """Adds a new key, so that the zone is signed with both the old and the new key.
 
     The change is refused with NotFound, or with DocumentError if the zone is not signed, still has an old key, or is
@@ -97,7 +97,7 @@ def roll_key(name: str) -> Change:
         key = new_key(time.time(), others=keys.keys)
         return Draft(put=[keys.rolled(key)])
 
-    return Change(derive)
+    return ConfigChange(derive)
 
 
 async def retire_old_key(config: Config, zone: Zone, lookup: Lookup) -> Retirement:
@@ -129,7 +129,7 @@ async def retire_old_key(config: Config, zone: Zone, lookup: Lookup) -> Retireme
             raise _refusal(name, Reason("keys_changed"))
         return Draft(put=[current_keys.retired(ends)])
 
-    return Retirement(Change(derive), ends)
+    return Retirement(ConfigChange(derive), ends)
 
 
 def _require_new_ds_only(name: str, keys: ZoneKeys, ds_set: dns.rdataset.Rdataset) -> None:

@@ -11,7 +11,7 @@ from datetime import UTC, datetime
 
 from trunkline.control.delegation.watch import DelegationWatch
 from trunkline.control.diagnostics.weak_points import find_weak_points
-from trunkline.control.documents.change import Change, Draft
+from trunkline.control.documents.change import ConfigChange, Draft
 from trunkline.control.documents.warnings import find_warnings
 from trunkline.control.line_table.status import age_in_days
 from trunkline.documents.accepted_gap import AcceptedGap, name_for
@@ -109,13 +109,13 @@ def _all_warnings(config: Config, table: LineTable) -> Sequence[Problem]:
     return find_warnings(config, table, [DocumentChange(*key, ChangeKind.CREATED) for key in config.documents])
 
 
-def accept_gap(id: str, why: str, by: str) -> Change:
+def accept_gap(id: str, why: str, by: str) -> ConfigChange:
     """Stores that a gap is accepted, in place of an earlier acceptance."""
     acceptance = AcceptedGap(name=name_for(id), gap=id, why=why, by=by, at=time.time())
-    return Change(lambda present: Draft(put=[acceptance]), revision_only=True)
+    return ConfigChange(lambda present: Draft(put=[acceptance]), revision_only=True)
 
 
-def reopen_gap(id: str) -> Change:
+def reopen_gap(id: str) -> ConfigChange:
     """Ends the acceptance of a gap. The change is refused with NotFound if there is none."""
     key = AcceptedGap.kind, name_for(id)
 
@@ -124,4 +124,4 @@ def reopen_gap(id: str) -> Change:
             raise NotFound(Reason("gap_not_accepted", name=id))
         return Draft(deleted=[key])
 
-    return Change(derive, revision_only=True)
+    return ConfigChange(derive, revision_only=True)

@@ -5,7 +5,7 @@ from __future__ import annotations
 
 import time
 
-from trunkline.control.documents.change import Change, Draft
+from trunkline.control.documents.change import ConfigChange, Draft
 from trunkline.control.tokens import LOCAL, missing_token
 from trunkline.documents.config import Config
 from trunkline.documents.node_documents import BrakeRelease, CookieSecret
@@ -40,7 +40,7 @@ def cookie_status(config: Config) -> CookieStatus:
     return CookieStatus(config.settings.dns.cookies, secret.made if secret else None)
 
 
-def rotate_cookie_secret() -> Change:
+def rotate_cookie_secret() -> ConfigChange:
     """Creates a new secret for all nodes. Cookies made with the previous one stay valid."""
 
     def derive(present: Config) -> Draft:
@@ -48,10 +48,10 @@ def rotate_cookie_secret() -> Change:
             raise NotFound(Reason("no_cookie_secret"))
         return Draft(put=[present.cookie_secret.rotated(new_cookie_secret(), time.time())])
 
-    return Change(derive)
+    return ConfigChange(derive)
 
 
-def release_brake(publisher: Publisher) -> Change:
+def release_brake(publisher: Publisher) -> ConfigChange:
     """Releases the changes that the brake holds, on all nodes.
 
     It is refused with NotFound if the brake holds no changes at this node.
@@ -62,4 +62,4 @@ def release_brake(publisher: Publisher) -> Change:
             raise NotFound(Reason("brake_holds_nothing"))
         return Draft(put=[BrakeRelease(at=time.time())])
 
-    return Change(derive)
+    return ConfigChange(derive)

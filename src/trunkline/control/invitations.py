@@ -11,7 +11,7 @@ from collections.abc import Sequence
 from dataclasses import replace
 from difflib import get_close_matches
 
-from trunkline.control.documents.change import Change, Draft
+from trunkline.control.documents.change import ConfigChange, Draft
 from trunkline.control.documents.new_problems import find_new_problems
 from trunkline.control.tokens import hash_of, local_name
 from trunkline.documents.config import Config, Key
@@ -29,7 +29,7 @@ MIN_SIMILARITY = 0.8
 _NUMBERING = "0123456789-_ "
 
 
-def invite(invitation: Invitation, own_name: str) -> Change:
+def invite(invitation: Invitation, own_name: str) -> ConfigChange:
     """Stores the invitation in place of an earlier one for that name. `own_name` is the name of this node.
 
     The change is refused with Conflict if the name is taken, and with DocumentError for an unknown line.
@@ -44,7 +44,7 @@ def invite(invitation: Invitation, own_name: str) -> Change:
             raise DocumentError(problems)
         return Draft(put=[invitation])
 
-    return Change(derive, reason=str(Reason("change_member_invited")), revision_only=True)
+    return ConfigChange(derive, reason=str(Reason("change_member_invited")), revision_only=True)
 
 
 def similar_name(config: Config, invitation: Invitation) -> str:
@@ -93,7 +93,7 @@ def require_invitation(config: Config, secret: str, role: MemberRole, token_hash
     return invitation
 
 
-def admit(secret: str, role: MemberRole, token_hash: str, own_name: str, now: float) -> Change:
+def admit(secret: str, role: MemberRole, token_hash: str, own_name: str, now: float) -> ConfigChange:
     """Exchanges an invitation for the token with this hash, and creates an agent's location. An earlier member of that
     name loses its tokens. The change is refused like `require_invitation`, and with Conflict if the name is taken."""
 
@@ -118,7 +118,7 @@ def admit(secret: str, role: MemberRole, token_hash: str, own_name: str, now: fl
         written = {(Invitation.kind, name), (Token.kind, token.name)}
         return replace(draft, deleted=[key for key in keys_of_member(present, name, role) if key not in written])
 
-    return Change(derive, reason=str(Reason("change_invitation_used")), revision_only=True)
+    return ConfigChange(derive, reason=str(Reason("change_invitation_used")), revision_only=True)
 
 
 def keys_of_node(config: Config, name: str) -> list[Key]:

@@ -11,7 +11,7 @@ from collections.abc import Sequence
 from dataclasses import replace
 from pathlib import Path
 
-from trunkline.control.documents.change import Change, Draft
+from trunkline.control.documents.change import ConfigChange, Draft
 from trunkline.control.roles import Principal
 from trunkline.documents.config import Config
 from trunkline.documents.role import Role
@@ -81,7 +81,7 @@ def create_token(
     role: Role = Role.ADMIN,
     location: str | None = None,
     teams: Sequence[str] = (),
-) -> Change:
+) -> ConfigChange:
     """Stores the hash of the secret as a new token. The change is refused with Conflict if the name is taken."""
 
     def derive(present: Config) -> Draft:
@@ -89,7 +89,7 @@ def create_token(
             raise Conflict(Reason("token_taken", name=name))
         return Draft(put=[_token(name, secret, expires, role, location, teams)])
 
-    return Change(derive, reason=str(Reason("change_token_created")), revision_only=True)
+    return ConfigChange(derive, reason=str(Reason("change_token_created")), revision_only=True)
 
 
 def has_secret(config: Config, name: str, secret: str) -> bool:
@@ -117,7 +117,7 @@ def _describe(token: Token, uses: TokenUses) -> TokenInfo:
     return replace(info, last_used=last_use.at, last_address=last_use.address) if last_use else info
 
 
-def revoke_token(name: str) -> Change:
+def revoke_token(name: str) -> ConfigChange:
     """Deletes a token, or all tokens of the user with this name. The change is refused with NotFound, or with
     StillReferenced for the token of a listed node's state folder, which that node would still accept and restore."""
 
@@ -132,7 +132,7 @@ def revoke_token(name: str) -> Change:
             raise _nothing_to_revoke(present, name)
         return Draft(deleted=[(Token.kind, token_name) for token_name in names])
 
-    return Change(derive, reason=str(Reason("change_token_revoked")), is_urgent=True, revision_only=True)
+    return ConfigChange(derive, reason=str(Reason("change_token_revoked")), is_urgent=True, revision_only=True)
 
 
 def tokens_named(config: Config, name: str) -> list[str]:

@@ -6,7 +6,7 @@ import asyncio
 import time
 from collections.abc import Iterable
 
-from trunkline.control.documents.change import Change, Draft
+from trunkline.control.documents.change import ConfigChange, Draft
 from trunkline.control.documents.submit import submit
 from trunkline.control.invitations import keys_of_member, keys_of_node
 from trunkline.control.roles import Principal
@@ -97,7 +97,7 @@ async def remove(members: Members, name: str, principal: Principal) -> Revision:
         return Draft(deleted=[*keys_of_node(config, name), *revoked])
 
     result = await submit(
-        node, Change(derive, reason=str(Reason("change_node_removed")), revision_only=True), principal
+        node, ConfigChange(derive, reason=str(Reason("change_node_removed")), revision_only=True), principal
     )
     members.forget(name)
     return result.revision

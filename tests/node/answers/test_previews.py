@@ -17,7 +17,7 @@ from tests.support.given import ANN
 from trunkline.control.diagnostics.simulate import Failing, simulate
 from trunkline.control.documents import apply as applying
 from trunkline.control.documents import plan as planning
-from trunkline.control.documents.change import Change
+from trunkline.control.documents.change import ConfigChange
 from trunkline.documents.maintenance import Maintenance
 from trunkline.documents.monitors.monitor import Location
 from trunkline.results.checks import TaskState
@@ -68,7 +68,7 @@ def keys_of(harm) -> set[str]:
     return {key for group in groups for key in group.examples}
 
 
-def random_change(harness: PreviewedNode, chance: Random) -> Change:
+def random_change(harness: PreviewedNode, chance: Random) -> ConfigChange:
     stored = harness.node.stored
     name = chance.choice(SERVERS)
     address = stored.addresses[name]
@@ -85,7 +85,7 @@ def random_change(harness: PreviewedNode, chance: Random) -> Change:
     return chance.choice([drain, drain, *(applying.apply([document]) for document in documents)])
 
 
-async def compare_plan(harness: PreviewedNode, change: Change, seen: Counter) -> None:
+async def compare_plan(harness: PreviewedNode, change: ConfigChange, seen: Counter) -> None:
     node = harness.node
     before = node.published
     planned = await planning.plan(node, change, ANN)

@@ -13,7 +13,7 @@ from tests.support.changes import create_token, put, request
 from tests.support.in_process_node import NodeHarness, healthy
 from trunkline.control.documents import plan as planning
 from trunkline.control.documents import submit
-from trunkline.control.documents.change import Change, Draft
+from trunkline.control.documents.change import ConfigChange, Draft
 from trunkline.errors import Conflict, DocumentError
 from trunkline.results.documents import ChangeKind, DocumentChange
 from trunkline.store.contract import Edit
@@ -30,7 +30,7 @@ async def test_plan_excludes_changes_written_by_others_meanwhile(tmp_path: Path)
 
     async with healthy(NodeHarness(tmp_path)) as harness:
         revision = harness.node.stored.revision
-        plan = await planning.plan(harness.node, Change(derive_slowly), given.ANN)
+        plan = await planning.plan(harness.node, ConfigChange(derive_slowly), given.ANN)
         assert "example.net" in harness.node.stored.zones
     assert plan.revision == revision
     assert plan.documents == (DocumentChange("zone", "example.org", ChangeKind.CREATED),)
@@ -93,9 +93,9 @@ async def test_change_is_derived_again_after_each_conflict_until_its_deadline(
 
     async with healthy(NodeHarness(tmp_path)) as harness:
         if is_written:
-            await request(harness.node, Change(derive))
+            await request(harness.node, ConfigChange(derive))
             assert harness.node.stored.addresses["left"] == given.address("left", "192.0.2.100", remark="ours")
         else:
             with pytest.raises(Conflict):
-                await request(harness.node, Change(derive))
+                await request(harness.node, ConfigChange(derive))
             assert len(competing_hosts) == 28

@@ -23,7 +23,7 @@ from trunkline.control.dns_requests.changed_records import ChangedRecords, Serve
 from trunkline.control.dns_requests.message import error_response, zone_of
 from trunkline.control.dns_requests.tsig import NotAccepted, Signature, verify
 from trunkline.control.dns_requests.update_message import UpdateRefused, read_update
-from trunkline.control.documents.change import Change, Draft
+from trunkline.control.documents.change import ConfigChange, Draft
 from trunkline.control.documents.submit import PUBLISH_TIMEOUT, submit
 from trunkline.control.roles import Principal
 from trunkline.documents.config import Config
@@ -143,7 +143,7 @@ async def _write(node: Node, name: str, message: bytes, key: str, client: str, n
 
     message_hash = hashlib.sha256(message).hexdigest()[:48]  # an idempotency key has at most 64 characters
     idempotency_key = IdempotencyKey.of(f"update {message_hash}", message)
-    change = Change(derive, f"dynamic update from {client}", idempotency_key=idempotency_key, revision_only=True)
+    change = ConfigChange(derive, f"dynamic update from {client}", idempotency_key=idempotency_key, revision_only=True)
     result = await submit(node, change, Principal(key, Role.OPERATOR))
     return result.revision
 

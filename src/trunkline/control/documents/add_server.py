@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Collection, Container, Sequence
 from itertools import count, takewhile
 
-from trunkline.control.documents.change import Change, Draft
+from trunkline.control.documents.change import ConfigChange, Draft
 from trunkline.control.documents.server_places import Places, best_model, find_places
 from trunkline.control.documents.servers import check_share, latest, refusal
 from trunkline.control.documents.standby_pools import separate_standbys
@@ -26,7 +26,7 @@ MAX_STEM_LENGTH = 120
 """Leaves room for a number in the name of a new object."""
 
 
-def add_server(request: AddServer, teams: Collection[str]) -> Change:
+def add_server(request: AddServer, teams: Collection[str]) -> ConfigChange:
     """The server gets one address for each IP version and each way in which the others are checked."""
 
     def derive(present: Config) -> Draft:
@@ -42,7 +42,7 @@ def add_server(request: AddServer, teams: Collection[str]) -> Change:
         warnings = tuple(Problem("", "", reason) for reason in dict.fromkeys(server.warnings))
         return Draft(put=[*server.addresses.values()], carried_over=latest(changed), warnings=warnings)
 
-    return Change(derive, reason=str(Reason("change_server_added", name=request.name)), covers_all=True)
+    return ConfigChange(derive, reason=str(Reason("change_server_added", name=request.name)), covers_all=True)
 
 
 def _with_room(places: Places, config: Config) -> list[Document]:

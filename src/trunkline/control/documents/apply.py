@@ -9,7 +9,7 @@ from dataclasses import replace
 
 import dns.name
 
-from trunkline.control.documents.change import Change, Draft
+from trunkline.control.documents.change import ConfigChange, Draft
 from trunkline.control.documents.past_operations import without_past_operations
 from trunkline.control.documents.prune import pruned
 from trunkline.control.invitations import keys_of_member
@@ -41,7 +41,7 @@ def apply(
     teams: Sequence[str] = (),
     only_teams: Sequence[str] = (),
     may_be_old: bool = False,
-) -> Change:
+) -> ConfigChange:
     """Creates or replaces these objects. `prune` deletes all other objects that a configuration file can declare.
 
     `warnings` are about the text that the objects were parsed from. `teams` are the caller's teams: new objects are
@@ -63,10 +63,10 @@ def apply(
 
     has_only_overrides = {document.kind for document in documents} == {Override.kind}
     has_tags = any(type(document) is Override and document.tag for document in documents)
-    return Change(derive, overwrites=not has_tags, covers_all=prune, is_urgent=has_only_overrides and not prune)
+    return ConfigChange(derive, overwrites=not has_tags, covers_all=prune, is_urgent=has_only_overrides and not prune)
 
 
-def delete(kind: str, name: str, *, with_unused: bool = False) -> Change:
+def delete(kind: str, name: str, *, with_unused: bool = False) -> ConfigChange:
     """Deletes one object, or all access domains of a name. `with_unused` also deletes what only they used.
 
     It is refused with NotFound, or with StillReferenced while other objects refer to it.
@@ -87,10 +87,10 @@ def delete(kind: str, name: str, *, with_unused: bool = False) -> Change:
 
         return Draft(deleted=deleted, refusal=refusal)
 
-    return Change(derive, overwrites=not with_unused, is_urgent=kind == Override.kind)
+    return ConfigChange(derive, overwrites=not with_unused, is_urgent=kind == Override.kind)
 
 
-def delete_dynamic_records(name: str, record_type: str | None = None) -> Change:
+def delete_dynamic_records(name: str, record_type: str | None = None) -> ConfigChange:
     """Deletes the records that dynamic updates have added at a name, for example records that a tool left behind.
     `record_type` limits this to one type. The change is refused with NotFound if there are no such records."""
     try:
@@ -113,7 +113,7 @@ def delete_dynamic_records(name: str, record_type: str | None = None) -> Change:
             raise NotFound(Reason("no_dynamic_records", name=name, type=record_type, zone=zone.name))
         return Draft(put=[with_records(zone, remaining, "dynamic_records")])
 
-    return Change(derive, is_undoable=False)
+    return ConfigChange(derive, is_undoable=False)
 
 
 def draft_of(documents: Sequence[Document], present: Config, warnings: Sequence[Problem] = ()) -> Draft:

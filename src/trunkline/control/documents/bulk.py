@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 
 from trunkline.control.documents.apply import require_document, still_referenced
-from trunkline.control.documents.change import Change, Draft
+from trunkline.control.documents.change import ConfigChange, Draft
 from trunkline.documents.access_domain import AccessDomain
 from trunkline.documents.config import Config
 from trunkline.documents.editing.bulk_edit import BulkEdit, PoolReplacement, edited
@@ -17,7 +17,7 @@ MAX_PROBLEMS = 10
 """The maximum number of problems in one error. A problem that many access domains share is listed only once."""
 
 
-def edit_access_domains(keys: Sequence[str], edit: BulkEdit) -> Change:
+def edit_access_domains(keys: Sequence[str], edit: BulkEdit) -> ConfigChange:
     """Makes the same edit in these access domains.
 
     The change is refused with NotFound, with DocumentError, or with StillReferenced if the edit deletes a pool that
@@ -40,7 +40,7 @@ def edit_access_domains(keys: Sequence[str], edit: BulkEdit) -> Change:
             deleted.append((Pool.kind, edit.pool.old))
         return Draft(put=domains, deleted=deleted, carried_over=unchanged, refusal=_refusal)
 
-    return Change(derive)
+    return ConfigChange(derive)
 
 
 def require_access_domains(config: Config, keys: Sequence[str]) -> None:

@@ -83,7 +83,7 @@ NO_PRECONDITION = Precondition()
 
 
 @dataclass(frozen=True)
-class Change:
+class ConfigChange:
     """An operation on the configuration. The fields from `reason` to `confirmed_harm` come from the request."""
 
     derive: Derive

@@ -10,7 +10,7 @@ from operator import attrgetter
 
 from trunkline.control.delegation.parent_zone import parents_have_ds
 from trunkline.control.dns_client import DnsClient
-from trunkline.control.documents.change import Change
+from trunkline.control.documents.change import ConfigChange
 from trunkline.control.documents.differences import document_changes
 from trunkline.control.documents.new_hosts import warn_of_unknown_hosts, with_new_hosts
 from trunkline.control.documents.prepare import PreparedChange, prepare, with_serials
@@ -58,7 +58,7 @@ MAX_NAMED_ADDRESSES = 5
 """The maximum number of addresses that a warning lists by name."""
 
 
-async def plan(node: Node, change: Change, principal: Principal, *, is_tried: bool = True) -> Plan:
+async def plan(node: Node, change: ConfigChange, principal: Principal, *, is_tried: bool = True) -> Plan:
     """Compiles the answers that the change would give with the current health, and compares them with today's answers.
 
     Raises the same errors as `submit`, except that every role may plan. Raises NotReady before the node answers.

@@ -8,7 +8,7 @@ from dataclasses import dataclass, replace
 
 from trunkline.alerts.channels import channel_problems, with_apprise_urls
 from trunkline.control.documents.authors import with_author
-from trunkline.control.documents.change import Change, Draft
+from trunkline.control.documents.change import ConfigChange, Draft
 from trunkline.control.documents.former_names import warn_of_former_names
 from trunkline.control.documents.new_problems import find_new_problems
 from trunkline.control.documents.server_comparison import compare_servers
@@ -49,7 +49,7 @@ class PreparedChange:
 
 
 def prepare(
-    cluster: Cluster, change: Change, principal: Principal, present: Config, *, is_plan: bool = False
+    cluster: Cluster, change: ConfigChange, principal: Principal, present: Config, *, is_plan: bool = False
 ) -> PreparedChange:
     """Derives the change from the present configuration, and validates the result. Call it in a thread.
 

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Collection
 
 from trunkline.control.documents.apply import require_document
-from trunkline.control.documents.change import Change, Draft
+from trunkline.control.documents.change import ConfigChange, Draft
 from trunkline.control.documents.prepare import key_of
 from trunkline.control.lookup import find_server
 from trunkline.documents.access_domain import AccessDomain
@@ -20,7 +20,7 @@ from trunkline.errors import DocumentError, Problem
 from trunkline.reasons.reason import Reason
 
 
-def rename(key: Key, new_name: str, teams: Collection[str] = ()) -> Change:
+def rename(key: Key, new_name: str, teams: Collection[str] = ()) -> ConfigChange:
     """Renames one object, or a server. `teams` are those of the caller.
 
     It is refused with NotFound, or with DocumentError if objects of that kind cannot be renamed, or if the new name is
@@ -48,7 +48,7 @@ def rename(key: Key, new_name: str, teams: Collection[str] = ()) -> Change:
             warnings.append(Problem(f"{kind} {old_name}", "name", Reason("renaming_stops_agent", name=document.key)))
         return Draft([document], vacated_keys, referrers, tuple(warnings), is_renaming=True)
 
-    return Change(derive, reason=str(Reason("change_renamed", kind=kind, name=old_name, new_name=new_name)))
+    return ConfigChange(derive, reason=str(Reason("change_renamed", kind=kind, name=old_name, new_name=new_name)))
 
 
 def _server_renamed(config: Config, text: str, new_name: str, teams: Collection[str]) -> Draft:

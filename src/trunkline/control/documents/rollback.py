@@ -5,7 +5,7 @@ from __future__ import annotations
 import asyncio
 
 from trunkline.control.documents.apply import parse_large_zones
-from trunkline.control.documents.change import Change, Draft
+from trunkline.control.documents.change import ConfigChange, Draft
 from trunkline.control.documents.prepare import key_of
 from trunkline.control.documents.prune import belongs_in_file
 from trunkline.control.documents.submit import wait_for_unknown_revision
@@ -19,7 +19,7 @@ from trunkline.store.contract import Revision, Store
 from trunkline.store.document_codec import config_of
 
 
-async def rollback(node: Node, revision: Revision) -> Change:
+async def rollback(node: Node, revision: Revision) -> ConfigChange:
     """The change that restores every object of that revision, and deletes objects created since. Raises NotFound.
 
     Overrides, tokens and internal objects stay as they are: they are not configuration. Records from transfers and
@@ -37,7 +37,7 @@ async def rollback(node: Node, revision: Revision) -> Change:
         created_since = [key for key in present.documents if belongs_in_file(key) and key not in past.documents]
         return Draft(carried_over=differing, deleted=created_since)
 
-    return Change(derive, reason=str(Reason("change_rolled_back", revision=revision)), covers_all=True)
+    return ConfigChange(derive, reason=str(Reason("change_rolled_back", revision=revision)), covers_all=True)
 
 
 async def config_at(documents: StoreSession, revision: Revision) -> Config:

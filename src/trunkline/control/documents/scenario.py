@@ -8,7 +8,7 @@ from contextlib import contextmanager
 from dataclasses import replace
 
 from trunkline.control.delegation.check import addresses_in_zone
-from trunkline.control.documents.change import Change, Draft
+from trunkline.control.documents.change import ConfigChange, Draft
 from trunkline.control.documents.prepare import key_of
 from trunkline.control.teams.assignment import with_teams
 from trunkline.documents.access_domain import AccessDomain
@@ -76,7 +76,7 @@ def _has_name_servers(zone: Zone, scenario: Scenario) -> bool:
     return all(address in addresses_in_zone(zone, parse_name(server)) for server, address in scenario.glue)
 
 
-def set_up(scenario: Scenario, teams: Sequence[str] = (), without: Collection[str] = ()) -> Change:
+def set_up(scenario: Scenario, teams: Sequence[str] = (), without: Collection[str] = ()) -> ConfigChange:
     """The change that creates the objects of the scenario.
 
     A zone that already exists stays as it is, and a name that has only IPv4 can get IPv6. If any other object exists,
@@ -97,7 +97,7 @@ def set_up(scenario: Scenario, teams: Sequence[str] = (), without: Collection[st
         new_documents = [document for document in documents if document != present.documents.get(key_of(document))]
         return Draft(put=with_teams(new_documents, present, new_teams))
 
-    return Change(derive, reason=str(Reason("change_scenario", name=scenario.code)))
+    return ConfigChange(derive, reason=str(Reason("change_scenario", name=scenario.code)))
 
 
 def _without(document: Document, fields: Collection[str]) -> Document:

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 
-from trunkline.control.documents.change import Change, Draft
+from trunkline.control.documents.change import ConfigChange, Draft
 from trunkline.control.documents.standby_pools import first_pools, pools_of_retired_sites, separate_standbys
 from trunkline.control.lookup import find_server
 from trunkline.control.other_ways import MAX_NAMED_RECORDS, records_with
@@ -26,7 +26,7 @@ from trunkline.reasons.reason import Reason
 MAX_NAMED = 3
 
 
-def change_server(request: ChangeServer, teams: Collection[str]) -> Change:
+def change_server(request: ChangeServer, teams: Collection[str]) -> ConfigChange:
     """The addresses keep their names, and so their drains and maintenance."""
 
     def derive(present: Config) -> Draft:
@@ -47,7 +47,7 @@ def change_server(request: ChangeServer, teams: Collection[str]) -> Change:
             changed += latest([*separated, *lists])
         return Draft(carried_over=changed, warnings=tuple(warnings))
 
-    return Change(derive, reason=str(Reason("change_server_changed", name=request.name)), covers_all=True)
+    return ConfigChange(derive, reason=str(Reason("change_server_changed", name=request.name)), covers_all=True)
 
 
 def _new_endpoints(request: ChangeServer, server: Server, config: Config) -> dict[str, str]:
@@ -132,7 +132,7 @@ def _lists_with_share(names: Collection[str], per_cent: int, config: Config) -> 
             yield domain.model_copy(update={"pools": members})
 
 
-def remove_server(request: RemoveServer, teams: Collection[str]) -> Change:
+def remove_server(request: RemoveServer, teams: Collection[str]) -> ConfigChange:
     """A pool that becomes empty is deleted too. The change is refused if an access domain would have no pool left."""
 
     def derive(present: Config) -> Draft:
@@ -145,7 +145,7 @@ def remove_server(request: RemoveServer, teams: Collection[str]) -> Change:
         warnings = _warn_of_records({address.endpoint for address in server.addresses}, present)
         return Draft(carried_over=changed, deleted=deleted, warnings=tuple(warnings))
 
-    return Change(derive, reason=str(Reason("change_server_removed", name=request.name)), covers_all=True)
+    return ConfigChange(derive, reason=str(Reason("change_server_removed", name=request.name)), covers_all=True)
 
 
 def without_addresses(

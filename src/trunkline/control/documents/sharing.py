@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Container, Iterable, Iterator, Mapping, Sequence
 from itertools import chain, count
 
-from trunkline.control.documents.change import Change, Draft
+from trunkline.control.documents.change import ConfigChange, Draft
 from trunkline.control.documents.prepare import key_of
 from trunkline.documents.access_domain import AccessDomain
 from trunkline.documents.config import Config, Key
@@ -38,7 +38,7 @@ def failing_addresses(availability: Availability) -> set[str]:
     return {name for name, status in availability.addresses.items() if not status.available or status.is_split}
 
 
-def share(request: Share, failing: Container[str]) -> Change:
+def share(request: Share, failing: Container[str]) -> ConfigChange:
     """Names that differ are left, each with a warning. If that is true of all given names, the change is refused.
 
     Names that share the pools already, and are not watched, get their `public_names`.
@@ -67,7 +67,7 @@ def share(request: Share, failing: Container[str]) -> Change:
             raise DocumentError(left)
         return _draft([*changed, *named], present, [*left, *_warn_of_guesses(named, present)])
 
-    return Change(derive, reason=str(Reason("change_shared", name=request.pools_of)), covers_all=True)
+    return ConfigChange(derive, reason=str(Reason("change_shared", name=request.pools_of)), covers_all=True)
 
 
 def _unwatched(
@@ -150,7 +150,7 @@ def _host_of(monitor: Monitor) -> str | None:
     return monitor.host if isinstance(monitor, WebMonitor) else None
 
 
-def unshare(request: Unshare, failing: Container[str]) -> Change:
+def unshare(request: Unshare, failing: Container[str]) -> ConfigChange:
     """The copies get the drains, maintenance and silences of the shared addresses, and their active members."""
 
     def derive(present: Config) -> Draft:
@@ -170,7 +170,7 @@ def unshare(request: Unshare, failing: Container[str]) -> Change:
         warnings = [Problem(typed, "", Reason("copy_is_sticky"))] if is_sticky else []
         return _draft(_repointed([*copies, *domains, *states], new_names), present, warnings)
 
-    return Change(derive, reason=str(Reason("change_unshared", name=request.name)), covers_all=True)
+    return ConfigChange(derive, reason=str(Reason("change_unshared", name=request.name)), covers_all=True)
 
 
 def _obstacles(

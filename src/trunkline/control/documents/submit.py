@@ -22,7 +22,7 @@ from contextlib import AbstractAsyncContextManager, nullcontext, suppress
 from dataclasses import replace
 from functools import partial
 
-from trunkline.control.documents.change import NO_PRECONDITION, Change
+from trunkline.control.documents.change import NO_PRECONDITION, ConfigChange
 from trunkline.control.documents.differences import document_changes, written_changes
 from trunkline.control.documents.new_problems import check_again, work_for
 from trunkline.control.documents.plan import refuse_harm, try_change, with_consequences, with_lookups
@@ -76,7 +76,7 @@ KINDS_WRITTEN_AS_SENT = frozenset(
 such as secrets, so they must be derived from the newest one."""
 
 
-async def submit(node: Node, change: Change, principal: Principal) -> ApplyResult:
+async def submit(node: Node, change: ConfigChange, principal: Principal) -> ApplyResult:
     """Makes the whole change or none of it, and returns when the engine answers from the new configuration.
 
     Raises what `prepare` raises, Forbidden if the principal may not change these objects, Conflict if other nodes keep
@@ -88,7 +88,7 @@ async def submit(node: Node, change: Change, principal: Principal) -> ApplyResul
         return await _submit(node, change, principal, entry)
 
 
-async def _submit(node: Node, change: Change, principal: Principal, entry: Entry) -> ApplyResult:
+async def _submit(node: Node, change: ConfigChange, principal: Principal, entry: Entry) -> ApplyResult:
     submission = _Submission(node, change, principal, entry)
     if change.revision_only:
         return await submission.store()
@@ -134,7 +134,7 @@ async def wait_for_unknown_revision(node: Node, revision: Revision) -> None:
 class _Submission:
     """One change on its way into the store."""
 
-    def __init__(self, node: Node, change: Change, principal: Principal, entry: Entry) -> None:
+    def __init__(self, node: Node, change: ConfigChange, principal: Principal, entry: Entry) -> None:
         self._node = node
         self._entry = entry
         # A team's rights depend on the stored versions. So a team's change must not overwrite a version that this node
@@ -375,7 +375,7 @@ async def catch_up(node: Node) -> None:
     await node.revisions.wait_for(await node.store.catch_up(), published=False)
 
 
-def _edits(change: Change, prepared: PreparedChange) -> list[Edit]:
+def _edits(change: ConfigChange, prepared: PreparedChange) -> list[Edit]:
     """The edits for the store.
 
     Each edit expects its object to still have the revision from which the edit was derived, so that no change of

@@ -13,7 +13,7 @@ from dataclasses import replace
 from http import HTTPStatus
 
 from trunkline.checks.name_request import ask_for_name
-from trunkline.control.documents.change import Change
+from trunkline.control.documents.change import ConfigChange
 from trunkline.control.price import is_plain_request
 from trunkline.control.roles import Principal
 from trunkline.documents.host import Host
@@ -59,7 +59,7 @@ RATE_LIMIT_PAUSE = 1.1
 class Trial:
     """The trial of one change. It keeps its results, so a write that is derived again sends nothing again."""
 
-    def __init__(self, node: Node, change: Change, principal: Principal, *, can_stop: bool = True) -> None:
+    def __init__(self, node: Node, change: ConfigChange, principal: Principal, *, can_stop: bool = True) -> None:
         self._node = node
         # The results of the watch can be minutes old. That is enough only for a warning after the write.
         self._watched: Watched = (lambda check: None) if can_stop else node.shared_names.last_result

@@ -8,7 +8,7 @@ from functools import partial
 from typing import Any, NamedTuple
 
 from trunkline.control.documents.authors import without_author
-from trunkline.control.documents.change import Change, Draft
+from trunkline.control.documents.change import ConfigChange, Draft
 from trunkline.control.documents.prepare import key_of
 from trunkline.control.documents.rollback import config_at
 from trunkline.control.documents.submit import wait_for_unknown_revision
@@ -46,7 +46,7 @@ class _Versions(NamedTuple):
     now: Document | None
 
 
-async def undo(node: Node, revision: Revision) -> Change:
+async def undo(node: Node, revision: Revision) -> ConfigChange:
     """Reverts the changes of that write. Raises NotFound if it is not in the history.
 
     The undo keeps later changes to other fields and to other records of a zone. It is refused with DocumentError if
@@ -60,7 +60,7 @@ async def undo(node: Node, revision: Revision) -> Change:
     is_about_servers = any(change.kind in (Address.kind, Pool.kind, *OPERATIONS) for change in writes[0].changes)
     former = await config_at(node.documents, revision) if is_about_servers else None
     derive = partial(_derive, writes[0], owners.at(revision - 1), former)
-    return Change(derive, reason=str(Reason("change_undone", revision=revision)), covers_all=True)
+    return ConfigChange(derive, reason=str(Reason("change_undone", revision=revision)), covers_all=True)
 
 
 def _derive(write: Write, former_owners: NameOwners, former: Config | None, present: Config) -> Draft:

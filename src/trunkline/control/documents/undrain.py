@@ -6,7 +6,7 @@ import time
 from collections.abc import Iterator, Mapping, Set
 
 from trunkline.control.documents.apply import require_document
-from trunkline.control.documents.change import Change, Draft
+from trunkline.control.documents.change import ConfigChange, Draft
 from trunkline.control.roles import Principal, name_documents
 from trunkline.documents.config import Config, Key
 from trunkline.documents.drains.drain_tags import given_tag
@@ -26,7 +26,7 @@ from trunkline.errors import Forbidden, NotFound
 from trunkline.reasons.reason import Reason
 
 
-def undrain(request: Undrain, caller: Principal | None = None) -> Change:
+def undrain(request: Undrain, caller: Principal | None = None) -> ConfigChange:
     """The change for the request. It is refused with NotFound if an address is unknown, or if there is nothing to end.
 
     Maintenance is cancelled only if the request sets `planned` or `series`. Without this rule, an operator who ends a
@@ -49,7 +49,7 @@ def undrain(request: Undrain, caller: Principal | None = None) -> Change:
             raise NotFound(_nothing_to_end(names, request, present))
         return draft
 
-    return Change(derive, overwrites=ends_overrides and not ends_one_drain, is_urgent=ends_overrides)
+    return ConfigChange(derive, overwrites=ends_overrides and not ends_one_drain, is_urgent=ends_overrides)
 
 
 def _put_back(request: Undrain, caller: Principal | None, config: Config) -> dict[str, Override | None]:

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import time
 
-from trunkline.control.documents.change import Change, Draft
+from trunkline.control.documents.change import ConfigChange, Draft
 from trunkline.control.documents.submit import submit
 from trunkline.control.roles import Principal
 from trunkline.documents.config import Config
@@ -61,7 +61,7 @@ async def issue_token(
         return Draft(put=[token], carried_over=remaining, deleted=[(Token.kind, other.name) for other in surplus])
 
     await submit(
-        node, Change(derive, reason=str(Reason("change_signed_in")), is_urgent=True, revision_only=True), WRITER
+        node, ConfigChange(derive, reason=str(Reason("change_signed_in")), is_urgent=True, revision_only=True), WRITER
     )
     return token
 
@@ -73,7 +73,7 @@ async def remove_token(node: Node, name: str) -> None:
         return Draft(deleted=[(Token.kind, name)] if name in present.tokens else [])
 
     await submit(
-        node, Change(derive, reason=str(Reason("change_signed_out")), is_urgent=True, revision_only=True), WRITER
+        node, ConfigChange(derive, reason=str(Reason("change_signed_out")), is_urgent=True, revision_only=True), WRITER
     )
 
 

@@ -8,7 +8,7 @@ from collections.abc import Iterable, Iterator
 from dns.rdatatype import RdataType
 
 from trunkline.control.dns_client import DnsClient
-from trunkline.control.documents.change import Change, Draft
+from trunkline.control.documents.change import ConfigChange, Draft
 from trunkline.control.documents.submit import submit
 from trunkline.control.roles import Principal
 from trunkline.control.transfers.exchange import Primary, TransferFailed, serial_at, transfer
@@ -115,7 +115,7 @@ async def write_records(
 
     description = str(Reason("change_zone_transferred", serial=serial, server=server))
     try:
-        await submit(node, Change(derive, reason=f"{description}: {why}" if why else description), by)
+        await submit(node, ConfigChange(derive, reason=f"{description}: {why}" if why else description), by)
     except DocumentError as error:
         cause = _describe(error.problems[0], updated_zone)
         raise TransferFailed(

@@ -12,7 +12,7 @@ from trunkline.control.delegation.moves.observation import observe
 from trunkline.control.delegation.moves.situation import Situation, names_of
 from trunkline.control.delegation.moves.steps import Timing, advance, is_exchanged, next_step
 from trunkline.control.dns_client import Lookup
-from trunkline.control.documents.change import Change, Draft
+from trunkline.control.documents.change import ConfigChange, Draft
 from trunkline.documents.config import Config
 from trunkline.documents.zones.keys import ZoneKeys
 from trunkline.documents.zones.move import MoveProgress, progress_of
@@ -30,7 +30,7 @@ class CheckedMove(NamedTuple):
     """The result of a check, and the change that stores the move's progress. `change` is None if nothing is new."""
 
     result: ParentDs
-    change: Change | None = None
+    change: ConfigChange | None = None
     situation: Situation | None = None
     """None if the check has failed."""
     progress: MoveProgress | None = None
@@ -138,7 +138,7 @@ def _warnings(situation: Situation, progress: MoveProgress, now: float) -> Itera
         yield from (Reason("move_provider_silent", name=name, cause=cause) for name, cause in provider.silent.items())
 
 
-def _store_progress(zone: Zone, keys: ZoneKeys, progress: MoveProgress) -> Change:
+def _store_progress(zone: Zone, keys: ZoneKeys, progress: MoveProgress) -> ConfigChange:
     def derive(current_config: Config) -> Draft:
         current_zone = parent_zone.hosted_zone(current_config, zone.name)
         current_keys = current_config.zone_keys.get(zone.name)
@@ -147,7 +147,7 @@ def _store_progress(zone: Zone, keys: ZoneKeys, progress: MoveProgress) -> Chang
             raise _refusal(zone.name, Reason("keys_changed"))
         return Draft(put=[current_keys.model_copy(update={"move": progress})])
 
-    return Change(derive, reason=str(Reason("change_move_progress")))
+    return ConfigChange(derive, reason=str(Reason("change_move_progress")))
 
 
 def _failed_check(name: str, reason: Reason) -> ParentDs:
