@@ -10,7 +10,15 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from trunkline.console.console_state import ConsoleState
-from trunkline.console.drafts.draft import Change, Draft, members, move_by, move_onto, parse_document, with_members
+from trunkline.console.drafts.draft import (
+    DocumentEdit,
+    Draft,
+    members,
+    move_by,
+    move_onto,
+    parse_document,
+    with_members,
+)
 from trunkline.documents.document import Document
 from trunkline.documents.pool import Override, Pool
 from trunkline.errors import DocumentError
@@ -138,7 +146,7 @@ def test_an_invalid_document_in_a_saved_draft_is_left_out() -> None:
 def test_writes_since_a_form_was_opened_are_a_conflict() -> None:
     begun = Draft().original(world(POOL), ID)
     theirs = changed(POOL, remark="theirs")
-    draft = Draft().with_change(Change(begun, changed(POOL, policy="weight")))
+    draft = Draft().with_change(DocumentEdit(begun, changed(POOL, policy="weight")))
     assert draft.conflicts(world(theirs)) == {ID: ("remark",)}
     assert draft.rebased_on(world(theirs)).changes[ID].after == changed(theirs, policy="weight")
 

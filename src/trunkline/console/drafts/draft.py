@@ -28,7 +28,7 @@ USER_KINDS = {member: kind for kind, (_, member) in REFERENCES.items()}
 
 
 @dataclass(frozen=True, slots=True)
-class Change:
+class DocumentEdit:
     """A document before the change (None for a new one) and after it."""
 
     before: Document | None
@@ -52,7 +52,7 @@ class Change:
 class Draft:
     """Documents that are written in one transaction, by kind and key."""
 
-    changes: Mapping[DocumentId, Change] = field(default_factory=dict)
+    changes: Mapping[DocumentId, DocumentEdit] = field(default_factory=dict)
 
     def __or__(self, other: Draft) -> Draft:
         return Draft({**self.changes, **other.changes})
@@ -68,9 +68,9 @@ class Draft:
 
     def with_document(self, state: ConsoleState, document: Document) -> Draft:
         """This draft with a changed document. A document that equals its original is left out."""
-        return self.with_change(Change(self.original(state, DocumentId.of(document)), document))
+        return self.with_change(DocumentEdit(self.original(state, DocumentId.of(document)), document))
 
-    def with_change(self, change: Change) -> Draft:
+    def with_change(self, change: DocumentEdit) -> Draft:
         """This draft with a change whose original was read earlier. If no field differs, the document is dropped."""
         id = DocumentId.of(change.after)
         if not change.fields:
@@ -95,7 +95,7 @@ class Draft:
         for id, change in self.changes.items():
             current = state.documents.get(id)
             if current != change.before:
-                conflicts[id] = Change(change.before, current).fields if current else ()
+                conflicts[id] = DocumentEdit(change.before, current).fields if current else ()
         return conflicts
 
     def rebased_on(self, state: ConsoleState) -> Draft:
@@ -129,7 +129,7 @@ class Draft:
         for kind, _, before, after in saved or ():
             with suppress(ValueError):
                 original = stored_document(KINDS[kind], before) if before else None
-                draft = draft.with_change(Change(original, stored_document(KINDS[kind], after)))
+                draft = draft.with_change(DocumentEdit(original, stored_document(KINDS[kind], after)))
         return draft
 
     def used(self) -> list[DocumentId]:

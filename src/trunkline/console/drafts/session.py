@@ -9,7 +9,7 @@ from nicegui import ui
 
 from trunkline.console.console_state import ConsoleState, DocumentId
 from trunkline.console.drafts.bar import DraftActions, DraftBar, DraftStatus
-from trunkline.console.drafts.draft import Change, Draft, members
+from trunkline.console.drafts.draft import DocumentEdit, Draft, members
 from trunkline.console.drafts.storage import StoredDraft
 from trunkline.console.drafts.summary import past_change, planned_change
 from trunkline.console.page import PageContext
@@ -90,7 +90,7 @@ class DraftSession:
         owners = map(self.document, [domain, *members(self.document(domain))])
         return [owner for owner in owners if owner and member in members(owner)]
 
-    def add_change(self, change: Change) -> None:
+    def add_change(self, change: DocumentEdit) -> None:
         """Adds a change from a form.
 
         The change is based on the version that the document had when the form was opened. So if other users have

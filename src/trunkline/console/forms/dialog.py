@@ -12,7 +12,7 @@ from nicegui import ui
 
 from trunkline.client import Json
 from trunkline.console.console_state import ConsoleState, DocumentId, stored_document
-from trunkline.console.drafts.draft import USER_KINDS, Change, Draft, parse_document, values_of
+from trunkline.console.drafts.draft import USER_KINDS, DocumentEdit, Draft, parse_document, values_of
 from trunkline.console.drafts.session import apply_draft
 from trunkline.console.drafts.storage import StoredDraft
 from trunkline.console.forms.controls import Controls
@@ -205,12 +205,12 @@ class FormDialog:
         document = self._document()
         if self._key is None and self._related.document(DocumentId.of(document)) is not None:
             raise field_error("name", self._t("This name is already in use."))
-        changes = self._created().with_change(Change(self._original, document))
+        changes = self._created().with_change(DocumentEdit(self._original, document))
         for change in self._changes_of_other_types(document):
             changes = changes.with_change(change)
         return SavedForm(document.key, changes)
 
-    def _changes_of_other_types(self, document: Document) -> Iterator[Change]:
+    def _changes_of_other_types(self, document: Document) -> Iterator[DocumentEdit]:
         """Users type the same names for A and AAAA, so a change of `public_names` is made in both."""
         id = DocumentId.of(document)
         before = self._draft.document(self._state, id)
@@ -219,7 +219,7 @@ class FormDialog:
         for other_id in id.other_types() if document.public_names != before.public_names else ():
             if other := self._draft.document(self._state, other_id):
                 changed = other.model_copy(update={"public_names": document.public_names})
-                yield Change(self._draft.original(self._state, other_id), changed)
+                yield DocumentEdit(self._draft.original(self._state, other_id), changed)
 
     async def _plan(self) -> Plan | None:
         """The effects of the form together with the draft; None if the node would refuse it."""
@@ -274,7 +274,7 @@ class FormDialog:
 
     async def _rebase(self, saved: SavedForm) -> None:
         """After a conflict, reads the document again and shows that version with this form's changes on top."""
-        change = Change(self._original, self._document())
+        change = DocumentEdit(self._original, self._document())
         id = DocumentId(self._kind, saved.key)
         self._state = await self._ctx.read_documents([id, *id.other_types(), *saved.changes.used()])
         self._original = self._state.documents.get(id)

@@ -7,7 +7,7 @@ from dataclasses import dataclass, replace
 
 from trunkline.client import Json
 from trunkline.console.console_state import STATUS_TYPES, ConsoleState, DocumentId, ObjectStatus
-from trunkline.console.drafts.draft import REFERENCES, Change, Draft, members, parse_document
+from trunkline.console.drafts.draft import REFERENCES, DocumentEdit, Draft, members, parse_document
 from trunkline.console.forms.picker import Option
 from trunkline.console.hosts import endpoint_of
 from trunkline.console.i18n import Translator
@@ -141,7 +141,7 @@ class RelatedDocuments:
                 return name
         body = {"name": endpoint, "endpoint": endpoint, **self.defaults("address", owner)}
         new_address = parse_document("address", without_hidden_flatten(body))
-        self.draft = self.draft.with_change(Change(before=None, after=new_address))
+        self.draft = self.draft.with_change(DocumentEdit(before=None, after=new_address))
         return endpoint
 
     def created_for(self, ids: Iterable[DocumentId], before: Draft) -> Draft:

@@ -10,7 +10,7 @@ from typing import NamedTuple
 from nicegui import ui
 
 from trunkline.console.console_state import ConsoleState, DocumentId, stored_documents
-from trunkline.console.drafts.draft import Change, Draft
+from trunkline.console.drafts.draft import DocumentEdit, Draft
 from trunkline.console.forms.dialog import PREVIEW_DELAY
 from trunkline.console.i18n import Translator
 from trunkline.console.new_domain.form import cancel_form
@@ -117,7 +117,7 @@ class FurtherNamesForm:
             result = await ctx.call(ctx.client.set_up, "custom", parameters, dry_run=True)
         except DocumentError as error:
             raise _about_names(ctx.t, error) from None
-        draft = Draft({id: Change(None, document) for id, document in stored_documents(result.documents).items()})
+        draft = Draft({id: DocumentEdit(None, document) for id, document in stored_documents(result.documents).items()})
         return Proposal(result, draft, await ctx.read_documents(set(draft.used())))
 
     def _draw_summary(self, proposal: Proposal) -> None:

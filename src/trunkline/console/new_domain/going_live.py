@@ -10,7 +10,7 @@ from nicegui import ui
 
 from trunkline.console.console_state import ConsoleState, DocumentId
 from trunkline.console.diagnostics.query_form import page_url
-from trunkline.console.drafts.draft import Change, Draft
+from trunkline.console.drafts.draft import DocumentEdit, Draft
 from trunkline.console.drafts.session import apply_draft
 from trunkline.console.i18n import Translator
 from trunkline.console.new_domain.hosted_zone import hosted_zone, name_servers
@@ -147,7 +147,7 @@ class GoingLive:
             if not await confirm_action(t, title, warnings[0], t("Enable anyway")):
                 return
         stored = {id: state.documents[id] for id in self._ids if id in state.documents}
-        draft = Draft({id: Change(old, old.model_copy(update={"enabled": True})) for id, old in stored.items()})
+        draft = Draft({id: DocumentEdit(old, old.model_copy(update={"enabled": True})) for id, old in stored.items()})
         await put_into_service(ctx, draft, state)
 
     async def _read_answers(self) -> None:

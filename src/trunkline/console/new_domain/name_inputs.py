@@ -10,7 +10,7 @@ from ipaddress import ip_address
 from nicegui import ui
 
 from trunkline.console.console_state import DocumentId
-from trunkline.console.drafts.draft import Change, Draft
+from trunkline.console.drafts.draft import DocumentEdit, Draft
 from trunkline.console.labels.layout import RECORD_TYPES
 from trunkline.console.new_domain.hosted_zone import hosted_zone
 from trunkline.console.page import PageContext
@@ -140,7 +140,7 @@ class NameInputs:
                 Text("p", self._ctx.t(hint))
             else:
                 self._draw_notes(typed, name, zone, is_new=is_new)
-        new_zone = Draft().with_change(Change(None, self._name_server.zone(zone))) if is_new else Draft()
+        new_zone = Draft().with_change(DocumentEdit(None, self._name_server.zone(zone))) if is_new else Draft()
         return Placement(name, zone, new_zone, typed, lacks_ipv6)
 
     def _draw_notes(self, typed: str, name: str, zone: str, *, is_new: bool) -> None:

@@ -10,7 +10,7 @@ from nicegui import ui
 
 from trunkline.client import Json
 from trunkline.console.console_state import DocumentId
-from trunkline.console.drafts.draft import Change, Draft, parse_document, values_of
+from trunkline.console.drafts.draft import DocumentEdit, Draft, parse_document, values_of
 from trunkline.console.forms.controls import Controls
 from trunkline.console.forms.dialog import create_related
 from trunkline.console.forms.related import FormContent, RelatedDocuments, references
@@ -72,7 +72,7 @@ class OwnPools:
             created.append(parse_document("monitor", {"name": monitor, **check}))
             for address in addresses:
                 created.append(parse_document("address", values_of(address) | {"monitors": [monitor]}))
-        return self._created() | Draft({DocumentId.of(new): Change(None, new) for new in created})
+        return self._created() | Draft({DocumentId.of(new): DocumentEdit(None, new) for new in created})
 
     async def _exists(self, id: DocumentId) -> bool:
         state = await self._ctx.read_documents([id])

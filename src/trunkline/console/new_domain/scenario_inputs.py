@@ -8,7 +8,7 @@ from nicegui import ui
 
 from trunkline.client import Json
 from trunkline.console.console_state import DocumentId, stored_documents
-from trunkline.console.drafts.draft import Change, Draft
+from trunkline.console.drafts.draft import DocumentEdit, Draft
 from trunkline.console.forms.related import addresses_with
 from trunkline.console.labels.layout import SEQUENCE_MODE, Field
 from trunkline.console.page import PageContext
@@ -158,10 +158,10 @@ class ScenarioInputs:
         addresses = [document for document in documents.values() if isinstance(document, Address)]
         existing = await self._addresses_with_endpoints_of(addresses)
         self.notes = [*left_out_notes(result), *second_addresses(addresses, existing.values())]
-        draft = Draft({id: Change(None, document) for id, document in documents.items()})
+        draft = Draft({id: DocumentEdit(None, document) for id, document in documents.items()})
         for address in addresses:
             if before := existing.get(address.name):  # an IPv4 address that is paired with a new IPv6 address
-                draft = draft.with_change(Change(before, before.model_copy(update={"server": address.server})))
+                draft = draft.with_change(DocumentEdit(before, before.model_copy(update={"server": address.server})))
         return draft
 
     async def _addresses_with_endpoints_of(self, addresses: Sequence[Address]) -> dict[str, Address]:
