@@ -10,7 +10,7 @@ from trunkline.documents.config import Config
 from trunkline.health.availability import Availability
 from trunkline.health.status import Status
 from trunkline.reasons.reason import Reason
-from trunkline.snapshot.moves import Change, MoveFinder, Moves
+from trunkline.snapshot.moves import MoveFinder, Moves, MovesAfterStep
 from trunkline.snapshot.state import EngineState
 from trunkline.snapshot.step import Inputs, Step
 from trunkline.steering.brake import BrakeHold, HeldAnswers, holdable_statuses, refusal
@@ -52,7 +52,7 @@ def brake_refusal(step: Step, monotonic: float) -> Reason | None:
     return refusal_of(step, moves_of(step, monotonic, by_health=True))
 
 
-def refusal_of(step: Step, change: Change) -> Reason | None:
+def refusal_of(step: Step, change: MovesAfterStep) -> Reason | None:
     """Each line of each access domain is one answer. With health by line, the lines are those after the step."""
     if not change.holdable_count:
         return None
@@ -61,7 +61,7 @@ def refusal_of(step: Step, change: Change) -> Reason | None:
     return refusal(step.state.config.settings.brake, changed, change.holdable_count, compiled.count)
 
 
-def moves_of(step: Step, monotonic: float, *, by_health: bool) -> Change:
+def moves_of(step: Step, monotonic: float, *, by_health: bool) -> MovesAfterStep:
     """The moves of a step. While the brake holds, nothing leaves its window, so that waiting ends no hold."""
     before = step.before
     after = step.state
@@ -73,7 +73,7 @@ def moves_of(step: Step, monotonic: float, *, by_health: bool) -> Change:
     return finder.change(moves, step.keys)
 
 
-def with_moves(step: Step, change: Change) -> Step:
+def with_moves(step: Step, change: MovesAfterStep) -> Step:
     held = replace(step.state.held, moves=change.moves.by_key) if step.state.held else None
     return replace(step, state=replace(step.state, moves=change.moves, held=held))
 

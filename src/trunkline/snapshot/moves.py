@@ -54,7 +54,7 @@ class Moves:
         return sum(counts[identity] * _failover_count(*example) for identity, example in examples.items())
 
 
-class Change(NamedTuple):
+class MovesAfterStep(NamedTuple):
     """The moves after a step, and the former answers of the clients that a failure would move for the first time."""
 
     moves: Moves
@@ -80,7 +80,7 @@ class MoveFinder:
     monotonic: float
     by_health: bool
 
-    def change(self, moves: Moves, keys: Iterable[str]) -> Change:
+    def change(self, moves: Moves, keys: Iterable[str]) -> MovesAfterStep:
         """Adds the moves of these access domains."""
         by_key = dict(moves.by_key)
         holdable = {}
@@ -103,7 +103,7 @@ class MoveFinder:
             if change.holdable_count:
                 holdable[key] = change.former
                 holdable_count += change.holdable_count
-        return Change(Moves(by_key), holdable, holdable_count)
+        return MovesAfterStep(Moves(by_key), holdable, holdable_count)
 
     def _domain_change(self, key: str, old: Choices, new: Choices, history: History) -> _DomainChange:
         old_choices = _ByView(old)
