@@ -25,7 +25,7 @@ from trunkline.health.availability import Availability
 from trunkline.health.events import AlertReasons, Message
 from trunkline.health.verdict import UNKNOWN
 from trunkline.impact.changes.dead_ends import find_dead_ends
-from trunkline.impact.problems.incidents import find_incidents
+from trunkline.impact.problems.object_problems import find_object_problems
 from trunkline.impact.problems.outages import find_outages
 from trunkline.impact.problems.server_problems import critical_addresses
 from trunkline.node.engine_update import EngineUpdate
@@ -44,7 +44,7 @@ ROOMY = TextLimit(250, 32_768)
 def _critical(config: Config, availability: Availability) -> set[str]:
     compiled = Compiler(given.carriers()).compile(config, availability)
     outages = find_outages(compiled, availability, find_dead_ends(compiled, availability))
-    return critical_addresses(outages, find_incidents(compiled, availability, {}))
+    return critical_addresses(outages, find_object_problems(compiled, availability, {}))
 
 
 class Site:

@@ -10,7 +10,7 @@ from trunkline.alerts.text import message_of_all
 from trunkline.documents.contact_group import Event
 from trunkline.health.events import StatusChange, StatusRecord
 from trunkline.health.verdict import Verdict
-from trunkline.impact.problems.incidents import find_effects
+from trunkline.impact.problems.object_problems import find_effects
 from trunkline.node.problem_list import ProblemLister, ProblemSources
 from trunkline.reasons.reason import Reason
 from trunkline.results.checks import TaskState

@@ -13,7 +13,7 @@ from trunkline.documents.document import Document
 from trunkline.documents.zones.zone import Zone
 from trunkline.health.status import Health
 from trunkline.impact.changes.dead_ends import DeadEnds, causes, find_dead_ends
-from trunkline.impact.problems.incidents import find_incidents
+from trunkline.impact.problems.object_problems import find_object_problems
 from trunkline.snapshot.advance import advance
 from trunkline.snapshot.compile import Compiler
 from trunkline.snapshot.step import Inputs
@@ -110,7 +110,7 @@ def test_a_target_that_checks_have_found_down_needs_no_correction() -> None:
 def test_a_dead_target_is_one_incident_for_all_its_access_domains() -> None:
     documents = pointing(domain("www.example.com", ["Names"]))
     statuses = availability(documents)
-    (incident,) = find_incidents(COMPILER.compile(documents, statuses), statuses, {})
+    (incident,) = find_object_problems(COMPILER.compile(documents, statuses), statuses, {})
     assert (incident.name, incident.state, incident.access_domains, incident.unavailable) == ("edge", "down", 2, 2)
     assert incident.examples == (KEY, "www.example.com/A")
 

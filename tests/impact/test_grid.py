@@ -13,7 +13,7 @@ from trunkline.documents.document import Document
 from trunkline.documents.monitors.monitor import Location
 from trunkline.health.observation import Task
 from trunkline.health.verdict import Verdict
-from trunkline.impact.analyses import incidents_of, outages_of
+from trunkline.impact.analyses import object_problems_of, outages_of
 from trunkline.impact.problems.grid import GridMaker, LocationResult
 from trunkline.impact.problems.server_problems import OpenIncident, server_problems
 from trunkline.reasons.reason import text
@@ -64,7 +64,7 @@ def state_with(config: Config, cut: Paths) -> EngineState:
 
 def problems(state: EngineState, incidents: Mapping[str, str]) -> list[ListedProblem]:
     recorded = {("address", name): OpenIncident(id) for name, id in incidents.items()}
-    return sorted(server_problems(outages_of(state), incidents_of(state), {}, state.config, recorded), key=rank)
+    return sorted(server_problems(outages_of(state), object_problems_of(state), {}, state.config, recorded), key=rank)
 
 
 def grid_of(config: Config, cut: Paths, rates: Mapping[str, float] = {}, silent: str = "") -> Grid:

@@ -27,7 +27,7 @@ from trunkline.documents.silence import Silence
 from trunkline.health.availability import Availability, domain_status
 from trunkline.impact.changes.dead_ends import find_dead_ends
 from trunkline.impact.load.moved_load import moved_load
-from trunkline.impact.problems.incidents import find_incidents
+from trunkline.impact.problems.object_problems import find_object_problems
 from trunkline.impact.problems.outages import Outage, find_outages
 from trunkline.impact.problems.server_problems import headline, server_problems
 from trunkline.reasons.flapping import Flaps
@@ -56,7 +56,7 @@ def examined(
     compiled: Compiled, statuses: Availability, flapping: Mapping[str, Flaps]
 ) -> tuple[list[Outage], list[ListedProblem]]:
     outages = find_outages(compiled, statuses, find_dead_ends(compiled, statuses))
-    rows = server_problems(outages, find_incidents(compiled, statuses, {}), flapping, compiled.config)
+    rows = server_problems(outages, find_object_problems(compiled, statuses, {}), flapping, compiled.config)
     return outages, sorted(rows, key=rank)
 
 
@@ -234,7 +234,7 @@ def test_the_servers_that_the_brake_holds_are_one_row() -> None:
     documents = config(SERVERS, names(1, T, U, D))
     published = availability(documents)
     failing = availability(documents, "tu").addresses
-    incidents = find_incidents(
+    incidents = find_object_problems(
         Compiler(carriers()).compile(documents, published), published, {name: failing[name] for name in "tu"}
     )
     (row,) = server_problems([], incidents, {}, documents)

@@ -17,7 +17,7 @@ from trunkline.documents.settings import Brake, Settings
 from trunkline.health.address_status import tasks_of
 from trunkline.health.demand import Demand
 from trunkline.health.resolution import NOTHING_RESOLVED
-from trunkline.impact.analyses import incidents_of, outages_of
+from trunkline.impact.analyses import object_problems_of, outages_of
 from trunkline.impact.problems.server_problems import server_problems
 from trunkline.lines.catalogue import DEFAULT, canonical
 from trunkline.node.disk.saved_state import SavedState, rows_of, state_of
@@ -80,7 +80,7 @@ class World:
         return servers_of(choice)
 
     def problems(self):
-        return server_problems(outages_of(self.state), incidents_of(self.state), {}, self.state.config)
+        return server_problems(outages_of(self.state), object_problems_of(self.state), {}, self.state.config)
 
 
 def servers_of(choice) -> set[str]:

@@ -15,7 +15,7 @@ from trunkline.documents.document import Document
 from trunkline.documents.host import Host
 from trunkline.health.availability import Availability, domain_status
 from trunkline.health.resolution import HostResult, Resolution, Resolutions
-from trunkline.impact.problems.incidents import find_incidents
+from trunkline.impact.problems.object_problems import find_object_problems
 from trunkline.impact.simulation import simulate_failures
 from trunkline.lines.catalogue import chain
 from trunkline.node.engine_update import EngineUpdate
@@ -110,7 +110,7 @@ def test_one_line_without_a_server_is_an_incident_and_makes_the_access_domain_do
     availability = given.availability(config, ["t", "m1"])
     status = domain_status(config.access_domains[KEY], config, availability.pools)
     assert (status.available, status.because) == (False, "nothing available for telecom, the fallback answers")
-    worst, harmless = find_incidents(compiled(config, "t m1"), availability, {})
+    worst, harmless = find_object_problems(compiled(config, "t m1"), availability, {})
     assert worst.effect == "1 name without an available address: clients on telecom still get t"
     assert (harmless.name, harmless.unavailable) == ("m1", 0)
 

@@ -22,7 +22,7 @@ from trunkline.health.demand import Demand
 from trunkline.health.health_state import HealthState
 from trunkline.health.observation import Report
 from trunkline.health.status import Health
-from trunkline.impact.problems.incidents import find_incidents
+from trunkline.impact.problems.object_problems import find_object_problems
 from trunkline.lines.catalogue import chain
 from trunkline.lines.embedded import embedded
 from trunkline.reasons.reason import Reason
@@ -151,7 +151,7 @@ def test_an_active_member_stays_for_the_lines_that_reach_it():
 def test_the_incident_names_the_line_and_who_gets_what():
     config = tutorial()
     availability = judged(config, {("mobile", "mobile")})
-    (incident,) = find_incidents(Compiler(TABLE).compile(config, availability), availability, {})
+    (incident,) = find_object_problems(Compiler(TABLE).compile(config, availability), availability, {})
     assert (incident.name, incident.state, incident.lines) == ("server-mobile", "down", ("mobile",))
     assert incident.effect == "1 name affected: clients on mobile now get server-telecom"
 
@@ -161,7 +161,7 @@ def test_without_the_setting_a_server_that_some_locations_do_not_reach_is_an_inc
     health = health_of(config, set())
     assert health.add_reports(reports(config, {("mobile", "mobile")}), 1.0) == {"server-mobile"}
     availability = Availability.of(config, health.verdicts)
-    (incident,) = find_incidents(Compiler(TABLE).compile(config, availability), availability, {})
+    (incident,) = find_object_problems(Compiler(TABLE).compile(config, availability), availability, {})
     assert (incident.state, incident.because) == ("degraded", "no answer within 1 s (fails at 1 of 3 locations)")
     assert "still get server-mobile" in incident.effect
 
@@ -297,7 +297,7 @@ def test_as_if_up_prefers_a_pool_of_the_own_line_that_other_locations_reach(brok
     availability = judged(config, broken)
     choice = choose.choose(steered, ("mobile",), config, availability)
     assert (choice.pools[0].name, choice.rule) == (server, rule)
-    incidents = find_incidents(Compiler(TABLE).compile(config, availability), availability, {})
+    incidents = find_object_problems(Compiler(TABLE).compile(config, availability), availability, {})
     assert incidents[0].access_domains == 1
     assert incidents[0].unavailable == (rule == "as_if_up")
 

@@ -532,14 +532,14 @@ class _Impacts:
 
 
 def _servers_in(effect: Reason) -> Iterator[str]:
-    """The servers that clients get according to an effect of `impact.problems.incidents`."""
+    """The servers that clients get according to an effect of `impact.problems.object_problems`."""
     for change in reasons_among([dict(effect.parameters).get("changes")]):
         for server in dict(change.parameters).get("after", ()):
             yield dict(server.parameters)["name"] if isinstance(server, Reason) else server
 
 
 def _with_servers(effect: Reason, servers: Servers) -> Reason:
-    """An effect of `impact.problems.incidents` in which clients get servers in place of addresses."""
+    """An effect of `impact.problems.object_problems` in which clients get servers in place of addresses."""
     changes = []
     for change in reasons_among([dict(effect.parameters).get("changes")]):
         parameters = dict(change.parameters)

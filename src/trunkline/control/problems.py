@@ -11,7 +11,7 @@ from functools import partial
 
 from trunkline.health.address_status import tasks_of
 from trunkline.health.observation import Report
-from trunkline.impact.analyses import incidents_of
+from trunkline.impact.analyses import object_problems_of
 from trunkline.impact.problems.grid import GridMaker, LocationResult
 from trunkline.node.cluster_problems import with_other_nodes
 from trunkline.node.node import Node
@@ -46,7 +46,7 @@ class ProblemReader:
         """The worst incidents, at most `limit`. Raises NotReady before the first publication."""
         async with self._lock:
             published = node.published
-            incidents = await asyncio.to_thread(incidents_of, published)
+            incidents = await asyncio.to_thread(object_problems_of, published)
         worst = tuple(replace(incident, since=_incident_start(node, incident)) for incident in incidents[:limit])
         return Incidents(len(incidents), worst)
 

@@ -10,9 +10,8 @@ from weakref import WeakKeyDictionary
 from trunkline.health.availability import DomainStatuses
 from trunkline.impact.changes.dead_ends import DeadEnds, find_dead_ends
 from trunkline.impact.load.spilled_lines import Spills, find_spills
-from trunkline.impact.problems.incidents import find_incidents
+from trunkline.impact.problems.object_problems import ObjectProblem, find_object_problems
 from trunkline.impact.problems.outages import Outage, find_outages
-from trunkline.results.answers import Incident
 from trunkline.snapshot.state import EngineState
 
 T = TypeVar("T")
@@ -56,8 +55,8 @@ def spills_of(state: EngineState) -> Spills | None:
 
 
 @once_per_state
-def incidents_of(state: EngineState) -> tuple[Incident, ...]:
+def object_problems_of(state: EngineState) -> tuple[ObjectProblem, ...]:
     """What fails or is not available, and what clients get because of it. Slow, so call it in a thread."""
     held_names = state.held.statuses if state.held else ()
     held = {name: state.current.addresses[name] for name in held_names if name in state.current.addresses}
-    return find_incidents(state.compiled, state.availability, held)
+    return find_object_problems(state.compiled, state.availability, held)

@@ -11,10 +11,10 @@ from threading import Lock
 
 from trunkline.documents.config import Config, Key
 from trunkline.health.utilisation import Overload
-from trunkline.impact.analyses import incidents_of, outages_of, spills_of
+from trunkline.impact.analyses import object_problems_of, outages_of, spills_of
 from trunkline.impact.changes.maintenance import outage_while_drained
 from trunkline.impact.history.incident import Incident
-from trunkline.impact.problems.incidents import MAX_EXAMPLES
+from trunkline.impact.problems.object_problems import MAX_EXAMPLES
 from trunkline.impact.problems.server_problems import OpenIncident, first_names, headline, server_problems
 from trunkline.node.problems import NodeProblem
 from trunkline.reasons.flapping import Flaps
@@ -107,7 +107,9 @@ def _examine(sources: ProblemSources) -> _ServerProblems:
     published = sources.published
     outages = outages_of(published)
     recorded = _just_failed(published) | _by_failing_object(sources.open_incidents.values(), published.config)
-    problems = server_problems(outages, incidents_of(published), sources.flapping, published.compiled.config, recorded)
+    problems = server_problems(
+        outages, object_problems_of(published), sources.flapping, published.compiled.config, recorded
+    )
     names_down, title = headline(outages, published.compiled.config)
     outage_without = cache(partial(outage_while_drained, published))
     return _ServerProblems(problems, names_down, title, outage_without)
@@ -117,7 +119,9 @@ def _just_failed(published: EngineState) -> dict[Key, OpenIncident]:
     """Failures are recorded a moment after their publication. Until then they count as one incident without an ID, or a
     lost site would first be thousands of problems."""
     statuses = published.current.addresses
-    failures = (failure for failure in incidents_of(published) if failure.state == "down" and failure.access_domains)
+    failures = (
+        failure for failure in object_problems_of(published) if failure.state == "down" and failure.access_domains
+    )
     names = [failure.name for failure in failures if not statuses[failure.name].is_available_everywhere]
     return dict.fromkeys((("address", name) for name in names), OpenIncident(""))
 

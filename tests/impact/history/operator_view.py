@@ -8,7 +8,7 @@ from trunkline.alerts.text import message_of_all
 from trunkline.documents.contact_group import Event
 from trunkline.health.events import StatusChange, StatusRecord
 from trunkline.impact.problems.grid import GridMaker, LocationResult
-from trunkline.impact.problems.incidents import find_effects
+from trunkline.impact.problems.object_problems import find_effects
 from trunkline.node.problem_list import ProblemLister, ProblemSources
 
 

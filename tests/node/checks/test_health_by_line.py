@@ -21,7 +21,7 @@ from trunkline.documents.monitors.monitor import Location
 from trunkline.documents.node_documents import BrakeRelease, FoundLines
 from trunkline.documents.settings import AlertSettings, Brake, Settings
 from trunkline.errors import DocumentError
-from trunkline.impact.analyses import incidents_of
+from trunkline.impact.analyses import object_problems_of
 from trunkline.node.loops.location_lines import LocationLines
 from trunkline.node.loops.loop import Now
 from trunkline.results.checks import TaskState
@@ -99,7 +99,7 @@ async def test_a_failure_that_the_brake_holds_after_the_first_line_has_moved_is_
         report(harness, "left", later_locations, TaskState.ALERT)
         await wait_until(lambda: harness.node.publisher.held)
         assert (harness.query(ONE, MOBILE), harness.query(ONE, TELECOM)) == (RIGHT, LEFT)
-        [incident] = incidents_of(harness.node.published)
+        [incident] = object_problems_of(harness.node.published)
         assert (incident.name, incident.state) == ("left", "held")
         assert "still get left" in incident.effect
         assert "mobile now get right" in incident.effect

@@ -19,8 +19,10 @@ pytestmark = pytest.mark.anyio
 
 async def test_a_failure_is_an_incident_since_its_check_failed(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     searches = []
-    find = analyses.find_incidents
-    monkeypatch.setattr(analyses, "find_incidents", lambda *arguments: searches.append(arguments) or find(*arguments))
+    find = analyses.find_object_problems
+    monkeypatch.setattr(
+        analyses, "find_object_problems", lambda *arguments: searches.append(arguments) or find(*arguments)
+    )
     reader = ProblemReader()
     before = time.time()
     async with healthy(NodeHarness(tmp_path)) as harness:

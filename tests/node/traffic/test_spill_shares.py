@@ -24,7 +24,7 @@ from trunkline.documents.contact_group import Event
 from trunkline.documents.settings import Settings
 from trunkline.documents.validation.warn import warn
 from trunkline.health.demand import Demand
-from trunkline.impact.problems.incidents import find_incidents
+from trunkline.impact.problems.object_problems import find_object_problems
 from trunkline.node.loops.loop import Now
 from trunkline.node.loops.spill_over import SpillPreparation, SpillWatch
 from trunkline.results.traffic import Load
@@ -183,7 +183,7 @@ def test_the_failure_of_a_server_that_has_only_spilled_clients_has_an_effect() -
     domain = given.domain(NAME, ["P"], spill_over=True)
     spare = Sites.of(given.zone(), given.monitor(), addresses, given.address("c", "192.0.2.3"), pool, domain)
     compiled = spare.compile({KEY: {"default": 100}}, down=["b"])
-    (incident,) = find_incidents(compiled, given.availability(spare.config, ["b"]), {})
+    (incident,) = find_object_problems(compiled, given.availability(spare.config, ["b"]), {})
     assert incident.effect.endswith("all clients now get 60 % a (full), 40 % c")
 
 

@@ -10,7 +10,7 @@ from trunkline.impact.changes.harm import MAX_LINES
 from trunkline.impact.changes.losses import find_losses
 from trunkline.impact.changes.services import Service
 from trunkline.impact.name_counts import names_of
-from trunkline.impact.problems.incidents import widest_lines
+from trunkline.impact.problems.object_problems import widest_lines
 from trunkline.reasons.reason import Reason
 from trunkline.snapshot.advance import advance, settle
 from trunkline.snapshot.state import EngineState

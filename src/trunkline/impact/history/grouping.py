@@ -23,7 +23,7 @@ from trunkline.documents.containers.copy_on_write import with_changes
 from trunkline.health.by_line import main_lines
 from trunkline.impact.history.failures import Failure, FailureId
 from trunkline.impact.history.incident import Incident
-from trunkline.impact.problems.incidents import ANY
+from trunkline.impact.problems.object_problems import ANY
 from trunkline.lines.catalogue import DEFAULT
 from trunkline.results.incidents import Bounds
 

@@ -11,7 +11,7 @@ from typing import NamedTuple
 from trunkline.documents.config import Config, Key
 from trunkline.impact.history.failures import Failure, Interruption
 from trunkline.impact.problems.faults import Faults
-from trunkline.impact.problems.incidents import ANY, MAX_IN_SENTENCE, widest_lines
+from trunkline.impact.problems.object_problems import ANY, MAX_IN_SENTENCE, widest_lines
 from trunkline.reasons.reason import Reason
 from trunkline.results.incidents import LEVELS, Bounds, CauseKind, Level
 

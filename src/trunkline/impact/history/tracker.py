@@ -32,7 +32,7 @@ from trunkline.impact.history.exposure import (
 from trunkline.impact.history.failures import Failure, FailureId, Interruption, Onset, recovery_time, relapse_onset
 from trunkline.impact.history.following import Difference, Follower
 from trunkline.impact.history.grouping import Incidents
-from trunkline.impact.problems.incidents import ANY, MAX_IN_SENTENCE
+from trunkline.impact.problems.object_problems import ANY, MAX_IN_SENTENCE
 from trunkline.results.incidents import Bounds
 from trunkline.snapshot.state import EngineState
 

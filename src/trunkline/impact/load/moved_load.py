@@ -8,7 +8,7 @@ from dataclasses import dataclass, field, replace
 from trunkline.health.availability import Availability
 from trunkline.health.demand import Counts
 from trunkline.impact.load.traffic import divide
-from trunkline.impact.problems.incidents import EffectFinder
+from trunkline.impact.problems.object_problems import EffectFinder
 from trunkline.impact.problems.server_problems import first_names
 from trunkline.lines.table import LineTable
 from trunkline.reasons.reason import Reason

@@ -6,7 +6,7 @@ from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 
 from trunkline.impact.name_counts import names_of
-from trunkline.impact.problems.incidents import MAX_IN_SENTENCE, widest_lines
+from trunkline.impact.problems.object_problems import MAX_IN_SENTENCE, widest_lines
 from trunkline.impact.problems.server_problems import first_names
 from trunkline.lines.catalogue import DEFAULT
 from trunkline.reasons.reason import Reason

@@ -1,4 +1,4 @@
-"""Turns outages, incidents and flapping into rows of the list of problems. Each cause gets one row."""
+"""Turns outages, the problems of objects and flapping into rows of the list of problems. Each cause gets one row."""
 
 from __future__ import annotations
 
@@ -16,21 +16,20 @@ from trunkline.health.by_line import main_lines
 from trunkline.impact.name_counts import is_ipv6, names_of
 from trunkline.impact.problems.checked_pages import only_checked
 from trunkline.impact.problems.faults import Faults
-from trunkline.impact.problems.incidents import MAX_EXAMPLES, MAX_IN_SENTENCE
+from trunkline.impact.problems.object_problems import MAX_EXAMPLES, MAX_IN_SENTENCE, ObjectProblem
 from trunkline.impact.problems.outages import Outage, only_version
 from trunkline.impact.typed_names import typed_name
 from trunkline.reasons.causes import DEAD_ENDS, causes_in, spares_users
 from trunkline.reasons.flapping import Flaps
 from trunkline.reasons.reason import Reason, several
 from trunkline.results import problem_kinds as kinds
-from trunkline.results.answers import Incident
 from trunkline.results.problem_kinds import Kind
 from trunkline.results.problems import ListedProblem
 
 T = TypeVar("T")
 
 MAX_DETAILED = 10
-"""The maximum number of incidents that the details of one problem describe."""
+"""The maximum number of objects that the details of one row describe."""
 
 
 class OpenIncident(NamedTuple):
@@ -55,43 +54,43 @@ class _Part(NamedTuple):
     """A row, and the failures that it is about."""
 
     row: ListedProblem
-    incidents: Sequence[Incident]
+    problems: Sequence[ObjectProblem]
 
 
 def server_problems(
     outages: Sequence[Outage],
-    incidents: Sequence[Incident],
+    problems: Sequence[ObjectProblem],
     flapping: Mapping[str, Flaps],
     config: Config,
     recorded: Mapping[Key, OpenIncident] = NO_OPEN_INCIDENTS,
 ) -> list[ListedProblem]:
     """The problems of servers, pools and access domains. `flapping` has the flapping addresses by name.
 
-    Each incident and each flapping address appears only in the row of its worst effect. What is `recorded` as one
+    Each problem and each flapping address appears only in the row of its worst effect. What is `recorded` as one
     incident has one row, unless an operator has drained or silenced a part of it. The failure of a leftover is no
     problem: see `Servers.is_leftover`.
     """
-    incidents = [incident for incident in incidents if not _is_failed_leftover(incident, config)]
+    problems = [problem for problem in problems if not _is_failed_leftover(problem, config)]
     flapping = {name: flaps for name, flaps in flapping.items() if not config.servers.is_leftover(name)}
-    rows = _Rows(config, flapping, incidents, recorded)
-    unlisted: dict[Key, Incident] = {(incident.kind, incident.name): incident for incident in incidents}
+    rows = _Rows(config, flapping, problems, recorded)
+    unlisted: dict[Key, ObjectProblem] = {(problem.kind, problem.name): problem for problem in problems}
     parts = []
     for outage in _joined_outages(outages, recorded):
         causes = [unlisted.pop(cause) for cause in sorted(outage.causes) if cause in unlisted]
         parts.append(_Part(rows.of_outage(outage, causes), causes))
     for related in _grouped(unlisted.values(), rows.cause_of):
-        parts.append(_Part(rows.of_incidents(related), related))
-    problems = [rows.joined(related) for related in _grouped(parts, lambda part: part.row.incident or id(part))]
-    with_incident = {incident.name for incident in incidents if incident.kind == "address"}
-    recovered = sorted(flapping.keys() - with_incident)
+        parts.append(_Part(rows.of_problems(related), related))
+    listed = [rows.joined(related) for related in _grouped(parts, lambda part: part.row.incident or id(part))]
+    with_problem = {problem.name for problem in problems if problem.kind == "address"}
+    recovered = sorted(flapping.keys() - with_problem)
     for names in _grouped(recovered, lambda name: (config.servers.of(name), name in config.silences)):
-        problems.append(rows.of_flapping(names))
-    return problems
+        listed.append(rows.of_flapping(names))
+    return listed
 
 
-def _is_failed_leftover(incident: Incident, config: Config) -> bool:
-    is_failure = incident.kind == "address" and incident.state in ("down", "degraded")
-    return is_failure and config.servers.is_leftover(incident.name)
+def _is_failed_leftover(problem: ObjectProblem, config: Config) -> bool:
+    is_failure = problem.kind == "address" and problem.state in ("down", "degraded")
+    return is_failure and config.servers.is_leftover(problem.name)
 
 
 def headline(outages: Sequence[Outage], config: Config) -> tuple[int, Reason | None]:
@@ -109,10 +108,10 @@ def headline(outages: Sequence[Outage], config: Config) -> tuple[int, Reason | N
     return len(names), Reason("names_are_down", count=len(names), version=version, lines=lines, partly=partly or None)
 
 
-def critical_addresses(outages: Sequence[Outage], incidents: Sequence[Incident]) -> set[str]:
+def critical_addresses(outages: Sequence[Outage], problems: Sequence[ObjectProblem]) -> set[str]:
     """The names of the addresses that cause an outage, or that users get although they fail."""
     causes = {name for outage in outages for kind, name in outage.causes if kind == "address"}
-    return causes | {incident.name for incident in incidents if _is_answered(incident)}
+    return causes | {problem.name for problem in problems if _is_answered(problem)}
 
 
 class _Rows:
@@ -122,23 +121,23 @@ class _Rows:
         self,
         config: Config,
         flapping: Mapping[str, Flaps],
-        incidents: Sequence[Incident],
+        problems: Sequence[ObjectProblem],
         recorded: Mapping[Key, OpenIncident],
     ) -> None:
         self._recorded = recorded
         self._config = config
         self._flapping = flapping
-        self._failed_by_pool = _failed_by_pool(incidents, config)
-        self._first_failures: dict[Hashable, Incident] = {}
-        self._troubled = set(_addresses(incidents))
+        self._failed_by_pool = _failed_by_pool(problems, config)
+        self._first_failures: dict[Hashable, ObjectProblem] = {}
+        self._troubled = set(_addresses(problems))
 
     @cached_property
     def _faults(self) -> Faults:
         addresses = self._config.addresses
         return Faults(self._config, lambda name: name not in self._troubled and bool(addresses[name].monitors))
 
-    def of_outage(self, outage: Outage, incidents: Sequence[Incident]) -> ListedProblem:
-        """The row that says which names are down, and because of which incidents."""
+    def of_outage(self, outage: Outage, problems: Sequence[ObjectProblem]) -> ListedProblem:
+        """The row that says which names are down, and because of which problems."""
         keys = {*outage.keys, *outage.partial_keys}
         examples = nsmallest(MAX_EXAMPLES, outage.keys or keys)
         extent = _Extent(len(keys), len(names_of(keys)), examples)
@@ -149,20 +148,20 @@ class _Rows:
             more=extent.name_count - 1 or None,
             version=only_version(keys, self._config),
             lines=None if outage.keys else _first_lines(outage.lines),
-            causes=(*self._states(incidents), *self._flaps(_addresses(incidents))) or None,
+            causes=(*self._states(problems), *self._flaps(_addresses(problems))) or None,
         )
-        failures = {incident.name: incident.reason for incident in incidents if incident.kind == "address"}
+        failures = {problem.name: problem.reason for problem in problems if problem.kind == "address"}
         if note := only_checked(failures, self._config):
             summary = several([summary, note])
-        if idle := self._config.servers.names(_addresses([*filter(self._works_while_drained, incidents)])):
+        if idle := self._config.servers.names(_addresses([*filter(self._works_while_drained, problems)])):
             summary = several([summary, Reason("drained_would_help", servers=first_names(idle), name=idle[0])])
-        subject = incidents[0].name if incidents else examples[0]
-        return self._problem(kinds.OUTAGE, subject, summary, incidents, extent)
+        subject = problems[0].name if problems else examples[0]
+        return self._row(kinds.OUTAGE, subject, summary, problems, extent)
 
-    def _works_while_drained(self, incident: Incident) -> bool:
-        reason = incident.reason
+    def _works_while_drained(self, problem: ObjectProblem) -> bool:
+        reason = problem.reason
         is_drained_without_failure = reason.code == "set_by_hand" and "cause" not in dict(reason.parameters)
-        return is_drained_without_failure and bool(self._config.addresses[incident.name].monitors)
+        return is_drained_without_failure and bool(self._config.addresses[problem.name].monitors)
 
     def of_flapping(self, names: Sequence[str]) -> ListedProblem:
         """The row for the flapping addresses of a server that are up at the moment. It has no cause, and so no grid."""
@@ -181,107 +180,107 @@ class _Rows:
             return parts[0].row
         parts = sorted(parts, key=lambda part: kinds.rank(part.row))
         worst = parts[0].row
-        incidents = [incident for part in parts for incident in part.incidents]
+        problems = [problem for part in parts for problem in part.problems]
         effects = [part.row.summary_reason for part in parts if part.row.access_domains] or [worst.summary_reason]
         subject = worst.id.partition(":")[2]
         kind = kinds.BY_NAME[worst.kind]
         extent = _Extent(worst.access_domains, worst.name_count, worst.examples)
-        return self._problem(kind, subject, several(effects), incidents, extent)
+        return self._row(kind, subject, several(effects), problems, extent)
 
-    def cause_of(self, incident: Incident) -> Hashable:
-        """A value that is equal for incidents that probably have one cause.
+    def cause_of(self, problem: ObjectProblem) -> Hashable:
+        """A value that is equal for problems that probably have one cause.
 
         It groups the addresses that the brake holds, the addresses that an operator took out for the same reason, and
         the addresses of one recorded incident. Other addresses must be in the same pools and fail in the same way.
         """
-        kind = self._kind_of(incident)
-        if incident.state == "held":
-            return kind, incident.state
-        recorded = self._recorded.get((incident.kind, incident.name))
+        kind = self._kind_of(problem)
+        if problem.state == "held":
+            return kind, problem.state
+        recorded = self._recorded.get((problem.kind, problem.name))
         if recorded and kind.severity != "planned":
             return kind, recorded.id
-        if incident.kind != "address":
-            return incident.kind, incident.name
-        if incident.name in self._flapping:
-            return kind, self._config.servers.of(incident.name)
+        if problem.kind != "address":
+            return problem.kind, problem.name
+        if problem.name in self._flapping:
+            return kind, self._config.servers.of(problem.name)
         if kind is kinds.SILENCED:
-            silence = self._config.silences[incident.name]
-            return kind, self._state_key(incident), silence.reason, silence.expires
+            silence = self._config.silences[problem.name]
+            return kind, self._state_key(problem), silence.reason, silence.expires
         if kind is kinds.DRAIN:
-            return kind, self._state_key(incident)
-        return kind, self._state_key(incident), tuple(self._config.pools_of_address.get(incident.name, ()))
+            return kind, self._state_key(problem)
+        return kind, self._state_key(problem), tuple(self._config.pools_of_address.get(problem.name, ()))
 
-    def of_incidents(self, incidents: Sequence[Incident]) -> ListedProblem:
-        """The row for incidents with one cause and one kind of effect."""
-        widest = max(incidents, key=lambda incident: incident.access_domains)
+    def of_problems(self, problems: Sequence[ObjectProblem]) -> ListedProblem:
+        """The row for problems with one cause and one kind of effect."""
+        widest = max(problems, key=lambda problem: problem.access_domains)
         kind = self._kind_of(widest)
-        extent = self._extent_of(incidents)
+        extent = self._extent_of(problems)
         count = extent.name_count
-        state = several(self._states(incidents))
+        state = several(self._states(problems))
         if kind is not kinds.DRAIN and _is_answered(widest):
             code = "brake_keeps_failing" if widest.state == "held" else "users_get_failing"
             summary = Reason(code, count=count, cause=state)
         elif _is_avoided(widest):
             summary = Reason("users_get_working", cause=state)
         elif count:
-            replacements = self._config.servers.names(_replacements(incidents))
+            replacements = self._config.servers.names(_replacements(problems))
             summary = Reason("failed_over", cause=state, count=count, servers=first_names(replacements))
-        elif widest.state not in ("degraded", "held") and (failed := self._failed_beside(incidents)):
+        elif widest.state not in ("degraded", "held") and (failed := self._failed_beside(problems)):
             summary = Reason("cannot_replace", cause=state, servers=first_names(self._config.servers.names(failed)))
         else:
             summary = Reason("without_effect", cause=state)
-        flaps = self._flaps(_addresses(incidents))
+        flaps = self._flaps(_addresses(problems))
         summary = several([*flaps, summary] if kind is kinds.FLAPPING else [summary, *flaps])
         if kind is kinds.SILENCED:
             summary = self._config.silences[widest.name].added_to(summary)
-        subject = min(incident.name for incident in incidents)
-        return self._problem(kind, subject, summary, incidents, extent)
+        subject = min(problem.name for problem in problems)
+        return self._row(kind, subject, summary, problems, extent)
 
-    def _extent_of(self, incidents: Sequence[Incident]) -> _Extent:
-        """An incident lists only its first access domains. Beyond those, the IP version with more names counts."""
-        keys = {key for incident in incidents for key in incident.examples}
+    def _extent_of(self, problems: Sequence[ObjectProblem]) -> _Extent:
+        """A problem lists only its first access domains. Beyond those, the IP version with more names counts."""
+        keys = {key for problem in problems for key in problem.examples}
         examples = nsmallest(MAX_EXAMPLES, keys)
-        if all(incident.access_domains == len(incident.examples) for incident in incidents):
+        if all(problem.access_domains == len(problem.examples) for problem in problems):
             return _Extent(len(keys), len(names_of(keys)), examples)
-        by_version = _grouped(incidents, lambda incident: all(map(is_ipv6, incident.examples)))
+        by_version = _grouped(problems, lambda problem: all(map(is_ipv6, problem.examples)))
         name_count = max(self._estimate(related, attrgetter("name_count"), names_of) for related in by_version)
-        return _Extent(self._estimate(incidents, attrgetter("access_domains"), set), name_count, examples)
+        return _Extent(self._estimate(problems, attrgetter("access_domains"), set), name_count, examples)
 
     def _estimate(
         self,
-        incidents: Sequence[Incident],
-        count_of: Callable[[Incident], int],
+        problems: Sequence[ObjectProblem],
+        count_of: Callable[[ObjectProblem], int],
         distinct: Callable[[Iterable[str]], set[str]],
     ) -> int:
         """About how many access domains or names are affected. Addresses of the same pools count once, and the sum is
         limited to the `distinct` users of those pools."""
         counts: dict[tuple[str, ...], int] = {}
-        for incident in filter(lambda incident: incident.access_domains, incidents):
-            is_address = incident.kind == "address"
-            pools = tuple(self._config.pools_of_address.get(incident.name, ())) if is_address else (incident.name,)
-            counts[pools] = max(counts.get(pools, 0), count_of(incident))
+        for problem in filter(lambda problem: problem.access_domains, problems):
+            is_address = problem.kind == "address"
+            pools = tuple(self._config.pools_of_address.get(problem.name, ())) if is_address else (problem.name,)
+            counts[pools] = max(counts.get(pools, 0), count_of(problem))
         if len(counts) == 1:
             return sum(counts.values())
         all_pools = {pool for pools in counts for pool in pools}
         users = distinct(key for pool in all_pools for key in self._config.domains_of_pool.get(pool, ()))
         return min(sum(counts.values()), len(users))
 
-    def _failed_beside(self, incidents: Sequence[Incident]) -> list[str]:
+    def _failed_beside(self, problems: Sequence[ObjectProblem]) -> list[str]:
         """The servers that have failed over in access domains which also have these addresses."""
-        pools = {pool for name in _addresses(incidents) for pool in self._config.pools_of_address.get(name, ())}
+        pools = {pool for name in _addresses(problems) for pool in self._config.pools_of_address.get(name, ())}
         return sorted({name for pool in pools for name in self._failed_by_pool.get(pool, ())})
 
-    def _kind_of(self, incident: Incident) -> Kind:
-        if incident.state in ("drain", "forced_down"):
+    def _kind_of(self, problem: ObjectProblem) -> Kind:
+        if problem.state in ("drain", "forced_down"):
             return kinds.DRAIN
-        if _is_answered(incident):
+        if _is_answered(problem):
             return kinds.FAILING_SERVER
-        is_silenced = incident.kind == "address" and incident.name in self._config.silences
-        if is_silenced and incident.state != "held":  # only an operator can release the brake
+        is_silenced = problem.kind == "address" and problem.name in self._config.silences
+        if is_silenced and problem.state != "held":  # only an operator can release the brake
             return kinds.SILENCED
-        if incident.kind == "address" and incident.name in self._flapping:
+        if problem.kind == "address" and problem.name in self._flapping:
             return kinds.FLAPPING
-        return kinds.FAILOVER if incident.access_domains else kinds.SPARE
+        return kinds.FAILOVER if problem.access_domains else kinds.SPARE
 
     def _flaps(self, addresses: Iterable[str]) -> list[Reason]:
         groups = self._config.servers.grouped(filter(self._flapping.__contains__, addresses))
@@ -290,30 +289,30 @@ class _Rows:
             for server, names in islice(groups.items(), MAX_IN_SENTENCE)
         ]
 
-    def _state_key(self, incident: Incident) -> Hashable:
+    def _state_key(self, problem: ObjectProblem) -> Hashable:
         """The checks of a dead machine fail in different ways, so its first address speaks for the others."""
-        if incident.state == "down":
-            failure = self._config.servers.of(incident.name), incident.lines
-            incident = self._first_failures.setdefault(failure, incident)
-        return incident.kind, incident.state, incident.lines, _short_cause(incident)
+        if problem.state == "down":
+            failure = self._config.servers.of(problem.name), problem.lines
+            problem = self._first_failures.setdefault(failure, problem)
+        return problem.kind, problem.state, problem.lines, _short_cause(problem)
 
-    def _states(self, incidents: Sequence[Incident]) -> list[Reason]:
+    def _states(self, problems: Sequence[ObjectProblem]) -> list[Reason]:
         """The first few states that these objects are in."""
-        is_one_fault = _are_down(incidents) and self._faults.of_names(_addresses(incidents))
-        groups = [incidents] if is_one_fault else islice(_grouped(incidents, self._state_key), MAX_IN_SENTENCE)
+        is_one_fault = _are_down(problems) and self._faults.of_names(_addresses(problems))
+        groups = [problems] if is_one_fault else islice(_grouped(problems, self._state_key), MAX_IN_SENTENCE)
         return [_state(alike, self._config, self._faults) for alike in groups]
 
-    def _problem(
-        self, kind: Kind, subject: str, summary: Reason, incidents: Sequence[Incident], extent: _Extent
+    def _row(
+        self, kind: Kind, subject: str, summary: Reason, problems: Sequence[ObjectProblem], extent: _Extent
     ) -> ListedProblem:
-        addresses = _addresses(incidents)
-        details = tuple(map(_details, incidents[:MAX_DETAILED]))
+        addresses = _addresses(problems)
+        details = tuple(map(_details, problems[:MAX_DETAILED]))
         is_failure = kind.severity != "planned"
-        keys = ((incident.kind, incident.name) for incident in incidents)
+        keys = ((problem.kind, problem.name) for problem in problems)
         recorded = _newest(keys, self._recorded) if is_failure else None
-        causes = (*self._states(incidents), *self._flaps(addresses)) if is_failure and addresses else ()
+        causes = (*self._states(problems), *self._flaps(addresses)) if is_failure and addresses else ()
         if causes and recorded and recorded.cause:
-            causes = recorded.cause, *_result_of_check(incidents[0])
+            causes = recorded.cause, *_result_of_check(problems[0])
         cause = several(causes) if causes else None
         row = kind.problem(
             subject,
@@ -326,8 +325,8 @@ class _Rows:
             examples=extent.examples,
             cause=cause,
         )
-        whole = self._extent_of(incidents)
-        fault = self._faults.title(addresses) if _are_down(incidents) else None
+        whole = self._extent_of(problems)
+        fault = self._faults.title(addresses) if _are_down(problems) else None
         return replace(
             row,
             incident=recorded.id if recorded else "",
@@ -354,27 +353,25 @@ def _newest(causes: Iterable[Key], recorded: Mapping[Key, OpenIncident]) -> Open
     return max(incidents, key=lambda incident: incident.id, default=None)
 
 
-def _failed_by_pool(incidents: Sequence[Incident], config: Config) -> Mapping[str, Sequence[str]]:
+def _failed_by_pool(problems: Sequence[ObjectProblem], config: Config) -> Mapping[str, Sequence[str]]:
     """For each pool: a few servers that have failed over in the access domains that use the pool.
 
-    Only the examples of each incident are examined, so that the time does not grow with the number of access domains.
+    Only the examples of each problem are examined, so that the time does not grow with the number of access domains.
     """
     failed: dict[str, list[str]] = {}
-    moved = [incident for incident in incidents if incident.kind == "address" and incident.access_domains]
-    for incident in [incident for incident in moved if not _is_answered(incident)][:MAX_DETAILED]:
-        for pool in {ref.pool for key in incident.examples for ref in config.access_domains[key].pools}:
-            failed.setdefault(pool, []).append(incident.name)
+    moved = [problem for problem in problems if problem.kind == "address" and problem.access_domains]
+    for problem in [problem for problem in moved if not _is_answered(problem)][:MAX_DETAILED]:
+        for pool in {ref.pool for key in problem.examples for ref in config.access_domains[key].pools}:
+            failed.setdefault(pool, []).append(problem.name)
     return failed
 
 
-def _is_answered(incident: Incident) -> bool:
+def _is_answered(problem: ObjectProblem) -> bool:
     """Whether users get the failing server. A name that leads nowhere for only some queries stays in answers."""
-    is_answered_dead_end = not incident.changes and _is_dead_end(incident.reason)
-    is_kept = (
-        any(incident.name in change.servers for change in incident.changes) and "unsteady" in incident.reason.codes
-    )
-    stays_in_answers = incident.state in ("degraded", "held") or is_answered_dead_end or is_kept
-    return stays_in_answers and incident.access_domains > 0 and not _is_avoided(incident)
+    is_answered_dead_end = not problem.changes and _is_dead_end(problem.reason)
+    is_kept = any(problem.name in change.servers for change in problem.changes) and "unsteady" in problem.reason.codes
+    stays_in_answers = problem.state in ("degraded", "held") or is_answered_dead_end or is_kept
+    return stays_in_answers and problem.access_domains > 0 and not _is_avoided(problem)
 
 
 @lru_cache(maxsize=64)
@@ -382,9 +379,9 @@ def _is_dead_end(reason: Reason) -> bool:
     return not reason.codes.isdisjoint(DEAD_ENDS)
 
 
-def _is_avoided(incident: Incident) -> bool:
+def _is_avoided(problem: ObjectProblem) -> bool:
     """Whether a flattened address is degraded, but users get only its working IP addresses."""
-    return incident.state == "degraded" and spares_users(incident.reason)
+    return problem.state == "degraded" and spares_users(problem.reason)
 
 
 def _grouped(members: Iterable[T], key: Callable[[T], Hashable]) -> Iterable[list[T]]:
@@ -394,14 +391,14 @@ def _grouped(members: Iterable[T], key: Callable[[T], Hashable]) -> Iterable[lis
     return groups.values()
 
 
-def _addresses(incidents: Sequence[Incident]) -> list[str]:
-    return sorted(incident.name for incident in incidents if incident.kind == "address")
+def _addresses(problems: Sequence[ObjectProblem]) -> list[str]:
+    return sorted(problem.name for problem in problems if problem.kind == "address")
 
 
-def _are_down(incidents: Sequence[Incident]) -> bool:
+def _are_down(problems: Sequence[ObjectProblem]) -> bool:
     """Whether these are addresses that fail all their checks, for all lines."""
-    return bool(incidents) and all(
-        incident.state == "down" and not incident.lines and not _is_unsteady(incident.reason) for incident in incidents
+    return bool(problems) and all(
+        problem.state == "down" and not problem.lines and not _is_unsteady(problem.reason) for problem in problems
     )
 
 
@@ -410,15 +407,15 @@ def _is_unsteady(reason: Reason) -> bool:
     return "unsteady" in reason.codes
 
 
-def _state(incidents: Sequence[Incident], config: Config, faults: Faults) -> Reason:
+def _state(problems: Sequence[ObjectProblem], config: Config, faults: Faults) -> Reason:
     """What is the matter with objects that are in the same state, such as "a, b down (refused)"."""
-    first = incidents[0]
-    addresses = _addresses(incidents)
+    first = problems[0]
+    addresses = _addresses(problems)
     titles = faults.subjects(addresses) if len(addresses) > 1 else config.servers.titles(addresses)
-    names = first_names(titles or sorted(pool.name for pool in incidents))
+    names = first_names(titles or sorted(pool.name for pool in problems))
     cause = _short_cause(first)
     fault = faults.of_names(addresses)
-    if fault and _are_down(incidents):
+    if fault and _are_down(problems):
         return Reason("fault_with_cause", title=fault.sentence, cause=cause)
     if first.state == "empty":
         return Reason("pools_empty", pools=names, cause=cause) if first.kind == "pool" else first.reason
@@ -434,14 +431,14 @@ def _state(incidents: Sequence[Incident], config: Config, faults: Faults) -> Rea
     return Reason(code, lines=_first_lines(first.lines) or None, cause=cause, servers=names)
 
 
-def _short_cause(incident: Incident) -> Reason | None:
-    """The bare cause of an incident, without the author of an override, a note on a silence, or the judgement rule.
+def _short_cause(problem: ObjectProblem) -> Reason | None:
+    """The bare cause of a problem, without the author of an override, a note on a silence, or the judgement rule.
 
     None if the cause differs by line, because it is then too long.
     """
-    if incident.lines:
+    if problem.lines:
         return None
-    reason = incident.reason
+    reason = problem.reason
     if reason.code == "silenced":
         reason = dict(reason.parameters)["cause"]
     if reason.code == "set_by_hand":
@@ -453,24 +450,24 @@ def _short_cause(incident: Incident) -> Reason | None:
     return reason
 
 
-def _result_of_check(incident: Incident) -> Iterator[Reason]:
+def _result_of_check(problem: ObjectProblem) -> Iterator[Reason]:
     """The first innermost cause, such as "no answer within 2 s", if there is one."""
-    return islice((cause for cause in causes_in(incident.reason) if isinstance(cause, Reason)), 1)
+    return islice((cause for cause in causes_in(problem.reason) if isinstance(cause, Reason)), 1)
 
 
-def _details(incident: Incident) -> Reason:
+def _details(problem: ObjectProblem) -> Reason:
     return Reason(
         "incident",
-        name=incident.name,
-        endpoint=incident.endpoint,
-        cause=incident.reason,
-        effect=incident.effect_reason,
+        name=problem.name,
+        endpoint=problem.endpoint,
+        cause=problem.reason,
+        effect=problem.effect_reason,
     )
 
 
-def _replacements(incidents: Sequence[Incident]) -> list[str]:
+def _replacements(problems: Sequence[ObjectProblem]) -> list[str]:
     """The names of the servers that clients get instead."""
-    servers = (name for incident in incidents for change in incident.changes for name in change.servers)
+    servers = (name for problem in problems for change in problem.changes for name in change.servers)
     return list(dict.fromkeys(servers))
 
 

@@ -9,10 +9,10 @@ from trunkline.alerts.compose import Situation
 from trunkline.health.by_line import lines_of_location
 from trunkline.health.name_faults import NameFaults
 from trunkline.health.observation import Report
-from trunkline.impact.analyses import incidents_of, outages_of
+from trunkline.impact.analyses import object_problems_of, outages_of
 from trunkline.impact.history.partial import fails_where_up
 from trunkline.impact.load.moved_load import MovedLoad, moved_load
-from trunkline.impact.problems.incidents import find_effects
+from trunkline.impact.problems.object_problems import find_effects
 from trunkline.impact.problems.passed_faults import fault_in_passes
 from trunkline.impact.problems.server_problems import critical_addresses
 from trunkline.node.health_checks import HealthChecks
@@ -37,7 +37,7 @@ def live_situation(
 
     def find_critical_addresses() -> Set[str]:
         published = publisher.published
-        return critical_addresses(outages_of(published), incidents_of(published))
+        return critical_addresses(outages_of(published), object_problems_of(published))
 
     def find_moved_load(failed: Collection[str]) -> MovedLoad:
         published = publisher.published

@@ -1,7 +1,7 @@
 """Finds what is wrong now, by cause: the addresses, pools and access domains that are not available, and their effect.
 
 An access domain is a DNS name that is answered from pools of addresses. If it has no available address, its addresses
-or pools are the incidents. The access domain itself is an incident only if it has no pool.
+or pools are the problems. The access domain itself is a problem only if it has no pool.
 """
 
 from __future__ import annotations
@@ -32,11 +32,14 @@ from trunkline.steering.choice import UNSTEADY_KEPT, Choice
 from trunkline.steering.choose import choose_for_each
 from trunkline.steering.spill_choices import Portions
 
+ObjectProblem = Incident
+"""The problem of one address, pool or access domain. Only the API calls it an incident."""
+
 MAX_EXAMPLES = 5
-"""The maximum number of access domains that are listed for an incident."""
+"""The maximum number of access domains that are listed for a problem."""
 
 MAX_CHANGES = 10
-"""The maximum number of changed answers that are listed for an incident."""
+"""The maximum number of changed answers that are listed for a problem."""
 
 MAX_GROUPS = 1000
 """Access domains with the same settings form a group. At most this many groups are examined, the largest first, because
@@ -59,8 +62,10 @@ class _Cause:
     lines: tuple[str, ...] = ()
 
 
-def find_incidents(compiled: Compiled, availability: Availability, held: Mapping[str, Status]) -> tuple[Incident, ...]:
-    """The incidents, the worst first: those that leave access domains without an available address, then those that
+def find_object_problems(
+    compiled: Compiled, availability: Availability, held: Mapping[str, Status]
+) -> tuple[ObjectProblem, ...]:
+    """The problems, the worst first: those that leave access domains without an available address, then those that
     change answers, then degraded addresses that clients get, then the others.
 
     `held` has the status of the failing addresses that the brake keeps in answers.
@@ -82,14 +87,14 @@ def find_incidents(compiled: Compiled, availability: Availability, held: Mapping
         unavailable = [key for key in keys if not dead_ends.access_domains[key].available]
         addresses[name] = _Cause("down", reason)
         address_effects[name] = Effect.on(keys, unavailable)
-    incidents = [_incident("address", name, cause, address_effects[name], config) for name, cause in addresses.items()]
-    incidents += [_incident("pool", name, cause, pool_effects[name], config) for name, cause in pools.items()]
-    incidents += _domains_without_pools(compiled)
-    return tuple(sorted(incidents, key=_urgency))
+    problems = [_problem("address", name, cause, address_effects[name], config) for name, cause in addresses.items()]
+    problems += [_problem("pool", name, cause, pool_effects[name], config) for name, cause in pools.items()]
+    problems += _domains_without_pools(compiled)
+    return tuple(sorted(problems, key=_urgency))
 
 
 def find_effects(compiled: Compiled, availability: Availability, names: Collection[str]) -> dict[str, Reason]:
-    """The effect of each failing address in `names`, as its incident would describe it. Only the access domains of
+    """The effect of each failing address in `names`, as its problem would describe it. Only the access domains of
     these addresses are examined, so the time does not grow with the failures elsewhere."""
     config = compiled.config
     statuses = {name: availability.addresses[name] for name in _in_same_domains(names, config)}
@@ -112,16 +117,16 @@ def _in_same_domains(addresses: Collection[str], config: Config) -> set[str]:
     return existing.union(ref.address for pool in pools for ref in config.pools[pool].addresses)
 
 
-def _urgency(incident: Incident) -> tuple[int, int, int, str]:
-    if not incident.access_domains:
+def _urgency(problem: ObjectProblem) -> tuple[int, int, int, str]:
+    if not problem.access_domains:
         rank = 3
-    elif incident.state == "degraded":
+    elif problem.state == "degraded":
         rank = 2
-    elif incident.unavailable or incident.state == "held":
+    elif problem.unavailable or problem.state == "held":
         rank = 0
     else:
         rank = 1
-    return rank, -incident.unavailable, -incident.access_domains, incident.name
+    return rank, -problem.unavailable, -problem.access_domains, problem.name
 
 
 def _address_causes(
@@ -172,20 +177,20 @@ def _has_usable_pool(domain: AccessDomain, config: Config) -> bool:
     return any(can_serve(config.pools[ref.pool], config) for ref in domain.pools)
 
 
-def _domains_without_pools(compiled: Compiled) -> Iterator[Incident]:
+def _domains_without_pools(compiled: Compiled) -> Iterator[ObjectProblem]:
     config = compiled.config
     for key in [key for key, choices in compiled.choices.items() if not choices]:
         domain = config.access_domains[key]
         if not domain.pools:
             cause = _Cause("empty", domain_status(domain, config, {}).reason)
             effect = Effect.on([key], unavailable=[key])
-            yield _incident("access_domain", key, cause, effect, config)
+            yield _problem("access_domain", key, cause, effect, config)
 
 
-def _incident(kind: str, name: str, cause: _Cause, effect: Effect, config: Config) -> Incident:
+def _problem(kind: str, name: str, cause: _Cause, effect: Effect, config: Config) -> ObjectProblem:
     address = config.addresses.get(name) if kind == "address" else None
     reason = effect.reason
-    return Incident(
+    return ObjectProblem(
         kind=kind,
         name=name,
         endpoint=address.endpoint if address else None,
@@ -235,7 +240,7 @@ def _types_of(keys: Iterable[str]) -> set[str]:
 
 @dataclass
 class Effect:
-    """Adds up the effect of one cause; see Incident.
+    """Adds up the effect of one cause; see ObjectProblem.
 
     `by_change` has the access domains with each change. Changes are known only for the `examined` ones: see MAX_GROUPS.
     """

@@ -24,7 +24,7 @@ from tests.support.sites import KEY, Sites, carrier_domain, sites
 from trunkline.documents.config import Config
 from trunkline.documents.document import Document
 from trunkline.documents.node_documents import LineOrder, Ranking
-from trunkline.impact.problems.incidents import find_effects, find_incidents
+from trunkline.impact.problems.object_problems import find_effects, find_object_problems
 from trunkline.results.answers import Incident
 from trunkline.snapshot.compile import Compiler
 
@@ -44,7 +44,7 @@ def incidents(config: Config, down: Iterable[str] = (), held: Iterable[str] = ()
     published = availability(config, down)
     current = availability(config, {*down, *held})
     compiled = Compiler(carriers()).compile(config, published)
-    return find_incidents(compiled, published, {name: current.addresses[name] for name in held})
+    return find_object_problems(compiled, published, {name: current.addresses[name] for name in held})
 
 
 def servers() -> list[Document]:
@@ -162,7 +162,7 @@ def test_names_that_compete_for_servers_are_compared_with_their_usual_shares() -
     other = carrier_domain("other.example.com", ttl=5)
     setup = Sites.of(sites({"mobile": 100, "telecom": 100, "unicom": 100}), carrier_domain(), other)
     compiled = setup.compile({KEY: {"mobile": 50, "telecom": 40}, other.key: {"mobile": 50}}, ["mobile"])
-    (incident,) = find_incidents(compiled, availability(setup.config, ["mobile"]), {})
+    (incident,) = find_object_problems(compiled, availability(setup.config, ["mobile"]), {})
     assert incident.effect.startswith("2 names affected: clients on mobile now get ")
     assert {(change.before, change.after) for change in incident.changes} == {
         (("192.0.2.1",), ("192.0.2.2", "192.0.2.3"))
@@ -170,7 +170,7 @@ def test_names_that_compete_for_servers_are_compared_with_their_usual_shares() -
 
 
 def test_of_many_different_settings_only_some_are_examined(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr("trunkline.impact.problems.incidents.MAX_GROUPS", 2)
+    monkeypatch.setattr("trunkline.impact.problems.object_problems.MAX_GROUPS", 2)
     different = [domain(f"{end}.example.com", [*ON_LINES, pool.name], **NEAR) for end, pool in OWN_POOLS.items()]
     (incident,) = incidents(config(servers(), OWN_POOLS.values(), different), "u")
     assert incident.effect == "5 names affected: clients on unicom now get d"
@@ -180,7 +180,7 @@ def test_of_many_different_settings_only_some_are_examined(monkeypatch: pytest.M
 @given(situations())
 def test_every_address_that_is_down_is_one_incident(situation: Situation) -> None:
     compiled = Compiler(carriers()).compile(situation.config, situation.availability)
-    incidents = find_incidents(compiled, situation.availability, {})
+    incidents = find_object_problems(compiled, situation.availability, {})
     down = {name for name, address in situation.availability.addresses.items() if not address.available}
     enabled = {name for name, address in situation.config.addresses.items() if address.enabled}
     assert sorted(
@@ -193,6 +193,6 @@ def test_every_address_that_is_down_is_one_incident(situation: Situation) -> Non
 @given(situations(), some([*ADDRESSES, *HOSTS, "deleted"]))
 def test_the_effects_of_some_addresses_are_as_in_their_incidents(situation: Situation, asked: frozenset[str]) -> None:
     compiled = Compiler(carriers()).compile(situation.config, situation.availability)
-    all_incidents = find_incidents(compiled, situation.availability, {})
+    all_incidents = find_object_problems(compiled, situation.availability, {})
     expected = {row.name: row.effect_reason for row in all_incidents if row.kind == "address" and row.name in asked}
     assert find_effects(compiled, situation.availability, asked) == expected
