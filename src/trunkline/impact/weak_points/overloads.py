@@ -114,8 +114,10 @@ class Overloads:
     def add_server_trial(self, server: str, trial: Trial, groups: Iterable[Group]) -> None:
         """Remembers which queries of these groups the failure of a server moves. `path_gains` uses this later."""
         gains = self._server_gains[server]
+        # Clients without a working server get those of other lines, which a failed path does not take away.
+        has_unserved_clients = any(choice.lacks_server for choice in trial.choices.values())
         for group in groups:
-            if trial.lost_views:
+            if has_unserved_clients:
                 gains.undecided.append(group)
                 continue
             for is_local, lines, queries in group.all_counts:
