@@ -42,8 +42,8 @@ DRAWS = 200
 """Weights give an address at least a tenth of the answers, so this many miss it less than once in a billion times."""
 
 
-def line_table() -> LineTable:
-    lines = {f"{subnet}/16": [line] for line, subnet in SUBNETS.items() if line != "default"}
+def line_table(subnets: dict[str, str] = CLIENTS) -> LineTable:
+    lines = {f"{subnet}/16": [line] for line, subnet in subnets.items() if line != "default"}
     return replace(table(lines), read_layers=embedded_layers)
 
 

@@ -5,17 +5,14 @@ from __future__ import annotations
 import asyncio
 from collections.abc import Iterator
 from contextlib import AsyncExitStack, contextmanager
-from dataclasses import replace
 from pathlib import Path
-from unittest.mock import patch
 
 import httpx
 
 from tests.previews import stage
-from tests.previews.resolver import SUBNETS
+from tests.previews.resolver import SUBNETS, line_table
 from tests.previews.scene import Question
 from tests.previews.servers.model import Part
-from tests.support import given
 from tests.support.waiting import wait_until
 
 TYPES = {4: "A", 6: "AAAA"}
@@ -50,12 +47,11 @@ class Stage(stage.Stage):
 
 @contextmanager
 def running_stage(folder: Path) -> Iterator[Stage]:
-    lines = {f"{network}/16": [line] for line, network in SUBNETS.items() if line != "default"}
-    table = replace(given.table(lines), read_layers=given.carriers().read_layers)
-    with asyncio.Runner() as runner, patch.object(given, "carriers", return_value=table):
+    starting = stage.running_stage(folder, Stage, table=lambda: line_table(SUBNETS))
+    with asyncio.Runner() as runner:
         stack = AsyncExitStack()
         try:
-            running = runner.run(stack.enter_async_context(stage.running_stage(folder, Stage)))
+            running = runner.run(stack.enter_async_context(starting))
             running.runner = runner
             yield running
         finally:
