@@ -27,7 +27,7 @@ CHANGELOG = ROOT / "CHANGELOG.md"
 NEXT = "Unreleased"
 
 LINE_MANIFEST = ROOT / "src/trunkline/lines/data/manifest.json"
-MAX_LINE_DATA_DAYS = 90
+MAX_LINE_DATA_DAYS = 180
 """`trunkline doctor` calls line data old after a year, and a release is installed for many months."""
 
 

@@ -2,7 +2,7 @@
 
     python scripts/build_line_table.py                                   download the newest sources
     python scripts/build_line_table.py --asn ip2asn-combined.tsv.gz      carriers and clouds from iptoasn.com's file
-    python scripts/build_line_table.py --cities dbip-city-lite.mmdb.gz   countries and provinces from DB-IP's file
+    python scripts/build_line_table.py --cities dbip-city-lite.mmdb.gz   all places from DB-IP's file
     python scripts/build_line_table.py --relabel                         only apply the curated lists again
 
 With any of these options, nothing is downloaded, and layers without a file are kept. The same files always give the
@@ -12,33 +12,39 @@ same bytes. A table that fails the safety checks of an import is not written wit
 from __future__ import annotations
 
 import argparse
+import gzip
 import hashlib
 import json
 import re
 from collections import Counter
-from collections.abc import Iterable
+from collections.abc import Iterable, Mapping
 from datetime import UTC, date, datetime
 from pathlib import Path
 from tempfile import TemporaryDirectory
 from typing import Any
 
+import maxminddb
+
 from trunkline.cli.downloads import download, unpacked
 from trunkline.errors import LayerRefused
-from trunkline.line_tables.formats import iptoasn, mmdb
+from trunkline.line_tables.formats import iptoasn, mmdb, sniff
 from trunkline.line_tables.formats.format import ImportOptions
+from trunkline.line_tables.formats.names import owner_facts
 from trunkline.line_tables.sources import source_url
 from trunkline.lines.catalogue import Category, find_line
 from trunkline.lines.compose import ASN, COUNTRY, compose
 from trunkline.lines.countries import rows_of_countries
 from trunkline.lines.embedded import embedded_layers, listed_networks, provinces, special, supernets, with_provinces
-from trunkline.lines.guards import LARGE_CARRIER_SHARE, MAX_NAMED_RESOLVERS, notices, violations
+from trunkline.lines.guards import MAX_NAMED_RESOLVERS, notices, violations
 from trunkline.lines.known_resolvers import misplaced_by, newly_wrong, without_provinces_at
 from trunkline.lines.layer import Layer, Row, Source, build_layer, source_to_json
+from trunkline.lines.networks import IPAddress, to_address
 from trunkline.lines.provinces import PROVINCE, rows_of_provinces
 from trunkline.lines.ranges import Ranges
 from trunkline.lines.table import LineTable
 from trunkline.lines.table_diff import diff_tables
 from trunkline.lines.table_file import pack_layer, pack_table
+from trunkline.lines.western_us import WESTERN_US, rows_of_western_us
 
 ROOT = Path(__file__).resolve().parent.parent
 DATA = ROOT / "src/trunkline/lines/data"
@@ -53,23 +59,58 @@ LICENCE_URLS = {
 def asn_layer(path: Path | None) -> Layer:
     """The networks of the autonomous systems in the curated lists. AS numbers that are new in the lists need a file."""
     if path:
-        rows = iptoasn.FORMAT.read(path, ImportOptions(), _ignore_progress)
+        format_ = sniff(path)
+        if format_ not in (iptoasn.FORMAT, mmdb.FORMAT):
+            raise SystemExit(f"--asn needs IPtoASN's data as *.tsv or *.mmdb, but {path} has the format {format_.name}")
+        rows = list(format_.read(path, ImportOptions(), _ignore_progress))
+        report_unlisted_carriers(path, rows)
+        day = _day(format_.built_at(path) or path.stat().st_mtime)
         digest = _sha256(path.read_bytes())
         attribution = ("IPtoASN, https://iptoasn.com",)
-        source = Source(iptoasn.FORMAT.name, "IPtoASN", digest, _day(path.stat().st_mtime), "PDDL 1.0", attribution)
+        source = Source(format_.name, "IPtoASN", digest, day, "PDDL 1.0", attribution)
     else:
-        _, packaged, *_ = embedded_layers()
-        rows = packaged.rows()
+        _, _, packaged, *_ = embedded_layers()
+        rows = list(packaged.rows())
         source = packaged.source
     listed = listed_networks()
     listed_rows = ((bits, first, last, listed[facts.asn]) for bits, first, last, facts in rows if facts.asn in listed)
     return build_layer(ASN, listed_rows, source)
 
 
-def place_layers(path: Path | None, asn: Layer) -> tuple[Layer, Layer]:
-    """The layers of countries and of provinces, from DB-IP's database of cities."""
+def report_unlisted_carriers(path: Path, rows: Iterable[Row]) -> None:
+    """Prints the AS numbers with IPv4 networks in China whose names suggest a carrier, and that no list has."""
+    country, *_ = embedded_layers()
+    sizes: Counter[str] = Counter()
+    examples = {}
+    for bits, first, last, facts in rows:
+        if bits != 32 or facts.asn in listed_networks():
+            continue
+        address = to_address(bits, first)
+        if country.find(address).facts.country == "CN":
+            sizes[facts.asn] += last + 1 - first
+            examples[facts.asn] = address
+    owners = _owners_in_mmdb(path, examples) if sniff(path) is mmdb.FORMAT else _owners_in_tsv(path)
+    for asn, size in sizes.most_common():
+        if carrier := owner_facts(owners.get(asn, ""), "CN").carrier:
+            print(f"not in carriers_asn.csv, but may be {carrier}: AS{asn} {owners[asn]}, with {size:,} addresses")
+
+
+def _owners_in_mmdb(path: Path, examples: Mapping[str, IPAddress]) -> dict[str, str]:
+    with maxminddb.open_database(path) as reader:
+        records: dict[str, Any] = {asn: reader.get(address) for asn, address in examples.items()}
+    return {asn: record.get("autonomous_system_organization", "") for asn, record in records.items()}
+
+
+def _owners_in_tsv(path: Path) -> dict[str, str]:
+    content = gzip.decompress(path.read_bytes()) if path.suffix == ".gz" else path.read_bytes()
+    return dict(re.findall(r"\t(\d+)\t\w*\t(.*)", content.decode(errors="replace")))
+
+
+def place_layers(path: Path | None, asn: Layer) -> tuple[Layer, Layer, Layer]:
+    """The layers of countries, of provinces and of the western US, from DB-IP's database of cities."""
     if not path:
-        return embedded_layers()[0], provinces()
+        country, western_us, *_ = embedded_layers()
+        return country, provinces(), western_us
     rows: list[Row] = list(mmdb.FORMAT.read(path, ImportOptions(cities=True), _ignore_progress))
     digest = _sha256(path.read_bytes())
     day = _day(mmdb.FORMAT.built_at(path))
@@ -81,19 +122,21 @@ def place_layers(path: Path | None, asn: Layer) -> tuple[Layer, Layer]:
     misplaced = misplaced_by(province, carriers)
     if len(misplaced) <= MAX_NAMED_RESOLVERS:  # with more, `check` refuses the table
         province = without_provinces_at(province, misplaced)
-    return country, province
+    return country, province, build_layer(WESTERN_US, rows_of_western_us(rows), source)
 
 
-def build(asn: Layer, country: Layer, province: Layer) -> tuple[LineTable, dict[str, bytes]]:
+def build(asn: Layer, country: Layer, province: Layer, western_us: Layer) -> tuple[LineTable, dict[str, bytes]]:
     """The table with provinces, and the content of all files by name. A version begins with its oldest date."""
     lists = _sha256(b"".join(map(_curated, CURATED)))[:8]
     oldest = min(asn.source.date, country.source.date)
     version = f"{oldest} (asn {asn.source.date}, country {country.source.date}, lists {lists})"
-    table = compose((country, asn, supernets(), special()), version)
-    complete = compose((country, asn, supernets(), province, special()), f"{version}, provinces {province.source.date}")
-    files = {f"{layer.name}.xz": pack_layer(layer) for layer in (asn, country, province)}
+    lower = country, western_us, asn, supernets()
+    table = compose((*lower, special()), version)
+    complete = compose((*lower, province, special()), f"{version}, provinces {province.source.date}")
+    layers = asn, country, province, western_us
+    files = {f"{layer.name}.xz": pack_layer(layer) for layer in layers}
     files |= {"table.zlib": pack_table(table), "with_provinces.zlib": pack_table(complete)}
-    manifest = describe(table, files, (asn, country, province)) | {"unmatched_lines": complete.unmatched}
+    manifest = describe(table, files, layers) | {"unmatched_lines": complete.unmatched}
     files["manifest.json"] = (json.dumps(manifest, indent=1) + "\n").encode()
     return complete, files
 
@@ -102,9 +145,9 @@ def check(table: LineTable) -> None:
     """Exits if the table fails the safety checks against the package's table."""
     packaged = with_provinces()
     diff = diff_tables(packaged, table)
-    for notice in notices(diff, large=LARGE_CARRIER_SHARE):
+    for notice in notices(diff):
         print(notice)
-    if faults := violations(diff, newly_wrong(packaged, table), large=LARGE_CARRIER_SHARE):
+    if faults := violations(diff, newly_wrong(packaged, table)):
         raise SystemExit("\n".join([*faults, "nothing was written"]))
 
 
@@ -170,7 +213,7 @@ def _ignore_progress(*_: object) -> None:
     pass
 
 
-def _read_layers(arguments: argparse.Namespace, folder: Path) -> tuple[Layer, Layer, Layer]:
+def _read_layers(arguments: argparse.Namespace, folder: Path) -> tuple[Layer, Layer, Layer, Layer]:
     asn_file = arguments.asn
     city_file = arguments.cities
     if not (asn_file or city_file or arguments.relabel):
@@ -182,7 +225,7 @@ def _read_layers(arguments: argparse.Namespace, folder: Path) -> tuple[Layer, La
 
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
-    parser.add_argument("--asn", type=Path, help="the table of iptoasn.com; the file's time is taken as its date")
+    parser.add_argument("--asn", type=Path, help="IPtoASN's data: .mmdb, or .tsv(.gz), whose date is the file's time")
     parser.add_argument("--cities", type=Path, help="DB-IP's IP to City Lite (.mmdb or .mmdb.gz)")
     parser.add_argument("--relabel", action="store_true", help="only apply the curated lists again")
     parser.add_argument("--force", action="store_true", help="ignore the safety checks")

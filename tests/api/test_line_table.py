@@ -17,7 +17,7 @@ DESK = CustomLine(name="desk", networks=("202.96.128.86/32",))
 def test_layers_are_listed_from_the_top_with_their_sources(gtm: Client) -> None:
     table = gtm.line_table()
     layers = {layer.name: layer for layer in table.layers}
-    assert [*layers] == ["special", "supernets", "asn", "country"]
+    assert [*layers] == ["special", "supernets", "asn", "western_us", "country"]
     assert layers["asn"].speaks_of == ("carrier", "province", "cloud")
     assert layers["country"].speaks_of == ("country",)
     assert layers["country"].licence == "CC BY 4.0"
@@ -60,7 +60,11 @@ def test_an_address_shows_the_value_of_every_layer(gtm: Client) -> None:
     ("address", "lines", "layers"),
     [
         ("10.1.2.3", ["default"], ["special"]),
-        ("::ffff:8.8.8.8", ["os_namerica_us", "os_namerica", "oversea", "default"], ["country"]),
+        (
+            "::ffff:8.8.8.8",
+            ["os_namerica_us_west", "os_namerica_us", "os_namerica", "oversea", "default"],
+            ["western_us", "country"],
+        ),
         ("2001:da8::1", ["edu", "internal", "default"], ["supernets", "asn", "country"]),
         ("2001:db8:77::1", ["lab", "default"], ["own lines", "special", "country"]),
         ("4000::1", ["default"], []),

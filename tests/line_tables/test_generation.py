@@ -87,7 +87,14 @@ def test_a_node_starts_with_the_table_in_use(folder: Folder) -> None:
     folder.use(InUse(1, 0))
     tables = LineTables(folder.path)
     assert (tables.current.table, tables.current.info, tables.previous) == (READ, info, 0)
-    assert [layer.name for layer in tables.current.layers] == ["country", "asn", "supernets", "a", "special"]
+    assert [layer.name for layer in tables.current.layers] == [
+        "country",
+        "western_us",
+        "asn",
+        "supernets",
+        "a",
+        "special",
+    ]
 
 
 @pytest.mark.parametrize("damage", ["table", "made.json", "a.layer"])
@@ -199,7 +206,7 @@ def test_uploaded_files_are_deleted_at_the_next_start(folder: Folder) -> None:
 
 def test_order_of_layers() -> None:
     names = [one.name for one in stack([layer("b"), layer("asn"), layer("a")])]
-    assert names == ["country", "asn", "supernets", "b", "a", "special"]
+    assert names == ["country", "western_us", "asn", "supernets", "b", "a", "special"]
     assert stack([layer("asn")])[1].facts == layer("asn").facts
 
 

@@ -79,7 +79,7 @@ def test_an_import_creates_a_table_with_its_lines(folder: Folder) -> None:
 
 def test_the_diff_lists_lines_before_and_after(folder: Folder) -> None:
     (change,) = changes(import_list(folder, f"{GOOGLE} unicom\n"))
-    assert (change.before[0], change.after[0], change.v4, change.v6) == ("os_namerica_us", "unicom", 256, 0)
+    assert (change.before[0], change.after[0], change.v4, change.v6) == ("os_namerica_us_west", "unicom", 256, 0)
 
 
 def test_the_diff_includes_custom_lines_by_as_number(folder: Folder) -> None:
@@ -110,7 +110,7 @@ def test_networks_of_custom_lines_do_not_change(folder: Folder) -> None:
         used_lines=[*catalogue(), "office"],
     )
     moves = {change.before[0]: change.after[0] for change in changes(result)}
-    assert moves == {"office": "office", "os_namerica_us": "unicom"}
+    assert moves == {"office": "office", "os_namerica_us_west": "unicom"}
 
 
 def test_a_dry_run_writes_nothing(folder: Folder) -> None:
@@ -164,7 +164,7 @@ def test_the_wrong_provinces_of_ip2region_are_left_out(folder: Folder, tmp_path:
 def test_removing_a_layer_restores_the_lines_below_it(folder: Folder) -> None:
     use(folder, import_list(folder, f"{GOOGLE} unicom\n"))
     use(folder, run(JobRequest("remove", "mine"), folder, folder.path))
-    assert read_table(folder.of(2)).find("8.8.8.8").lines[0] == "os_namerica_us"
+    assert read_table(folder.of(2)).find("8.8.8.8").lines[0] == "os_namerica_us_west"
     assert read_info(folder.of(2)).layers == ()
 
 
@@ -284,3 +284,14 @@ def test_the_exit_code_reports_a_result_that_cannot_be_written(folder: Folder, t
         folder, tmp_path / "w", JobRequest("import", "a", path=str(tmp_path / "list.txt"), dry_run=True)
     ) as process:
         assert process.wait(60) == EXIT_NO_RESULT
+
+
+def test_an_update_of_the_western_us_needs_a_file_that_knows_states(folder: Folder) -> None:
+    with pytest.raises(LayerRefused, match="use a database of cities"):
+        import_list(folder, "128.59.0.0,128.59.0.255,US\n", "western_us", format="csv")
+    use(folder, import_list(folder, "128.59.0.0,128.59.0.255,US,Oregon\n", "western_us", format="csv"))
+    table = read_table(folder.of(1))
+    assert [table.find(client).lines[0] for client in ("128.59.0.1", "8.8.8.8")] == [
+        "os_namerica_us_west",
+        "os_namerica_us",
+    ]

@@ -23,9 +23,12 @@ BEIJING = "cn_region_beijing cn_region_huabei internal default"
         ),
         ("202.96.128.86", "telecom internal default"),
         ("123.123.123.123", f"cn_unicom_beijing cn_unicom_huabei unicom {BEIJING}"),
-        ("8.8.8.8", "os_namerica_us os_namerica oversea default"),
+        ("8.8.8.8", "os_namerica_us_west os_namerica_us os_namerica oversea default"),
         ("2001:da8::1", "edu internal default"),
         ("2001:558:feed::1", "os_namerica_us os_namerica oversea default"),
+        ("128.32.1.1", "os_namerica_us_west os_namerica_us os_namerica oversea default"),  # Berkeley
+        ("2607:f140::1", "os_namerica_us_west os_namerica_us os_namerica oversea default"),
+        ("128.59.1.1", "os_namerica_us os_namerica oversea default"),  # New York
         ("192.168.1.1", "default"),
         ("47.235.1.1", "aliyun os_asia_sg os_asia oversea default"),
         ("127.0.0.1", "default"),
@@ -75,8 +78,8 @@ def test_the_manifest_describes_the_embedded_table() -> None:
 
 def test_the_notice_names_the_sources_of_the_packed_layers_and_no_others() -> None:
     notice = (Path(__file__).parents[2] / "NOTICE").read_text()
-    country, asn, *_ = embedded_layers()
-    layers = asn, country, provinces()
+    country, western_us, asn, *_ = embedded_layers()
+    layers = asn, country, provinces(), western_us
     expected = [f"- {layer.name}.xz: {layer.source.file}, of {layer.source.date}" for layer in layers]
     assert [line for line in notice.splitlines() if line.startswith("- ")] == expected
     assert all(credit in notice for layer in layers for credit in layer.source.attribution)
@@ -84,4 +87,4 @@ def test_the_notice_names_the_sources_of_the_packed_layers_and_no_others() -> No
 
 
 def test_the_table_is_small() -> None:
-    assert sum(len(file.read_bytes()) for file in files("trunkline.lines").joinpath("data").iterdir()) < 2_500_000
+    assert sum(len(file.read_bytes()) for file in files("trunkline.lines").joinpath("data").iterdir()) < 3_500_000

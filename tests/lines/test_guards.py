@@ -17,6 +17,7 @@ NOW: Ranges = {
     "10.0.0.0/8": ["telecom"],
     "20.0.0.0/6": ["unicom"],
     "30.0.0.0/24": ["wasu"],
+    "31.0.0.0/12": ["edu"],
     "2400::/16": ["telecom"],
     "2500::/16": ["os_asia_jp"],
     "2501::/16": ["os_asia_jp"],
@@ -39,7 +40,7 @@ def result(right: bool, name: str = "") -> Result:
     "after",
     [
         pytest.param({}, id="nothing changes"),
-        pytest.param({"30.0.0.0/27": ["default"], "30.0.0.128/28": ["default"]}, id="a carrier keeps 81 %"),
+        pytest.param({"31.0.0.0/15": ["default"], "31.8.0.0/16": ["default"]}, id="a carrier keeps 81 %"),
         pytest.param({"40.0.0.0/8": ["telecom"], "2500::/16": ["unicom"]}, id="unknown becomes known"),
         pytest.param({"10.0.0.0/8": ["cn_telecom_guangdong"]}, id="a province becomes known"),
         pytest.param({"10.0.0.0/8": ["aws", "telecom"]}, id="a better match besides"),
@@ -55,20 +56,20 @@ def test_accepted_tables(after: Ranges) -> None:
     ("after", "sentences"),
     [
         pytest.param(
-            {"30.0.0.0/26": ["default"]},
-            ["wasu would keep 75.0 % of its 256 IPv4 addresses, and at least 80 % are required"],
+            {"31.0.0.0/14": ["default"]},
+            ["edu would keep 75.0 % of its 1,048,576 IPv4 addresses, and at least 80 % are required"],
             id="a carrier loses too much",
         ),
         pytest.param(
-            {"30.0.0.0/24": ["unicom"], "30.0.1.0/24": ["wasu"]},
-            ["wasu would keep 0.0 % of its 256 IPv4 addresses"],
+            {"31.0.0.0/12": ["unicom"], "32.0.0.0/12": ["edu"]},
+            ["edu would keep 0.0 % of its 1,048,576 IPv4 addresses"],
             id="a carrier has as much as before, but elsewhere",
         ),
         pytest.param(
             {"10.0.0.0/10": ["default"], "20.0.0.0/9": ["wasu"]},
             [
                 "telecom would keep 75.0 % of its 16,777,216 IPv4 addresses",
-                "15.0 % of the 83,886,336 IPv4 addresses that have a carrier (such as unicom → wasu) would change",
+                "14.8 % of the 84,934,912 IPv4 addresses that have a carrier (such as unicom → wasu) would change",
             ],
             id="too many come to another carrier",
         ),
@@ -110,9 +111,9 @@ def test_mainland_and_rest_of_the_world_are_always_checked() -> None:
     now: Ranges = {"10.0.0.0/8": ["telecom"], "20.0.0.0/24": ["internal"]}
     before = table(now)
     moved = diff_tables(before, table({**now, "20.0.0.0/24": ["default"]}))
-    (violation,) = violations(moved, (), large=0.01)
+    (violation,) = violations(moved, ())
     assert violation.startswith("internal would keep 0.0 % of its 256 IPv4 addresses")
-    assert notices(moved, large=0.01) == ()
+    assert notices(moved) == ()
 
 
 def test_a_known_resolver_on_a_wrong_line_is_reported() -> None:
@@ -134,8 +135,7 @@ def test_carriers_are_top_level_isp_lines() -> None:
 def test_losses_of_small_carriers_are_notices() -> None:
     before = table(NOW)
     moved = diff_tables(before, table({**NOW, "30.0.0.0/26": ["default"]}))
-    assert violations(moved, (), large=0.01) == ()
-    assert notices(moved, large=0.01) == (
+    assert violations(moved, ()) == ()
+    assert notices(moved) == (
         "wasu would keep 75.0 % of its 256 IPv4 addresses, which is accepted, because the carrier is small",
     )
-    assert notices(moved, large=0.0) == ()

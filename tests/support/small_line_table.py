@@ -1,6 +1,6 @@
 """Reduces the embedded line table for the processes that tests start.
 
-Nodes and line table jobs handle 730,000 ranges in about a second each time, and most of these ranges are countries of
+Nodes and line table jobs handle 950,000 ranges in about a second each time, and most of these ranges are places of
 small networks, which no test of a process asks for. Carriers stay complete. Tests of the embedded table itself, and
 those that start `trunkline` as users do, use all of it.
 """
@@ -19,6 +19,7 @@ from trunkline.lines.compose import COUNTRY, compose, merge_layers
 from trunkline.lines.layer import Layer, build_layer
 from trunkline.lines.ranges import Ranges
 from trunkline.lines.table import LineTable
+from trunkline.lines.western_us import WESTERN_US
 
 CLIENTS = ("8.8.8.8", "2001:da8::1")
 """Addresses in small ranges whose countries tests ask for."""
@@ -35,12 +36,12 @@ def use_small_table() -> None:
 
 def _unpack_small(packed: bytes) -> Layer:
     layer = _unpack_complete(packed)
-    if layer.name != COUNTRY:
+    if layer.name not in (COUNTRY, WESTERN_US):
         return layer
     large = replace(layer, v4=_large(layer.v4, 1 << 16), v6=_large(layer.v6, 1 << 35))
     clients = [layer.find(ip_address(client)) for client in CLIENTS]
     rows = [(entry.first.max_prefixlen, int(entry.first), int(entry.last), entry.facts) for entry in clients]
-    return replace(merge_layers((large, build_layer(COUNTRY, rows))), name=COUNTRY, source=layer.source)
+    return replace(merge_layers((large, build_layer(layer.name, rows))), name=layer.name, source=layer.source)
 
 
 def _compose_small(packed: bytes) -> LineTable:

@@ -39,7 +39,7 @@ QUICK_SEARCH_SECONDS = 1.0
 FULL_SEARCH_SECONDS = 30.0
 """Seconds that the search for weak points may take in a full examination. The queries get the same time."""
 
-BUILT_IN_LAYERS = ("asn", "country", "province")
+BUILT_IN_LAYERS = ("asn", "country", "province", "western_us")
 
 
 async def read_installation(

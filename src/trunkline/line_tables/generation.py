@@ -20,7 +20,7 @@ from typing import TypeVar
 from pydantic import TypeAdapter, ValidationError
 
 from trunkline.errors import LineTableUnreadable
-from trunkline.lines.compose import SPECIAL
+from trunkline.lines.compose import ASN, COUNTRY, SPECIAL
 from trunkline.lines.embedded import embedded_layers, embedded_sources, manifest
 from trunkline.lines.layer import Layer, Source
 from trunkline.lines.provinces import PROVINCE
@@ -59,7 +59,7 @@ def read_table(folder: Path) -> LineTable:
     info = read_info(folder)
     if has_other_base(info):
         date, _, _ = info.embedded.partition(" ")
-        sources = dict.fromkeys(sources, Source(date=date))
+        sources = dict.fromkeys((ASN, COUNTRY), Source(date=date))
     sources.update((layer.name, layer.source) for layer in imported)
     return replace(table, sources=sources, read_layers=partial(stack, imported))
 

@@ -4,10 +4,13 @@ from __future__ import annotations
 
 from datetime import date, timedelta
 
+_CITIES = "https://download.db-ip.com/free/dbip-city-lite-{:%Y-%m}.mmdb.gz"  # CC BY 4.0
+
 URLS = {
     "asn": "https://iptoasn.com/data/ip2asn-combined.tsv.gz",  # PDDL 1.0
     "country": "https://download.db-ip.com/free/dbip-country-lite-{:%Y-%m}.mmdb.gz",  # CC BY 4.0
-    "province": "https://download.db-ip.com/free/dbip-city-lite-{:%Y-%m}.mmdb.gz",  # CC BY 4.0
+    "province": _CITIES,
+    "western_us": _CITIES,
 }
 
 PUBLICATION_DELAY = timedelta(days=2)

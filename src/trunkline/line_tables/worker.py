@@ -30,21 +30,28 @@ from trunkline.line_tables.formats import formats, open_rows, sniff
 from trunkline.line_tables.formats.format import Format, ImportOptions
 from trunkline.line_tables.jobs import EXIT_NO_RESULT, REQUEST_JSON, RESULT_JSON, JobRequest, JobResult
 from trunkline.line_tables.memory_limit import MAX_MEMORY, job_memory_limit
-from trunkline.lines.compose import ASN, COUNTRY, SPECIAL, SUPERNETS, compose
+from trunkline.lines.compose import ASN, COUNTRY, compose
 from trunkline.lines.countries import rows_of_countries
 from trunkline.lines.custom_lines import apply_custom_lines
 from trunkline.lines.embedded import embedded, embedded_base, embedded_layers, provinces
 from trunkline.lines.file_comparison import compare_layer
-from trunkline.lines.guards import LARGE_CARRIER_SHARE, MAX_NAMED_RESOLVERS, notices, violations
+from trunkline.lines.guards import MAX_NAMED_RESOLVERS, notices, violations
 from trunkline.lines.known_resolvers import misplaced_by, newly_wrong, without_provinces_at
 from trunkline.lines.layer import Layer, Row, Source, build_layer, keep_fields
 from trunkline.lines.provinces import PROVINCE, rows_of_provinces
 from trunkline.lines.table import LineTable, separate_private
 from trunkline.lines.table_diff import LineTableDiff, diff_tables, limited_to
+from trunkline.lines.western_us import WESTERN_US, rows_of_western_us
 from trunkline.reasons.reason import Reason, reason_of
 from trunkline.results.line_table import FETCHED_PROVINCES
 
-EMBEDDED_NAMES = COUNTRY, ASN, SUPERNETS, SPECIAL
+ANNOUNCED_NETWORKS_SINCE = "2026-09-16"
+"""Built-in tables with older data also gave carriers the networks that were only allocated to them."""
+
+FORMER_CARRIERS_NOTICE = (
+    "the table in use gives carriers millions of addresses that they do not announce, and the built-in data of this "
+    "version does not; so run `trunkline lines rebuild --force` once, before other changes"
+)
 
 _HIGHEST_LIMITS = MAX_MEMORY, MAX_MEMORY
 
@@ -137,11 +144,7 @@ def _with_newest_provinces(imported: tuple[Layer, ...]) -> tuple[Layer, ...]:
 
 
 def _build_table(request: JobRequest, folder: Folder, imported: Sequence[Layer]) -> JobResult:
-    """Builds the table with these imported layers, and compares it with the current one.
-
-    The import of an additional layer is allowed to take many addresses from small carriers, because databases disagree
-    about small carriers. In any other job, including an import that replaces an embedded layer, that is a violation.
-    """
+    """Builds the table with these imported layers, and compares it with the current one."""
     _report("composing")
     layers = generation.stack(imported)
     version = generation.version_of(layers) if imported else embedded().version
@@ -152,17 +155,17 @@ def _build_table(request: JobRequest, folder: Folder, imported: Sequence[Layer])
     new_with_custom = apply_custom_lines(table, request.custom_lines)
     diff = diff_tables(current_with_custom, new_with_custom)
     diff_without_custom = diff_tables(current, table) if request.custom_lines else diff
-    is_additional = request.kind == "import" and request.name not in EMBEDDED_NAMES
-    large_share = LARGE_CARRIER_SHARE if is_additional else 0.0  # with 0, every carrier counts as large
     result = JobResult(
         version=version,
-        violations=violations(diff_without_custom, newly_wrong(current, table), large=large_share),
-        notices=notices(diff_without_custom, large=large_share),
+        violations=violations(diff_without_custom, newly_wrong(current, table)),
+        notices=notices(diff_without_custom),
         diff=_limit_to_used_lines(request, diff),
     )
     if request.kind != "compose" and _has_other_base(folder):
         result = replace(result, notices=(*result.notices, "the changes include the built-in data of this version"))
     is_refused = result.violations and not request.force
+    if is_refused and _has_former_carriers(folder):
+        result = replace(result, notices=(*result.notices, FORMER_CARRIERS_NOTICE))
     if request.dry_run or is_refused or _is_unchanged(table, imported, current, folder):
         return result
     _report("writing")
@@ -187,6 +190,14 @@ def _is_unchanged(table: LineTable, imported: Sequence[Layer], current: LineTabl
 def _has_other_base(folder: Folder) -> bool:
     number = folder.in_use().current
     return number != EMBEDDED and generation.has_other_base(generation.read_info(folder.of(number)))
+
+
+def _has_former_carriers(folder: Folder) -> bool:
+    """Whether the current table has its carriers from built-in data that is older than ANNOUNCED_NETWORKS_SINCE."""
+    if not _has_other_base(folder):
+        return False
+    info = generation.read_info(folder.of(folder.in_use().current))
+    return ASN not in info.layers and info.embedded < ANNOUNCED_NETWORKS_SINCE  # a version begins with its date
 
 
 def _limit_to_used_lines(request: JobRequest, diff: LineTableDiff) -> LineTableDiff:
@@ -214,6 +225,7 @@ def _read_layer(request: JobRequest, options: ImportOptions) -> tuple[Layer, str
     if request.line and format_.name != "cidr":
         raise LayerRefused(request.file, Reason("format_names_lines", format=format_.name))
     is_province = request.name == PROVINCE and format_.name == "mmdb"
+    is_western_us = request.name == WESTERN_US
     row_count = 0
 
     def counted_rows() -> Iterator[Row]:
@@ -226,9 +238,13 @@ def _read_layer(request: JobRequest, options: ImportOptions) -> tuple[Layer, str
     if is_province:
         rows = rows_of_provinces(rows, embedded())
     elif request.name == COUNTRY and format_.name == "mmdb" and request.only == ("country",):
-        _, asn, supernets, _ = embedded_layers()
+        *_, asn, supernets, _special = embedded_layers()
         rows = rows_of_countries(rows, asn, supernets)
+    elif is_western_us:
+        rows = rows_of_western_us(rows)
     layer = build_layer(request.name, rows)
+    if is_western_us and not any(layer.rows()):
+        raise LayerRefused(request.file, Reason("import_without_western_us"))
     date = _date(format_.built_at(path), request.at)  # after reading the rows, which has shown that the file is valid
     layer = replace(layer, source=Source(format_.name, request.file, request.sha256, date))
     if request.only:

@@ -4,7 +4,7 @@
     ├── telecom ─── cn_telecom_huanan ── cn_telecom_guangdong    three carriers have areas and provinces
     ├── edu ─────── cn_edu_guangdong                             three more have provinces only
     ├── internal ── cn_region_huanan ─── cn_region_guangdong     mainland China, with any carrier
-    ├── oversea ─── os_asia ──────────── os_asia_jp                              only the US has a part: os_namerica_us_west
+    ├── oversea ─── os_asia ──────────── os_asia_jp              the US also has os_namerica_us_west
     ├── search ──── google
     └── aliyun ──── aliyun_r_cn-beijing
 

@@ -7,6 +7,7 @@ facts, the highest layer that has a value decides. The layers are, from the high
     imported    files of the operator, the newest on top
     supernets   address blocks of carriers: used where lower layers have no carrier or province
     asn         the network that announces the address
+    western_us  the addresses in the western states of the US
     country     the country in which the address is used
 
 Custom lines take precedence over all layers. They are added when the table is used (`LineTable.with_custom_lines`).
@@ -23,12 +24,20 @@ from itertools import compress
 from operator import is_, ne
 
 from trunkline.errors import LayerRefused
-from trunkline.lines.catalogue import CARRIERS_WITH_AREAS, CARRIERS_WITH_PROVINCES, chain, country_line, province_code
+from trunkline.lines.catalogue import (
+    CARRIERS_WITH_AREAS,
+    CARRIERS_WITH_PROVINCES,
+    US_WEST,
+    chain,
+    country_line,
+    province_code,
+)
 from trunkline.lines.layer import LINE_FIELDS, NO_CARRIER, NO_FACTS, OVERSEAS, Facts, Layer, LayerRange
 from trunkline.lines.networks import IPAddress
 from trunkline.lines.ranges import ClientClasses, Labels, Ranges, ranges_of
 from trunkline.lines.splice import CLASS_LIMIT
 from trunkline.lines.table import LineTable
+from trunkline.lines.western_us import US_PARTS, WEST
 from trunkline.reasons.reason import Reason
 
 SPECIAL = "special"
@@ -85,6 +94,8 @@ def combine_facts(name: str, above: Facts, below: Facts) -> Facts:
     if name == SUPERNETS:
         return _add_supernet(above, below)
     fields = {field: getattr(above, field) or getattr(below, field) for field in LINE_FIELDS}
+    if fields["province"] in US_PARTS and fields["country"] != "US":  # the layers disagree about the country
+        fields["province"] = "" if below.province in US_PARTS else below.province
     return Facts(**fields)
 
 
@@ -257,4 +268,6 @@ def _region_line(facts: Facts, province: str) -> str:
         return OVERSEAS
     if province:
         return f"cn_region_{province}"
+    if facts.province == WEST:
+        return US_WEST
     return country_line(facts.country) if facts.country else ""

@@ -18,6 +18,7 @@ from trunkline.lines.layer import NO_CARRIER, Facts, Layer, Source, build_layer,
 from trunkline.lines.networks import SPECIAL_V4, SPECIAL_V6, parse_network
 from trunkline.lines.table import LineTable, separate_private
 from trunkline.lines.table_file import unpack_layer, unpack_table
+from trunkline.lines.western_us import WESTERN_US
 
 
 @cache
@@ -27,15 +28,15 @@ def embedded() -> LineTable:
 
 
 def read_embedded() -> LineTable:
-    """Reads the embedded table without caching it, so that its 9 MB are freed when the node uses another table."""
+    """Reads the embedded table without caching it, so that its 11 MB are freed when the node uses another table."""
     table = separate_private(unpack_table(read_data("table.zlib")))
     return replace(table, sources=embedded_sources(), read_layers=embedded_layers)
 
 
 def embedded_sources() -> Mapping[str, Source]:
     """The sources of the embedded layers, without reading the table."""
-    asn, country, _province = manifest()["sources"]
-    return {ASN: source_from_json(asn), COUNTRY: source_from_json(country)}
+    asn, country, _province, western_us = map(source_from_json, manifest()["sources"])
+    return {ASN: asn, COUNTRY: country, WESTERN_US: western_us}
 
 
 @cache
@@ -62,10 +63,11 @@ def embedded_base() -> BaseTable:
 
 @cache
 def embedded_layers() -> tuple[Layer, ...]:
-    """The embedded layers, the lowest first: country, asn, supernets, special."""
+    """The embedded layers, the lowest first: country, western_us, asn, supernets, special."""
     country = unpack_layer(read_data(f"{COUNTRY}.xz"))
+    western_us = unpack_layer(read_data(f"{WESTERN_US}.xz"))
     asn = unpack_layer(read_data(f"{ASN}.xz"))
-    return country, asn, supernets(), special()
+    return country, western_us, asn, supernets(), special()
 
 
 @cache

@@ -12,6 +12,7 @@ from trunkline.lines.embedded import special
 from trunkline.lines.layer import NO_CARRIER, OVERSEAS, Facts, Layer
 from trunkline.lines.networks import to_address
 from trunkline.lines.ranges import Ranges, networks_of_48_bits, pairwise_ranges
+from trunkline.lines.western_us import US_PARTS
 from trunkline.results.line_table import Difference, FieldAgreement, FileComparison
 
 FIELDS = ("carrier", "country", "province")
@@ -85,7 +86,7 @@ def _pairs(ours: Facts, theirs: Facts) -> Iterator[_Pair]:
         yield _Pair("carrier", ours.carrier, theirs.carrier)
     if theirs.country:
         yield _Pair("country", ours.country, theirs.country)
-    if theirs.province:
+    if theirs.province not in ("", *US_PARTS):
         yield _Pair("province", ours.province, theirs.province)
 
 

@@ -33,23 +33,24 @@ FORCE_HINT = "--force overrides this check"
 _UNITS = ("IPv4 addresses", "IPv6 /48s")
 
 
-def violations(diff: LineTableDiff, results: Sequence[Result], *, large: float = 0.0) -> tuple[str, ...]:
+def violations(diff: LineTableDiff, results: Sequence[Result]) -> tuple[str, ...]:
     """The reasons why the new table may not replace the current one; empty if it may.
 
     `diff` compares the two tables. `results` are the results of the known resolvers in the new table. IPv4 and IPv6 are
     checked separately. Addresses that have no carrier now may change to any carrier.
 
-    A carrier counts as large if its share of all carriers' addresses is at least `large`. The losses of a smaller
-    carrier are not a violation; `notices` reports them.
+    The losses of a small carrier are no violation, because databases disagree about them; `notices` reports them.
     """
     requirement = f"at least {100 * MIN_KEPT_SHARE:.0f} % are required"
-    losses = [f"{loss}, and {requirement}; {FORCE_HINT}" for share, loss in _losses(diff) if share >= large]
+    losses = [
+        f"{loss}, and {requirement}; {FORCE_HINT}" for share, loss in _losses(diff) if share >= LARGE_CARRIER_SHARE
+    ]
     return (*losses, *_carrier_changes(diff), *_wrong_resolvers(results))
 
 
-def notices(diff: LineTableDiff, *, large: float) -> tuple[str, ...]:
-    """The losses of carriers whose share is below `large`. They do not prevent the use of the table."""
-    losses = [loss for share, loss in _losses(diff) if share < large]
+def notices(diff: LineTableDiff) -> tuple[str, ...]:
+    """The losses of small carriers. They do not prevent the use of the table."""
+    losses = [loss for share, loss in _losses(diff) if share < LARGE_CARRIER_SHARE]
     return tuple(f"{loss}, which is accepted, because the carrier is small" for loss in losses)
 
 

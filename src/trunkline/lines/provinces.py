@@ -13,6 +13,7 @@ from itertools import chain, pairwise
 from trunkline.lines.catalogue import province_code, read_rows
 from trunkline.lines.layer import Facts, Row, merge_adjacent
 from trunkline.lines.table import LineTable
+from trunkline.lines.western_us import US_PARTS
 
 PROVINCE = "province"
 """The name of the layer."""
@@ -84,7 +85,7 @@ def _within_carriers(rows: Iterable[Row], table: LineTable) -> Iterator[Row]:
     v4 = table.client_classes.v4
     carrier_of_class = [_listed_carrier(lines) for lines in table.classes]
     for bits, first, last, facts in rows:
-        if bits != 32 or not facts.province:
+        if bits != 32 or facts.province in ("", *US_PARTS):
             continue
         city, _, _district = facts.evidence.partition(" (")
         position = bisect_right(v4.starts, first) - 1

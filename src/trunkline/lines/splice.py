@@ -10,7 +10,7 @@ from array import array
 from collections.abc import Iterable, Mapping, Sequence
 
 from trunkline.errors import DocumentError, Problem
-from trunkline.lines.catalogue import find_line
+from trunkline.lines.catalogue import US_WEST, find_line
 from trunkline.lines.networks import parse_network
 from trunkline.lines.ranges import Labels, Ranges, flatten
 from trunkline.reasons.reason import Reason, reason_of
@@ -46,7 +46,7 @@ def line_ranges(networks_by_line: Mapping[str, Sequence[str]]) -> list[LineRange
     ranges: list[LineRange] = []
     problems: list[Problem] = []
     for code, cidrs in networks_by_line.items():
-        if find_line(code):
+        if find_line(code) and code != US_WEST:  # earlier builds could store a custom line with that name
             problems.append(Problem(f"line {code}", "", Reason("system_line", name=code)))
         for number, cidr in enumerate(cidrs):
             try:

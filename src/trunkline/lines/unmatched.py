@@ -11,7 +11,7 @@ from trunkline.documents.field_problem import FieldProblem, FieldProblems
 from trunkline.documents.pool import Pool
 from trunkline.documents.reference import Share
 from trunkline.errors import Problem
-from trunkline.lines.catalogue import DEFAULT, ancestors, canonical, catalogue
+from trunkline.lines.catalogue import DEFAULT, US_WEST, ancestors, canonical, catalogue
 from trunkline.lines.province_shares import estimated_shares
 from trunkline.reasons.reason import Reason
 
@@ -95,6 +95,8 @@ def line_warnings(used_lines: Iterable[str], unmatched: Unmatched) -> Iterable[R
 
 def _remedy(code: str, unmatched: Unmatched) -> Reason:
     """Suggests a wider line with addresses, if there is one, and an import of the missing networks."""
+    if code == US_WEST:
+        return Reason("rebuild_for_western_us")
     wider = next((line for line in ancestors(code) if line not in unmatched and line != DEFAULT), None)
     if unmatched[code] is not None:
         return Reason("fetch_provinces", line=wider)

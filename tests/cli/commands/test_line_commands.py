@@ -58,7 +58,7 @@ def test_coverage_shows_the_widest_lines_or_those_below_a_line(run: Run) -> None
 def test_layers_are_shown_with_their_day_and_age(run: Run, gtm: Client) -> None:
     gtm.put(LAB)
     shown = rows(run, "layers")
-    assert [row[0] for row in shown[1:6]] == ["own", "special", "supernets", "asn", "country"]
+    assert [row[0] for row in shown[1:7]] == ["own", "special", "supernets", "asn", "western_us", "country"]
     assert "days" in shown[5]
 
 

@@ -30,6 +30,7 @@ class Embedded(StrEnum):
     ASN = "asn"
     COUNTRY = "country"
     PROVINCE = "province"
+    WESTERN_US = "western_us"
 
 
 class Version(StrEnum):
@@ -44,6 +45,7 @@ FIELDS_BY_LAYER = {
     Embedded.ASN: ["carrier", "province", "cloud"],
     Embedded.COUNTRY: ["country"],
     Embedded.PROVINCE: ["province"],
+    Embedded.WESTERN_US: ["province"],
 }
 """The fields that each built-in layer takes from a file."""
 

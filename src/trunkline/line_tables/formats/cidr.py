@@ -32,6 +32,7 @@ from trunkline.lines.catalogue import (
     CARRIERS_WITH_AREAS,
     CARRIERS_WITH_PROVINCES,
     DEFAULT,
+    US_WEST,
     Category,
     canonical,
     catalogue,
@@ -40,6 +41,7 @@ from trunkline.lines.catalogue import (
     read_rows,
 )
 from trunkline.lines.layer import NO_FACTS, Facts, Row
+from trunkline.lines.western_us import WEST
 from trunkline.reasons.reason import Reason, reason_of
 
 _DIGIT_OR_DOUBLE_COLON = re.compile(r"(?<![vV])\d|::")
@@ -301,6 +303,7 @@ def _facts_by_line() -> Mapping[str, Facts]:
     for iso in ("CN", *countries):
         code = country_line(iso)
         facts[code] = Facts(country=iso, evidence=code)
+    facts[US_WEST] = Facts(province=WEST, country="US", evidence=US_WEST)
     return facts
 
 

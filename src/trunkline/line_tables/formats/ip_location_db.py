@@ -15,7 +15,7 @@ from __future__ import annotations
 import csv
 from functools import lru_cache
 
-from trunkline.line_tables.formats.names import network_facts, region_codes
+from trunkline.line_tables.formats.names import network_facts, place_codes
 from trunkline.line_tables.formats.text import parse_numbers, parse_range, text_format
 from trunkline.lines.layer import Facts, Row
 from trunkline.reasons.reason import Reason
@@ -45,7 +45,7 @@ def _facts(after_addresses: str) -> Facts | None:
     if len(fields) == _DB_IP_CITY_FIELDS:
         fields = fields[1:]  # drops the continent
     province_name = fields[1] if len(fields) > 1 else ""
-    country, province = region_codes(fields[0], province_name)
+    country, province = place_codes(fields[0], province_name)
     return Facts(country=country, province=province) if country else None
 
 

@@ -32,7 +32,7 @@ from maxminddb.errors import InvalidDatabaseError
 
 from trunkline.errors import LayerRefused
 from trunkline.line_tables.formats.format import MAX_ROWS, Format, ImportOptions, Progress
-from trunkline.line_tables.formats.names import network_facts, region_codes
+from trunkline.line_tables.formats.names import network_facts, place_codes
 from trunkline.line_tables.formats.text import printable
 from trunkline.lines.layer import NO_FACTS, Facts, Row, merge_adjacent
 from trunkline.reasons.reason import Reason, reason_of, text
@@ -112,7 +112,7 @@ class _Records:
         if not isinstance(record, dict) or _count_values(record) > _MAX_VALUES:
             raise ValueError(Reason("mmdb_record_fields"))
         facts = facts_of_record(record)
-        if self._cities and facts.province:
+        if self._cities and facts.province and facts.country == "CN":
             city = _get(record, "city", "names", "en")
             facts = replace(facts, evidence=_text(city))
         self._has_facts = self._has_facts or facts != NO_FACTS
@@ -132,7 +132,7 @@ def facts_of_record(record: Mapping[str, Any]) -> Facts:
 
 @lru_cache(maxsize=1 << 16)
 def _facts(asn: str, owner: str, country: str, province: str) -> Facts:
-    country_iso, province_iso = region_codes(country, province)
+    country_iso, province_iso = place_codes(country, province)
     facts = network_facts(asn, owner, country_iso) or NO_FACTS
     return replace(facts, province=province_iso) if province_iso else facts
 

@@ -95,6 +95,19 @@ def region_codes(country: str, province: str) -> tuple[str, str]:
     return code, region
 
 
+def place_codes(country: str, region: str) -> tuple[str, str]:
+    """Like `region_codes`, but a state of the US gives its part of the country: ("US", "Utah") → ("US", "US-West")."""
+    if country_code(country) == "US":
+        return "US", _parts_by_state().get(region.strip().casefold(), "")
+    return region_codes(country, region)
+
+
+@cache
+def _parts_by_state() -> Mapping[str, str]:
+    rows = read_rows("us_states.csv", _PACKAGE)
+    return {row[column].casefold(): row["part"] for row in rows for column in ("iso", "name")}
+
+
 def country_code(text: str) -> str:
     """The ISO 3166-1 code of a country, given by code or name; "" if unknown."""
     return _codes("country").get(text.strip().casefold(), "")
