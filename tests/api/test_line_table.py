@@ -136,5 +136,7 @@ def test_the_age_of_the_table_is_a_metric(http: httpx.Client) -> None:
     lines = http.get("/metrics").text.splitlines()
     samples = dict(line.rsplit(" ", 1) for line in lines if line.startswith("trunkline_line_table"))
     layers = {name: float(age) for name, age in samples.items() if "layer=" in name}
-    assert layers.keys() == {f'trunkline_line_table_layer_age_seconds{{layer="{name}"}}' for name in ("asn", "country")}
+    assert layers.keys() == {
+        f'trunkline_line_table_layer_age_seconds{{layer="{name}"}}' for name in ("asn", "country", "western_us")
+    }
     assert float(samples["trunkline_line_table_age_seconds"]) == max(layers.values()) > 0

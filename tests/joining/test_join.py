@@ -199,10 +199,10 @@ def test_an_agent_on_another_carrier_is_named_with_a_remedy(ns1: Node, gtm: Clie
     invitation = read_invitation(gtm.invite("agent", "foshan", lines=["unicom"]).invitation)
     node, _ = first_node(invitation, "token", None)
     with node.client() as client:
-        client.act_for("175.48.0.1")
+        client.act_for("101.144.0.1")
         application = {"secret": invitation.secret, "role": "agent", "token_hash": "0" * 64}
         (warning,) = carrier_warnings(client.read(Welcome, "POST", "/join/check", json=application))
-    assert "from 175.48.0.1 on mobile" in str(warning)
+    assert "from 101.144.0.1 on mobile" in str(warning)
     assert run_join(invitation.encode(), tmp_path).stderr == ""
     assert ns1.run(*shlex.split(str(warning).split("`")[1])[1:]).returncode == 0
     assert gtm.json("GET", "/v1/places/foshan")["lines"] == ["mobile"]

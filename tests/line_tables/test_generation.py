@@ -207,7 +207,7 @@ def test_uploaded_files_are_deleted_at_the_next_start(folder: Folder) -> None:
 def test_order_of_layers() -> None:
     names = [one.name for one in stack([layer("b"), layer("asn"), layer("a")])]
     assert names == ["country", "western_us", "asn", "supernets", "b", "a", "special"]
-    assert stack([layer("asn")])[1].facts == layer("asn").facts
+    assert stack([layer("asn")])[2].facts == layer("asn").facts
 
 
 def test_a_layer_imported_again_keeps_its_position() -> None:
@@ -223,5 +223,5 @@ def test_a_node_with_provinces_keeps_no_other_table_in_memory(tmp_path: Path) ->
     first = weakref.ref(tables.current.table)
     tables.begin_with_provinces()
     assert first() is None
-    assert LineTables(tmp_path).current.table.sources.keys() == {"asn", "country", "province"}
+    assert LineTables(tmp_path).current.table.sources.keys() == {"asn", "country", "province", "western_us"}
     assert embedded.cache_info().currsize == 0

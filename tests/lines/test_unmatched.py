@@ -13,7 +13,7 @@ def test_the_manifest_lists_unmatched_lines() -> None:
     unmatched = with_provinces().unmatched
     assert unmatched == manifest()["unmatched_lines"]
     assert unmatched["baidu"] is None
-    assert 0 < (unmatched["cn_mobile_sichuan"] or 0) < 10
+    assert 0 < (unmatched["cn_mobile_sichuan"] or 0) < 20
     assert {"cn_mobile_guangdong", "cn_mobile_xinan"} < unmatched.keys()
     assert not {"telecom", "default", "cn_btvn_henan", "os_asia_jp", "cn_telecom_guangdong"} & unmatched.keys()
 

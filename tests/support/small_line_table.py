@@ -15,7 +15,7 @@ from itertools import compress
 from operator import sub
 
 from trunkline.lines import embedded
-from trunkline.lines.compose import COUNTRY, compose, merge_layers
+from trunkline.lines.compose import COUNTRY, compose
 from trunkline.lines.layer import Layer, build_layer
 from trunkline.lines.ranges import Ranges
 from trunkline.lines.table import LineTable
@@ -41,7 +41,7 @@ def _unpack_small(packed: bytes) -> Layer:
     large = replace(layer, v4=_large(layer.v4, 1 << 16), v6=_large(layer.v6, 1 << 35))
     clients = [layer.find(ip_address(client)) for client in CLIENTS]
     rows = [(entry.first.max_prefixlen, int(entry.first), int(entry.last), entry.facts) for entry in clients]
-    return replace(merge_layers((large, build_layer(layer.name, rows))), name=layer.name, source=layer.source)
+    return build_layer(layer.name, [*large.rows(), *rows], layer.source)
 
 
 def _compose_small(packed: bytes) -> LineTable:

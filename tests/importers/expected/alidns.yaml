@@ -102,7 +102,7 @@ lines:
 # written: 9 record sets, 3 access domains, 6 lines
 # differences:
 #   shop.example.com  is forwarded to https://shop.example.net/, which has no equivalent; let a web server redirect it
-#   www.example.com  the line table lacks the province of many IPv4 addresses, so by estimate only a part of the clients match cn_mobile_guangdong (21 %); add the wider line mobile, or fetch more provinces: `trunkline lines fetch-provinces`
+#   www.example.com  the line table lacks the province of many IPv4 addresses, so by estimate only a part of the clients match cn_mobile_guangdong (27 %); add the wider line mobile, or fetch more provinces: `trunkline lines fetch-provinces`
 # notes:
 #   old.example.com  A 192.0.2.99 is switched off at the provider: left out
 #   example.com  its NS record is dns1.hichina.com.: name your own name servers with --nameserver
