@@ -11,8 +11,7 @@ from trunkline.client import Json
 from trunkline.console.forms.picker import Option, Picker
 from trunkline.console.page import PageContext
 from trunkline.console.parts.chips import Chips
-from trunkline.console.parts.fields import MAX_OFFERED_NAMES, Fields, fill_in, follow_typing, read_number
-from trunkline.console.parts.markup import MarkupElement, html_tag
+from trunkline.console.parts.fields import MAX_OFFERED_NAMES, Fields, fill_in, read_number
 from trunkline.console.parts.widgets import Text
 from trunkline.console.previews.confirm import confirm_plan
 from trunkline.errors import DocumentError, Problem
@@ -156,15 +155,3 @@ def names_of(ctx: PageContext, shape: type[Json]) -> Callable[[str], Awaitable[S
         return [row.name for row in page.rows]
 
     return find
-
-
-def suggest(text_input: ui.input, find: Callable[[str], Awaitable[Sequence[str]]]) -> ui.input:
-    """Makes the browser suggest the results of `find` while the user types in the input. Returns the input."""
-    options = MarkupElement("datalist").props(f"id={text_input.html_id}-datalist")  # the id that the input refers to
-
-    async def update(typed: str) -> None:
-        suggestions = await find(typed.strip())
-        options.show(*(html_tag("option", {"value": suggestion}) for suggestion in suggestions))
-
-    refresh = follow_typing(text_input, "update:value", update)
-    return text_input.props("autocomplete=off").on("focus", refresh.request, [])

@@ -12,12 +12,13 @@ from nicegui import ui
 from trunkline.client import Json, StatusPage
 from trunkline.console.console_state import row_key
 from trunkline.console.diagnostics.query_form import set_page_url
-from trunkline.console.drafts.bulk import Selection, change_ttl, names_of, replace_pool, review_edit, suggest
+from trunkline.console.drafts.bulk import Selection, change_ttl, names_of, replace_pool, review_edit
 from trunkline.console.forms.members import LineNames
 from trunkline.console.i18n import Translator
 from trunkline.console.page import Group, Page, PageContext
 from trunkline.console.pages.objects import POOL_STATES
 from trunkline.console.parts.data_table import Rows, StatusPager, draw_table
+from trunkline.console.parts.fields import suggest
 from trunkline.console.parts.formatting import (
     MAX_LISTED,
     NEW_DOMAIN_PATH,

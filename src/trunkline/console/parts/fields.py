@@ -271,3 +271,15 @@ def follow_typing(
     refresh = RefreshTask(lambda: update(typed))
     field.on(event, on_typed, js_handler=js_handler)
     return refresh
+
+
+def suggest(text_input: ui.input, find: Callable[[str], Awaitable[Sequence[str]]]) -> ui.input:
+    """Makes the browser suggest the results of `find` while the user types in the input. Returns the input."""
+    options = MarkupElement("datalist").props(f"id={text_input.html_id}-datalist")  # the id that the input refers to
+
+    async def update(typed: str) -> None:
+        suggestions = await find(typed.strip())
+        options.show(*(html_tag("option", {"value": suggestion}) for suggestion in suggestions))
+
+    refresh = follow_typing(text_input, "update:value", update)
+    return text_input.props("autocomplete=off").on("focus", refresh.request, [])
