@@ -51,7 +51,7 @@ OTHERS = {
     "/v1/history",
     "/v1/catalogue", "/v1/tokens", "/v1/tokens/{name}", "/v1/assignments", "/v1/reports", "/v1/status/places",
     "/v1/dynamic_records", "/v1/plan/dynamic_records",
-    "/v1/deletion", "/v1/rename", "/v1/rollback", "/v1/simulate", "/v1/weak-points",
+    "/v1/deletion", "/v1/rename", "/v1/rollback", "/v1/simulate", "/v1/sites", "/v1/weak-points",
     "/v1/references", "/v1/dependencies", "/v1/doctor", "/v1/doctor/accepted",
     "/v1/summary", "/v1/brake",
     "/v1/brake/release", "/v1/cookies", "/v1/cookies/roll", "/v1/incidents", "/v1/problems",

@@ -141,6 +141,7 @@ def test_every_route_refuses_all_other_roles(clients: Mapping[Role, httpx.Client
 PARAMETERS: Mapping[str, dict[str, str]] = {
     "/explain": {"name": "www.example.com", "from": "192.0.2.1"},
     "/probe": {"name": "www.example.com"},
+    "/sites": {"name": "www.example.org"},
     "/availability": {"name": "www.example.org"},
     "/price": {"address": "a"},
     "/checks": {"address": "a"},

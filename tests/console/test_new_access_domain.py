@@ -25,6 +25,7 @@ from trunkline.console.i18n import CHINESE, Translator
 from trunkline.console.new_domain.going_live import dig_command
 from trunkline.console.new_domain.name_inputs import WAYS, public_address
 from trunkline.console.new_domain.scenario_inputs import MAIN_FIELDS, MORE_FIELDS, TEXTS
+from trunkline.console.new_domain.site_rows import SITES
 from trunkline.console.pages.new_access_domain import KINDS
 from trunkline.replication.remote_node import MEMBER
 from trunkline.results.nodes import DnsListener, Member, NodeRole
@@ -37,7 +38,7 @@ MAX_CLICKS = 10
 def test_every_scenario_has_its_inputs_and_texts() -> None:
     assert TEXTS.keys() == SCENARIOS.keys()
     servers = {name for scenario in SCENARIOS.values() for name in scenario.servers}
-    assert servers <= {field.name for field in MAIN_FIELDS}
+    assert servers <= {SITES, *(field.name for field in MAIN_FIELDS)}
 
 
 @pytest.mark.translation

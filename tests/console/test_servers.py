@@ -89,7 +89,7 @@ def test_servers_with_one_address_are_named_added_and_removed_from_the_list(open
     button(page, t("Add a server …")).click()
     dialog.get_by_label(t("Name"), exact=True).fill("mobile-2")
     dialog.get_by_label(t("IP addresses")).fill("127.0.8.4")
-    dialog.get_by_role("combobox").click()
+    dialog.get_by_role("combobox", name=t("Beside the server")).click()
     page.get_by_role("option", name="mobile-1").click()
     with console.tutorial.node.client() as client:
         client.patch("address", "server-mobile", {"monitors": []})  # the new server does not run

@@ -19,6 +19,7 @@ from trunkline.api.router import Seconds, V1Router
 from trunkline.control.diagnostics.explain import explain, explain_at
 from trunkline.control.diagnostics.probe import probe
 from trunkline.control.diagnostics.simulate import Failing, simulate
+from trunkline.control.diagnostics.site_map import site_map
 from trunkline.control.diagnostics.weak_points import find_weak_points
 from trunkline.control.lookup import dependencies, find_key, references
 from trunkline.control.object_status import STATUSES
@@ -33,7 +34,7 @@ from trunkline.lines.catalogue import ALIASES, DEFAULT, Category, Line, catalogu
 from trunkline.lines.province_shares import known_shares
 from trunkline.node.node import Node
 from trunkline.reasons.reason import Reason
-from trunkline.results.diagnostics import Explanation, ProbeRow, Simulation
+from trunkline.results.diagnostics import Explanation, ProbeRow, Simulation, SiteMap
 from trunkline.results.documents import References
 from trunkline.results.line_table import CatalogueLine
 from trunkline.results.status import StatusRows
@@ -106,6 +107,17 @@ async def read_simulation(
     if not (address or pool or line or cut):
         raise DocumentError([Problem("query", "", Reason("nothing_to_simulate"))])
     return await simulate(node, failing)
+
+
+@router.add("GET /sites", VIEWERS, "Show who gets which site")
+async def read_sites(
+    node: ThisNode,
+    name: Name,
+    type: Type = "A",
+    down: Annotated[str, Query(description="a site whose checks are assumed to fail")] = "",
+) -> SiteMap:
+    """The users of each site of an access domain with the policy proximity, and the sites of each region."""
+    return await site_map(node, name, type, down)
 
 
 @router.add("GET /weak-points", VIEWERS, "Try every failure, and list the weak points")

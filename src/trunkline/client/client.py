@@ -71,6 +71,10 @@ class Client(DocumentClient, ServerClient, SignInClient, DoctorClient):
         query = {"address": [*addresses], "pool": [*pools], "line": [*lines], "cut": [*cuts]}
         return self.read(results.diagnostics.Simulation, "GET", "/v1/simulate", query)
 
+    def sites(self, name: str, type: str = "A", *, down: str = "") -> results.diagnostics.SiteMap:
+        """Who gets which site of an access domain: now, or if the checks of the site `down` failed."""
+        return self.read(results.diagnostics.SiteMap, "GET", "/v1/sites", {"name": name, "type": type, "down": down})
+
     def weak_points(
         self, only: Sequence[str] = (), *, pairs: bool = False, limit: int | None = None
     ) -> results.weak_points.WeakPoints:

@@ -88,8 +88,8 @@ REMOVE_PRERENDERED = """<script type="module">
 </script>"""
 """Removes the prerendered copy of the page as soon as the framework has drawn the page."""
 
-DB_IP = "https://db-ip.com"
-"""The built-in line table has data of DB-IP, whose terms require this link on pages that show results from it."""
+CREDITS = {"IP Geolocation by DB-IP": "https://db-ip.com", "Places by GeoNames, CC BY 4.0": "https://www.geonames.org"}
+"""The line table has data of DB-IP, and the sites have data of GeoNames. Their terms require these links."""
 
 HIDDEN_TAGS = ("q-menu", "q-dialog")
 """Elements that are invisible until they are opened."""
@@ -145,7 +145,9 @@ def draw_frame(ctx: PageContext, page: Page, pages: Sequence[Page]) -> tuple[ui.
         named(MarkupElement("nav", *_menu(t, in_menu, page)), t("Pages"))
         if manual := manual_url(metadata("trunkline").get_all("Project-URL", []), t.language):
             ui.link(t("Manual"), manual, new_tab=True).classes("menu-link").props("rel=noopener")
-        ui.link("IP Geolocation by DB-IP", DB_IP, new_tab=True).classes("credit").props("lang=en rel=noopener")
+        with ui.element("div").classes("credits").props("lang=en"):
+            for credit, url in CREDITS.items():
+                ui.link(credit, url, new_tab=True).props("rel=noopener")
     with ui.element("div").classes("content").props("id=content tabindex=-1") as content:
         notice_area = MarkupElement("div", classes="notices").props("role=status aria-live=polite")
         worst_problem = WorstProblem(ctx)

@@ -117,6 +117,45 @@ class ProbeRow:
 
 
 @dataclass(frozen=True)
+class SiteUsers:
+    """A site by its full English name, with its pools and its own servers.
+
+    `users` says who gets it, and `gained` who of them gets it only because of the assumed failure. None is nobody.
+    """
+
+    site: str
+    pools: tuple[str, ...]
+    servers: tuple[str, ...]
+    users: Reason | None
+    gained: Reason | None
+
+
+@dataclass(frozen=True)
+class RegionSites:
+    """The sites that clients get whose narrowest region is this line.
+
+    `network` is empty, or a carrier, cloud or custom line that gets other sites than the rest of the region.
+    """
+
+    region: str
+    network: str
+    sites: tuple[str, ...]
+
+
+@dataclass(frozen=True)
+class SiteMap:
+    """Who gets which site of an access domain. It is empty if that is disabled, or if its policy ignores sites.
+
+    `unserved` says for whom no server is available. `brake` says why the brake would hold the assumed failover.
+    """
+
+    sites: tuple[SiteUsers, ...] = ()
+    regions: tuple[RegionSites, ...] = ()
+    unserved: Reason | None = None
+    brake: Reason | None = None
+
+
+@dataclass(frozen=True)
 class LostLine:
     """A line whose clients would no longer get a server on their own line, with their new answer and its reason."""
 

@@ -9,10 +9,11 @@ from collections.abc import Iterable
 from dataclasses import dataclass
 from functools import lru_cache
 
+from trunkline.console.canvas.answers import chosen_pools, shown_answers
 from trunkline.console.console_state import CACHED_STATES, ConsoleState, DocumentId
 from trunkline.console.drafts.draft import Draft, members
 from trunkline.console.i18n import Translator
-from trunkline.console.parts.formatting import policy_name
+from trunkline.console.parts.formatting import policy_name, site_name
 from trunkline.console.parts.state import (
     ALL_DOWN,
     DOWN,
@@ -28,6 +29,7 @@ from trunkline.documents.access_domain import AccessDomain
 from trunkline.documents.document import Document
 from trunkline.documents.monitors.monitor import Monitor, PortMonitor
 from trunkline.documents.pool import Address, Pool
+from trunkline.policies import find_policy
 from trunkline.reasons.causes import DEAD_ENDS
 from trunkline.reasons.reason import several
 from trunkline.results.status import AddressStatus, DomainStatus, LineStatus, MonitorStatus
@@ -108,7 +110,8 @@ def _build_graph(t: Translator, state: ConsoleState, id: DocumentId, draft: Draf
     shares = (share for answer in row.answers for share in answer.shares)
     full_addresses = {DocumentId("address", share.address) for share in shares if share.full}
     dead_ends = _dead_ends(state)
-    lines = tuple(_line_card(t, answer, row, dead_ends) for answer in in_order_of_pools(row.answers, domain))
+    answers = in_order_of_pools(shown_answers(row), domain)
+    lines = tuple(_line_card(t, answer, row, dead_ends) for answer in answers)
     pools = {pool: card(pool) for pool in members(domain) if pool in state.documents}
     addresses: dict[DocumentId, Card] = {}
     address_edges = []
@@ -149,10 +152,18 @@ def _line_card(t: Translator, row: LineStatus, domain: DomainStatus, dead_ends: 
     has chosen its answer in the normal way.
     """
     id = DocumentId("line", row.line)
+    title = _line_title(t, row, domain)
     facts = _share_rows(t, row) or row.answer or ("—",)
     if domain.reason.codes & DEAD_ENDS and (not domain.available or dead_ends.issuperset(row.answer)):
-        return Card(id, t.line(row.line), ALL_DOWN, facts, t.reason(domain.reason))
-    return Card(id, t.line(row.line), line_state(row), facts, t.reason(row.reason), has_shares=bool(row.shares))
+        return Card(id, title, ALL_DOWN, facts, t.reason(domain.reason))
+    return Card(id, title, line_state(row), facts, t.reason(row.reason), has_shares=bool(row.shares))
+
+
+def _line_title(t: Translator, row: LineStatus, domain: DomainStatus) -> str:
+    if not find_policy(domain.policy).by_distance:
+        return t.line(row.line)
+    pools = chosen_pools(row, domain)
+    return t("Users of {name}", name=t(", ").join(pools)) if pools else t("Users")
 
 
 def _share_rows(t: Translator, row: LineStatus) -> tuple[str, ...]:
@@ -187,6 +198,8 @@ def _facts(t: Translator, document: Document, domain: AccessDomain) -> tuple[str
     if isinstance(document, Pool):
         references = [reference for reference in domain.pools if reference.pool == document.name]
         facts = [t.line(line) for reference in references for line in reference.lines]
+        if document.site and find_policy(domain.policy).by_distance:
+            facts.insert(0, site_name(t, document.site))
         if len(document.addresses) > 1:
             facts.append(policy_name(t, document.policy, sticky=document.sticky))
         return tuple(facts)

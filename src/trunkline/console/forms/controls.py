@@ -11,10 +11,11 @@ from trunkline.client import Json
 from trunkline.console.forms.escapes import with_escapes, without_escapes
 from trunkline.console.forms.members import MemberTable
 from trunkline.console.forms.related import FormContent, failover_time
-from trunkline.console.labels.layout import LAYOUTS, TEAM, Field, can_stick
+from trunkline.console.labels.layout import LAYOUTS, SITE, TEAM, Field, can_stick
 from trunkline.console.parts.fields import Fields, Schema, input_text
 from trunkline.console.parts.formatting import field_label
 from trunkline.console.parts.widgets import Text
+from trunkline.console.sites.site_input import suggest_sites
 from trunkline.console.teams import team_choices
 from trunkline.documents.kinds import KINDS
 from trunkline.errors import TrunklineError
@@ -118,6 +119,8 @@ class Controls:
         if field.entry == "escaped":
             shown = with_escapes(shown)
         text = draw(field.name, label, value=shown, hint=hint)
+        if field is SITE:
+            suggest_sites(self._t, text)
         text.props.set_optional("suffix", self._t(field.unit) if field.unit else None)
         return text.on_value_change(lambda event: self._set(field.name, _parse_input(field, schema, event.value or "")))
 

@@ -12,7 +12,7 @@ from trunkline.console.drafts.draft import REFERENCES, move_by, move_onto
 from trunkline.console.forms.picker import Option, Picker
 from trunkline.console.forms.related import MAX_SUGGESTIONS, FormContent, detail_of
 from trunkline.console.i18n import Translator
-from trunkline.console.labels.layout import NEW_LABELS, uses_lines, uses_weights
+from trunkline.console.labels.layout import NEW_LABELS, needs_lines, uses_lines, uses_weights
 from trunkline.console.parts.chips import Chips
 from trunkline.console.parts.data_table import Pager, Rows
 from trunkline.console.parts.widgets import Text, focus, icon_button
@@ -218,7 +218,7 @@ class MemberTable:
         if line not in (*LARGE_CARRIERS, "default"):
             has_default = any("default" in reference.get("lines", ()) for reference in self._references)
             line = "" if has_default else "default"
-        lines = [line] if line and uses_lines(self._form.values) else []
+        lines = [line] if line and needs_lines(self._form.values) else []
         note = self._t("{name} got the line {line}. You can change that.", name=name, line=self._t.line(line))
         self._note.set_text(note if lines else "")
         return {"weight": 1, "lines": lines}

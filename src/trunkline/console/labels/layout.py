@@ -93,15 +93,19 @@ def without_hidden_flatten(values: Values) -> Values:
 
 uses_weights = _policy_has("by_weight")
 can_stick = _policy_has("can_stick")
-uses_lines = _policy_has("by_line")
+uses_lines = _policy_has("uses_lines")
+needs_lines = _policy_has("by_line")
+uses_sites = _policy_has("by_distance")
 
 POLICY = {
     "source_nearest": "Nearest: by the client's line",
+    "proximity": "Nearest site: by distance, unless a pool has the client's line",
     "fastest": "Fastest: by the time measured from the client's line",
     "sequence": "Sequence: the first one that is up",
     "round_robin": "Round robin: all that are up, in turn",
     "weight": "Weighted: one that is up, by its weight",
 }
+POOL_POLICY = {name: label for name, label in POLICY.items() if not uses_sites({"policy": name})}
 RECORD_TYPES = {"A": "A (IPv4)", "AAAA": "AAAA (IPv6)", "CNAME": "CNAME (domain name)"}
 EVENTS = {
     "addr_alert": "Address down",
@@ -111,6 +115,7 @@ EVENTS = {
 }
 ENABLED = Field("enabled", "Enabled", only_new=True)
 REMARK = Field("remark", "Remark")
+SITE = Field("site", "Site", "for the policy Nearest site: a city, province, country or cloud region")
 TEAM = Field("team", "Team")
 STATUS_THRESHOLD = Field(
     "status_threshold", "Status codes that fail", choices={500: "500 and above", 400: "400 and above"}
@@ -195,10 +200,11 @@ POOL = Layout(
     ),
     "addresses",
     (
-        Field("policy", "Policy", choices=POLICY),
+        Field("policy", "Policy", choices=POOL_POLICY),
         STICKY,
         Field("judgement", "Addresses that must be up", "else the pool is down", choices=JUDGEMENT),
         SEQUENCE_MODE,
+        SITE,
         TEAM,
     ),
     (ENABLED, REMARK),

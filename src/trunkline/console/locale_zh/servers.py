@@ -4,7 +4,7 @@ WORDS = {
     "This holds for all its names ({count}).": "修改对该服务器的所有域名（{count} 个）生效。",
     "empty: as it is": "留空：保持不变",
     "Beside the server": "参照服务器",
-    "The new server gets the same pools and checks.": "新服务器将加入相同的地址池，并使用相同的检查。",
+    "The new server gets the same names and checks.": "新服务器将用于相同的域名，并使用相同的检查。",
     "Choose a server. The first servers are created with an access domain.": "请选择服务器。首批服务器随接入域名一起创建。",
     "empty: as much as that server": "留空：与参照服务器相同",
     "Add a server": "添加服务器",

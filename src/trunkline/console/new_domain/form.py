@@ -23,7 +23,7 @@ from trunkline.console.new_domain.scenario_inputs import TEXTS, ScenarioInputs
 from trunkline.console.page import PageContext
 from trunkline.console.parts.data_table import Cell, draw_row, draw_table
 from trunkline.console.parts.fields import Fields
-from trunkline.console.parts.formatting import document_title
+from trunkline.console.parts.formatting import document_title, site_name
 from trunkline.console.parts.markup import MarkupElement
 from trunkline.console.parts.price import draw_price
 from trunkline.console.parts.refresh import RefreshTask
@@ -35,6 +35,7 @@ from trunkline.documents.access_domain import AccessDomain
 from trunkline.documents.config import Config
 from trunkline.documents.pool import Address, Pool
 from trunkline.errors import DocumentError, TrunklineError
+from trunkline.policies import find_policy
 from trunkline.reasons.reason import Reason
 from trunkline.scenarios.extras import EXTRAS, fields_too_new
 from trunkline.scenarios.notes import promise, promised_seconds
@@ -205,13 +206,16 @@ class NewDomainForm:
         t = self._t
         domain, *_ = _domains_of(draft)
         Text("h2", t("Preview"))
-        with draw_table((t("Pool"), t("Lines"), t("Addresses"))).set_visibility(bool(domain.pools)):
+        by_distance = find_policy(domain.policy).by_distance
+        titles = t("Pool"), t("Site" if by_distance else "Lines"), t("Addresses")
+        with draw_table(titles).set_visibility(bool(domain.pools)):
             for reference in (reference for of_type in _domains_of(draft) for reference in of_type.pools):
                 pool = planned.documents.get(DocumentId(Pool.kind, reference.pool))
                 addresses = [planned.documents.get(id) for id in members(pool)]
                 endpoints = ", ".join(address.shown_endpoint for address in addresses if isinstance(address, Address))
-                lines = t(", ").join(map(t.line, reference.lines)) or t("Everyone")
-                draw_row(Cell(reference.pool, tag="th"), lines, Cell(endpoints, "answer"))
+                site = [site_name(t, pool.site)] if by_distance and isinstance(pool, Pool) and pool.site else []
+                users = t(", ").join([*site, *map(t.line, reference.lines)]) or t("Everyone")
+                draw_row(Cell(reference.pool, tag="th"), users, Cell(endpoints, "answer"))
         self._draw_promise(domain, Config.of(planned.documents.values()))
         draw_price(self._ctx, partial(self._ctx.client.plan_price, draft.documents())).request()
         if self._scenario != EMPTY:

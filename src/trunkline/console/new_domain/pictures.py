@@ -23,6 +23,7 @@ PICTURES = {
     "active_active": [Group([0, 1])],
     "active_standby_multi_isp": [Group([0], [1]), Group([2], [3])],
     "active_active_multi_isp": [Group([0, 1]), Group([2, 3])],
+    "nearest_site": [Group([0], [1]), Group([1], [0])],
     "health_check_only": [Group([0, 1, 2])],
     "custom": [Group([])],
 }

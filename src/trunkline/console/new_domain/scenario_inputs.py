@@ -11,6 +11,7 @@ from trunkline.console.console_state import DocumentId, stored_documents
 from trunkline.console.drafts.draft import DocumentEdit, Draft
 from trunkline.console.forms.related import addresses_with
 from trunkline.console.labels.layout import SEQUENCE_MODE, Field
+from trunkline.console.new_domain.site_rows import SITES, SiteRows
 from trunkline.console.page import PageContext
 from trunkline.console.parts.fields import Fields, Schema, field_error
 from trunkline.console.parts.widgets import Text
@@ -43,6 +44,10 @@ TEXTS = {
     "active_active_multi_isp": (
         "Active-active load balancing for each carrier",
         "On each carrier, traffic is distributed by weight among the data centres.",
+    ),
+    "nearest_site": (
+        "Nearest site",
+        "Sites in several countries or provinces. Users get the nearest one, or the next while it is down.",
     ),
     "health_check_only": (
         "Health checks and alerts only",
@@ -90,6 +95,7 @@ class ScenarioInputs:
         """What the node has left out of the last draft, and which of its servers have addresses already."""
         with ui.element("div").classes("form-fields") as self.box:
             self._hint = Text("p", classes="quiet whole-row")
+            self._sites = SiteRows(ctx.t, fields, changed)
             for field in MAIN_FIELDS:
                 self._draw(field, changed)
             with ui.element("details").classes("more whole-row") as self._more:
@@ -115,6 +121,7 @@ class ScenarioInputs:
         self._schemas = Schema.of(schema_of(scenario)).properties
         for name, control in self._inputs.items():
             control.set_visibility(name in self._schemas)
+        self._sites.set_visibility(SITES in self._schemas)
         if "weights" in self._schemas:
             self._hint.set_text(t("Commas separate servers, semicolons data centres: 192.0.2.1, 192.0.2.2; 192.0.2.3"))
         else:
@@ -128,6 +135,8 @@ class ScenarioInputs:
     @property
     def has_ipv6(self) -> bool:
         """Whether an IPv6 address is among the servers."""
+        if SITES in self._schemas:
+            return self._sites.has_ipv6
         return any(":" in self._inputs[name].value for name in self._scenario.servers)
 
     def reveal_errors(self) -> None:
@@ -140,6 +149,8 @@ class ScenarioInputs:
         of the monitor. Raises TrunklineError."""
         values = {name: parse_input(self._schemas[name], self._inputs[name].value) for name in self._visible_names()}
         values["pool_names"] = items_of(self._inputs["pool_names"].value)  # a name may contain spaces
+        if SITES in self._schemas:
+            values[SITES] = self._sites.read(is_required=not self.servers_of)
         parameters = {name: value for name, value in values.items() if value not in (None, [])}
         missing = [name for name in self._scenario.servers if name not in parameters]
         lacks_servers = missing and (self._scenario.needs_all or len(missing) == len(self._scenario.servers))

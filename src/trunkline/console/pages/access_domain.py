@@ -8,6 +8,7 @@ from functools import partial
 
 from nicegui import ui
 
+from trunkline.console.canvas.answers import chosen_names, shown_answers
 from trunkline.console.canvas.drawing import Drawing
 from trunkline.console.canvas.graph import EMPTY, Card, Graph, build_graph
 from trunkline.console.canvas.operations import FormButtons, OperationButtons
@@ -28,9 +29,9 @@ from trunkline.console.parts.markup import Markup, MarkupElement, html_tag, span
 from trunkline.console.parts.state import chip
 from trunkline.console.parts.widgets import Text, icon_button, named
 from trunkline.console.series_panels import draw_present_traffic, draw_queries_of
+from trunkline.console.sites.panel import SitePanel
 from trunkline.console.teams import draw_owner_note
 from trunkline.documents.values.dns_name import unicode_name
-from trunkline.reasons.reason import Reason
 from trunkline.results.status import DomainStatus, LineStatus
 
 
@@ -42,11 +43,13 @@ async def build(ctx: PageContext) -> None:
         edit = ui.button(ctx.t("Edit"), icon="edit").props("outline").set_visibility(_may_change(ctx))
     draw_owner_note(ctx, ctx.state.name_owners.team_of(ctx.path["name"]))
     sharing = SharingLine(ctx, ctx.path["name"])
+    sites = SitePanel(ctx, may_change=_may_change(ctx))
     with ui.element("div").classes("canvas-page") as element:
-        canvas = Canvas(ctx, element, name_facts, sharing)
+        canvas = Canvas(ctx, element, name_facts, sharing, sites)
     draw_queries_of(ctx, f"{ctx.path['name']}/{ctx.path['type']}")
     AvailabilityPanel(ctx, ctx.path["name"])
     edit.on_click(partial(canvas.forms.open, canvas.id))
+    canvas.session.tasks.append(sites)
     await canvas.session.start()
 
 
@@ -77,10 +80,13 @@ def _name_facts(t: Translator, state: ConsoleState, id: DocumentId) -> Iterator[
 class Canvas:
     """The graph of an access domain and the panel for the selected card. It draws itself into the current element."""
 
-    def __init__(self, ctx: PageContext, element: ui.element, name_facts: MarkupElement, sharing: SharingLine) -> None:
+    def __init__(
+        self, ctx: PageContext, element: ui.element, name_facts: MarkupElement, sharing: SharingLine, sites: SitePanel
+    ) -> None:
         self._ctx = ctx
         self._name_facts = name_facts
         self._sharing = sharing
+        self._sites = sites
         self._element = element
         self._graph = Graph((), ())
         self.id = DocumentId("access_domain", f"{ctx.path['name']}/{ctx.path['type']}")
@@ -111,6 +117,7 @@ class Canvas:
         state = self.session.state
         self._name_facts.show(*_name_facts(self._ctx.t, state, self.id))
         self._sharing.show(state, self.id)
+        self._sites.show(state, self.id)
         graph = build_graph(self._ctx.t, state, self.id, self.session.draft)
         self._not_found.set_visibility(graph is None)
         if graph is None:
@@ -131,7 +138,7 @@ class Canvas:
     def _answer_path(self, selected: DocumentId | None) -> frozenset[DocumentId]:
         """The cards from which the answer of the selected line comes; empty if no line is selected."""
         row = self.session.state.rows.get(self.id)
-        answers = row.answers if isinstance(row, DomainStatus) else ()
+        answers = shown_answers(row) if isinstance(row, DomainStatus) else ()
         for answer in answers:
             if selected == ("line", answer.line):
                 return line_path(answer, self._graph)
@@ -150,22 +157,6 @@ class Canvas:
                 self.session.change_document(with_members(owner, reordered))
 
 
-CHOICE_REASONS = (
-    "selected",
-    "first_available",
-    "stays_active",
-    "fastest",
-    "not_measured",
-    "in_turn",
-    "by_weight",
-    "by_network",
-    "share",
-    "first_pool",
-    "active_member_kept",
-)
-"""The codes of the reasons that name a chosen pool or address. The other reasons name members that were not chosen."""
-
-
 def line_path(line: LineStatus, graph: Graph) -> frozenset[DocumentId]:
     """The cards that a line's answer comes from. Empty if the answer has no address of the graph."""
     lines, domains, _, addresses, _ = graph.columns
@@ -176,24 +167,13 @@ def line_path(line: LineStatus, graph: Graph) -> frozenset[DocumentId]:
     if not pools_with_answer:
         return frozenset()
     # Several pools can have the same address. Prefer the pools that the reason names as chosen.
-    chosen_names = {share.pool for share in line.shares if share.percent} or set(_chosen_names(line.reason))
-    pools = {pool for pool in pools_with_answer if pool.key in chosen_names} or pools_with_answer
+    chosen = {share.pool for share in line.shares if share.percent} or set(chosen_names(line.reason))
+    pools = {pool for pool in pools_with_answer if pool.key in chosen} or pools_with_answer
     used_addresses = {edge.end for edge in address_edges if edge.start in pools and edge.end in answered_addresses}
     monitors = {edge.end for edge in monitor_edges if edge.start in used_addresses}
     line_ids = {card.id for card in lines if card.id.key == line.line}
     domain_ids = {card.id for card in domains}
     return frozenset({*line_ids, *domain_ids, *pools, *used_addresses, *monitors})
-
-
-def _chosen_names(reason: Reason) -> Iterator[str]:
-    """The names of the chosen pools and addresses that a reason mentions."""
-    parameters = dict(reason.parameters)
-    if reason.code in CHOICE_REASONS:
-        names = (parameters.get("name"), *parameters.get("names", ()))
-        yield from (name for name in names if name)
-    for inner in (*parameters.get("steps", ()), *parameters.get("shares", ())):
-        if isinstance(inner, Reason):
-            yield from _chosen_names(inner)
 
 
 class Panel:

@@ -7,6 +7,7 @@ from urllib.parse import quote, unquote
 
 from trunkline.console.i18n import KINDS, Translator
 from trunkline.console.parts.markup import Markup, html_tag, item, span
+from trunkline.documents.sites import find_site
 
 MAX_LISTED = 4
 """How many items a shortened list shows."""
@@ -39,6 +40,7 @@ POLICIES: Mapping[str, str] = {
     "sequence": "Sequence",
     "weight": "Weighted",
     "source_nearest": "Nearest",
+    "proximity": "Nearest site",
 }
 
 
@@ -46,6 +48,11 @@ def policy_name(t: Translator, policy: str, *, sticky: bool = False) -> str:
     """The name of a policy, or its code if the console does not know the policy."""
     name = t(POLICIES.get(policy, policy))
     return t("{policy}, sticky", policy=name) if sticky else name
+
+
+def site_name(t: Translator, text: str) -> str:
+    """The full name of a site, such as `Frankfurt, Germany`. Raises ValueError if the text is no site."""
+    return t.reason(find_site(text).description)
 
 
 def kind_name(t: Translator, kind: str) -> str:

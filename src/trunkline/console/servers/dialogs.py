@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Awaitable, Callable
+from collections.abc import Awaitable, Callable, Sequence
 from functools import partial
 
 from nicegui import ui
@@ -12,6 +12,7 @@ from trunkline.console.page import PageContext
 from trunkline.console.parts.fields import Fields, field_error, fill_in, read_number
 from trunkline.console.parts.widgets import Text
 from trunkline.console.previews.confirm import confirm_write
+from trunkline.console.sites.site_input import suggest_sites
 from trunkline.documents.values.words import items_of
 from trunkline.results.servers import ServerStatus
 
@@ -39,31 +40,36 @@ async def edit_server(ctx: PageContext, server: ServerStatus) -> None:
     await fill_in(ctx, t("Edit {name}", name=server.name), t("Preview changes"), draw)
 
 
-async def add_server(ctx: PageContext, beside: ServerStatus | None = None) -> None:
-    """Adds a server to all pools of another. Without `beside`, the user chooses that one."""
+async def add_server(ctx: PageContext, beside: ServerStatus | None = None, *, needs_site: bool = False) -> None:
+    """Adds a server to all pools of another, or to a site of its names. Without `beside`, the user chooses that one."""
     t = ctx.t
     servers = [beside] if beside else await ctx.call(ctx.client.servers)
     choices = [server.name for server in servers if any(map(ctx.acts_for, (None, *server.teams)))]
 
     def draw(fields: Fields) -> Submit:
-        name = fields.text("name", t("Name")).props("autofocus")
+        name = fields.text("name", t("Name of its first server" if needs_site else "Name")).props("autofocus")
         read_endpoints = _draw_endpoints(t, fields)
+        hint = t("a city, province, country or cloud region" if needs_site else "only for the policy Nearest site")
+        site_input = suggest_sites(t, fields.text("site", t("Site"), hint=hint))
         only_choice = choices[0] if len(choices) == 1 else None
         model = ui.select(choices, label=t("Beside the server"), value=only_choice, with_input=True).classes("wide")
-        fields.add("beside", model, t("The new server gets the same pools and checks."))
-        read_share = _draw_share(t, fields, None, t("empty: as much as that server"))
+        fields.add("beside", model, t("The new server gets the same names and checks."))
+        read_share = _draw_share(t, fields, None, t("empty: as much as that server"), is_visible=not needs_site)
 
         async def submit() -> bool | None:
-            if not model.value:
+            site = site_input.value.strip() or None
+            if needs_site and not site:
+                raise field_error("site", t("Enter a site, such as Frankfurt."))
+            if not (model.value or site):
                 raise field_error("beside", t("Choose a server. The first servers are created with an access domain."))
-            arguments = name.value.strip(), read_endpoints(), [model.value]
+            arguments = name.value.strip(), read_endpoints(), [model.value] if model.value else []
             share = read_share()
-            plan = await ctx.call(partial(ctx.client.plan_add_server, *arguments, share=share))
-            return await confirm_write(ctx, plan, ctx.client.add_server, *arguments, share=share) or None
+            plan = await ctx.call(partial(ctx.client.plan_add_server, *arguments, share=share, site=site))
+            return await confirm_write(ctx, plan, ctx.client.add_server, *arguments, share=share, site=site) or None
 
         return submit
 
-    await fill_in(ctx, t("Add a server"), t("Preview changes"), draw)
+    await fill_in(ctx, t("Add a site" if needs_site else "Add a server"), t("Preview changes"), draw)
 
 
 async def remove_server(ctx: PageContext, server: ServerStatus) -> None:
@@ -72,6 +78,21 @@ async def remove_server(ctx: PageContext, server: ServerStatus) -> None:
     await confirm_write(
         ctx, plan, ctx.client.remove_server, server.addresses[0], subject=ctx.t("Remove {name}", name=server.name)
     )
+
+
+async def retire_site(ctx: PageContext, site: str, servers: Sequence[str]) -> None:
+    """Removes the servers of a site, each after its own preview. The site goes with the last one."""
+    for number, name in enumerate(servers, start=1):
+        plan = await ctx.call(ctx.client.plan_remove_server, name)
+        subject = ctx.t(
+            "Retire {site}: remove {name} ({number} of {count})",
+            site=site,
+            name=name,
+            number=number,
+            count=len(servers),
+        )
+        if not await confirm_write(ctx, plan, ctx.client.remove_server, name, subject=subject):
+            return
 
 
 def _draw_endpoints(t: Translator, fields: Fields, value: str = "") -> Callable[[], list[str]]:
@@ -85,8 +106,11 @@ def _draw_endpoints(t: Translator, fields: Fields, value: str = "") -> Callable[
     return read
 
 
-def _draw_share(t: Translator, fields: Fields, value: int | None, hint: str) -> Callable[[], int | None]:
+def _draw_share(
+    t: Translator, fields: Fields, value: int | None, hint: str, *, is_visible: bool = True
+) -> Callable[[], int | None]:
     typed = fields.text("share", t("Share of its pools' users (%)"), value=str(value or ""), hint=hint)
+    typed.set_visibility(is_visible)
 
     def read() -> int | None:
         text = typed.value.strip().rstrip("%\uff05 ")

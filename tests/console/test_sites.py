@@ -1,0 +1,82 @@
+"""A name by distance is set up, extended and reduced with forms, and its page says what DNS answers."""
+
+from __future__ import annotations
+
+import re
+
+from playwright.sync_api import Page, expect
+
+from tests.console.conftest import Open
+from tests.console.console_server import TutorialConsole
+from tests.console.steps import IS_AS_WIDE_AS_THE_WINDOW, PHONE, serious
+from tests.console.translated_steps import agree, button, choose_scenario, create, field
+from tests.support.given import override
+from tests.support.processes import MOBILE, TELECOM, UNICOM
+from trunkline.console.i18n import Translator
+
+t = Translator("en")
+
+NAME = "near.example.com"
+SITES = {MOBILE: "Frankfurt, Germany", TELECOM: "Tokyo, Japan", UNICOM: "Sydney, Australia"}
+CLIENTS = {"os_euro_de": "129.13.64.5", "os_asia_jp": "133.11.0.1", "os_oceanica_au": "139.130.4.5"}
+
+
+def expect_sites(page: Page, sites: dict[str, str]) -> None:
+    for region, site in sites.items():
+        expect(page.locator(f"[data-region={region}] title")).to_have_text(re.compile(f" → {site}$"))
+
+
+def test_the_page_agrees_with_dns_while_sites_come_fail_and_go(open_page: Open, console: TutorialConsole) -> None:
+    node = console.tutorial.node
+
+    def sites_by_dns() -> dict[str, str]:
+        return {region: SITES[" ".join(node.ask(client, NAME))] for region, client in CLIENTS.items()}
+
+    with node.client() as client:
+        zone = client.get("zone", "example.com").body
+        client.apply({"zones": [zone]}, prune=True)
+        page = open_page("/domains/new", viewport=PHONE)
+        choose_scenario(page, t, "Nearest site")
+        field(page, "Domain name").fill(NAME)
+        field(page, "Port").fill(str(console.tutorial.port))
+        for number, site, address in ((1, "法兰克福", MOBILE), (3, "Tokyoo", TELECOM)):
+            field(page, f"Site {number}").fill(site)
+            field(page, f"Addresses of site {number}").fill(address)
+        button(page, "Create").click()
+        expect(page.locator(".q-field--error")).to_contain_text(re.compile("Site 3.*Tokyo, Japan"))
+        field(page, "Site 3").fill("tokyo")
+        expect(page.locator(".new-objects")).to_contain_text("Frankfurt, Germany")
+        create(page, t)
+        client.patch("access_domain", f"{NAME}/A", {"enabled": True})
+
+        console.go(page, f"/domains/{NAME}/A")
+        button(page, "Add a site …").click()
+        for label, text in {"Name of its first server": "syd-1", "IP addresses": UNICOM, "Site": "sydney"}.items():
+            field(page, label).fill(text)
+        button(page, "Preview changes").click()
+        agree(page, t)
+        expect(page.locator(".site-list strong")).to_have_text([*SITES.values()])
+        assert [*sites_by_dns().values()] == [*SITES.values()]
+        expect_sites(page, sites_by_dns())
+        expect(page.get_by_role("region", name="Lines").get_by_role("button")).to_have_count(len(SITES))
+        expect(page.get_by_role("dialog")).to_have_count(0)
+        assert page.evaluate(IS_AS_WIDE_AS_THE_WINDOW)
+        assert serious(page, ".sites") == []
+
+        (address,) = client.server("syd-1").addresses
+        client.put(override(address, "down"))
+        without_sydney = sites_by_dns()
+        expect_sites(page, without_sydney)
+        client.delete("override", address)
+        expect_sites(page, sites_by_dns())
+
+    page.locator(".sites .q-select").click()
+    page.get_by_role("option", name="Sydney").click()
+    expect_sites(page, without_sydney)
+    expect(page.locator(".site-notes")).to_contain_text("→ Tokyo, Japan")
+
+    button(page, "Retire Sydney, Australia").click()
+    button(page.get_by_role("dialog"), "Apply").click()
+    expect(page.locator(".site-list li")).to_have_count(2)
+    expect(page.locator(".site-notes")).to_be_empty()
+    assert sites_by_dns() == without_sydney
